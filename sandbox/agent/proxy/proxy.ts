@@ -14,11 +14,13 @@ export interface ProxyOptions {
 }
 
 export interface Proxy {
-  /** Resolves when the rules first agree with the cluster. */
+  /** Resolves when the rules first agree with the cluster; rejects if the kernel keeps refusing them. */
   ready: Promise<void>;
   /** Name of the node with this address, among all nodes. */
   nodeAt(address: string): string | undefined;
 }
+
+const firstAttemptsMax = 5;
 
 /**
  * kube-proxy for one node: keeps nftables and routes up to date with Services, EndpointSlices and Nodes.
@@ -53,6 +55,7 @@ export function startProxy(client: KubeClient, options: ProxyOptions): Proxy {
   let routes: readonly Route[] | undefined;
   let isSynced = false;
   let isRunning = false;
+  let failures = 0;
 
   signal.addEventListener("abort", () => healthChecks.stop(), { once: true });
   services.subscribe({ changed: ({ key }) => touch(key), removed: ({ key }) => touch(key) });
@@ -110,6 +113,7 @@ export function startProxy(client: KubeClient, options: ProxyOptions): Proxy {
         await updateRules();
         first.resolve();
       } catch (error) {
+        if (++failures === firstAttemptsMax) first.reject(error);
         isTablePresent = false;
         areRoutesStale = true;
         routes = undefined;

@@ -25,7 +25,8 @@ const sets: Readonly<Record<SetName, { kind: "set" | "map"; lines: readonly stri
  * an endpoint on this node ends in the hook `input`, where masquerading is written as `snat`.
  */
 function baseChains(node: ProxyNode): { name: string; lines: readonly string[] }[] {
-  const lookUp = "ip daddr . meta l4proto . th dport";
+  // Not `meta l4proto`: for a set of intervals nft 1.0.6 swaps the order of its one byte, which newer kernels refuse.
+  const lookUp = "ip daddr . ip protocol . th dport";
   const isMasqueraded = "meta mark & 0xc000 == 0x4000";
   return [
     {
