@@ -4,8 +4,8 @@
  * namespaces of their own, with a real API server. Arguments:
  *
  *   --runs N          of each scenario (2)
- *   --only A,B        scenarios by name; "soak" and "keepalived" too
- *   --soak SECONDS    of nothing happening, with 5 % of all packets lost and every core busy (10)
+ *   --only A,B        scenarios by name; "loss" and "keepalived" too
+ *   --loss SECONDS    of nothing happening, with 5 % of all packets lost and every core busy (10)
  *   --hog-nice N      of the programs that keep the cores busy (0); more is kinder to others on the machine
  */
 import { parseArgs } from "node:util";
@@ -13,15 +13,15 @@ import { cleanUpOnSignal } from "./ending.ts";
 import { FailoverCluster } from "./failover/cluster.ts";
 import { Keepalived } from "./failover/keepalived.ts";
 import { type Run, runOnce } from "./failover/measure.ts";
+import { underPacketLoss } from "./failover/packet_loss.ts";
 import { type Scenario, scenarios } from "./failover/scenarios.ts";
-import { soak } from "./failover/soak.ts";
 import { load, quantile, table } from "./measure.ts";
 
 const { values } = parseArgs({
   options: {
     runs: { type: "string", default: "2" },
     only: { type: "string", default: "" },
-    soak: { type: "string", default: "10" },
+    loss: { type: "string", default: "10" },
     "hog-nice": { type: "string", default: "0" },
   },
 });
@@ -48,7 +48,7 @@ try {
         isWanted(name) && nodes === setting.nodes && hasSecond === setting.hasSecond,
     );
     const isFirst = setting.nodes === 4 && !setting.hasSecond;
-    const extras = isFirst && (isWanted("soak") || isWanted("keepalived"));
+    const extras = isFirst && (isWanted("loss") || isWanted("keepalived"));
     if (chosen.length > 0 || extras) await inCluster(setting, chosen, isFirst);
   }
   table(
@@ -79,7 +79,7 @@ async function inCluster(
   const beside = isFirst && isWanted("keepalived") ? keepalived(cluster) : undefined;
   for (const scenario of chosen) await measure(cluster, scenario);
   await beside;
-  if (isFirst && isWanted("soak")) await soaked(cluster, Number(values.soak));
+  if (isFirst && isWanted("loss")) await measureLoss(cluster, Number(values.loss));
   await cluster.stop();
   cluster = undefined;
 }
@@ -103,13 +103,14 @@ async function measure(running: FailoverCluster, scenario: Scenario): Promise<vo
   ]);
   const probed = done.flatMap((run) => run.probed ?? []);
   if (probed.length === 0) return;
-  const sum = (of: "sent" | "unanswered") => probed.reduce((total, each) => total + each[of], 0);
-  const longest = Math.max(...probed.map(({ longestGap }) => longestGap));
-  planned.push([scenario.description, sum("sent"), sum("unanswered"), longest, "0 lost"]);
+  const sent = probed.reduce((total, each) => total + each.sent, 0);
+  const lost = probed.flatMap((each) => each.lost);
+  const longest = Math.max(0, ...lost.map(({ inARow }) => inARow));
+  planned.push([scenario.description, sent, lost.length, longest, "0 lost"]);
 }
 
 function resultOf({ tookMs, probed }: Run): string {
-  const lost = probed ? `, ${probed.unanswered} of ${probed.sent} probes unanswered` : "";
+  const lost = probed ? `, ${probed.lost.length} of ${probed.sent} probes unanswered` : "";
   return `${Math.round(tookMs)} ms${lost}, load ${load()}`;
 }
 
@@ -134,15 +135,15 @@ async function keepalived(running: FailoverCluster): Promise<void> {
   );
 }
 
-async function soaked(running: FailoverCluster, seconds: number): Promise<void> {
-  const { lostPackets, falseFailovers, falseVerdicts } = await soak(
+async function measureLoss(running: FailoverCluster, seconds: number): Promise<void> {
+  const { lostPackets, falseFailovers, falseVerdicts } = await underPacketLoss(
     running,
     seconds,
     lossPercent,
     Number(values["hog-nice"]),
   );
   console.log(
-    `   soak: ${seconds} s, ${lossPercent} % loss at each of ${running.nodes.length} nodes (${lostPackets} packets` +
+    `   loss: ${seconds} s, ${lossPercent} % loss at each of ${running.nodes.length} nodes (${lostPackets} packets` +
       ` lost), every core busy, load ${load()}: ${falseFailovers} false failovers, ${falseVerdicts} false verdicts`,
   );
 }

@@ -1,6 +1,6 @@
+import { ArpProber } from "../../e2e/support/arp_prober.ts";
+import type { Probes } from "../../e2e/support/probe_ledger.ts";
 import type { FailoverCluster } from "./cluster.ts";
-import { whileProbing } from "./probe.ts";
-import type { Probed } from "./probe_child.ts";
 import type { Scenario } from "./scenarios.ts";
 
 export interface Run {
@@ -8,10 +8,11 @@ export interface Run {
   readonly tookMs: number;
   readonly from: string;
   readonly to?: string;
-  readonly probed?: Probed;
+  readonly probed?: Probes;
 }
 
 const timeoutMs = 10_000;
+const probeEveryMs = 10;
 
 /** One failure of an address's announcer, and the return to a complete cluster. */
 export async function runOnce(cluster: FailoverCluster, scenario: Scenario, address: string): Promise<Run> {
@@ -28,8 +29,11 @@ export async function runOnce(cluster: FailoverCluster, scenario: Scenario, addr
     to = taken.by;
   };
   try {
-    const probed = scenario.isProbed
-      ? await whileProbing(cluster.lan, address, () => act().then(() => Bun.sleep(1_000)))
+    await using prober = scenario.isProbed
+      ? new ArpProber(cluster.lan.namespace("witness"), probeEveryMs)
+      : undefined;
+    const probed = prober
+      ? await prober.during([address], () => act().then(() => Bun.sleep(1_000)))
       : await act();
     return { tookMs, from, ...(to !== undefined && { to }), ...(probed && { probed }) };
   } finally {

@@ -1,10 +1,17 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import {
+  askControl,
+  type ControlRequest,
+  controlSocket,
+  type SandboxStatus,
+  socketDirectory,
+} from "#sandbox/mod.ts";
 import { eventually } from "./eventually.ts";
 import { type Finished, must, run } from "./run.ts";
 
-const main = join(import.meta.dir, "..", "..", "..", "main.ts");
+const ownMain = join(import.meta.dir, "..", "..", "..", "main.ts");
 
 /**
  * Requirements of an end-to-end test that the machine may lack; the first missing item is the reason to skip.
@@ -15,14 +22,24 @@ export function missing(...programs: string[]): string | undefined {
   return ["ip", "nft", "kubectl", ...programs].find((program) => !Bun.which(program));
 }
 
+interface ClusterOptions {
+  flags?: string[];
+  stateDirectory?: string;
+  env?: Readonly<Record<string, string>>;
+  /** The `main.ts` of another checkout. */
+  main?: string;
+}
+
 /** A sandbox started the way its user starts it: by the command line, in a state directory of its own. */
 export class TestCluster {
   readonly stateDirectory: string;
   readonly #process: Bun.Subprocess<"ignore", "pipe", "pipe">;
+  readonly #main: string;
   #output = "";
   #cleanups: (() => unknown)[] = [];
 
-  private constructor(stateDirectory: string, flags: string[]) {
+  private constructor(stateDirectory: string, { flags = [], env, main = ownMain }: ClusterOptions) {
+    this.#main = main;
     this.stateDirectory = stateDirectory;
     this.#process = Bun.spawn(
       [
@@ -37,14 +54,14 @@ export class TestCluster {
         "0",
         ...flags,
       ],
-      { stdin: "ignore", stdout: "pipe", stderr: "pipe", env: { ...process.env, LANG: "C.UTF-8" } },
+      { stdin: "ignore", stdout: "pipe", stderr: "pipe", env: { ...process.env, LANG: "C.UTF-8", ...env } },
     );
     for (const stream of [this.#process.stdout, this.#process.stderr]) void this.#collect(stream);
   }
 
-  static async start(options: { flags?: string[]; stateDirectory?: string } = {}): Promise<TestCluster> {
+  static async start(options: ClusterOptions = {}): Promise<TestCluster> {
     const directory = options.stateDirectory ?? mkdtempSync(join(tmpdir(), "mlbt-e2e-"));
-    const cluster = new TestCluster(directory, options.flags ?? []);
+    const cluster = new TestCluster(directory, options);
     try {
       await eventually(
         "the sandbox prints its login URL",
@@ -98,7 +115,26 @@ export class TestCluster {
 
   /** A sandbox verb: `sandbox("kill", "speaker", "node2")`. */
   async sandbox(...verb: string[]): Promise<string> {
-    return must([process.execPath, main, "sandbox", ...verb, "--state-dir", this.stateDirectory]);
+    return must([process.execPath, this.#main, "sandbox", ...verb, "--state-dir", this.stateDirectory]);
+  }
+
+  /** The same over the control socket, which saves starting a process. */
+  control(request: ControlRequest): Promise<unknown> {
+    return askControl(controlSocket(this.stateDirectory), request);
+  }
+
+  async status(): Promise<SandboxStatus> {
+    return (await this.control({ verb: "status" })) as SandboxStatus;
+  }
+
+  /** Asks a process as the admin: `get("speaker-node1", "/metrics")`. */
+  get(process: string, path: string): Promise<Response> {
+    const [, token] = /token"?: "?([^\s"]+)/.exec(readFileSync(this.kubeconfig, "utf8")) ?? [];
+    return fetch(`http://localhost${path}`, {
+      unix: join(socketDirectory(this.stateDirectory), `${process}.sock`),
+      headers: { Authorization: `Bearer ${token}` },
+      signal: AbortSignal.timeout(10_000),
+    });
   }
 
   /** Runs a command in the network of a station: client, router, controller or a node. */
@@ -106,7 +142,7 @@ export class TestCluster {
     return run(
       [
         process.execPath,
-        main,
+        this.#main,
         "sandbox",
         "exec",
         "--state-dir",

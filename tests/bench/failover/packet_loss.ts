@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import type { FailoverCluster } from "./cluster.ts";
 
-export interface Soaked {
+export interface LossFigures {
   readonly seconds: number;
   readonly percent: number;
   readonly lostPackets: number;
@@ -12,12 +12,12 @@ export interface Soaked {
 }
 
 /** For so long: two other programs for every core, packets lost at every node, and no speaker dies. */
-export async function soak(
+export async function underPacketLoss(
   cluster: FailoverCluster,
   seconds: number,
   percent: number,
   hogNiceness: number,
-): Promise<Soaked> {
+): Promise<LossFigures> {
   const announcers = new Map<string, string>();
   for (const address of cluster.addresses) announcers.set(address, await cluster.announcer(address));
   const verdictsBefore = cluster.verdicts();

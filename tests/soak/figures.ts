@@ -1,0 +1,135 @@
+import { median } from "../bench/measure.ts";
+import { faults } from "./faults.ts";
+import type { Entry, ProcessSample } from "./journal.ts";
+
+export interface ProbeFigures {
+  /** A fault's name, or {@link noFault}. */
+  readonly during: string;
+  times: number;
+  lost: number;
+  lostInARow: number;
+  doubled: number;
+}
+
+export interface ProcessFigures {
+  readonly name: string;
+  /** MB per hour until the first events expire, and from then on; NaN with too few samples. */
+  readonly earlySlope: number;
+  readonly lateSlope: number;
+  readonly peakMB: number;
+  readonly descriptors: { readonly first: number; readonly last: number; readonly max: number };
+  readonly cpuPercent: number;
+  readonly restarts: number;
+}
+
+export const noFault = "no fault";
+/** Processes that no fault restarts. */
+export const lastingProcesses: readonly string[] = ["controller", "speaker node1"];
+/** Slopes leave out the time in which the runtime compiles and sizes its heap. */
+export const warmUpMinutes = 10;
+/** Events live for an hour; a few minutes later their number is steady. */
+export const steadyMinutes = 65;
+/** A probe sent just before a fault can still be on its way. */
+const inFlightMs = 100;
+
+export function entriesOf<T extends Entry["type"]>(
+  entries: readonly Entry[],
+  type: T,
+): Extract<Entry, { type: T }>[] {
+  return entries.filter((entry): entry is Extract<Entry, { type: T }> => entry.type === type);
+}
+
+export function minuteOf(entries: readonly Entry[], atMs: number): number {
+  return (atMs - (entries[0]?.atMs ?? 0)) / 60_000;
+}
+
+/** Lost probes and double answers, by the fault during which the probe was sent. */
+export function probeFigures(entries: readonly Entry[]): ProbeFigures[] {
+  const ends = entriesOf(entries, "recovered");
+  const played = entriesOf(entries, "fault").map(({ name, atMs }, index) => ({
+    name,
+    fromMs: atMs - inFlightMs,
+    toMs: ends[index]?.atMs ?? Number.POSITIVE_INFINITY,
+  }));
+  const rows = new Map<string, ProbeFigures>();
+  const row = (during: string): ProbeFigures => {
+    const found = rows.get(during) ?? { during, times: 0, lost: 0, lostInARow: 0, doubled: 0 };
+    rows.set(during, found);
+    return found;
+  };
+  const rowAt = (sentMs: number): ProbeFigures =>
+    row(played.find(({ fromMs, toMs }) => fromMs <= sentMs && sentMs <= toMs)?.name ?? noFault);
+  row(noFault);
+  for (const { name } of played) row(name).times++;
+  for (const { lost, doubled } of entriesOf(entries, "probes")) {
+    for (const { atMs } of doubled) rowAt(atMs).doubled++;
+    for (const { atMs, inARow } of lost) {
+      const found = rowAt(atMs);
+      found.lost++;
+      found.lostInARow = Math.max(found.lostInARow, inARow);
+    }
+  }
+  return [...rows.values()];
+}
+
+type TimedSample = ProcessSample & { readonly minute: number };
+
+export function samplesOf(
+  entries: readonly Entry[],
+  name: string,
+  fromMinute = 0,
+  toMinute = Number.POSITIVE_INFINITY,
+): TimedSample[] {
+  return entriesOf(entries, "sample")
+    .flatMap(({ atMs, processes }) =>
+      processes.map((sample) => ({ ...sample, minute: minuteOf(entries, atMs) })),
+    )
+    .filter((sample) => sample.name === name && fromMinute <= sample.minute && sample.minute < toMinute);
+}
+
+export function processFigures(entries: readonly Entry[], name: string): ProcessFigures | undefined {
+  const samples = samplesOf(entries, name);
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (!first || !last) return undefined;
+  return {
+    name,
+    earlySlope: slopePerHour(samplesOf(entries, name, warmUpMinutes, steadyMinutes)),
+    lateSlope: slopePerHour(samplesOf(entries, name, steadyMinutes)),
+    peakMB: Math.max(...samples.map(({ rssMB }) => rssMB)),
+    descriptors: {
+      first: first.descriptors,
+      last: last.descriptors,
+      max: Math.max(...samples.map(({ descriptors }) => descriptors)),
+    },
+    cpuPercent: (100 * (last.cpuMs - first.cpuMs)) / ((last.minute - first.minute) * 60_000),
+    restarts: new Set(samples.map(({ pid }) => pid)).size - 1,
+  };
+}
+
+/** Theil-Sen: the median slope of all pairs, which a garbage collection at either end does not tilt. */
+function slopePerHour(samples: readonly TimedSample[]): number {
+  return median(
+    samples.flatMap((a, index) =>
+      samples.slice(index + 1).map((b) => (60 * (b.rssMB - a.rssMB)) / (b.minute - a.minute)),
+    ),
+  );
+}
+
+/** What must not happen in any run. */
+export function findings(entries: readonly Entry[]): string[] {
+  const found: string[] = [];
+  const at = (atMs: number): string => `minute ${minuteOf(entries, atMs).toFixed(1)}`;
+  if (entriesOf(entries, "probes").length === 0) found.push("no probe was answered");
+  for (const { during, lost, doubled } of probeFigures(entries)) {
+    const mayLose = faults.some(({ name, losesProbes }) => name === during && losesProbes);
+    if (lost > 0 && !mayLose) found.push(`${during}: ${lost} probes lost`);
+    if (doubled > 0 && during === noFault) found.push(`${during}: ${doubled} probes answered twice`);
+  }
+  for (const name of lastingProcesses)
+    if (processFigures(entries, name)?.restarts) found.push(`${name} restarted`);
+  for (const { atMs, silent } of entriesOf(entries, "services"))
+    if (silent.length > 0) found.push(`${at(atMs)}: never answered: ${silent.join(", ")}`);
+  for (const { atMs, step, message } of entriesOf(entries, "error"))
+    found.push(`${at(atMs)}: ${step}: ${message}`);
+  return found;
+}
