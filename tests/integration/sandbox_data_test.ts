@@ -2,7 +2,6 @@ import { afterAll, expect, test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createApiServer, DataFile } from "#api_server/mod.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "mlbt-data-"));
 const script = join(import.meta.dir, "harness", "data_server.ts");
@@ -90,26 +89,3 @@ test("every creation, update and deletion that was acknowledged survives kill -9
   const known = new Set([...expected.keys(), ...inDoubt]);
   for (const name of found.keys()) if (name !== "kube-root-ca.crt") expect(known).toContain(name);
 }, 30_000);
-
-test("a file of the first release opens with all objects, custom kinds and the key of its tokens", async () => {
-  const released = join(import.meta.dir, "harness", "released_data");
-  const file = join(directory, "released.db");
-  await Bun.write(file, Bun.gunzipSync(await Bun.file(join(released, "data.db.gz")).bytes()));
-  const dataFile = DataFile.open(file);
-  const api = createApiServer({ now: Date.now, dataFile });
-  api.addToken("secret", { username: "admin", groups: ["system:masters"] });
-  const get = async (path: string, token = "secret") => {
-    const headers = { authorization: `Bearer ${token}` };
-    return await api.fetch(new Request(`https://api${path}`, { headers }));
-  };
-  try {
-    const lists: Record<string, unknown> = await Bun.file(join(released, "objects.json")).json();
-    for (const [path, items] of Object.entries(lists))
-      expect(await (await get(path)).json()).toMatchObject({ items });
-    const { data } = await (await get("/api/v1/namespaces/default/configmaps/token")).json();
-    expect((await get("/api", data.token)).status).toBe(200);
-  } finally {
-    api.close();
-    dataFile.close();
-  }
-});

@@ -1,0 +1,12 @@
+/**
+ * Recorded facts that were changed on purpose, and the facts that replace them. Each is listed for users in
+ * docs/upgrading.md.
+ */
+export const changes: ReadonlyMap<string, readonly string[]> = new Map([
+  // Without --host they listen on IPv6 too.
+  ['metallb controller --host: default "0.0.0.0"', []],
+  ['metallb speaker --host: default "0.0.0.0"', []],
+  // "Could not check" has an exit code of its own.
+  ["metallb check absent.yaml: exit 1", ["metallb check absent.yaml: exit 2"]],
+  ["metallb check config_map.yaml: exit 0", ["metallb check config_map.yaml: exit 2"]],
+]);

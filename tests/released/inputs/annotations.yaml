@@ -1,0 +1,59 @@
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/exclude-addresses: 192.168.1.200, 192.168.1.202-192.168.1.205
+    metallb.io/reservations: default/ingress=192.168.1.213
+    metallb.io/reuse-after: 10m
+    metallb.io/quota-per-namespace: default=1,*=5
+    metallb.io/on-removal: keep
+spec: { addresses: [192.168.1.0/24] }
+---
+apiVersion: metallb.io/v1beta1
+kind: L2Advertisement
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/failback: never
+    metallb.io/spread: bounded
+    metallb.io/require-connected-route: "true"
+    metallb.io/endpoint-delay: 500ms
+spec: { ipAddressPools: [example] }
+---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/connection-mode: passive
+    metallb.io/ttl-security: "true"
+    metallb.io/graceful-shutdown-time: 5s
+    metallb.io/long-lived-stale-time: 1h
+spec: { myASN: 64500, peerASN: 64501, peerAddress: 192.168.1.1, enableGracefulRestart: true }
+---
+apiVersion: v1
+kind: Node
+metadata:
+  name: example
+  annotations:
+    metallb.io/drain: "true"
+    metallb.io/bgp-my-asn: "64601"
+    metallb.io/bgp-peer-asn: example=64701
+    metallb.io/bgp-peer-address: example=10.1.0.1
+    metallb.io/bgp-source-address: 10.1.0.11
+    metallb.io/bgp-router-id: 192.0.2.11
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: example
+  annotations:
+    metallb.io/address-pool: example
+    metallb.io/loadBalancerIPs: 192.168.1.50
+    metallb.io/allow-shared-ip: key
+    metallb.io/reserve: "true"
+spec: { type: LoadBalancer, ports: [{ port: 80 }] }

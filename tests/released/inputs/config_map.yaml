@@ -1,0 +1,9 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: config, namespace: metallb-system }
+data:
+  config: |
+    address-pools:
+    - name: default
+      protocol: layer2
+      addresses: [192.168.1.240/28]

@@ -1,0 +1,36 @@
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/exclude-addresses: wrong
+    metallb.io/reservations: wrong
+    metallb.io/reuse-after: wrong
+    metallb.io/quota-per-namespace: wrong
+    metallb.io/on-removal: wrong
+spec: { addresses: [192.168.1.0/24] }
+---
+apiVersion: metallb.io/v1beta1
+kind: L2Advertisement
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/failback: wrong
+    metallb.io/spread: wrong
+    metallb.io/require-connected-route: wrong
+    metallb.io/endpoint-delay: wrong
+spec: { ipAddressPools: [example] }
+---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: example
+  namespace: metallb-system
+  annotations:
+    metallb.io/connection-mode: wrong
+    metallb.io/ttl-security: wrong
+    metallb.io/graceful-shutdown-time: wrong
+    metallb.io/long-lived-stale-time: wrong
+spec: { myASN: 64500, peerASN: 64501, peerAddress: 192.168.1.1, enableGracefulRestart: true }
