@@ -1,4 +1,4 @@
-import { type Config, policyAnnotations, type Resource } from "#core/config/mod.ts";
+import { type Config, inPrefix, isUnresolved, policyAnnotations, type Resource } from "#core/config/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
 import type { ServiceBook } from "#core/service/mod.ts";
 
@@ -32,11 +32,12 @@ export function servicesTouched(
   book: Pick<ServiceBook, "decisions">,
 ): string[] {
   const [was, is] = [before, after].map(({ pools }) => pools.find(({ name }) => name === pool));
-  if (!was) return [];
+  if (!was || (is && isUnresolved(is))) return [];
   const touched = [...book.decisions()].flatMap(({ service, pool: held, addresses }) => {
     if (held !== pool) return [];
     const leaving = addresses.filter((text) => {
-      const address = parseAddress(text);
+      const written = parseAddress(text);
+      const address = written && is?.prefix ? inPrefix(written, is.prefix.state?.current) : written;
       return address && !is?.ranges.some((range) => rangeContains(range, address));
     });
     return leaving.length > 0 ? [`${service} (${leaving.join(", ")})`] : [];

@@ -90,7 +90,7 @@ export class ConsoleView implements ConsolePort {
     const { book, services, endpoints, speakers, world } = parts;
     this.#services = new ServiceTable({
       view: (key) => services.get(key),
-      decision: (key) => book.decision(key),
+      decision: (key) => book.announced(key),
       endpointsReady: (key) => countReady(endpoints, key),
       announcers: (decision) => this.#announcers(decision.addresses, [decision.service]),
       whyUnannounced: (decision) => this.#whyUnannounced(decision),
@@ -118,7 +118,7 @@ export class ConsoleView implements ConsolePort {
     const { world, book } = this.#parts;
     this.#layer2.touch(world.groupOf(service)?.addresses ?? []);
     for (const key of world.serviceChanged(service)) this.#touch(key);
-    this.#layer2.touch(book.decision(service)?.addresses ?? []);
+    this.#layer2.touch(book.announced(service)?.addresses ?? []);
     this.#findings.serviceChanged();
     this.#history?.recorder.serviceChanged(service);
     this.#parts.topics.poke(...topics);
@@ -244,7 +244,7 @@ export class ConsoleView implements ConsolePort {
     const key = `${namespace}/${name}`;
     const { book, events, world } = this.#parts;
     const row = this.#services.row(key);
-    const decision = book.decision(key);
+    const decision = book.announced(key);
     if (!row || !decision) return undefined;
     return {
       ...row,
@@ -384,7 +384,8 @@ function countReady(endpoints: EndpointIndex, service: string): number {
 }
 
 function* held(book: ServiceBook): Iterable<{ address: string; pool: string }> {
-  for (const { addresses, pool } of book.decisions()) {
+  for (const { service } of book.decisions()) {
+    const { addresses = [], pool } = book.announced(service) ?? {};
     if (pool === undefined) continue;
     for (const address of addresses) yield { address, pool };
   }

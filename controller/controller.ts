@@ -152,6 +152,7 @@ function openParts(base: Base, cluster: Awaited<ReturnType<typeof openCluster>>)
       leader.duties?.poolsChanged();
     },
     failed: (decision) => metrics.failed(decision),
+    reported: () => leader.duties?.speakersChanged(),
     touched: () => leader.duties?.poolsChanged(),
   });
   const metrics = openMetrics(base, model, leadership);

@@ -53,7 +53,14 @@ function advertisementSteps(decision: Decision, world: World): TraceStep[] {
           why: reason("announce.service-not-selected", { protocol }),
         };
       }
-      return { stage, subject, verdict: "chosen", why: reason("announce.selected", { protocol, pool }) };
+      const patterns = "interfaces" in advertisement && advertisement.interfacePatterns;
+      const why = patterns
+        ? reason("announce.selected-interfaces", {
+            pool,
+            interfaces: [...advertisement.interfaces, ...patterns].join(", "),
+          })
+        : reason("announce.selected", { protocol, pool });
+      return { stage, subject, verdict: "chosen", why };
     }),
   );
   if (steps.some((step) => step.verdict === "chosen")) return steps;
@@ -62,17 +69,24 @@ function advertisementSteps(decision: Decision, world: World): TraceStep[] {
 }
 
 function layer2Steps(decision: Decision, world: World): TraceStep[] {
-  const [address] = decision.addresses;
-  const isCovered = world.config.l2Advertisements.some(({ pools }) => pools.has(decision.pool ?? ""));
-  const election = address === undefined || !isCovered ? undefined : world.election(address);
-  if (!election) return [];
-  const announcer = world.announcerOf(address ?? "");
-  const steps = election.ranking.map((candidate) => layer2Step(candidate, announcer));
-  if (election.winner !== undefined || !election.blocked) return steps;
-  return [
-    ...steps,
-    { stage: "announcer", subject: address ?? "", verdict: "blocked", why: election.blocked },
-  ];
+  if (!world.config.l2Advertisements.some(({ pools }) => pools.has(decision.pool ?? ""))) return [];
+  const elections = Map.groupBy(decision.addresses, (address) => world.election(address));
+  const steps = [...elections].flatMap(([election, [address = ""]]): TraceStep[] => {
+    if (!election) return [];
+    const announcer = world.announcerOf(address);
+    const ranked = election.ranking.map((candidate) => layer2Step(candidate, announcer));
+    if (election.winner !== undefined || !election.blocked) return ranked;
+    return [...ranked, { stage: "announcer", subject: address, verdict: "blocked", why: election.blocked }];
+  });
+  if (elections.size < 2) return steps;
+  // With several announcers, a node that has no address is listed once.
+  const announcers = new Set(
+    steps.filter(({ stage }) => stage === "announcer").map(({ subject }) => subject),
+  );
+  const others = new Map(
+    steps.filter(({ subject }) => !announcers.has(subject)).map((step) => [step.subject, step]),
+  );
+  return [...steps.filter(({ stage }) => stage === "announcer"), ...others.values()];
 }
 
 /** The election determines who should announce; the speakers report who does. */

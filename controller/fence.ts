@@ -1,3 +1,4 @@
+import { addressCount } from "#core/config/mod.ts";
 import { poolAnnotation, takenOverAnnotation } from "#core/service/mod.ts";
 import {
   backoffMs,
@@ -83,12 +84,13 @@ async function markOne(
   return undefined;
 }
 
-/** The Service lacks an address, or one of its two. The former leader can only have been writing to such Services. */
+/** The Service lacks some of its addresses. The former leader can only have been writing to such Services. */
 function isWaiting(view: VersionedService, loadBalancerClass: string): boolean {
+  const count = addressCount(view.annotations);
   return (
     view.type === "LoadBalancer" &&
     (view.loadBalancerClass ?? "") === loadBalancerClass &&
-    (view.ingress.length < Math.max(1, view.clusterIPs.length) ||
+    (view.ingress.length < Math.max(1, view.clusterIPs.length) * (typeof count === "number" ? count : 1) ||
       view.annotations[poolAnnotation] === undefined)
   );
 }

@@ -10,9 +10,12 @@ import type { Allocation } from "./allocation.ts";
 import { type Configuration, controllerVerdict } from "./configuration.ts";
 import type { ControllerMetrics } from "./metrics.ts";
 import type { ControllerOptions } from "./options.ts";
+import { PoolAnnotations } from "./pool_annotations.ts";
 import { PoolStatusWriter } from "./pool_status.ts";
 import { RejectedChanges } from "./rejected_changes.ts";
+import type { Speakers } from "./speakers.ts";
 import { StatusWriter } from "./status_writer.ts";
+import type { World } from "./world.ts";
 
 export interface DutyParts {
   /** Refuses writes once this replica no longer leads. */
@@ -22,6 +25,8 @@ export interface DutyParts {
   caches: ControllerCaches;
   allocation: Allocation;
   configuration: Configuration;
+  speakers: Speakers;
+  world: World;
   metrics: ControllerMetrics;
   log: Logger;
   clock: Clock;
@@ -51,12 +56,19 @@ export class LeaderDuties {
       ...common,
       ...{ namespace, podName, component: { type: "controller" } },
     });
+    const annotations = new PoolAnnotations({
+      ...parts,
+      book,
+      signal,
+      recorder: this.#recorder,
+      due: () => this.poolsChanged(),
+    });
     this.#poolStatus = new PoolStatusWriter({
       ...common,
       namespace,
       pools: caches.pools,
       allocator: book.allocator,
-      recorded: (pool) => book.recordedIn(pool),
+      annotations: (object, pool) => annotations.of(object, pool),
     });
     this.#rejected = new RejectedChanges({ ...common, namespace, caches });
   }
@@ -86,6 +98,12 @@ export class LeaderDuties {
   /** The counters of pools may have changed. */
   poolsChanged(): void {
     if (this.#isAllocating) this.#poolStatus.mark();
+  }
+
+  /** A speaker may have reported another prefix or lease. */
+  speakersChanged(): void {
+    if (this.#parts.configuration.config?.pools.some(({ prefix, dhcp }) => prefix || dhcp))
+      this.poolsChanged();
   }
 
   /**

@@ -41,6 +41,8 @@ interface ModelParts {
   failed?(decision: Decision): void;
   /** A Service was added, changed or removed: the counters of its pool may have changed. */
   touched?(service: string): void;
+  /** A speaker reported a new state, or stopped answering. */
+  reported?(): void;
   /** The cluster is read once and not watched. */
   readonly isSingleReading?: boolean;
   /** Measures the duration of one call to the book. */
@@ -101,6 +103,7 @@ export function openModel(parts: ModelParts): Model {
     changed(changed, touched) {
       if (changed.includes("configuration")) configuration.setSpeakerIssues(speakers.issues());
       view.speakersChanged(changed, touched);
+      parts.reported?.();
     },
   });
   const endpoints = new EndpointIndex(caches.slices, (service) =>

@@ -1,11 +1,34 @@
-import type { LabelSelector, Pool } from "#core/config/mod.ts";
+import type { LabelSelector, Pool, PoolPolicy } from "#core/config/mod.ts";
 import { formatAddress, formatRange } from "#core/net/mod.ts";
 import type { PoolAllocation, PoolPolicies } from "#server/ports.ts";
 import { splitKey } from "./service_name.ts";
 
 /** The policies that the pool's annotations set, for the console. */
-export function poolPolicies({ policy }: Pool): PoolPolicies | undefined {
-  if (!policy) return undefined;
+export function poolPolicies({ policy, prefix, dhcp }: Pool): PoolPolicies | undefined {
+  if (!policy && !prefix && !dhcp) return undefined;
+  return {
+    ...(policy && allocationPolicies(policy)),
+    ...(prefix && {
+      prefix: {
+        interface: prefix.interface,
+        ...(prefix.state && { current: prefix.state.current }),
+        former: Object.entries(prefix.state?.former ?? {}).map(([prefix, until]) => ({ prefix, until })),
+      },
+    }),
+    ...(dhcp && {
+      dhcp: {
+        interface: dhcp.interface,
+        clients: Object.entries(dhcp.clients ?? {}).map(([service, { mac, lease }]) => ({
+          ...splitKey(service),
+          mac,
+          ...(lease && { lease }),
+        })),
+      },
+    }),
+  };
+}
+
+function allocationPolicies(policy: PoolPolicy): PoolPolicies {
   const { excluded, reservations, recorded, reuseAfterMs, quota, onRemoval } = policy;
   const reserved = [
     ...reservations.map((one) => ({ ...one, by: "pool" as const })),
@@ -32,6 +55,13 @@ export function poolPolicies({ policy }: Pool): PoolPolicies | undefined {
       },
     }),
     ...(onRemoval && { onRemoval }),
+    ...(policy.ignoresLoadBalancerIp && { ignoresLoadBalancerIp: true }),
+    ...(policy.announcedExternal && {
+      externalIps: policy.announcedExternal.map(({ service, addresses }) => ({
+        ...splitKey(service),
+        addresses: addresses.map(formatAddress),
+      })),
+    }),
   };
 }
 

@@ -58,12 +58,13 @@ export function poolRow(name: string, sources: Sources): PoolDetail | undefined 
 
 function summary(use: PoolUse, { world, declared }: Sources): PoolSummary {
   const { pool, services } = use;
+  const isLearnt = pool.prefix?.state !== undefined || pool.dhcp !== undefined;
   const allocation = poolAllocation(pool);
   const covering = (kind: "l2Advertisements" | "bgpAdvertisements") =>
     world.config[kind].filter(({ pools }) => pools.has(pool.name)).map(({ name }) => name);
   return {
     name: pool.name,
-    ranges: [...(declared(pool.name) ?? pool.ranges.map(formatRange))],
+    ranges: [...((isLearnt ? undefined : declared(pool.name)) ?? pool.ranges.map(formatRange))],
     autoAssign: pool.autoAssign,
     avoidBuggyIPs: pool.avoidBuggyIPs,
     ipv4: counts(use, "ipv4"),

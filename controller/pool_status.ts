@@ -1,4 +1,4 @@
-import { policyAnnotations } from "#core/config/mod.ts";
+import type { Pool } from "#core/config/mod.ts";
 import type { Allocator, PoolUse } from "#core/ipam/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import {
@@ -16,8 +16,8 @@ interface Parts {
   namespace: string;
   pools: Informer<ConfigObject>;
   allocator: Pick<Allocator, "poolUse">;
-  /** Value of the annotation with the Services' reservations; undefined: no annotation. */
-  recorded(pool: string): string | undefined;
+  /** The annotations with the pool's state; null removes one. */
+  annotations(object: ConfigObject, pool: Pool): Record<string, string | null>;
   log: Logger;
   clock: Clock;
   signal: AbortSignal;
@@ -26,7 +26,7 @@ interface Parts {
 /** Changes within this time become one write for each pool. */
 const coalesceMs = 500;
 
-/** Writes the allocator's counters to the status of each IPAddressPool, and the annotation that stores reservations. */
+/** Writes the allocator's counters to the status of each IPAddressPool, and the annotations that store its state. */
 export class PoolStatusWriter {
   readonly #parts: Parts;
   readonly #objects: ObjectReconciler;
@@ -44,7 +44,7 @@ export class PoolStatusWriter {
     });
   }
 
-  /** The counters or reservations of pools may have changed. */
+  /** The counters or the state of pools may have changed. */
   mark(): void {
     const { clock, signal } = this.#parts;
     if (this.#isDue || signal.aborted) return;
@@ -57,17 +57,12 @@ export class PoolStatusWriter {
     signal.addEventListener("abort", cancel, { once: true });
   }
 
-  /**
-   * The annotation stores reservations while their Services are away (docs/decisions/003-what-pools-remember.md). It is
-   * in no manifest, so tools that apply manifests leave it alone.
-   */
   *#wanted() {
-    const { pools, allocator, recorded } = this.#parts;
-    for (const { metadata } of pools.values()) {
-      const use = allocator.poolUse(metadata.name);
-      if (!use) continue;
-      const annotations = { [policyAnnotations.recorded]: recorded(metadata.name) ?? null };
-      yield [metadata.name, { status: poolStatus(use), annotations }] as const;
+    const { pools, allocator, annotations } = this.#parts;
+    for (const object of pools.values()) {
+      const { name } = object.metadata;
+      const use = allocator.poolUse(name);
+      if (use) yield [name, { status: poolStatus(use), annotations: annotations(object, use.pool) }] as const;
     }
   }
 }

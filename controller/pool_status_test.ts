@@ -43,7 +43,7 @@ async function start(stored: { status?: object; annotations?: Record<string, str
   const writer = new PoolStatusWriter({
     ...common,
     pools,
-    recorded: () => recorded.text,
+    annotations: () => ({ "metallb.io/reserved-by-services": recorded.text ?? null }),
     allocator: { poolUse: (name) => (name === "first-pool" ? now : undefined) },
   });
   await clock.advance(0);

@@ -102,7 +102,8 @@ export class ServiceTable {
     const decision = this.#sources.decision(service);
     const view = this.#sources.view(service);
     const isOfOtherClass = decision?.trace.some(({ why }) => why.code === "service.other-class");
-    return view?.type === "LoadBalancer" && decision !== undefined && !isOfOtherClass;
+    const hasAddresses = view?.type === "LoadBalancer" || decision?.external !== undefined;
+    return hasAddresses && decision !== undefined && !isOfOtherClass;
   }
 
   #entry(slot: Slot | undefined): Entry | undefined {

@@ -148,7 +148,7 @@ export class TroubleWatch {
   }
 
   #whyUnannounced(service: string): Reason | undefined {
-    const decision = this.#parts.book.decision(service);
+    const decision = this.#parts.book.announced(service);
     return decision && this.#parts.world.whyUnannounced(decision);
   }
 }

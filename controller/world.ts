@@ -5,7 +5,7 @@ import {
   type AnnouncedService,
   announceBgp,
   type Cluster,
-  electLayer2,
+  electEachAddress,
   type Layer2Election,
   matchingAdvertisements,
   type NodeFacts,
@@ -76,7 +76,7 @@ export class World {
     for (const address of this.#groups.groupOf(service)?.addresses ?? []) this.#elections.delete(address);
     if (this.#spread && this.#spread.size > 0) this.#elections.clear();
     this.#spread = undefined;
-    const touched = this.#groups.set(service, this.#parts.book.decision(service)?.addresses ?? []);
+    const touched = this.#groups.set(service, this.#parts.book.announced(service)?.addresses ?? []);
     touched.add(service);
     for (const neighbour of touched) {
       for (const address of this.#groups.groupOf(neighbour)?.addresses ?? []) this.#elections.delete(address);
@@ -95,7 +95,7 @@ export class World {
   /** Undefined while the Service holds no address. */
   announced(service: string): AnnouncedService | undefined {
     const { book, services, endpoints } = this.#parts;
-    const decision = book.decision(service);
+    const decision = book.announced(service);
     const view = services.get(service);
     if (!view || !decision?.pool || decision.addresses.length === 0) return undefined;
     return {
@@ -112,18 +112,25 @@ export class World {
     const [holder] = this.#groups.holdersOf(address);
     const group = holder === undefined ? undefined : this.#groups.groupOf(holder);
     if (!group) return undefined;
-    const election = this.#elect(group);
-    for (const one of group.addresses) this.#elections.set(one, election);
-    return election;
+    for (const [one, election] of this.#elect(group)) this.#elections.set(one, election);
+    return this.#elections.get(address);
   }
 
-  #elect(group: AddressGroup): Layer2Election {
+  #elect(group: AddressGroup): Map<string, Layer2Election> {
     const { clock } = this.#parts;
     const { services, firstAddress, incumbent } = this.#contest(group);
     const advertisements = this.config.l2Advertisements;
     const spread = this.#spreadPlaces().get(firstAddress);
     const facts = { ...(incumbent !== undefined && { incumbent }), ...(spread && { spread }) };
-    return electLayer2(services, firstAddress, advertisements, this.cluster(), facts, clock.now());
+    return electEachAddress(
+      group.addresses,
+      services,
+      firstAddress,
+      advertisements,
+      this.cluster(),
+      facts,
+      clock.now(),
+    );
   }
 
   /**

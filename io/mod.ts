@@ -40,3 +40,4 @@ export { tcpUnacknowledged } from "./tcp_info.ts";
 export { type ListenOptions, listenTcp, requireTtl, tcpEnds } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";
 export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";
+export { udpPortFilter } from "./udp_port_filter.ts";

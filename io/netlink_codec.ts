@@ -25,6 +25,7 @@ const IFA_ADDRESS = 1;
 const IFA_LOCAL = 2;
 /** Of `ifaddrmsg`. */
 const IFA_F_DADFAILED = 0x08;
+const IFA_F_DEPRECATED = 0x20;
 const IFA_F_TENTATIVE = 0x40;
 const IFF_UP = 0x1;
 const IFF_BROADCAST = 0x2;
@@ -130,9 +131,16 @@ function decodeAddress(body: Uint8Array, isPresent: boolean): LinkEvent | undefi
   const address = bytes && addressFromBytes(bytes);
   if (!address) return undefined;
   const isUnique = ((body[2] as number) & (IFA_F_TENTATIVE | IFA_F_DADFAILED)) === 0;
+  const isDeprecated = ((body[2] as number) & IFA_F_DEPRECATED) !== 0;
   const text = formatAddress(address);
   return isPresent && isUnique
-    ? { type: "address", index, address: text, prefixLength: body[1] as number }
+    ? {
+        type: "address",
+        index,
+        address: text,
+        prefixLength: body[1] as number,
+        ...(isDeprecated && { isDeprecated }),
+      }
     : { type: "address-gone", index, address: text };
 }
 

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { AddressRecord } from "#core/announcement/mod.ts";
+import { dhcpProblems } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, reasonTexts } from "#core/reason/mod.ts";
 import type { SpeakerState } from "./ports.ts";
 
@@ -178,6 +179,14 @@ const interfaces = list(
   4_096,
 );
 
+const dhcpReport = v.object({
+  mac: text,
+  lease: v.exactOptional(v.object({ address: text, server: text, expiresAt: instant })),
+  problem: v.exactOptional(
+    v.object({ code: v.fallback(v.picklist(dhcpProblems), "dhcp.no-answer"), params: v.record(text, text) }),
+  ),
+});
+
 const facts = v.object({
   interfaces: list(v.object({ name: text, connected: list(text, 1_024) }), 1_024),
   isTruncated: v.boolean(),
@@ -252,6 +261,8 @@ const schema = v.object({
   ),
   moves: list(move, movesMax),
   gateways: v.exactOptional(list(text, 64)),
+  prefixes: v.exactOptional(list(v.object({ interface: text, prefix: text }), addressesMax)),
+  dhcp: v.exactOptional(list(dhcpReport, addressesMax)),
   conflicts: v.exactOptional(list(conflict, addressesMax)),
   interfaces: v.exactOptional(interfaces),
   cachedSince: v.exactOptional(instant),

@@ -13,6 +13,7 @@ import type { Clock, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { AnnouncementDriver } from "./announcement_driver.ts";
 import { SpeakerConfiguration } from "./configuration.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
+import type { DhcpPools } from "./dhcp/mod.ts";
 import type { L2Statuses } from "./l2_status/mod.ts";
 import type { Members } from "./members.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
@@ -35,6 +36,7 @@ export interface DecisionParts {
   readonly announcements: AnnouncementDriver;
   readonly statuses: Pick<L2Statuses, "announcedBy" | "onIncumbent">;
   readonly routes: Routes;
+  readonly dhcp: Pick<DhcpPools, "follow">;
   readonly metrics: SpeakerMetrics;
   readonly log: Logger;
   readonly clock: Clock;
@@ -67,6 +69,7 @@ export class Decisions {
   /** For changes that depend on time alone. */
   #cancelDeadline: (() => void) | undefined;
   #backups = "";
+  #knownNodes: readonly NodeFacts[] = [];
 
   constructor(parts: DecisionParts) {
     this.#parts = parts;
@@ -229,7 +232,13 @@ export class Decisions {
       this.#election.setConfig(this.#configuration.read());
       this.#parts.judged(this.issues);
     }
-    if (this.#marks.has("nodes")) this.#election.setNodes(this.#nodes(now));
+    if (this.#marks.has("nodes")) {
+      this.#knownNodes = this.#nodes(now);
+      this.#election.setNodes(this.#knownNodes);
+    }
+    const config = this.#configuration.inForce;
+    if (config && this.#marks.size > 0 && !this.#parts.options.recordOnly)
+      this.#parts.dhcp.follow(config, this.#knownNodes);
     if (isConfigured || this.#marks.has("peers")) this.#applyPeers();
     this.#marks.clear();
   }

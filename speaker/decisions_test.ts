@@ -83,6 +83,7 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   const decisions = new Decisions({
     ...{ ...parts, cluster, announcements },
     options: { nodeName: node, ignoreExcludeLabel: false, recordOnly: false },
+    dhcp: { follow() {} },
     watchPeers() {},
     judged() {},
   });

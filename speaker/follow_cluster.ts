@@ -19,12 +19,15 @@ export function followCluster(
   { node, options, cluster, decisions, announcements }: Parts,
   followSpeakers: () => void,
 ): void {
-  const isOurs = (view: ServiceView) => (view.loadBalancerClass ?? "") === options.loadBalancerClass;
+  // Other types have no class; their external IPs are announced if a pool allows it.
+  const isOurs = (view: ServiceView) =>
+    view.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === options.loadBalancerClass;
   cluster.services.subscribe({
     changed(after, before) {
       decisions.setService(serviceKey(after), isOurs(after) ? after : undefined);
       const [was, is] = [before, after].map((view) => view?.annotations[announcedAgainAnnotation]);
-      if (before && is !== undefined && is !== was) announcements.announceAgain(after.ingress);
+      if (before && is !== undefined && is !== was)
+        announcements.announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
     },
     removed: (before) => decisions.setService(serviceKey(before), undefined),
   });

@@ -10,7 +10,7 @@ import { membersView, ringView } from "./ring_view.ts";
 /** A node cannot fail twice within this time, because it must send a heartbeat in between. */
 const sameVerdictMs = 500;
 
-/** The node and its part in the ring, as last reported by the data plane. For display only; no decision uses it. */
+/** The node and its part in the ring, as last reported by the data plane. */
 export class NodeView {
   readonly #members: Members;
   /** UDP. */
@@ -55,7 +55,7 @@ export class NodeView {
     return ring.verdicts.filter((one) => !isKnown(one)).length;
   }
 
-  state(): Pick<SpeakerState, "interfaces" | "gateways" | "facts" | "ring" | "members"> {
+  state(): Pick<SpeakerState, "interfaces" | "gateways" | "prefixes" | "facts" | "ring" | "members"> {
     const [ring, members] = [this.#ring, this.#members.list()];
     return {
       interfaces: this.#interfaces.map(({ name, mac, isUsable, unusable, addresses }) => ({
@@ -65,6 +65,9 @@ export class NodeView {
         addresses,
         ...(unusable !== undefined && { unusable }),
       })),
+      prefixes: this.#interfaces.flatMap(({ name, prefixes = [] }) =>
+        prefixes.map((prefix) => ({ interface: name, prefix })),
+      ),
       gateways: this.#gateways,
       members: membersView(members, ring),
       ...(this.#facts && { facts: factsView(this.#facts) }),

@@ -20,6 +20,7 @@ import { BgpSpeaker } from "./bgp/mod.ts";
 import { type BgpStatuses, openBgpStatuses } from "./bgp_status/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
 import { Decisions } from "./decisions.ts";
+import { DhcpPools } from "./dhcp/mod.ts";
 import { SpeakerEvents } from "./events.ts";
 import { L2Statuses } from "./l2_status/mod.ts";
 import { type MemberlistBridge, openMemberlist } from "./memberlist_bridge.ts";
@@ -70,6 +71,7 @@ interface Deciding {
   readonly statuses: L2Statuses;
   readonly announcements: AnnouncementDriver;
   readonly decisions: Decisions;
+  readonly dhcp: DhcpPools;
 }
 
 /** All parts of a speaker. */
@@ -99,7 +101,7 @@ export async function openParts(
   const sessions = openSessions(connected);
   const view = new NodeView(members, options.memberlistPort + 1);
   connected.metrics.follow({ ...connected, ...sessions, view });
-  const deciding = openDecisions(connected, sessions);
+  const deciding = openDecisions(connected, sessions, view);
   const membersChanged = ({ isBack, isDecisive }: { isBack: boolean; isDecisive: boolean }) => {
     if (isDecisive) deciding.decisions.mark("nodes", ...(isBack ? (["announcement"] as const) : []));
     changed();
@@ -155,7 +157,7 @@ function openSessions({ dataPlane, ...connected }: Connected): Sessions {
 }
 
 /** Opens the parts that decide and those that apply the decisions. */
-function openDecisions(connected: Connected, { routes, bfd }: Sessions): Deciding {
+function openDecisions(connected: Connected, { routes, bfd }: Sessions, view: NodeView): Deciding {
   const { node, options, client, namespace, cluster, recorder, clock } = connected;
   const { podName } = options;
   const statuses = new L2Statuses({
@@ -172,10 +174,11 @@ function openDecisions(connected: Connected, { routes, bfd }: Sessions): Decidin
   });
   const component = { type: "speaker", node } as const;
   const configurationState = new ConfigurationStateWriter({ ...connected, component, podName });
+  const dhcp = new DhcpPools({ ...connected, interfaces: () => view.interfaces });
   const decisions = new Decisions({
-    ...{ ...connected, announcements, statuses, routes },
+    ...{ ...connected, announcements, statuses, routes, dhcp },
     watchPeers: (peers, profiles) => bfd.setPeers(peers, profiles),
     judged: (issues) => configurationState.report(configVerdict(cluster, issues, configKinds)),
   });
-  return { statuses, announcements, decisions };
+  return { statuses, announcements, decisions, dhcp };
 }

@@ -99,7 +99,7 @@ class Speaker {
   /** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
   async leave(): Promise<void> {
     const { dataPlane, members, bgp, bfd, memberlist, recorder } = this.#parts;
-    for (const part of ["decisions", "announcements", "metrics"] as const) this.#parts[part].stop();
+    for (const part of ["decisions", "announcements", "dhcp", "metrics"] as const) this.#parts[part].stop();
     const canHandOver = members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
     // Routers may take the end of BFD for a failure, so it ends after BGP.
     const bfdMs = bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
@@ -128,6 +128,7 @@ class Speaker {
       ...record.state(),
       sessions: bgp.sessionsWithRoutes(),
       bfd: bfd.list(),
+      dhcp: this.#parts.dhcp.reports(),
       ...view.state(),
       issues: [...decisions.issues],
       ...contactState(contact),

@@ -2,10 +2,13 @@ import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import {
+  interfacesAnnotation,
   l2PolicyAnnotations,
   nodeAnnotations,
   peerAnnotations,
   policyAnnotations,
+  serviceAnnotations,
+  sourceAnnotations,
 } from "#core/config/mod.ts";
 
 /** Allowed imports between folders, as ARCHITECTURE.md draws them. A folder may always import itself. */
@@ -38,6 +41,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   l2: ["net", "bytes"],
   bgp: ["net", "bytes"],
   bfd: ["net", "bytes"],
+  dhcp: ["net", "bytes"],
   membership: ["net", "bytes", "duration"],
 };
 
@@ -58,6 +62,7 @@ const speakerArrows: Readonly<Record<string, readonly string[]>> = {
   bgp: [],
   bgp_status: [],
   data_plane: [],
+  dhcp: [],
   gossip: [],
   l2_status: [],
 };
@@ -241,7 +246,15 @@ describe("the docs", () => {
     const root = join(import.meta.dir, "..");
     const paths = [...new Bun.Glob(pages).scanSync(root)];
     const texts = await Promise.all(paths.map((path) => Bun.file(join(root, path)).text()));
-    const tables = [policyAnnotations, l2PolicyAnnotations, peerAnnotations, nodeAnnotations];
+    const tables = [
+      policyAnnotations,
+      l2PolicyAnnotations,
+      peerAnnotations,
+      nodeAnnotations,
+      sourceAnnotations,
+      serviceAnnotations,
+      { interfacesAnnotation },
+    ];
     const names = tables.flatMap((table): string[] => Object.values(table));
     expect(names.filter((name) => !texts.some((text) => text.includes(`\`${name}\``)))).toEqual([]);
   });

@@ -21,6 +21,8 @@ const packages = [
   { name: "arp-scan", program: "arp-scan", use: "ARP tests" },
   { name: "python3-scapy", program: "scapy3", use: "tests that send malformed frames" },
   { name: "ndisc6", program: "ndisc6", use: "NDP tests" },
+  { name: "dnsmasq-base", program: "dnsmasq", use: "DHCP tests" },
+  { name: "kea-dhcp4-server", program: "kea-dhcp4", use: "DHCP tests" },
   { name: "keepalived", program: "keepalived", use: "the failover benchmark, to be compared with" },
   { name: "tcpdump", program: "tcpdump", use: "tests that look at frames" },
   { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },

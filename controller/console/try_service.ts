@@ -37,7 +37,7 @@ export function tryService(text: string, podNodes: readonly string[], parts: Par
     (nodeName, index): EndpointView => ({ addresses: [`pod-${index}`], nodeName, canServe: true }),
   );
   const { book, world } = changePreview.withService(service, endpoints);
-  const decision = book.decision(key);
+  const decision = book.announced(key);
   const { addresses = [], pool, pending } = decision ?? {};
   const [address] = addresses;
   const election =

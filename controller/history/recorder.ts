@@ -1,5 +1,6 @@
 import type { HistoryEntry } from "#core/announcement/mod.ts";
 import type { ConfigResources, Resource } from "#core/config/mod.ts";
+import { poolStateAnnotations } from "#core/config/mod.ts";
 import type { Decision } from "#core/service/mod.ts";
 import type { Clock, Logger, VersionedService } from "#k8s/mod.ts";
 import type { HistoryKind, HistorySubject, SpeakerState } from "#server/ports.ts";
@@ -315,7 +316,10 @@ function addressIn({ subjects }: Recorded): string | undefined {
 function isSame(a: Resource, b: Resource): boolean {
   const contentOf = ({ metadata: { labels, annotations }, spec }: Resource) => ({
     labels,
-    annotations,
+    // A renewed lease is no change of the configuration.
+    annotations: Object.entries(annotations ?? {})
+      .filter(([name]) => !poolStateAnnotations.includes(name))
+      .sort(),
     spec,
   });
   return Bun.deepEquals(contentOf(a), contentOf(b));

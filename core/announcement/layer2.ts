@@ -1,4 +1,5 @@
 import type { Family } from "#core/net/mod.ts";
+import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
 import {
@@ -302,7 +303,9 @@ function isUnreplaced({ state, sentAt, arrival }: Layer2Address): boolean {
 function judged(is: Layer2Address, situation: NodeSituation, actions: readonly Layer2Action[] = []): Step {
   const { interfaces, now, node } = situation;
   const usable = interfaces?.filter(({ families }) => families.includes(is.family));
-  const carrying = usable?.filter(({ name }) => is.allowed.length === 0 || is.allowed.includes(name));
+  const carrying = usable?.filter(
+    ({ name }) => is.allowed.length === 0 || matchesInterface(is.allowed, name),
+  );
   const sentOn = carrying
     ? is.sentOn.filter((on) => carrying.some(({ name, mac }) => name === on.name && mac === on.mac))
     : is.sentOn;

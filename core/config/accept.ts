@@ -139,7 +139,11 @@ export function isSameContent(a: Resource, b: Resource): boolean {
   return a === b || contentOf(a) === contentOf(b);
 }
 
-const written: ReadonlySet<string> = new Set([rejectedAnnotation, policyAnnotations.recorded]);
+const written: ReadonlySet<string> = new Set([
+  rejectedAnnotation,
+  policyAnnotations.recorded,
+  policyAnnotations.announcedExternal,
+]);
 
 function contentOf({ metadata: { labels = {}, annotations = {} }, spec }: Resource): string {
   const own = Object.entries(annotations).filter(

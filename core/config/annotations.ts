@@ -1,16 +1,26 @@
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
-import { l2PolicyAnnotations } from "./l2_policy.ts";
+import { interfacesAnnotation, l2PolicyAnnotations } from "./l2_policy.ts";
 import { nodeAnnotations } from "./node_overrides.ts";
 import { peerAnnotations } from "./peer_annotations.ts";
 import { policyAnnotations } from "./pool_policy.ts";
+import { sourceAnnotations } from "./pool_source.ts";
 import { rejectedAnnotation } from "./rejected_mark.ts";
+import { serviceAnnotations, wrongValues } from "./service_annotations.ts";
 
 const prefix = "metallb.io/";
 /** Used before MetalLB 0.15. */
 const formerPrefix = "metallb.universe.tf/";
 
 const onConfiguration = [rejectedAnnotation];
+
+/** The annotations in which the controller stores the state of a pool. */
+export const poolStateAnnotations: readonly string[] = [
+  policyAnnotations.recorded,
+  policyAnnotations.announcedExternal,
+  sourceAnnotations.currentPrefix,
+  sourceAnnotations.leases,
+];
 
 /**
  * Every annotation that this product uses, by the kind of object. Users write the first ones; the product writes those
@@ -24,7 +34,7 @@ const annotations: Readonly<
       "metallb.io/loadBalancerIPs",
       "metallb.io/address-pool",
       "metallb.io/allow-shared-ip",
-      "metallb.io/reserve",
+      ...Object.values(serviceAnnotations),
     ],
     written: [
       "metallb.io/ip-allocated-from-pool",
@@ -35,10 +45,15 @@ const annotations: Readonly<
   },
   Node: { read: ["metallb.io/drain", ...Object.values(nodeAnnotations)], written: [] },
   IPAddressPool: {
-    read: Object.values(policyAnnotations).filter((name) => name !== policyAnnotations.recorded),
-    written: [policyAnnotations.recorded, ...onConfiguration],
+    read: Object.values({ ...policyAnnotations, ...sourceAnnotations }).filter(
+      (name) => !poolStateAnnotations.includes(name),
+    ),
+    written: [...poolStateAnnotations, ...onConfiguration],
   },
-  L2Advertisement: { read: Object.values(l2PolicyAnnotations), written: onConfiguration },
+  L2Advertisement: {
+    read: [...Object.values(l2PolicyAnnotations), interfacesAnnotation],
+    written: onConfiguration,
+  },
   BGPPeer: {
     read: Object.values(peerAnnotations),
     written: ["metallb.io/v1beta1-spec", "metallb.io/v1beta2-spec", ...onConfiguration],
@@ -67,7 +82,7 @@ const foreign: Readonly<Record<string, string>> = {
   "purelb.io/service-group": "metallb.io/address-pool",
 };
 
-/** An annotation with MetalLB's prefix that does not exist for the kind: probably misspelt. */
+/** An annotation without effect: its name is probably misspelt, or a Service has it with a wrong value. */
 export interface UnknownAnnotation {
   readonly name: string;
   readonly why: Reason;
@@ -84,7 +99,9 @@ export function unknownAnnotations(
     .filter((name) => !known.read.includes(name) && !known.written.includes(name))
     .filter((name) => kind !== "Service" || !former.has(name))
     .map((name) => ({ name, why: whyUnknown(kind, name, known.read) }));
-  return kind === "Service" ? [...misspelt, ...foreignAnnotations(written)] : misspelt;
+  return kind === "Service"
+    ? [...misspelt, ...foreignAnnotations(written), ...wrongValues(written)]
+    : misspelt;
 }
 
 /** A Service may use two load balancers, so there is no warning if it has the annotations of both. */

@@ -8,6 +8,7 @@ import {
 import { reason } from "#core/reason/mod.ts";
 import type { Report } from "./field_reader.ts";
 import { selectsPool } from "./parse_advertisement.ts";
+import { rangeInPrefix } from "./pool_prefix.ts";
 import { RangeClaims } from "./range_claims.ts";
 import { matchesAnySelector } from "./selector.ts";
 import type { BgpAdvertisement, BgpPeer, LabelSelector, NodeLabels, Pool } from "./types.ts";
@@ -22,6 +23,8 @@ const localPrefUnset = 100;
 export class ObjectsInForce {
   readonly #nodes: readonly NodeLabels[] | undefined;
   readonly #claims = new RangeClaims();
+  /** By the interface that pools take their prefix from: their host parts end up in the same prefix. */
+  readonly #hostParts = new Map<string, RangeClaims>();
   readonly #pools = new Map<string, Pool>();
   /** BGPAdvertisements by the pools that they name. */
   readonly #adsByPoolName = new Map<string, BgpAdvertisement[]>();
@@ -39,10 +42,17 @@ export class ObjectsInForce {
   addPool(pool: Pool): void {
     this.#pools.set(pool.name, pool);
     this.#claims.add(pool);
+    if (!pool.prefix) return;
+    const hostParts =
+      this.#hostParts.get(pool.prefix.interface) ??
+      new RangeClaims((range) => (isIpv6(range) ? rangeInPrefix(range, undefined) : undefined));
+    hostParts.add(pool);
+    this.#hostParts.set(pool.prefix.interface, hostParts);
   }
 
   checkPool(pool: Pool, report: Report): void {
     this.#claims.check(pool, report);
+    if (pool.prefix) this.#hostParts.get(pool.prefix.interface)?.checkAgainstOthers(pool, report);
     const ads = [...(this.#adsByPoolName.get(pool.name) ?? []), ...this.#selectingAds].filter((ad) =>
       selectsPool(ad, pool),
     );
@@ -228,6 +238,10 @@ interface TooShort {
 /** An aggregate shorter than the pool's own prefixes would announce addresses outside the pool. */
 function tooShort(ad: BgpAdvertisement, pool: Pool): TooShort[] {
   if (ad.aggregationLength === 32 && ad.aggregationLengthV6 === 128) return [];
+  if (pool.dhcp && ad.aggregationLength < 32) {
+    const length = ad.aggregationLength;
+    return [{ index: 0, field: "aggregationLength", length, prefix: "DHCP /32", shortest: 32, longest: 32 }];
+  }
   return pool.ranges.flatMap((range, index) => {
     const [field, longest] = isIpv6(range)
       ? (["aggregationLengthV6", 128] as const)
@@ -246,10 +260,10 @@ function describe(range: AddressRange, shortest: string): string {
 }
 
 /** Prefixes of different lengths are different routes; in a dual-stack pool both lengths must differ. */
-function lengthsDiffer(a: BgpAdvertisement, b: BgpAdvertisement, { ranges }: Pool): boolean {
+function lengthsDiffer(a: BgpAdvertisement, b: BgpAdvertisement, { ranges, dhcp }: Pool): boolean {
   const differs4 = a.aggregationLength !== b.aggregationLength;
   const differs6 = a.aggregationLengthV6 !== b.aggregationLengthV6;
-  return (differs4 || ranges.every(isIpv6)) && (differs6 || !ranges.some(isIpv6));
+  return (differs4 || (!dhcp && ranges.every(isIpv6))) && (differs6 || !ranges.some(isIpv6));
 }
 
 function firstClash<T>(all: readonly T[], clash: (a: T, b: T) => boolean): [T, T] | undefined {

@@ -1,4 +1,5 @@
 import { formatDuration, parseDuration } from "#core/duration/mod.ts";
+import { isInterfacePattern } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { quote, type Report } from "./field_reader.ts";
 import { parseFlag } from "./flag.ts";
@@ -92,4 +93,35 @@ function endpointDelayMs({ text, reject }: PolicyText): number {
   const most = formatDuration(endpointDelayMsMax);
   reject("endpoint-delay-malformed", reason("rule.endpoint-delay-malformed", { text: quote(text), most }));
   return 0;
+}
+
+/** Patterns of interface names, separated by commas. Unlike the policy it applies whatever the other speakers are. */
+export const interfacesAnnotation = "metallb.io/interfaces";
+
+const patternsMax = 32;
+
+/** Undefined without the annotation. An empty one is rejected, because it would mean every interface. */
+export function parseInterfacePatterns(
+  annotations: Readonly<Record<string, string>>,
+  report: Report,
+): string[] | undefined {
+  const text = annotations[interfacesAnnotation];
+  if (text === undefined) return undefined;
+  const reject = (why: Reason) =>
+    report(`metadata.annotations["${interfacesAnnotation}"]`, "advertisement.interface-pattern", why);
+  const patterns = [
+    ...new Set(
+      String(text)
+        .split(/[\s,]+/)
+        .filter(Boolean),
+    ),
+  ];
+  if (patterns.length === 0 || patterns.length > patternsMax) {
+    reject(reason("rule.interface-patterns-count", { count: patterns.length, most: patternsMax }));
+    return undefined;
+  }
+  for (const pattern of patterns) {
+    if (!isInterfacePattern(pattern)) reject(reason("rule.interface-pattern", { text: quote(pattern) }));
+  }
+  return patterns;
 }

@@ -7,4 +7,8 @@ export const limits = {
   objectsMax: 10_000,
   /** In `spec.addresses` of one IPAddressPool. */
   rangesMax: 10_000,
+  /** Of one pool with `metallb.io/dhcp`. They are stored in an annotation, and all of these may have 256 KiB. */
+  leasesMax: 400,
+  /** The highest value of `metallb.io/addresses`. */
+  addressesPerFamilyMax: 16,
 } as const;

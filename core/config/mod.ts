@@ -12,14 +12,27 @@
  * rules to the admission of one object.
  */
 
-export { isFormerAnnotation, type UnknownAnnotation, unknownAnnotations } from "./annotations.ts";
+export {
+  isFormerAnnotation,
+  poolStateAnnotations,
+  type UnknownAnnotation,
+  unknownAnnotations,
+} from "./annotations.ts";
 export { parseFlag } from "./flag.ts";
 export { listOfKind } from "./kinds.ts";
-export { type L2Policy, l2PolicyAnnotations } from "./l2_policy.ts";
+export { interfacesAnnotation, type L2Policy, l2PolicyAnnotations } from "./l2_policy.ts";
+export { limits } from "./limits.ts";
 export { annotationFindings, type ConfigFinding, type LintFacts, lint } from "./lint/mod.ts";
 export { type NodeOverrides, nodeAnnotations, overridePeers } from "./node_overrides.ts";
 export { parseConfig } from "./parse_config.ts";
 export { peerAnnotations } from "./peer_annotations.ts";
+export {
+  type DhcpLease,
+  type DhcpRecord,
+  type DhcpRecords,
+  dhcpProblems,
+  formatDhcpRecords,
+} from "./pool_leases.ts";
 export {
   formatReservations,
   type NamespaceQuota,
@@ -27,10 +40,13 @@ export {
   policyAnnotations,
   type Reservation,
 } from "./pool_policy.ts";
+export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
+export { isUnresolved, leaseReservations, sourceAnnotations, usableRanges } from "./pool_source.ts";
 export { whyNoAddress } from "./range_text.ts";
 export { formatMark, rejectedAnnotation } from "./rejected_mark.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
+export { addressCount, serviceAnnotations } from "./service_annotations.ts";
 export type * from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";
 export { VanishedObjects } from "./vanished_objects.ts";

@@ -1,7 +1,7 @@
 import { reason } from "#core/reason/mod.ts";
 import { parseCommunity } from "./community.ts";
 import type { FieldReader } from "./field_reader.ts";
-import { parseL2Policy } from "./l2_policy.ts";
+import { parseInterfacePatterns, parseL2Policy } from "./l2_policy.ts";
 import { originOf, setOrigin } from "./origins.ts";
 import { parseSelector, parseSelectors } from "./parse_selector.ts";
 import { matchesAnySelector } from "./selector.ts";
@@ -13,10 +13,12 @@ const localPrefMax = 0x7fff_ffff;
 /** `pools` is empty until {@link withPools}. */
 export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource): L2Advertisement {
   const policy = parseL2Policy(metadata.annotations ?? {}, spec.report);
+  const interfacePatterns = parseInterfacePatterns(metadata.annotations ?? {}, spec.report);
   return {
     name: metadata.name,
     ...parseSelection(spec),
     interfaces: spec.texts("interfaces"),
+    ...(interfacePatterns && { interfacePatterns }),
     preferredNodeSelectors: spec.objects("preferredNodeSelectors").map((entry) => {
       const weight = entry.integer("weight", 1, 100);
       for (const field of ["weight", "preference"]) {

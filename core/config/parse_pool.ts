@@ -3,12 +3,17 @@ import type { FieldReader } from "./field_reader.ts";
 import { limits } from "./limits.ts";
 import { parseSelectors } from "./parse_selector.ts";
 import { parsePoolPolicy } from "./pool_policy.ts";
+import { parseSource, sourceAnnotations } from "./pool_source.ts";
 import { parseRange } from "./range_text.ts";
 import type { Pool, Resource, ServiceAllocation } from "./types.ts";
 
 export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
   const addresses = spec.texts("addresses");
-  if (addresses.length === 0) {
+  const { annotations = {} } = metadata;
+  if (annotations[sourceAnnotations.dhcp] !== undefined) {
+    if (addresses.length > 0)
+      spec.report(spec.at("addresses"), "pool.dhcp-with-ranges", reason("rule.dhcp-with-ranges"));
+  } else if (addresses.length === 0) {
     const sentence = reason("rule.pool-empty");
     spec.report(spec.at("addresses"), "pool.empty", sentence);
   }
@@ -25,11 +30,12 @@ export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
     spec.report(`${spec.at("addresses")}[${index}]`, "pool.range-malformed", range);
     return [];
   });
-  const policy = parsePoolPolicy(metadata.annotations ?? {}, ranges, spec.report);
+  const source = parseSource(spec, annotations, ranges);
+  const policy = parsePoolPolicy(annotations, source, spec.report);
   return {
     name: metadata.name,
     labels: metadata.labels ?? {},
-    ranges,
+    ...source,
     autoAssign: spec.flag("autoAssign", true),
     avoidBuggyIPs: spec.flag("avoidBuggyIPs", false),
     ...(spec.has("serviceAllocation") && {

@@ -11,6 +11,8 @@ import {
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { quote, type Report } from "./field_reader.ts";
+import { parseFlag } from "./flag.ts";
+import { inPrefix, type PrefixSource } from "./pool_prefix.ts";
 import { parseRange } from "./range_text.ts";
 
 /**
@@ -24,6 +26,9 @@ import { parseRange } from "./range_text.ts";
  * | `metallb.io/reuse-after` | a Go duration such as `10m`, up to `168h` | how long a released address stays unused. A Service of the same namespace and name can get it back at once |
  * | `metallb.io/quota-per-namespace` | `10`, or `team-a=10,team-b=0,*=5` | how many addresses of the pool one namespace may hold; a shared address counts once in each namespace |
  * | `metallb.io/on-removal` | `keep` or `release` | whether Services keep an address that leaves the pool because the pool shrinks or is deleted. Default: release, as in MetalLB 0.14.2 and later |
+ * | `metallb.io/external-ips` | `announce` or `ignore` | whether addresses of the pool in `spec.externalIPs` of Services that it serves are announced |
+ * | `metallb.io/ignore-load-balancer-ip` | `true` or `false` | `spec.loadBalancerIP` of the pool's Services has no effect |
+ * | `metallb.io/announced-external-ips` | as `reservations`; written by the controller | the external IPs that speakers announce. It is on the pool, where the owner of a Service cannot write |
  * | `metallb.io/reserved-by-services` | as `reservations`; written by the controller | the current or last addresses of Services with `metallb.io/reserve: "true"`. Delete an entry to end its reservation |
  */
 export const policyAnnotations = {
@@ -32,6 +37,9 @@ export const policyAnnotations = {
   reuseAfter: "metallb.io/reuse-after",
   quota: "metallb.io/quota-per-namespace",
   onRemoval: "metallb.io/on-removal",
+  externalIps: "metallb.io/external-ips",
+  ignoreLoadBalancerIp: "metallb.io/ignore-load-balancer-ip",
+  announcedExternal: "metallb.io/announced-external-ips",
   recorded: "metallb.io/reserved-by-services",
 } as const;
 
@@ -44,8 +52,12 @@ export interface PoolPolicy {
   /** 0 means at once. */
   readonly reuseAfterMs: number;
   readonly quota?: NamespaceQuota;
-  /** Undefined means release, except for the last of all pools: see ServiceBook. */
+  /** Undefined means release. */
   readonly onRemoval?: "keep" | "release";
+  readonly ignoresLoadBalancerIp?: true;
+  readonly announcesExternalIps?: true;
+  /** The external IPs that the controller has allowed; absent unless the pool announces them. */
+  readonly announcedExternal?: readonly Reservation[];
 }
 
 export interface Reservation {
@@ -68,24 +80,35 @@ const reuseAfterMsMax = 168 * 3_600_000;
 
 type Annotations = Readonly<Record<string, string>>;
 
+interface PoolRanges {
+  readonly ranges: readonly AddressRange[];
+  /** If it is set, only the host part of an IPv6 address in an annotation counts. */
+  readonly prefix?: PrefixSource;
+}
+
 /** Undefined without such annotations. */
 export function parsePoolPolicy(
   annotations: Annotations,
-  ranges: readonly AddressRange[],
+  pool: PoolRanges,
   report: Report,
 ): PoolPolicy | undefined {
   if (!Object.values(policyAnnotations).some((name) => annotations[name] !== undefined)) return undefined;
-  const reader = new PolicyReader(annotations, ranges, report);
+  const reader = new PolicyReader(annotations, pool, report);
   const quota = reader.quota();
   const onRemoval = reader.onRemoval();
   const excluded = reader.excluded();
   return {
     excluded,
     reservations: reader.reservations(excluded),
-    recorded: reader.recorded(),
+    recorded: reader.recorded("recorded"),
     reuseAfterMs: reader.reuseAfterMs(),
     ...(quota && { quota }),
     ...(onRemoval && { onRemoval }),
+    ...(reader.ignoresLoadBalancerIp() && { ignoresLoadBalancerIp: true }),
+    ...(reader.announcesExternalIps() && {
+      announcesExternalIps: true,
+      announcedExternal: reader.recorded("announcedExternal"),
+    }),
   };
 }
 
@@ -103,8 +126,10 @@ class PolicyReader {
   /** All addresses of the pool. */
   readonly #all: readonly AddressRange[];
   readonly #report: Report;
+  readonly #placed: (address: IpAddress) => IpAddress;
 
-  constructor(annotations: Annotations, ranges: readonly AddressRange[], report: Report) {
+  constructor(annotations: Annotations, { ranges, prefix }: PoolRanges, report: Report) {
+    this.#placed = (address) => (prefix ? inPrefix(address, prefix.state?.current) : address);
     this.#annotations = annotations;
     this.#ranges = ranges;
     this.#all = merged(ranges);
@@ -115,7 +140,9 @@ class PolicyReader {
     const found: AddressRange[] = [];
     for (const text of split(this.#text("exclude"), /[,\n]/)) {
       const single = parseAddress(text);
-      const range = single ? { first: single, last: single } : parseRange(text);
+      const read = single ? { first: single, last: single } : parseRange(text);
+      const range =
+        "code" in read ? read : { first: this.#placed(read.first), last: this.#placed(read.last) };
       if ("code" in range) this.#issue("exclude", "exclude-malformed", range);
       else if (meets(this.#all, range)) found.push(range);
       else {
@@ -129,7 +156,7 @@ class PolicyReader {
   reservations(excluded: readonly AddressRange[]): Reservation[] {
     const reservations = new Map<string, Reservation>();
     for (const text of entries(this.#text("reservations"))) {
-      const reservation = parseReservation(text);
+      const reservation = parseReservation(text, this.#placed, 1);
       if ("code" in reservation) {
         this.#issue("reservations", "reservation-malformed", reservation);
         continue;
@@ -162,10 +189,10 @@ class PolicyReader {
    * The controller's own annotation rejects nothing: entries that no longer fit the pool are dropped, and the
    * annotation is rewritten.
    */
-  recorded(): Reservation[] {
+  recorded(name: "recorded" | "announcedExternal"): Reservation[] {
     const byService = new Map<string, Reservation>();
-    for (const text of entries(this.#text("recorded"))) {
-      const reservation = parseReservation(text);
+    for (const text of entries(this.#text(name))) {
+      const reservation = parseReservation(text, this.#placed, Number.POSITIVE_INFINITY);
       if ("code" in reservation) continue;
       const addresses = reservation.addresses.filter((address) => this.#has(address));
       if (addresses.length > 0) byService.set(reservation.service, { ...reservation, addresses });
@@ -215,6 +242,31 @@ class PolicyReader {
         reason("rule.on-removal-unknown", { text: quote(text) }),
       );
     return undefined;
+  }
+
+  ignoresLoadBalancerIp(): boolean {
+    const text = this.#text("ignoreLoadBalancerIp");
+    const flag = parseFlag(text);
+    if (flag === undefined) {
+      this.#issue(
+        "ignoreLoadBalancerIp",
+        "flag-malformed",
+        reason("rule.flag-malformed", { text: quote(text) }),
+      );
+    }
+    return flag ?? false;
+  }
+
+  announcesExternalIps(): boolean {
+    const text = this.#text("externalIps").trim().toLowerCase();
+    if (!["", "announce", "ignore"].includes(text)) {
+      this.#issue(
+        "externalIps",
+        "external-ips-unknown",
+        reason("rule.external-ips-unknown", { text: quote(text) }),
+      );
+    }
+    return text === "announce";
   }
 
   #text(name: keyof typeof policyAnnotations): string {
@@ -267,17 +319,21 @@ const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const entryForm = new RegExp(`^(${label}/${label})=(.+)$`);
 
 /** Returns the reservation, or the fault in the text. */
-function parseReservation(text: string): Reservation | Reason {
+function parseReservation(
+  text: string,
+  placed: (address: IpAddress) => IpAddress,
+  perFamilyMax: number,
+): Reservation | Reason {
   const [, service, , , listed = ""] = entryForm.exec(text) ?? [];
   if (service === undefined) return reason("rule.reservation-malformed", { text: quote(text) });
   const addresses: IpAddress[] = [];
   for (const part of listed.split(",")) {
     const address = parseAddress(part);
     if (!address) return reason("rule.reservation-address", { text: quote(text), part: quote(part) });
-    if (addresses.some(({ family }) => family === address.family)) {
+    if (addresses.filter(({ family }) => family === address.family).length >= perFamilyMax) {
       return reason("rule.reservation-family", { text: quote(text) });
     }
-    addresses.push(address);
+    addresses.push(placed(address));
   }
   return { service, addresses: addresses.sort(compareAddress) };
 }

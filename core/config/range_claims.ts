@@ -8,6 +8,7 @@ import {
 } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { Report } from "./field_reader.ts";
+import { isHostPart } from "./pool_prefix.ts";
 import type { Pool } from "./types.ts";
 
 export interface RangeClaim {
@@ -17,14 +18,25 @@ export interface RangeClaim {
   readonly index: number;
 }
 
+/** What a range of a pool claims; undefined for nothing. */
+type ClaimedRange = (range: AddressRange, pool: Pool) => AddressRange | undefined;
+
 /**
  * The ranges of all pools. They never overlap, so they can be sorted and searched by bisection.
  */
 export class RangeClaims {
   #ascending: RangeClaim[] = [];
+  readonly #claimed: ClaimedRange;
+
+  /** By default host parts without a prefix claim nothing. */
+  constructor(
+    claimed: ClaimedRange = (range, pool) => (pool.prefix && isHostPart(range.last) ? undefined : range),
+  ) {
+    this.#claimed = claimed;
+  }
 
   add(pool: Pool): void {
-    for (const [index, range] of pool.ranges.entries()) {
+    for (const { index, range } of this.#claimsOf(pool)) {
       this.#ascending.splice(this.#firstFrom(range.first), 0, { range, pool: pool.name, index });
     }
   }
@@ -53,7 +65,11 @@ export class RangeClaims {
       }
       if (!widest || compareAddress(entry.range.last, widest.range.last) > 0) widest = entry;
     }
-    for (const [index, range] of pool.ranges.entries()) {
+    this.checkAgainstOthers(pool, report);
+  }
+
+  checkAgainstOthers(pool: Pool, report: Report): void {
+    for (const { index, range } of this.#claimsOf(pool)) {
       const other = this.overlapping(range);
       if (!other) continue;
       report(
@@ -73,6 +89,13 @@ export class RangeClaims {
   overlapping(range: AddressRange): RangeClaim | undefined {
     const claim = this.#ascending[this.#firstFrom(range.first)];
     return claim && rangesOverlap(claim.range, range) ? claim : undefined;
+  }
+
+  *#claimsOf(pool: Pool): Generator<{ index: number; range: AddressRange }> {
+    for (const [index, written] of pool.ranges.entries()) {
+      const range = this.#claimed(written, pool);
+      if (range) yield { index, range };
+    }
   }
 
   /** Index of the first claim that ends at the address or after it. */

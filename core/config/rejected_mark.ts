@@ -1,6 +1,7 @@
 import { annotationsBytesMax } from "#core/schema/mod.ts";
 import { listOfKind } from "./kinds.ts";
 import { originOf } from "./origins.ts";
+import { readStored, textsOf } from "./stored_json.ts";
 import type { Config, Resource } from "./types.ts";
 
 /**
@@ -18,16 +19,7 @@ export interface RejectedMark {
 }
 
 export function readMark({ kind, metadata }: Resource): RejectedMark | undefined {
-  const text = metadata.annotations?.[rejectedAnnotation];
-  if (text === undefined) return undefined;
-  let mark: unknown;
-  try {
-    mark = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof mark !== "object" || mark === null) return undefined;
-  const { generation, inForce } = mark as { generation?: unknown; inForce?: unknown };
+  const { generation, inForce } = readStored(metadata.annotations?.[rejectedAnnotation]) ?? {};
   if (typeof generation !== "number") return undefined;
   if (typeof inForce !== "object" || inForce === null) return { generation };
   const { spec, labels, annotations } = inForce as Readonly<Record<string, unknown>>;
@@ -35,7 +27,7 @@ export function readMark({ kind, metadata }: Resource): RejectedMark | undefined
     generation,
     inForce: {
       kind,
-      metadata: { name: metadata.name, labels: texts(labels), annotations: texts(annotations) },
+      metadata: { name: metadata.name, labels: textsOf(labels), annotations: textsOf(annotations) },
       spec,
     },
   };
@@ -76,9 +68,4 @@ function ownAnnotations(annotations: Readonly<Record<string, string>> = {}): Rec
     ([name]) => name.startsWith("metallb.io/") && name !== rejectedAnnotation,
   );
   return Object.fromEntries(own);
-}
-
-function texts(value: unknown): Record<string, string> {
-  if (typeof value !== "object" || value === null) return {};
-  return Object.fromEntries(Object.entries(value).filter(([, text]) => typeof text === "string"));
 }

@@ -1,7 +1,9 @@
 import type { AddressRange, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { L2Policy } from "./l2_policy.ts";
+import type { DhcpSource } from "./pool_leases.ts";
 import type { PoolPolicy } from "./pool_policy.ts";
+import type { PrefixSource } from "./pool_prefix.ts";
 
 /** A metallb.io object as the API server stores it; other fields are ignored. */
 export interface Resource {
@@ -89,8 +91,10 @@ export interface ServiceAllocation {
 export interface Pool {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** In the order of declaration. */
+  /** In the order of declaration. With `prefix` they are in the current prefix; with `dhcp` there is one for each lease. */
   readonly ranges: readonly AddressRange[];
+  readonly prefix?: PrefixSource;
+  readonly dhcp?: DhcpSource;
   readonly autoAssign: boolean;
   readonly avoidBuggyIPs: boolean;
   readonly serviceAllocation?: ServiceAllocation;
@@ -112,8 +116,10 @@ interface Advertisement {
 }
 
 export interface L2Advertisement extends Advertisement {
-  /** Exact interface names; an empty list means all. */
+  /** Exact interface names. Without any, and without patterns, all interfaces are used. */
   readonly interfaces: readonly string[];
+  /** `metallb.io/interfaces`: further interfaces, as `matchesInterface` takes them. */
+  readonly interfacePatterns?: readonly string[];
   readonly preferredNodeSelectors: readonly { readonly weight: number; readonly preference: LabelSelector }[];
   /** Absent without such annotations. */
   readonly policy?: L2Policy;

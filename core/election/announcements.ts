@@ -1,9 +1,15 @@
 import type { BgpAdvertisement, Config, Pool } from "#core/config/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { type EndpointView, poolAnnotation, type ServiceView } from "#core/service/mod.ts";
+import {
+  type EndpointView,
+  type ExternalAddresses,
+  poolAnnotation,
+  type ServiceView,
+} from "#core/service/mod.ts";
 import { announceBgp, NodeRoutes } from "./bgp.ts";
 import { EndpointHistory } from "./endpoint_history.ts";
+import { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 import { AddressGroups } from "./groups.ts";
 import { Layer2Places } from "./layer2_places.ts";
 import { nodeChange } from "./nodes.ts";
@@ -62,6 +68,9 @@ export interface ServingCheck {
 export class Announcements {
   readonly #options: AnnouncementsOptions;
   readonly #services = new Map<string, ServiceView>();
+  /** Services with `spec.externalIPs`, as they are stored. */
+  readonly #withExternalIps = new Map<string, ServiceView>();
+  #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
   readonly #endpoints = new Map<string, readonly EndpointView[]>();
   readonly #history = new EndpointHistory();
   readonly #proofs = new ServingProofs();
@@ -96,6 +105,8 @@ export class Announcements {
   setConfig(config: Config): void {
     this.#history.setDelays(config.l2Advertisements.map(({ policy }) => policy?.endpointDelayMs ?? 0));
     this.#pools = config.pools;
+    this.#allowedExternalIps = allowedExternalIps(config.pools);
+    for (const [key, view] of this.#withExternalIps) this.setService(key, view);
     this.#bgpAdvertisements = config.bgpAdvertisements;
     this.#layer2.setAdvertisements(config.l2Advertisements);
     this.#markAll();
@@ -112,7 +123,10 @@ export class Announcements {
   }
 
   /** Sets a Service; undefined if it was deleted or belongs to another load balancer. */
-  setService(key: string, view: ServiceView | undefined): void {
+  setService(key: string, stored: ServiceView | undefined): void {
+    if (stored?.externalIPs) this.#withExternalIps.set(key, stored);
+    else this.#withExternalIps.delete(key);
+    const view = stored?.externalIPs ? withExternalIps(stored, this.#allowedExternalIps.get(key)) : stored;
     for (const address of this.#services.get(key)?.ingress ?? []) this.#leftAddresses.add(address);
     if (view) this.#services.set(key, view);
     else this.#services.delete(key);

@@ -1,6 +1,6 @@
 import { sha256 } from "#core/bytes/mod.ts";
-import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressCount, type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
+import { exactInterface, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
   areExtrasInForce,
@@ -130,10 +130,10 @@ interface GroupPolicy {
 
 const noPolicy: GroupPolicy = { failbackAfterMs: 0, requiresConnectedRoute: false, endpointDelayMs: 0 };
 
-function policyOf(ads: readonly L2Advertisement[]): GroupPolicy {
+function policyOf(ads: readonly L2Advertisement[], isSplit: boolean): GroupPolicy {
   const policies = ads.flatMap(({ policy }) => policy ?? []);
   if (policies.length === 0) return noPolicy;
-  const isSpread = ads.every(({ policy }) => policy?.isSpread);
+  const isSpread = !isSplit && ads.every(({ policy }) => policy?.isSpread);
   const [spreadBy] = ads.map(({ name }) => name).sort();
   return {
     failbackAfterMs: Math.max(...policies.map(({ failbackAfterMs }) => failbackAfterMs)),
@@ -162,6 +162,8 @@ export class Election {
   readonly policy: GroupPolicy;
   /** Elections with the same key have the same {@link EligibleNodes}. */
   readonly adsKey: string;
+  /** `metallb.io/addresses` of its only Service. Above 1 the group is split: see several_addresses.ts. */
+  readonly addressCount: number;
   facts: GroupFacts;
   readonly #local: readonly LocalEndpoints[];
   readonly #addresses: readonly IpAddress[];
@@ -169,10 +171,13 @@ export class Election {
   constructor(selected: readonly SelectedService[], firstAddress: string, facts: GroupFacts) {
     this.selected = selected;
     this.firstAddress = firstAddress;
-    this.facts = facts;
     const [only] = selected;
+    const count = selected.length === 1 && only ? addressCount(only.service.view.annotations) : 1;
+    this.addressCount = typeof count === "number" ? count : 1;
+    // A ServiceL2Status does not say which of the addresses its node has.
+    this.facts = this.addressCount > 1 && !facts.spread ? {} : facts;
     this.ads = selected.length === 1 && only ? only.ads : [...new Set(selected.flatMap(({ ads }) => ads))];
-    this.policy = policyOf(this.ads);
+    this.policy = policyOf(this.ads, this.addressCount > 1);
     this.adsKey = selected.map(({ ads }) => ads.map(({ name }) => name).join(",")).join("|");
     this.#local = selected.flatMap(({ service: { view, endpoints, endpointsSince } }) => {
       if (view.externalTrafficPolicy !== "Local") return [];
@@ -183,6 +188,10 @@ export class Election {
     this.#addresses = this.policy.requiresConnectedRoute
       ? selected.flatMap(({ service }) => service.view.ingress.flatMap((text) => parseAddress(text) ?? []))
       : [];
+  }
+
+  withFacts(facts: GroupFacts): Election {
+    return new Election(this.selected, this.firstAddress, facts);
   }
 
   // 2. Which nodes are candidates.
@@ -255,17 +264,21 @@ export class Election {
       .sort((a, b) => this.compare(a, b));
   }
 
-  /** MetalLB's: sha256 of the ASCII text `node#address`. */
   #hash(ranked: RankedCandidate): Uint8Array {
-    ranked.hash ??= sha256(encoder.encode(`${ranked.candidate.node.name}#${this.firstAddress}`));
+    ranked.hash ??= electionHash(ranked.candidate.node.name, this.firstAddress);
     return ranked.hash;
   }
 }
 
 const encoder = new TextEncoder();
 
+/** MetalLB's: sha256 of the ASCII text `node#address`. */
+export function electionHash(node: string, address: string): Uint8Array {
+  return sha256(encoder.encode(`${node}#${address}`));
+}
+
 /** Like bytes.Compare in Go. */
-function compareBytes(a: Uint8Array, b: Uint8Array): number {
+export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   for (let at = 0; at < a.length; at++) {
     const difference = (a[at] ?? 0) - (b[at] ?? 0);
     if (difference !== 0) return difference;
@@ -359,13 +372,16 @@ const criteria: readonly Criterion[] = [
   },
   {
     isBehind: ({ node }, { facts: { spread } }) => spread !== undefined && node.name !== spread.first,
-    whyLost: ({ node }, _, winner) => reason("announce.spread-elsewhere", { node: node.name, winner }),
-    whyWon: (node, count) => reason("announce.won-spread", { node, count }),
+    whyLost: whySpreadElsewhere,
+    whyWon: (node, count, { facts: { spread } }) =>
+      spread?.address === undefined
+        ? reason("announce.won-spread", { node, count })
+        : reason("announce.won-own-address", { node, address: spread.address }),
   },
   {
     isBehind: ({ node }, { facts: { spread } }) =>
       spread !== undefined && node.name !== spread.first && node.name !== spread.second,
-    whyLost: ({ node }, _, winner) => reason("announce.spread-elsewhere", { node: node.name, winner }),
+    whyLost: whySpreadElsewhere,
   },
 ];
 const spreadCriteria = 2;
@@ -424,7 +440,7 @@ function weightOf(node: NodeFacts, ads: readonly L2Advertisement[]): number {
 
 const everyInterface: readonly string[] = [];
 
-/** The interfaces of all advertisements that select the node; one without interfaces means every interface. */
+/** Patterns for the interfaces of all advertisements that select the node; one without interfaces means every interface. */
 export function interfacesOn(
   node: Pick<NodeFacts, "labels">,
   ads: Iterable<L2Advertisement>,
@@ -432,8 +448,9 @@ export function interfacesOn(
   const names = new Set<string>();
   for (const ad of ads) {
     if (!matchesAnySelector(ad.nodeSelectors, node.labels)) continue;
-    if (ad.interfaces.length === 0) return everyInterface;
-    for (const name of ad.interfaces) names.add(name);
+    if (ad.interfaces.length === 0 && !ad.interfacePatterns) return everyInterface;
+    for (const name of ad.interfaces) names.add(exactInterface(name));
+    for (const pattern of ad.interfacePatterns ?? []) names.add(pattern);
   }
   return names.size === 0 ? everyInterface : [...names].sort();
 }
@@ -566,6 +583,16 @@ function isSetBack({ setbacks }: RankedCandidate, index: number): boolean {
   return ((setbacks >> (criteria.length - 1 - index)) & 1) === 1;
 }
 
+function whySpreadElsewhere(
+  { node: { name: node } }: Candidate,
+  { facts }: Election,
+  winner: string,
+): Reason {
+  const address = facts.spread?.address;
+  if (address === undefined) return reason("announce.spread-elsewhere", { node, winner });
+  return reason("announce.address-elsewhere", { node, winner, address });
+}
+
 function whyUnable(node: NodeFacts, election: Election): Reason {
   const { name, facts } = node;
   if (!facts?.isAnswering) return reason("announce.not-answering", { node: name });
@@ -582,11 +609,14 @@ function whyUnable(node: NodeFacts, election: Election): Reason {
 }
 
 /** Warns if configured extras have no effect, and names the node that causes it. */
-function noteOn({ ads }: Election, { nodes, areExtrasInForce }: Snapshot): Reason | undefined {
+function noteOn({ ads, addressCount }: Election, { nodes, areExtrasInForce }: Snapshot): Reason | undefined {
   if (areExtrasInForce) return undefined;
   const isConfigured =
+    addressCount > 1 ||
     nodes.some(({ isDraining }) => isDraining) ||
-    ads.some(({ policy, interfaces }) => policy !== undefined || interfaces.length > 0);
+    ads.some(
+      ({ policy, interfaces, interfacePatterns }) => policy || interfacePatterns || interfaces.length > 0,
+    );
   const silent = nodes.filter((node) => node.hasSpeaker && !node.facts).map(({ name }) => name);
   const [node = ""] = silent.sort();
   return isConfigured ? reason("announce.extras-off", { node, count: silent.length }) : undefined;

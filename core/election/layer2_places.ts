@@ -14,6 +14,7 @@ import {
   winnerOf,
 } from "./layer2.ts";
 import { dampedUntilMs, sameEach, stableAtMs } from "./nodes.ts";
+import { splitGroup } from "./several_addresses.ts";
 import { planSpread } from "./spread.ts";
 import type {
   AnnouncedService,
@@ -118,7 +119,7 @@ export class Layer2Places {
   /** The backups for the addresses that this node announces, those with the most addresses first. */
   backups(): string[] {
     const counts = new Map<string, number>();
-    for (const { group, place } of this.#decided.near()) {
+    for (const { group, place } of [...this.#decided.near(), ...this.#decided.parts()]) {
       if (place.is !== "first" || place.backup === undefined) continue;
       counts.set(place.backup, (counts.get(place.backup) ?? 0) + group.addresses.length);
     }
@@ -235,10 +236,22 @@ export class Layer2Places {
   }
 
   #decideGroup({ group, election }: OpenGroup): Layer2Change[] {
+    const parts = partsOf({ group, election }, this.#snapshot)?.map((part) => ({
+      ...part,
+      place: this.#placeIn(part.election, group),
+    }));
+    if (parts?.[0]) {
+      this.#decided.set({ group, place: parts[0].place, parts });
+      return parts.flatMap((part) => this.#decideAddresses(part, part.place));
+    }
     const place = this.#placeIn(election, group);
     const isNear = place.is === "first" || place.is === "second";
     const isKept = election instanceof Election && (isNear || election.policy.spreadBy !== undefined);
     this.#decided.set({ group, place, ...(isKept && { election }) });
+    return this.#decideAddresses({ group, election }, place);
+  }
+
+  #decideAddresses({ group, election }: OpenGroup, place: Place): Layer2Change[] {
     const changes: Layer2Change[] = [];
     for (const address of group.addresses) {
       const before = this.#entries.get(address);
@@ -308,7 +321,10 @@ export class Layer2Places {
     const { node } = this.#options;
     const { winner: _, ...was } = before;
     const nodes = eligibleNodes(election, this.#snapshotBefore);
-    const winner = winnerOf(election, nodes, this.#snapshotBefore);
+    const part = splitGroup(election, this.#snapshotBefore)?.find(({ addresses }) =>
+      addresses.includes(before.address),
+    );
+    const winner = winnerOf(part?.election ?? election, nodes, this.#snapshotBefore);
     if (winner === undefined) return { ...was, blocked: reason("announce.no-candidate") };
     if (winner !== node) return { ...was, winner };
     // This node is first because of its own endpoint, so another node had the address before.
@@ -344,6 +360,7 @@ export class Layer2Places {
   /** The Services of groups in which a change of the other node may change this node's place. */
   *#touchedBy(name: string): Generator<string> {
     for (const { group } of this.#decided.dependingOn(name)) yield* group.services;
+    for (const { group } of this.#decided.parts()) yield* group.services;
     for (const { group, place, election } of this.#decided.near())
       if (election && this.#comesBetween(name, place, election)) yield* group.services;
   }
@@ -377,6 +394,22 @@ export class Layer2Places {
   }
 }
 
+/** The parts of a group with several announcers. Addresses of Services without endpoints go with the first. */
+function partsOf(
+  { group, election }: OpenGroup,
+  snapshot: Snapshot,
+): { group: AddressGroup; election: Election }[] | undefined {
+  const parts = election instanceof Election ? splitGroup(election, snapshot) : undefined;
+  if (!parts) return undefined;
+  const rest = group.addresses.filter(
+    (address) => !parts.some(({ addresses }) => addresses.includes(address)),
+  );
+  return parts.map((part, index) => ({
+    group: { ...group, addresses: index === 0 ? [...part.addresses, ...rest] : part.addresses },
+    election: part.election,
+  }));
+}
+
 /** A change of the announcer makes no difference if this node neither announces nor is the backup. */
 function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
   const isNear = b.place === "first" || b.place === "second";
@@ -398,6 +431,8 @@ interface DecidedGroup {
   readonly place: Place;
   /** Kept if it is needed again: this node is first or second, or the group is spread. */
   readonly election?: Election;
+  /** The result for each part, if the addresses have several announcers. */
+  readonly parts?: readonly DecidedGroup[];
 }
 
 /**
@@ -409,6 +444,7 @@ class DecidedGroups {
   readonly #keyOf = new Map<string, string>();
   readonly #byNode = new Map<string, Set<string>>();
   readonly #near = new Set<string>();
+  readonly #split = new Set<DecidedGroup>();
   /** Incremented with every change of a group that this node announces. */
   ledVersion = 0;
 
@@ -425,6 +461,11 @@ class DecidedGroups {
       this.#keyOf.set(service, group.firstAddress);
     }
     this.#byKey.set(group.firstAddress, decided);
+    if (decided.parts) {
+      this.#split.add(decided);
+      this.ledVersion++;
+      return;
+    }
     for (const node of dependenciesOf(place)) {
       const keys = this.#byNode.get(node);
       if (keys) keys.add(group.firstAddress);
@@ -451,12 +492,17 @@ class DecidedGroups {
     for (const key of this.#near) yield this.#byKey.get(key) as DecidedGroup;
   }
 
+  /** The parts of all groups with several announcers: they depend on every node. */
+  *parts(): Generator<DecidedGroup> {
+    for (const { parts = [] } of this.#split) yield* parts;
+  }
+
   #remove(firstAddress: string): void {
     const decided = this.#byKey.get(firstAddress);
     if (!decided) return;
     this.#byKey.delete(firstAddress);
     this.#near.delete(firstAddress);
-    if (decided.place.is === "first") this.ledVersion++;
+    if (this.#split.delete(decided) || decided.place.is === "first") this.ledVersion++;
     for (const node of dependenciesOf(decided.place)) {
       const keys = this.#byNode.get(node);
       keys?.delete(firstAddress);

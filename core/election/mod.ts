@@ -22,10 +22,12 @@ export { announceBgp } from "./bgp.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { electLayer2 } from "./layer2.ts";
 export { areExtrasInForce, drainAnnotation, parseDrain, sameFacts } from "./nodes.ts";
+export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { type MergedRoute, RouteTable } from "./route_table.ts";
 export { announcedAgainAnnotation, matchingAdvertisements } from "./services.ts";
 export type { ServingCheckResult } from "./serving_proofs.ts";
+export { electEachAddress } from "./several_addresses.ts";
 export {
   decodeSpeakerFacts,
   encodeSpeakerFacts,

@@ -1,5 +1,5 @@
 import { parseFlag } from "#core/config/mod.ts";
-import { type IpAddress, prefixContains } from "#core/net/mod.ts";
+import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { NodeFacts, SpeakerFacts } from "./types.ts";
 
@@ -62,7 +62,9 @@ export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: numbe
 
 /** The interfaces on which the speaker can answer, among those that an advertisement names (none: all). */
 function usableInterfaces(facts: SpeakerFacts, named: readonly string[]): SpeakerFacts["interfaces"] {
-  return named.length === 0 ? facts.interfaces : facts.interfaces.filter(({ name }) => named.includes(name));
+  return named.length === 0
+    ? facts.interfaces
+    : facts.interfaces.filter(({ name }) => matchesInterface(named, name));
 }
 
 export function hasInterface(facts: SpeakerFacts, named: readonly string[]): boolean {

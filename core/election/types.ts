@@ -71,6 +71,8 @@ export interface SpreadPlace {
   readonly first: string;
   /** The node that would take it next. */
   readonly second?: string;
+  /** Set if this is one of the several addresses of a Service, and not bounded spread. */
+  readonly address?: string;
 }
 
 export interface Layer2Election {

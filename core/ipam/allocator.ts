@@ -1,6 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
-import type { Pool, Reservation } from "#core/config/mod.ts";
-import { type Family, formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { inPrefix, isHostPart, type Pool, type Reservation } from "#core/config/mod.ts";
+import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { addressMap } from "./address_map.ts";
 import { CoolDown } from "./cool_down.ts";
@@ -18,6 +18,7 @@ import type {
   Adoption,
   Allocation,
   Claimant,
+  ExchangeRequest,
   FamilyDemand,
   Grace,
   HeldAddress,
@@ -79,6 +80,55 @@ export class Allocator {
     return this.#reservations.record(reservation);
   }
 
+  /** Replaces the Service's `spec.externalIPs`, which no other Service gets. */
+  setExternal(reservation: Reservation): Opening[] {
+    return this.#reservations.setExternal(reservation);
+  }
+
+  /** The Services that have the address in `spec.externalIPs`. */
+  externalUsers(address: IpAddress): readonly string[] {
+    return this.#reservations.externalUsers(address);
+  }
+
+  /** Why the claimant may not use an address of a pool as an external IP. */
+  externalRefusal(claimant: Claimant, address: IpAddress): Reason | undefined {
+    const pool = this.#ledger.placeOf(address)?.pool;
+    const { namespace } = claimant;
+    const quota = pool?.pool.policy?.quota;
+    const isShutOut =
+      quota &&
+      (Object.hasOwn(quota.byNamespace, namespace) ? quota.byNamespace[namespace] : quota.others) === 0;
+    return isShutOut ? pool?.overQuota(namespace).why : this.#refusalOfNew(address, claimant);
+  }
+
+  pool(name: string | undefined): Pool | undefined {
+    return name === undefined ? undefined : this.#pools.get(name)?.pool;
+  }
+
+  poolOf(address: IpAddress): Pool | undefined {
+    return this.#ledger.placeOf(address)?.pool.pool;
+  }
+
+  /** The pools that serve the claimant without being named, in the order in which they are tried. */
+  automaticPools(claimant: Claimant): Pool[] {
+    const all = [...this.#order.pinned, ...this.#order.unpinned];
+    return all.filter((state) => state.pool.autoAssign && !state.refusal(claimant)).map(({ pool }) => pool);
+  }
+
+  /**
+   * For an IPv6 address in no pool: the address with the same host part in the current prefix of the named pool
+   * (`metallb.io/prefix-from`). A bare host part is looked up in all pools. Any other address is returned as it is.
+   */
+  inCurrentPrefix(address: IpAddress, poolName: string | undefined): IpAddress {
+    if (address.family === "ipv4" || this.poolOf(address)) return address;
+    const others = isHostPart(address) ? [...this.#order.pinned, ...this.#order.unpinned] : [];
+    for (const { pool } of [...this.#named(poolName ?? ""), ...others]) {
+      const moved = pool.prefix?.state && inPrefix(address, pool.prefix.state.current);
+      if (moved && this.poolOf(moved) === pool) return moved;
+    }
+    return address;
+  }
+
   /** Sets the current time, in epoch milliseconds, and ends the cool-downs that are over. */
   advance(now: number): Opening[] {
     return this.#coolDown.advance(now).map(({ address, pool }) => ({ address, pool }));
@@ -94,7 +144,8 @@ export class Allocator {
     if (!block) return this.outlives(pool) ? "removed" : "pool-held";
     if (block.excludes(address.value)) return "excluded";
     const owners = block.at(address.value)?.reservedFor;
-    return owners && !owners.includes(service) ? "reserved" : undefined;
+    if (!owners || owners.includes(service)) return undefined;
+    return this.#reservations.isOnlyExternal(address) ? "external" : "reserved";
   }
 
   /** The Services for which an address is reserved. */
@@ -107,6 +158,10 @@ export class Allocator {
     const isKnown = this.#reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
     if (isKnown) return service;
     return this.#pools.values().some((pool) => pool.hasQuota) ? namespace : "";
+  }
+
+  get hasExternalIps(): boolean {
+    return this.#reservations.hasExternal;
   }
 
   get hasPools(): boolean {
@@ -148,13 +203,19 @@ export class Allocator {
     const choice =
       poolName === undefined
         ? (choose(this.#order.pinned, "automatic", claimant, families, search) ??
-          choose(this.#order.unpinned, "automatic", claimant, families, search))
+          (search.awaited
+            ? undefined
+            : choose(this.#order.unpinned, "automatic", claimant, families, search)))
         : choose(this.#named(poolName), "by name", claimant, families, search);
     if (choice) return this.#take(claimant, choice, choice.addresses, search);
     const named = poolName ?? (this.#pools.size === 0 ? [...this.#heldPools].sort()[0] : undefined);
     const why =
       named === undefined || this.#pools.has(named) ? whyNone(search.trace) : this.#unknownPool(named);
-    return { why, trace: search.trace, waitsFor: { pools: search.open, addresses: [] } };
+    return {
+      why: search.awaited ?? why,
+      trace: search.trace,
+      waitsFor: { pools: search.open, addresses: [] },
+    };
   }
 
   /** Allocates exactly these addresses; all of them must be in one pool, in `poolName` if it is given. */
@@ -168,28 +229,60 @@ export class Allocator {
     const impossible = this.whyImpossible(addresses, poolName);
     if (impossible) return refuse(impossible);
     for (const address of addresses) {
-      const why = this.#refusalAt(address, claimant, "") ?? refusalOfNew(address, claimant, this.#ledger);
+      const why = this.#refusalOfNew(address, claimant);
       if (why) return refuse(why);
     }
     const pool = addresses[0] && this.#ledger.placeOf(addresses[0])?.pool;
     assert(pool, "at least one address is asked for");
     const isNew = (address: IpAddress) =>
       !pool.namespaceHolds(claimant.namespace, this.#ledger.heldAt(address));
-    if (addresses.filter(isNew).length > pool.room(claimant.namespace)) {
+    const givenBack = (this.#ledger.holdings.get(claimant.service)?.addresses ?? []).filter(
+      (held) =>
+        held.block &&
+        held.pool === pool.pool.name &&
+        held.holdings.length === 1 &&
+        !addresses.some((each) => sameAddress(each, held.address)),
+    );
+    if (addresses.filter(isNew).length > pool.room(claimant.namespace) + givenBack.length) {
       const { why } = pool.overQuota(claimant.namespace);
       return { why, trace: [], waitsFor: { ...waitsFor, pools: [pool.pool.name] } };
     }
     return this.#take(claimant, { pool, addresses }, addresses, { trace: [], open: [] });
   }
 
+  /** Gives all Services the requested addresses in place of their own, or changes nothing and returns undefined. */
+  exchange(requests: readonly ExchangeRequest[]): Opening[] | undefined {
+    const before = requests.map(({ claimant }) => ({
+      claimant,
+      held: [...this.holdingOf(claimant.service)],
+    }));
+    const releaseAll = () => requests.flatMap(({ claimant }) => this.release(claimant.service, false));
+    const openings = releaseAll();
+    const isMet = ({ claimant, addresses, pool }: ExchangeRequest) =>
+      !("why" in this.allocateExactly(claimant, addresses, pool));
+    if (requests.every(isMet)) return openings;
+    releaseAll();
+    for (const { claimant, held } of before) {
+      this.#ledger.assign(
+        claimant.service,
+        claimant.sharing,
+        held.map(({ address }) => address),
+        held[0]?.pool,
+      );
+    }
+    return undefined;
+  }
+
   /**
-   * The addresses that {@link allocate} could return if they were free: in the pool, or in any that assigns
-   * automatically.
+   * The external IPs that a Service may get as its own addresses: those in the pool, or without a name those in any
+   * pool that assigns automatically or announces external IPs.
    */
   among(addresses: readonly IpAddress[], poolName?: string): IpAddress[] {
     return addresses.filter((address) => {
-      const pool = this.#ledger.placeOf(address)?.pool.pool;
-      return pool !== undefined && (poolName === undefined ? pool.autoAssign : pool.name === poolName);
+      const pool = this.poolOf(address);
+      return poolName === undefined
+        ? pool?.autoAssign || pool?.policy?.announcesExternalIps
+        : pool?.name === poolName;
     });
   }
 
@@ -213,7 +306,7 @@ export class Allocator {
     return reason("address.two-pools", { first, firstPool, second, secondPool });
   }
 
-  /** Adds an address of the other family, from the pool of the one that the Service holds. */
+  /** Adds an address of the family, from the pool of the first one that the Service holds. */
   extend(claimant: Claimant, family: Family): Allocation | Refusal {
     const held = this.#ledger.holdings.get(claimant.service)?.addresses ?? [];
     const first = held[0];
@@ -225,7 +318,10 @@ export class Allocator {
     });
     if (!pool) return refuse(reason("pool.held", { pool: first?.pool ?? "" }));
     const own = ownAddresses(claimant, this.#ledger, this.#reservations, this.#coolDown, first?.pool);
-    const found = lowestOf(pool, family, claimant, 0, own.get(pool));
+    const unused = own
+      .get(pool)
+      ?.filter(({ address }) => !held.some((each) => sameAddress(each.address, address)));
+    const found = lowestOf(pool, family, claimant, 0, unused);
     if (!found) return refuse(pool.lack(family, claimant).why);
     const added = found.address;
     const all = [...held.map(({ address }) => address), added];
@@ -306,12 +402,26 @@ export class Allocator {
     return reason("address.outside-pools", { address: formatAddress(address), ranges });
   }
 
+  #refusalOfNew(address: IpAddress, claimant: Claimant): Reason | undefined {
+    return (
+      this.#refusalAt(address, claimant, "") ??
+      refusalOfNew(address, claimant, this.#ledger, this.#reservations)
+    );
+  }
+
   #refusalAt(address: IpAddress, claimant: Claimant, orphanPool: string): Reason | undefined {
     const inForce = this.#ledger.placeOf(address)?.pool;
     const held = this.#ledger.heldAt(address);
     if (!inForce) {
       const pool = held?.pool ?? orphanPool;
-      if (!this.#heldPools.has(pool) && !this.outlives(pool)) return this.#outsidePools(address);
+      if (!this.#heldPools.has(pool) && !this.outlives(pool)) {
+        const clients = this.pool(pool)?.dhcp?.clients;
+        if (!clients) return this.#outsidePools(address);
+        return (
+          clients[claimant.service]?.problem ??
+          reason("dhcp.ended", { address: formatAddress(address), pool })
+        );
+      }
     } else {
       const refusal = inForce.refusal(claimant);
       if (refusal) return refusal.why;

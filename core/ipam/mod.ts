@@ -9,14 +9,16 @@
  * `advance(now)`, due at `nextDeadline()`. Pools without such annotations have no extra cost.
  *
  * ```ts
- * const allocator = new Allocator(); allocator.setPools(config.pools); allocator.adopt(claimant, addressesOfItsStatus);
- * // after a restart, before the first allocation const result = allocator.allocate(claimant, { primary: "ipv4",
- * bothRequired: false }); if ("why" in result) reasonText(result.why);                     // else result.addresses,
- * result.pool allocator.release("shop/web");                                   // returns the addresses that are
- * available now
+ * const allocator = new Allocator();
+ * allocator.setPools(config.pools);
+ * allocator.adopt(claimant, addressesOfItsStatus); // after a restart, before the first allocation
+ * const result = allocator.allocate(claimant, { primary: "ipv4", bothRequired: false });
+ * if ("why" in result) reasonText(result.why); // else result.addresses, result.pool
+ * allocator.release("shop/web"); // returns the addresses that are available now
  * ```
  */
 export { Allocator } from "./allocator.ts";
 export { familyNames } from "./family_names.ts";
+export { choosePrefix } from "./prefix_choice.ts";
 export { notShared } from "./sharing.ts";
 export type * from "./types.ts";

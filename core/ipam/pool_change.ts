@@ -1,4 +1,4 @@
-import type { Pool, PoolPolicy } from "#core/config/mod.ts";
+import { type Pool, type PoolPolicy, usableRanges } from "#core/config/mod.ts";
 import { type AddressRange, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { AddressBlock, type AddressUse } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
@@ -17,24 +17,24 @@ export function replacePools(
 ): PoolChange {
   const touched = new Set<string>();
   const vanished: AddressBlock[] = [];
+  let changed = false;
   const declared = new Set(pools.map(({ name }) => name));
   for (const [name, state] of states) {
     if (declared.has(name)) continue;
     vanished.push(...state.blocks);
     states.delete(name);
+    changed = true;
   }
-  let changed = vanished.length > 0;
   for (const pool of pools) {
     const state = states.get(pool.name) ?? new PoolState(pool);
     const isSame = states.has(pool.name) && samePool(state.pool, pool);
-    const looksTheSame =
-      sameAllocation(state.pool, pool) && state.pool.policy?.onRemoval === pool.policy?.onRemoval;
+    const looksTheSame = sameForHolders(state.pool, pool);
     states.set(pool.name, state);
     state.pool = pool;
     if (isSame) continue;
     changed = true;
     const before = state.blocks;
-    const blocks = pool.ranges.map(
+    const blocks = usableRanges(pool).map(
       (range) =>
         before.find((block) => sameRange(block.range, range) && block.avoidsBuggy === pool.avoidBuggyIPs) ??
         new AddressBlock(range, pool.avoidBuggyIPs),
@@ -89,24 +89,27 @@ function samePool(a: Pool, b: Pool): boolean {
     a.avoidBuggyIPs === b.avoidBuggyIPs &&
     a.ranges.length === b.ranges.length &&
     a.ranges.every((range, at) => sameRange(range, b.ranges[at] as AddressRange)) &&
-    sameAllocation(a, b) &&
+    sameForHolders(a, b) &&
     samePolicy(a.policy, b.policy)
   );
 }
 
-/** Ignores reservations that Services requested, because `record` handles those. */
+/** Ignores what the controller wrote: it is the result of decisions. */
 function samePolicy(a: PoolPolicy | undefined, b: PoolPolicy | undefined): boolean {
   return a === b || policyText(a) === policyText(b);
 }
 
 function policyText(policy: PoolPolicy | undefined): string {
-  return JSON.stringify({ ...policy, recorded: [] }, (_, value: unknown) =>
+  return JSON.stringify({ ...policy, recorded: [], announcedExternal: [] }, (_, value: unknown) =>
     typeof value === "bigint" ? `${value}` : value,
   );
 }
 
-function sameAllocation(a: Pool, b: Pool): boolean {
-  return JSON.stringify(a.serviceAllocation) === JSON.stringify(b.serviceAllocation);
+/** Compares the settings that concern Services which have an address already. */
+function sameForHolders(a: Pool, b: Pool): boolean {
+  const settings = ({ serviceAllocation, policy, prefix, dhcp }: Pool) =>
+    JSON.stringify([serviceAllocation, policy?.onRemoval, policy?.ignoresLoadBalancerIp, prefix, dhcp]);
+  return settings(a) === settings(b);
 }
 
 function sameRange(a: AddressRange, b: AddressRange): boolean {

@@ -1,4 +1,4 @@
-import { matchesAnySelector, matchesSelector, type Pool } from "#core/config/mod.ts";
+import { limits, matchesAnySelector, matchesSelector, type Pool } from "#core/config/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
 import { type AddressBlock, type AddressUse, isOpenToSharers } from "./address_block.ts";
@@ -126,7 +126,11 @@ export class PoolState {
   use(): PoolUse {
     return {
       pool: this.pool,
-      total: { ipv4: this.total("ipv4"), ipv6: this.total("ipv6") },
+      // How many addresses a DHCP server has left is unknown; the pool's own limit is known.
+      total: {
+        ipv4: this.pool.dhcp ? BigInt(limits.leasesMax) : this.total("ipv4"),
+        ipv6: this.total("ipv6"),
+      },
       used: { ...this.used },
       reserved: this.#sum((block) => block.reservedFree),
       cooling: this.#sum((block) => block.coolingCount),
@@ -138,6 +142,7 @@ export class PoolState {
   }
 
   has(family: Family): boolean {
+    if (this.pool.dhcp) return family === "ipv4";
     return this.#blocks.some((block) => block.range.first.family === family);
   }
 
@@ -227,9 +232,24 @@ export class PoolState {
     return undefined;
   }
 
+  /** The step for a claimant that gets a lease of this pool if it waits; undefined if it would get none. */
+  awaitedLease({ service, namespace }: Claimant): PoolStep | undefined {
+    const { dhcp, name } = this.pool;
+    if (!dhcp || this.room(namespace) <= 0) return undefined;
+    const client = dhcp.clients?.[service];
+    if (!client && Object.keys(dhcp.clients ?? {}).length >= limits.leasesMax) return undefined;
+    const why = client?.problem ?? reason("dhcp.waiting", { pool: name, interface: dhcp.interface });
+    return { stage: "pool", subject: name, verdict: "blocked", why };
+  }
+
   /** Why the pool has no free address of the family. */
   lack(family: Family, { namespace }: Claimant, spent = 0): PoolStep {
     if (this.has(family) && this.room(namespace) <= spent) return this.overQuota(namespace);
+    const { dhcp, prefix } = this.pool;
+    if (dhcp && family === "ipv4") return this.step("skipped", "pool.dhcp-limit", { most: limits.leasesMax });
+    if (prefix && !prefix.state && family === "ipv6") {
+      return this.step("blocked", "prefix.unknown", { interface: prefix.interface });
+    }
     const name = familyNames[family];
     const used = this.used[family];
     let reserved = 0;

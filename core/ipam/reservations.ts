@@ -1,4 +1,4 @@
-import type { Pool, Reservation } from "#core/config/mod.ts";
+import { leaseReservations, type Pool, type Reservation } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Opening } from "./types.ts";
@@ -36,11 +36,13 @@ class ReservationList {
 }
 
 /**
- * Addresses reserved for Services by name: those that pools declare, and those recorded for Services that requested it.
+ * Addresses reserved for Services by name, the strongest first: those that pools declare, those recorded for Services
+ * that requested it, and those in `spec.externalIPs`.
  */
 export class Reservations {
   #declared = new ReservationList();
   readonly #recorded = new ReservationList();
+  readonly #external = new ReservationList();
   readonly #ledger: Ledger;
 
   constructor(ledger: Ledger) {
@@ -52,14 +54,16 @@ export class Reservations {
     const before = [...this.#declared.byAddress.values()];
     this.#declared = new ReservationList();
     const all = new Map<string, IpAddress[]>();
-    for (const { policy } of pools) {
-      for (const { service, addresses } of policy?.reservations ?? []) {
+    for (const { policy, dhcp } of pools) {
+      for (const { service, addresses } of [...(policy?.reservations ?? []), ...leaseReservations(dhcp)]) {
         all.set(service, [...(all.get(service) ?? []), ...addresses]);
       }
     }
     for (const [service, addresses] of all) this.#declared.set(service, addresses);
-    const now = [...this.#declared.byAddress.values(), ...this.#recorded.byAddress.values()];
-    const affected: string[] = [];
+    const now = [this.#declared, this.#recorded, this.#external].flatMap((list) => [
+      ...list.byAddress.values(),
+    ]);
+    const affected = [...this.#external.byService.keys()];
     for (const { address } of [...before, ...now]) {
       this.#put(address);
       for (const { service } of this.#ledger.heldAt(address)?.holdings ?? []) affected.push(service);
@@ -71,9 +75,34 @@ export class Reservations {
    * Sets the addresses that the Service reserved for itself; an empty list ends the reservation. Returns addresses that
    * may now be free for others.
    */
-  record({ service, addresses }: Reservation): Opening[] {
-    const before = this.#recorded.byService.get(service) ?? nothing;
-    this.#recorded.set(service, addresses);
+  record(reservation: Reservation): Opening[] {
+    return this.#replace(this.#recorded, reservation);
+  }
+
+  /** The same for the Service's `spec.externalIPs`. */
+  setExternal(reservation: Reservation): Opening[] {
+    return this.#replace(this.#external, reservation);
+  }
+
+  /** The Services that have the address in `spec.externalIPs`. */
+  externalUsers(address: IpAddress): string[] {
+    return [...(this.#external.byAddress.get(formatAddress(address))?.services ?? [])];
+  }
+
+  get hasExternal(): boolean {
+    return this.#external.byService.size > 0;
+  }
+
+  /** Whether `spec.externalIPs` alone reserves the address. */
+  isOnlyExternal(address: IpAddress): boolean {
+    const text = formatAddress(address);
+    const has = (list: ReservationList) => list.byAddress.has(text);
+    return has(this.#external) && !has(this.#declared) && !has(this.#recorded);
+  }
+
+  #replace(list: ReservationList, { service, addresses }: Reservation): Opening[] {
+    const before = list.byService.get(service) ?? nothing;
+    list.set(service, addresses);
     for (const address of [...before, ...addresses]) this.#put(address);
     return before.flatMap((address) => {
       const pool = this.#ledger.placeOf(address)?.pool.pool.name;
@@ -81,6 +110,7 @@ export class Reservations {
     });
   }
 
+  /** Without external IPs: any user can write those, so they open no pool to the Service. */
   of(service: string): readonly IpAddress[] {
     if (this.#declared.byService.size + this.#recorded.byService.size === 0) return nothing;
     const declared = this.#declared.byService.get(service) ?? nothing;
@@ -90,8 +120,10 @@ export class Reservations {
 
   #put(address: IpAddress): void {
     const text = formatAddress(address);
-    // The pool's own reservations take precedence.
-    const kept = this.#declared.byAddress.get(text) ?? this.#recorded.byAddress.get(text);
+    const kept =
+      this.#declared.byAddress.get(text) ??
+      this.#recorded.byAddress.get(text) ??
+      this.#external.byAddress.get(text);
     const isExcluded = this.#ledger.placeOf(address)?.block.excludes(address.value);
     this.#ledger.reserve(address, kept && !isExcluded ? [...kept.services] : undefined);
   }

@@ -18,6 +18,8 @@ export interface Search {
   readonly trace: PoolStep[];
   /** Pools that may serve the claimant, even if they cannot now. */
   readonly open: string[];
+  /** The search ended at a DHCP pool, for whose lease the claimant waits. */
+  awaited?: Reason;
 }
 
 /**
@@ -52,6 +54,13 @@ export function choose(
       return { pool, addresses: secondary ? ipv4First(primary, secondary) : [primary] };
     }
     const only = primary ?? secondary;
+    const isServed = (only ?? withPrimary ?? withSecondary) !== undefined;
+    const awaited = !isServed && isContentWithIpv4(families) && pool.awaitedLease(claimant);
+    if (awaited) {
+      search.trace.push(awaited);
+      search.awaited = awaited.why;
+      return undefined;
+    }
     if (only && !families.bothRequired) {
       search.trace.push(pool.step("skipped", "pool.one-family-only", { family: familyNames[only.family] }));
       if (primary) withPrimary ??= { pool, addresses: [primary] };
@@ -63,10 +72,15 @@ export function choose(
   return withPrimary ?? withSecondary;
 }
 
+function isContentWithIpv4({ primary, secondary, bothRequired }: FamilyDemand): boolean {
+  return !bothRequired && (primary === "ipv4" || secondary === "ipv4");
+}
+
 /** The family to name if a pool cannot serve: under PreferDualStack one that the pool has. */
 function missing(pool: PoolState, families: FamilyDemand, primary: IpAddress | undefined): Family {
   const { secondary, bothRequired } = families;
   if (!secondary) return families.primary;
+  if (bothRequired && pool.pool.dhcp) return "ipv6";
   if (bothRequired) return primary ? secondary : families.primary;
   return pool.has(families.primary) ? families.primary : secondary;
 }

@@ -66,6 +66,13 @@ export interface Allocation {
   readonly openings: readonly Opening[];
 }
 
+/** The addresses that one Service of an exchange requests. */
+export interface ExchangeRequest {
+  readonly claimant: Claimant;
+  readonly addresses: readonly IpAddress[];
+  readonly pool?: string;
+}
+
 /** The result of registering the addresses that a Service has. */
 export interface Adoption {
   readonly kept: readonly IpAddress[];
@@ -74,7 +81,7 @@ export interface Adoption {
 }
 
 /** Why a Service keeps an address that it would not get now: see Allocator.grace. */
-export type Grace = "excluded" | "reserved" | "pool-held" | "removed";
+export type Grace = "excluded" | "reserved" | "external" | "pool-held" | "removed";
 
 /** The effects of a new list of pools on the holders of addresses. */
 export interface PoolChange {

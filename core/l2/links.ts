@@ -17,14 +17,15 @@ export interface Link {
 export type LinkEvent =
   | { type: "link"; link: Link }
   | { type: "link-gone"; index: number }
-  | { type: "address"; index: number; address: string; prefixLength: number }
+  | { type: "address"; index: number; address: string; prefixLength: number; isDeprecated?: true }
   | { type: "address-gone"; index: number; address: string };
+
+type AddressEvent = Extract<LinkEvent, { type: "address" }>;
 
 /** The interfaces of this node with their addresses, kept up to date by events. */
 export class LinkTable {
   readonly #links = new Map<number, Link>();
-  /** Prefix length by address. */
-  readonly #addresses = new Map<number, Map<string, number>>();
+  readonly #addresses = new Map<number, Map<string, AddressEvent>>();
 
   links(): Link[] {
     return [...this.#links.values()].sort((a, b) => a.index - b.index);
@@ -37,11 +38,21 @@ export class LinkTable {
   /** The directly connected networks, including link-local ones, sorted as text. */
   connected(index: number): Prefix[] {
     const prefixes = new Map<string, Prefix>();
-    for (const [address, length] of this.#addresses.get(index) ?? []) {
+    for (const [address, { prefixLength: length }] of this.#addresses.get(index) ?? []) {
       const prefix = parsePrefix(`${address}/${length}`);
       if (prefix) prefixes.set(formatPrefix(prefix), prefix);
     }
     return [...prefixes].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, prefix]) => prefix);
+  }
+
+  /** The /64s of its global and unique local IPv6 addresses that are not deprecated (RFC 4862 §5.5.4), sorted. */
+  preferredPrefixes(index: number): string[] {
+    const prefixes = [...(this.#addresses.get(index)?.values() ?? [])]
+      .filter(
+        ({ address, isDeprecated }) => !isDeprecated && /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/.test(address),
+      )
+      .flatMap(({ address }) => parsePrefix(`${address}/64`) ?? []);
+    return [...new Set(prefixes.map(formatPrefix))].sort();
   }
 
   /** True if the event changed something. */
@@ -57,9 +68,11 @@ export class LinkTable {
         this.#addresses.delete(event.index);
         return this.#links.delete(event.index);
       case "address": {
-        const addresses = this.#addresses.get(event.index) ?? new Map<string, number>();
-        if (addresses.get(event.address) === event.prefixLength) return false;
-        this.#addresses.set(event.index, addresses.set(event.address, event.prefixLength));
+        const addresses = this.#addresses.get(event.index) ?? new Map<string, AddressEvent>();
+        const known = addresses.get(event.address);
+        if (known?.prefixLength === event.prefixLength && known.isDeprecated === event.isDeprecated)
+          return false;
+        this.#addresses.set(event.index, addresses.set(event.address, event));
         return true;
       }
       case "address-gone":

@@ -1,4 +1,4 @@
-import { addressToBytes, type Family, formatAddress, parseAddress } from "#core/net/mod.ts";
+import { addressToBytes, type Family, formatAddress, matchesInterface, parseAddress } from "#core/net/mod.ts";
 import type { Ipv4Number } from "./arp.ts";
 import { readU32 } from "./ethernet.ts";
 import { ipv6Bytes } from "./ipv6_groups.ts";
@@ -127,7 +127,9 @@ export class OwnedTable {
 }
 
 export function isOnInterface(owned: Owned, name: string): boolean {
-  return owned.interfaces.size === 0 || owned.interfaces.has(name);
+  return (
+    owned.interfaces.size === 0 || owned.interfaces.has(name) || matchesInterface(owned.interfaces, name)
+  );
 }
 
 export function ipv4Number(text: string): Ipv4Number | undefined {

@@ -8,6 +8,7 @@
  */
 export * from "./address.ts";
 export * from "./host_port.ts";
+export * from "./interface_pattern.ts";
 export * from "./mac.ts";
 export * from "./odd_character.ts";
 export * from "./prefix.ts";

@@ -1,32 +1,104 @@
-import type { Allocation, FamilyDemand, Grace, HeldPart, Refusal } from "#core/ipam/mod.ts";
+import {
+  type Allocation,
+  type FamilyDemand,
+  familyNames,
+  type Grace,
+  type HeldPart,
+  type Refusal,
+} from "#core/ipam/mod.ts";
 import { formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason, reasonText } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 import type { ServiceRequest } from "./request.ts";
-import { type Settled, sameSet } from "./settle.ts";
+import { familyCount, giveUp, includes, type Settled } from "./settle.ts";
 
 /** The second half of a decision: allocates the addresses that a settled Service requests and does not hold yet. */
 export function assign({ draft, request, kept, lostFamily }: Settled): void {
   if (!request) return;
-  const { allocator, claimant } = draft;
+  const { addresses, pool, families } = request;
+  const isInPool =
+    pool === undefined || draft.allocator.holdingOf(draft.key).every((held) => held.pool === pool);
   if (request.wrong) {
     rejectRequest(draft, request.wrong, kept);
-  } else if (request.addresses.length > 0) {
-    if (sameSet(request.addresses, kept)) keep(draft);
-    else take(draft, allocator.allocateExactly(claimant, request.addresses, request.pool));
-  } else if (kept.length === 0) {
-    take(
-      draft,
-      allocatePreferred(draft, request) ?? allocator.allocate(claimant, request.families, request.pool),
-    );
-    const [only, second] = allocator.holdingOf(draft.key);
-    if (only && !second && request.families.secondary) complete(draft, request, only.address, false);
-  } else if (kept.length === 1 && request.families.secondary) {
+  } else if (kept.length === 0 || !isInPool || !addresses.every((address) => includes(kept, address))) {
+    allocateRequested(draft, request, kept);
+  } else if (familyCount(kept) === 1 && families.secondary) {
     complete(draft, request, kept[0] as IpAddress, lostFamily);
   } else {
     keep(draft);
   }
-  noteExternalAddresses(draft, request);
+  if (request.count !== undefined && request.count > 1) addFurther(draft, request.count);
+}
+
+/** Replaces the addresses that the Service holds, if any, in one step. If that fails, it keeps them and waits. */
+function allocateRequested(draft: Draft, request: ServiceRequest, kept: readonly IpAddress[]): void {
+  const { allocator, claimant } = draft;
+  const { addresses, families, pool } = request;
+  const actual = allocator.holdingOf(draft.key)[0]?.pool ?? "";
+  const result =
+    addresses.length > 0
+      ? allocator.allocateExactly(claimant, addressesAfterMove(draft, request, kept), pool)
+      : (allocatePreferred(draft, request) ?? allocator.allocate(claimant, families, pool));
+  if ("why" in result && kept.length > 0) {
+    draft.steps(result.trace);
+    rejectRequest(draft, result.why, kept);
+    draft.waitsFor = result.waitsFor;
+    return;
+  }
+  const now = allocator.addressesOf(draft.key);
+  const left = kept.filter((address) => !includes(now, address)).map(formatAddress);
+  if (pool !== undefined && pool !== actual) {
+    for (const address of left)
+      giveUp(draft, address, reason("service.other-pool-asked", { wanted: pool, address, actual }));
+  } else if (left.length > 0) {
+    const [wanted, held] = [addresses.map(formatAddress).join(", "), left.join(", ")];
+    giveUp(draft, held, reason("service.other-addresses-asked", { wanted, held }));
+  }
+  take(draft, result);
+  if (now.length === 1 && families.secondary) complete(draft, request, now[0] as IpAddress, false);
+}
+
+/** A requested address replaces the first one of its family. Further addresses stay if they are in the same pool. */
+export function addressesAfterMove(
+  { allocator }: Draft,
+  { addresses }: ServiceRequest,
+  kept: readonly IpAddress[],
+): IpAddress[] {
+  const further = addresses.flatMap((wanted) => {
+    const others = kept.filter(
+      (address) => address.family === wanted.family && !sameAddress(address, wanted),
+    );
+    return others
+      .slice(includes(kept, wanted) ? 0 : 1)
+      .filter((address) => allocator.poolOf(address) === allocator.poolOf(wanted));
+  });
+  return [...addresses, ...further];
+}
+
+/** `metallb.io/addresses`: adds addresses from the Service's pool, until it has `count` of each of its families. */
+function addFurther(draft: Draft, count: number): void {
+  const { allocator, claimant, key } = draft;
+  for (const [family, held] of Map.groupBy(allocator.addressesOf(key), (address) => address.family)) {
+    for (let has = held.length; has < count; has++) {
+      const extended = allocator.extend(claimant, family);
+      if ("why" in extended) {
+        const why = reason("service.further-missing", { has, count, family: familyNames[family] });
+        draft.warn("AdditionalAssignFailed", reasonText(why), extended.why);
+        draft.steps(extended.trace);
+        draft.note("blocked", why);
+        const { pools = [], addresses = [] } = draft.waitsFor ?? {};
+        draft.waitsFor = { pools: [...new Set([...pools, ...extended.waitsFor.pools])], addresses };
+        break;
+      }
+      const address = formatAddress(extended.addresses.at(-1) as IpAddress);
+      draft.note("chosen", reason("service.assigned", { address, pool: extended.pool }), "address", address);
+      draft.events.push({
+        type: "Normal",
+        reason: "IPAllocated",
+        message: `Assigned additional IP "${address}"`,
+      });
+    }
+  }
 }
 
 function allocatePreferred({ allocator, claimant }: Draft, request: ServiceRequest): Allocation | undefined {
@@ -39,23 +111,10 @@ function allocatePreferred({ allocator, claimant }: Draft, request: ServiceReque
   return "why" in result ? undefined : result;
 }
 
-/** An external address from a pool looks as if it were announced, so the trace explains it. */
-function noteExternalAddresses(draft: Draft, { preferred }: ServiceRequest): void {
-  const holding = draft.allocator.addressesOf(draft.key);
-  if (preferred.length === 0 || holding.length === 0) return;
-  for (const address of preferred) {
-    const isAnnounced = holding.some((held) => sameAddress(held, address));
-    if (isAnnounced || draft.allocator.whyImpossible([address])) continue;
-    const why = reason("service.external-address", { address: formatAddress(address) });
-    draft.warn("ExternalIPNotAnnounced", `An external IP of "${draft.key}" is not announced`, why);
-    draft.note("noted", why);
-  }
-}
-
-/** An invalid request does not take an address away. */
+/** A request that cannot be met does not take an address away. */
 function rejectRequest(draft: Draft, why: Reason, kept: readonly IpAddress[]): void {
   if (kept.length > 0) {
-    draft.warn("LoadBalancerFailed", "Invalid requested loadBalancer IPs", why);
+    if (!isUnderWay(why)) draft.warn("LoadBalancerFailed", "Invalid requested loadBalancer IPs", why);
     draft.note("blocked", why);
     keep(draft);
   } else {
@@ -69,7 +128,7 @@ function complete(draft: Draft, request: ServiceRequest, held: IpAddress, lostFa
   const { families } = request;
   const extended = allocator.extend(claimant, held.family === "ipv4" ? "ipv6" : "ipv4");
   if (!("why" in extended)) {
-    taken(draft, extended, extended.addresses.slice(1));
+    taken(draft, extended, extended.addresses.slice(-1));
   } else if (families.bothRequired || lostFamily) {
     // The pool lost a family: as in MetalLB, another pool with both is better than a single address.
     const both: FamilyDemand = { ...families, bothRequired: true };
@@ -114,6 +173,7 @@ function taken(draft: Draft, allocation: Allocation, added: readonly IpAddress[]
     if (isNew) texts.push(text);
     const why = reason(isNew ? "service.assigned" : "service.kept", { address: text, pool });
     draft.note("chosen", why, "address", text);
+    noteLease(draft, pool);
   }
   const quoted = texts.map((text) => `"${text}"`).join(" ");
   // Formatted like Go's %q for a list and for a single address, as in MetalLB's events.
@@ -127,6 +187,7 @@ function keep(draft: Draft): void {
   for (const part of draft.allocator.holdingOf(draft.key)) {
     const { text, pool } = part;
     draft.note("chosen", reason("service.kept", { address: text, pool }), "address", text);
+    noteLease(draft, pool);
     const grace = draft.allocator.grace(part, draft.key);
     if (grace) keptBy(draft, part, grace);
   }
@@ -148,11 +209,24 @@ function keptBy(draft: Draft, { text, pool, address }: HeldPart, grace: Grace): 
 const graceCodes = {
   excluded: "address.kept-excluded",
   reserved: "address.kept-reserved",
+  external: "external.kept",
   removed: "address.kept-removed",
   "pool-held": "address.kept-pool-held",
 } as const satisfies Record<Grace, ReasonCode>;
 
 function failed(draft: Draft, why: Reason, waitsFor?: Refusal["waitsFor"]): void {
-  draft.warn("AllocationFailed", `Failed to allocate IP for "${draft.key}"`, why);
+  if (!isUnderWay(why)) draft.warn("AllocationFailed", `Failed to allocate IP for "${draft.key}"`, why);
   draft.fail(why, waitsFor);
+}
+
+/** Waiting for the first answer of a DHCP server is no failure. */
+function isUnderWay({ code }: Reason): boolean {
+  return code === "dhcp.waiting";
+}
+
+function noteLease(draft: Draft, pool: string): void {
+  const { mac = "", lease } = draft.allocator.pool(pool)?.dhcp?.clients?.[draft.key] ?? {};
+  if (!lease) return;
+  const { address, server } = lease;
+  draft.note("noted", reason("service.leased", { address, server, mac }), "address", address);
 }

@@ -4,6 +4,8 @@ import { type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { assign } from "./assign.ts";
 import { type ConvergeContext, Draft } from "./draft.ts";
+import { decideExternal } from "./external_ips.ts";
+import { formerAddresses } from "./renumber.ts";
 import { deprecatedPrefix, sharingOf } from "./request.ts";
 import { onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
 import { isServed, type Settled, settle } from "./settle.ts";
@@ -50,7 +52,8 @@ export function finish(settled: Settled): Converged {
   assign(settled);
   const { draft } = settled;
   const holding = draft.allocator.holdingOf(draft.key);
-  const addresses = holding.map(({ text }) => text);
+  const addresses = holding.map(({ text }) => text).concat(formerAddresses(draft));
+  const external = decideExternal(draft);
   const pool = holding[0]?.pool;
   const outlivesPool = pool !== undefined && draft.allocator.outlives(pool);
   const needsWrite = differs(draft, addresses, pool, outlivesPool);
@@ -66,6 +69,7 @@ export function finish(settled: Settled): Converged {
       ...(pool !== undefined && { pool }),
       ...(pending && { pending }),
       ...(outlivesPool && { outlivesPool }),
+      ...(external && { external }),
     },
     openings: draft.openings,
     ...(draft.waitsFor && { waitsFor: draft.waitsFor }),
@@ -80,9 +84,16 @@ function isNews({ heldBefore, allocator, key }: Draft, address: IpAddress): bool
 
 function termsOf({ draft, request }: Settled): string {
   const { sharing } = draft.claimant;
-  const held = draft.allocator.holdingOf(draft.key)[0]?.address.family;
+  const held = draft.allocator.addressesOf(draft.key).map(({ family }) => family);
   const own = draft.allocator.distinction(draft.claimant);
-  return JSON.stringify([request?.families, held, sharing.key === "" ? "" : sharing, own]);
+  return JSON.stringify([
+    request?.families,
+    request?.count,
+    draft.view.externalIPs,
+    held,
+    sharing.key === "" ? "" : sharing,
+    own,
+  ]);
 }
 
 function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
@@ -98,10 +109,12 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
     allocator.adopt(draft.claimant, status, pool);
     draft.note("noted", reason(`service.${context.phase === "following" ? "following" : "adopting"}`));
   }
+  const external = decideExternal(draft);
   return {
     decision: {
       service: draft.key,
       addresses: view.ingress,
+      ...(external && { external }),
       ...(pool !== undefined && { pool }),
       events: [],
       trace: draft.trace,

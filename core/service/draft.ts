@@ -1,5 +1,6 @@
 import type { Allocator, Claimant, HeldPart, Opening, PoolStep, WaitsFor } from "#core/ipam/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
+import { poolAnnotation } from "./service_key.ts";
 import type { ServiceDecision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
 
 /**
@@ -41,6 +42,11 @@ export class Draft {
     this.key = claimant.service;
     const held = allocator.holdingOf(this.key);
     this.heldBefore = held.length === 0 ? held : [...held];
+  }
+
+  /** The pool of the addresses that the Service had before this decision. */
+  get lastPool(): string | undefined {
+    return this.context.previous?.pool ?? this.view.annotations[poolAnnotation];
   }
 
   /** Uses MetalLB's event reasons and texts if it has them; an unchanged Warning is not repeated. */

@@ -1,4 +1,4 @@
-import type { Pool } from "#core/config/mod.ts";
+import { isUnresolved, type Pool } from "#core/config/mod.ts";
 import type { Allocator, PoolChange } from "#core/ipam/mod.ts";
 import { MissingPools } from "./missing_pools.ts";
 import { onRemovalAnnotation, poolAnnotation } from "./service_key.ts";
@@ -35,7 +35,9 @@ export class PoolsInForce {
   }
 
   apply(): PoolChange {
-    return this.#allocator.setPools(this.#declared, this.#held.union(this.#missing.names));
+    // `kubectl replace` removes a pool's stored prefix and leases, until the controller has written them again.
+    const unresolved = new Set(this.#declared.filter(isUnresolved).map(({ name }) => name));
+    return this.#allocator.setPools(this.#declared, this.#held.union(this.#missing.names).union(unresolved));
   }
 
   /** Reads the annotations of a new Service about a deleted pool. Returns true if `apply` must run again. */

@@ -1,10 +1,7 @@
-import { formatReservations, type Pool, parseFlag } from "#core/config/mod.ts";
+import { formatReservations, type Pool, parseFlag, serviceAnnotations } from "#core/config/mod.ts";
 import type { Allocator, HeldPart, Opening } from "#core/ipam/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import type { ServiceView } from "./types.ts";
-
-/** Annotation of a Service: with `"true"` its addresses stay reserved for its name after it is deleted. */
-export const reserveAnnotation = "metallb.io/reserve";
 
 /** All annotations of an object together may have 256 KiB; a quarter is left for others. */
 const textLengthMax = 192 * 1024;
@@ -122,7 +119,7 @@ function lengthOf(service: string, { addresses }: Pick<Entry, "addresses">): num
 }
 
 function asks(view: ServiceView): boolean {
-  return parseFlag(view.annotations[reserveAnnotation] ?? "") === true;
+  return parseFlag(view.annotations[serviceAnnotations.reserve] ?? "") === true;
 }
 
 function sameAddresses(a: readonly IpAddress[], b: readonly IpAddress[]): boolean {

@@ -1,7 +1,8 @@
-import { whyNoAddress } from "#core/config/mod.ts";
+import { addressCount, parseFlag, serviceAnnotations, whyNoAddress } from "#core/config/mod.ts";
 import { type FamilyDemand, familyNames, notShared, type Sharing } from "#core/ipam/mod.ts";
 import { type Family, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { Draft } from "./draft.ts";
 import type { ServiceView } from "./types.ts";
 
 /** The prefix of annotations before MetalLB 0.15; still read, with an event about it. */
@@ -10,7 +11,9 @@ export const deprecatedPrefix = "metallb.universe.tf/";
 /** The addresses that a Service requests, from its spec and its annotations in both spellings. */
 export interface ServiceRequest {
   readonly families: FamilyDemand;
-  /** Exactly these; an empty list means any. */
+  /** Addresses of each family. Undefined if the annotation is wrong: then it keeps as many as it has. */
+  readonly count: number | undefined;
+  /** The first address of each family; an empty list means any. */
   readonly addresses: readonly IpAddress[];
   /** `spec.externalIPs` of the wanted families; allocated if they are in a pool and free. */
   readonly preferred: readonly IpAddress[];
@@ -32,17 +35,46 @@ const spellings = {
   loadBalancerIPs: ["metallb.io/loadBalancerIPs", `${deprecatedPrefix}loadBalancerIPs`],
 } as const;
 
-export function requestOf(view: ServiceView, families: FamilyDemand): ServiceRequest {
-  const pool = annotation(view, "address-pool").trim();
-  const requested = requestedAddresses(view);
+export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest {
+  const { view, allocator } = draft;
+  const named = annotation(view, "address-pool").trim() || undefined;
+  const { single, pool = named } = loadBalancerIpOf(draft, named);
+  const requested = requestedAddresses(view, single);
   const wrong = Array.isArray(requested) ? familyMismatch(requested, families) : requested;
+  const count = addressCount(view.annotations);
+  const placed = (address: IpAddress) => allocator.inCurrentPrefix(address, pool ?? draft.lastPool);
   return {
     families,
-    addresses: Array.isArray(requested) ? requested : [],
+    count: typeof count === "number" ? count : undefined,
+    addresses: Array.isArray(requested) ? requested.map(placed) : [],
     preferred: preferredAddresses(view, families),
     ...(wrong && { wrong }),
     ...(pool && { pool }),
   };
+}
+
+/**
+ * `spec.loadBalancerIP`, or "" if the Service or its pool says to ignore it. A Service that has no pool yet gets its
+ * address from the `pool` that ignores the field, so that the result is the same afterwards.
+ */
+function loadBalancerIpOf(draft: Draft, named: string | undefined): { single: string; pool?: string } {
+  const { view, allocator } = draft;
+  const single = view.loadBalancerIP ?? "";
+  if (single === "") return { single };
+  const flag = view.annotations[serviceAnnotations.ignoreLoadBalancerIp];
+  const isIgnored = flag === undefined ? undefined : parseFlag(flag);
+  if (isIgnored) draft.note("noted", reason("service.ip-ignored", { address: single }));
+  if (isIgnored !== undefined) return { single: isIgnored ? "" : single };
+  const own = allocator.pool(named ?? draft.heldBefore[0]?.pool ?? draft.lastPool);
+  const [first = ""] = (annotation(view, "loadBalancerIPs") || single).split(",");
+  const address = parseAddress(first.trim());
+  const home = own ?? (address && allocator.poolOf(address));
+  const pool = (home ? [home] : allocator.automaticPools(draft.claimant)).find(
+    ({ policy }) => policy?.ignoresLoadBalancerIp,
+  );
+  if (!pool) return { single };
+  draft.note("noted", reason("service.ip-ignored-by-pool", { address: single, pool: pool.name }));
+  return { single: "", ...(!own && named === undefined && { pool: pool.name }) };
 }
 
 const none: readonly IpAddress[] = [];
@@ -92,9 +124,8 @@ export function familiesOf(view: ServiceView): FamilyDemand | Reason {
 /** Some users write a single address as a prefix. */
 const fullLength = /(?<=^[0-9.]+)\/32$|(?<=:.*)\/128$/;
 
-function requestedAddresses(view: ServiceView): IpAddress[] | Reason {
+function requestedAddresses(view: ServiceView, single: string): IpAddress[] | Reason {
   const listed = annotation(view, "loadBalancerIPs");
-  const single = view.loadBalancerIP ?? "";
   if (listed !== "" && single !== "") return reason("address.two-requests");
   const texts = (listed || single)
     .split(",")

@@ -1,6 +1,9 @@
 import { describe, expect, test } from "bun:test";
+import { claimant } from "#core/ipam/fixtures.ts";
+import { Allocator } from "#core/ipam/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import { Draft } from "./draft.ts";
 import { asks, dualStack, view } from "./fixtures.ts";
 import type { ServiceView } from "./mod.ts";
 import { familiesOf, requestOf, sharingOf } from "./request.ts";
@@ -42,7 +45,16 @@ describe("requestOf()", () => {
     const service = view("s", options);
     const families = familiesOf(service);
     if ("code" in families) throw new Error(families.code);
-    const { addresses, wrong, pool } = requestOf(service, families);
+    const context = {
+      phase: "allocating",
+      loadBalancerClass: undefined,
+      namespaceLabels: () => ({}),
+      previous: undefined,
+    } as const;
+    const { addresses, wrong, pool } = requestOf(
+      new Draft(service, new Allocator(), context, claimant("s")),
+      families,
+    );
     return [pool ?? "-", addresses.map(formatAddress).join(" ") || "-", wrong ? reasonText(wrong) : ""]
       .join(" | ")
       .trim();

@@ -8,6 +8,7 @@ export function sameDecision(a: Decision | undefined, b: Decision): boolean {
     b.events.length === 0 &&
     a.needsWrite === b.needsWrite &&
     a.pool === b.pool &&
+    JSON.stringify(a.external) === JSON.stringify(b.external) &&
     a.outlivesPool === b.outlivesPool &&
     a.addresses.length === b.addresses.length &&
     a.addresses.every((address, at) => address === b.addresses[at]) &&

@@ -1,8 +1,12 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { Pool } from "#core/config/mod.ts";
 import { Allocator, type Opening } from "#core/ipam/mod.ts";
+import { type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressesAfterMove } from "./assign.ts";
 import { begin, type Converged, converge, differs, finish } from "./converge.ts";
 import type { ConvergeContext, Phase } from "./draft.ts";
+import { cycleThrough } from "./exchange.ts";
+import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
 import { annotation } from "./request.ts";
@@ -30,6 +34,10 @@ export class ServiceBook {
   readonly #waiting = new WaitingList();
   readonly #pools: PoolsInForce;
   readonly #recorded = new RecordedReservations(this.allocator);
+  /** Services that were just refused the addresses which they request in place of their own. */
+  readonly #refusedMoves = new Set<string>();
+  /** Services to decide again, because an address has just changed that is an external IP of them or of another. */
+  readonly #outdated = new Set<string>();
   #now = 0;
   readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
   #selectsNamespaces = false;
@@ -104,9 +112,11 @@ export class ServiceBook {
     const key = serviceKey(view);
     const known = this.#entries.get(key);
     // The Service was deleted and recreated in between, so the new one does not get the addresses of the old one.
-    const openings = known && known.view.uid !== view.uid ? this.#forget(key) : [];
+    const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];
     const entry = this.#entries.get(key) ?? { view };
     const isNews = !entry.decision || !sameRequest(entry.view, view);
+    if (isNews && (view.externalIPs || entry.view.externalIPs))
+      openings.push(...this.#setExternal(key, externalIpsOf(view)));
     entry.view = view;
     this.#entries.set(key, entry);
     if (this.#phase !== "allocating") return this.#adopt([key]);
@@ -146,6 +156,12 @@ export class ServiceBook {
     return this.#entries.get(service)?.decision;
   }
 
+  /** The decision with all addresses that are announced: also the external IPs, which are not in the status. */
+  announced(service: string): Decision | undefined {
+    const decision = this.decision(service);
+    return decision && withExternal(decision);
+  }
+
   /** In no particular order. */
   *decisions(): IterableIterator<Decision> {
     for (const { decision } of this.#entries.values()) if (decision) yield decision;
@@ -177,16 +193,42 @@ export class ServiceBook {
     return this.#sorted(changes);
   }
 
-  /** Settles all of them before the first allocation, then serves the Services that can use the released addresses. */
+  /** Decides the Services, and then those that the results concern. */
   #reconsider(services: Iterable<string>, freed: readonly Opening[] = []): Decision[] {
     const changes: Changes = new Map();
     // Services that already waited come before new ones.
     this.#serve(freed, changes);
+    this.#decide(services, changes);
+    for (const key of this.#refusedMoves) this.#exchange(key, changes);
+    for (const key of this.#outdated) if (this.#entries.has(key)) this.#decide([key], changes);
+    this.#refusedMoves.clear();
+    this.#outdated.clear();
+    return this.#sorted(changes);
+  }
+
+  /** Moves Services that request each other's addresses, if this is one of them. */
+  #exchange(first: string, changes: Changes): void {
+    const cycle = cycleThrough(first, this.#waiting, this.allocator);
+    if (!cycle) return;
+    const settled = cycle.map((key) => begin(this.#view(key), this.allocator, this.#context(key)));
+    const requests = settled.flatMap(({ draft, request, kept }) =>
+      request
+        ? { ...request, claimant: draft.claimant, addresses: addressesAfterMove(draft, request, kept) }
+        : [],
+    );
+    const openings = this.allocator.exchange(requests);
+    if (!openings) return;
+    for (const each of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
+    this.#serve(openings, changes);
+  }
+
+  /** Settles all of them before the first allocation, then serves the Services that can use the released addresses. */
+  #decide(services: Iterable<string>, changes: Changes): void {
     if (Array.isArray(services) && services.length === 1) {
       const [key] = services as [string];
       const settled = begin(this.#view(key), this.allocator, this.#context(key));
       this.#serve(this.#record(key, finish(settled), changes), changes);
-      return this.#sorted(changes);
+      return;
     }
     const openings: Opening[] = [];
     const settled = this.#inOrder(services).map((key) => {
@@ -196,7 +238,6 @@ export class ServiceBook {
     settled.sort((a, b) => compareWaiters(a.waiter, b.waiter));
     for (const { each } of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
     this.#serve(openings, changes);
-    return this.#sorted(changes);
   }
 
   /** Allocates available addresses to waiting Services, in order, until no more of them can be helped. */
@@ -244,7 +285,9 @@ export class ServiceBook {
       : converged;
     if (waitsFor) this.#waiting.add(this.#waiter(key, decision.addresses.length > 0), waitsFor, terms);
     else this.#waiting.remove(key);
+    if (waitsFor?.addresses.length && decision.addresses.length > 0) this.#refusedMoves.add(key);
     if (!sameDecision(entry.decision, decision)) {
+      this.#holdersChanged(key, entry.decision, decision);
       const earlier = changes.get(key)?.events ?? [];
       changes.set(
         key,
@@ -271,9 +314,33 @@ export class ServiceBook {
   }
 
   #forget(key: string): readonly Opening[] {
+    this.#holdersChanged(key, this.decision(key));
     this.#entries.delete(key);
     this.#waiting.remove(key);
-    return this.allocator.release(key);
+    return [...this.#setExternal(key, []), ...this.allocator.release(key)];
+  }
+
+  /** Reserves the Service's external IPs. Other Services that hold one of them are told so. */
+  #setExternal(service: string, addresses: readonly IpAddress[]): Opening[] {
+    const openings = this.allocator.setExternal({ service, addresses });
+    for (const address of [...addresses, ...openings.map((each) => each.address)]) {
+      this.#markOutdated(this.allocator.holdersOf(address)?.services ?? [], service);
+    }
+    return openings;
+  }
+
+  /** Whether an external IP is announced depends on who holds it. */
+  #holdersChanged(service: string, ...decisions: (Decision | undefined)[]): void {
+    if (!this.allocator.hasExternalIps) return;
+    for (const text of decisions.flatMap((decision) => decision?.addresses ?? [])) {
+      const address = parseAddress(text);
+      if (address) this.#markOutdated(this.allocator.externalUsers(address), service);
+    }
+  }
+
+  #markOutdated(services: readonly string[], except: string): void {
+    if (this.#phase !== "allocating") return;
+    for (const service of services) if (service !== except) this.#outdated.add(service);
   }
 
   #context(key: string): ConvergeContext {

@@ -1,9 +1,9 @@
-import { parseFlag, unknownAnnotations } from "#core/config/mod.ts";
+import { limits, unknownAnnotations } from "#core/config/mod.ts";
 import { familyNames } from "#core/ipam/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
-import { reserveAnnotation } from "./recorded_reservations.ts";
+import { renumbered } from "./renumber.ts";
 import { familiesOf, requestOf, type ServiceRequest, wantedFamilies } from "./request.ts";
 import { poolAnnotation } from "./service_key.ts";
 
@@ -19,7 +19,8 @@ export interface Settled {
 
 /**
  * The first half of a decision: keeps the addresses that the Service may keep and releases the rest. It allocates
- * nothing, so that all holders can be settled before the first allocation.
+ * nothing, so that all holders can be settled before the first allocation. A Service that requests other addresses keeps
+ * its own here, and gives them up only when it gets those.
  */
 export function settle(draft: Draft): Settled {
   const without = { draft, kept: nothing, lostFamily: false };
@@ -37,42 +38,17 @@ export function settle(draft: Draft): Settled {
     draft.release();
     return without;
   }
-  const request = requestOf(draft.view, families);
-  const had = current(draft);
+  const request = requestOf(draft, families);
+  const had = current(draft, request);
   if (had.length === 0) return { draft, request, kept: nothing, lostFamily: false };
-  const allowed = keepAllowed(draft, request, had);
-  const possible = markImpossible(draft, request, allowed);
-  const kept = possible.wrong
-    ? allowed
-    : keepIfRequested(draft, possible, keepFromPool(draft, possible, allowed));
-  return { draft, request: possible, kept, lostFamily: had.length === 2 && kept.length === 1 };
-}
-
-/**
- * Other programs request addresses that no pool has, for Services that work. The Service keeps its addresses, and gets
- * the requested ones as soon as a pool has them.
- */
-function markImpossible(draft: Draft, request: ServiceRequest, held: readonly IpAddress[]): ServiceRequest {
-  const { addresses, pool, wrong, families } = request;
-  if (wrong || held.length < (families.bothRequired ? 2 : 1)) return request;
-  const lacks = addresses.filter((address) => !held.some((other) => sameAddress(address, other)));
-  const isFromPool = draft.allocator.holdingOf(draft.key).every((part) => part.pool === pool);
-  if (lacks.length === 0 && (pool === undefined || isFromPool)) return request;
-  const impossible = draft.allocator.whyImpossible(lacks, pool);
-  if (!impossible) return request;
-  draft.waitsFor = { pools: pool === undefined ? [] : [pool], addresses: lacks.map(formatAddress) };
-  return { ...request, wrong: impossible };
+  const kept = keepFromPool(draft, request, keepAllowed(draft, request, had));
+  return { draft, request, kept, lostFamily: familyCount(had) === 2 && familyCount(kept) === 1 };
 }
 
 /** Warns about annotations that have no effect. */
 function warnOfAnnotations(draft: Draft): void {
   const { view, context } = draft;
-  const found = unknownAnnotations("Service", view.annotations).map(({ why }) => why);
-  const reserve = view.annotations[reserveAnnotation];
-  if (reserve !== undefined && parseFlag(reserve) === undefined) {
-    found.push(reason("annotation.flag", { name: reserveAnnotation, value: reserve }));
-  }
-  for (const why of found) {
+  for (const { why } of unknownAnnotations("Service", view.annotations)) {
     // Avoids a warning for each Service when the controller starts.
     const isNews = context.previous !== undefined || view.ingress.length === 0;
     if (isNews) draft.warn("UnknownAnnotation", `Annotation of "${draft.key}" without effect`, why);
@@ -105,32 +81,50 @@ export function isServed({ view, context }: Draft): boolean {
 }
 
 /** The addresses of the last decision. The status, which may be stale, is read only if there are none. */
-function current(draft: Draft): readonly IpAddress[] {
+function current(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   const { previous } = draft.context;
-  if (previous && previous.addresses.length > 0) return parseAll(previous.addresses);
-  return draft.heldBefore.length > 0
-    ? draft.heldBefore.map(({ address }) => address)
-    : statusAddresses(draft);
+  const known = previous?.addresses.length
+    ? parseAll(previous.addresses)
+    : draft.heldBefore.map(({ address }) => address);
+  if (known.length === 0) return statusAddresses(draft, request);
+  const all = renumbered(draft, known);
+  const wanted = withinCount(all, request);
+  for (const address of all) {
+    if (!wanted.includes(address)) {
+      giveUp(draft, formatAddress(address), reason("service.fewer-addresses", { count: request.count ?? 1 }));
+    }
+  }
+  return wanted;
 }
 
 function parseAll(texts: readonly string[]): IpAddress[] {
   return texts.map(parseAddress).filter((address) => address !== undefined);
 }
 
-/** The first address of each family in the status. */
-function statusAddresses(draft: Draft): readonly IpAddress[] {
+function statusAddresses(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   const { ingress } = draft.view;
   if (ingress.length === 0) return nothing;
   const parsed = parseAll(ingress);
-  const firsts = parsed.filter(
-    (address, at) => parsed.findIndex(({ family }) => family === address.family) === at,
-  );
-  if (firsts.length < ingress.length && !draft.context.previous) {
+  const all = renumbered(draft, parsed);
+  const wanted = withinCount(all, request);
+  if ((parsed.length < ingress.length || wanted.length < all.length) && !draft.context.previous) {
     const why = reason("service.status-malformed", { text: JSON.stringify(ingress) });
     draft.warn("nolbIPsIPFamily", `Failed to read the addresses of ${draft.key}`, why);
     draft.note("noted", why);
   }
-  return firsts;
+  return wanted;
+}
+
+/** As many different addresses of each family as the Service may have: the requested ones, then the first ones. */
+function withinCount(all: readonly IpAddress[], { count, addresses }: ServiceRequest): readonly IpAddress[] {
+  if (all.length < 2) return all;
+  const taken: IpAddress[] = [];
+  for (const address of [...all.filter((each) => includes(addresses, each)), ...all]) {
+    const sameFamily = taken.filter(({ family }) => family === address.family);
+    if (sameFamily.length < (count ?? limits.addressesPerFamilyMax) && !includes(taken, address))
+      taken.push(address);
+  }
+  return all.filter((address) => taken.includes(address));
 }
 
 /** Checks the families first, then pools and other Services. */
@@ -152,49 +146,40 @@ function keepAllowed(draft: Draft, { families }: ServiceRequest, had: readonly I
   return [...kept];
 }
 
-/** The user may have requested another pool since. */
+/** A Service with addresses of the requested pool and of another gives up the latter. */
 function keepFromPool(
   draft: Draft,
-  { pool }: ServiceRequest,
+  { pool, wrong }: ServiceRequest,
   kept: readonly IpAddress[],
 ): readonly IpAddress[] {
   const holding = [...draft.allocator.holdingOf(draft.key)];
-  if (pool === undefined || holding.every((held) => held.pool === pool)) return kept;
+  const inPool = holding.filter((held) => held.pool === pool).map(({ address }) => address);
+  if (pool === undefined || wrong || inPool.length === 0 || inPool.length === holding.length) return kept;
   for (const { text, pool: actual } of holding) {
     if (actual === pool) continue;
     giveUp(draft, text, reason("service.other-pool-asked", { wanted: pool, address: text, actual }));
   }
-  const inPool = holding.filter((held) => held.pool === pool).map(({ address }) => address);
   const adoption = draft.allocator.adopt(draft.claimant, inPool);
   draft.openings.push(...adoption.openings);
   return adoption.kept;
 }
 
-/** The user may have requested other addresses since. An invalid request takes no address away. */
-function keepIfRequested(
-  draft: Draft,
-  request: ServiceRequest,
-  kept: readonly IpAddress[],
-): readonly IpAddress[] {
-  const { addresses, wrong } = request;
-  if (wrong || addresses.length === 0 || kept.length === 0 || sameSet(addresses, kept)) return kept;
-  const wanted = addresses.map(formatAddress).join(", ");
-  const held = kept.map(formatAddress).join(", ");
-  giveUp(draft, held, reason("service.other-addresses-asked", { wanted, held }));
-  draft.release();
-  return [];
-}
-
 /** If the Service is known to have no address, its status was just not written yet, so there is no event. */
-function giveUp(draft: Draft, address: string, why: Reason): void {
+export function giveUp(draft: Draft, address: string, why: Reason): void {
   const { previous } = draft.context;
   if (previous && previous.addresses.length === 0) return;
   draft.note("blocked", why, "address", address);
+  if (why.code.startsWith("dhcp."))
+    draft.warn("DHCPLeaseLost", `"${draft.key}" lost its lease of ${address}`, why);
   draft.warn("ClearAssignment", `Address ${address} of "${draft.key}" is given up`, why, "Normal");
 }
 
-export function sameSet(a: readonly IpAddress[], b: readonly IpAddress[]): boolean {
-  return a.length === b.length && a.every((address) => b.some((other) => sameAddress(address, other)));
+export function includes(all: readonly IpAddress[], address: IpAddress): boolean {
+  return all.some((other) => sameAddress(address, other));
+}
+
+export function familyCount(addresses: readonly IpAddress[]): number {
+  return addresses.length < 2 ? addresses.length : new Set(addresses.map(({ family }) => family)).size;
 }
 
 const nothing: readonly IpAddress[] = [];

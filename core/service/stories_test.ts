@@ -76,7 +76,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(book)).toEqual({ gateway: "10.0.0.5 (p)" });
     expect(events(book.upsert(view("other", { externalIPs: ["10.0.0.5"] })))).toEqual([
       'other: Normal IPAllocated: Assigned IP ["10.0.0.1"]',
-      'other: Warning ExternalIPNotAnnounced: An external IP of "default/other" is not announced: 10.0.0.5 in spec.externalIPs is an address of an IPAddressPool, but the Service has another one; write it as metallb.io/loadBalancerIPs',
+      'other: Warning ExternalIPNotAnnounced: An external IP of "default/other" is not announced: 10.0.0.5 in spec.externalIPs is an address of pool "p", which does not announce external IPs; set metallb.io/external-ips: announce on the pool, or write it as metallb.io/loadBalancerIPs',
     ]);
   });
 

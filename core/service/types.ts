@@ -87,6 +87,13 @@ export interface Decision extends ServiceDecision {
   readonly needsWrite: boolean;
   /** The pool has `metallb.io/on-removal: keep`: write the same annotation to the Service, else remove it. */
   readonly outlivesPool?: true;
+  readonly external?: ExternalAddresses;
+}
+
+/** Addresses of `spec.externalIPs` that are announced too (`metallb.io/external-ips`). They are not in the status. */
+export interface ExternalAddresses {
+  readonly pool: string;
+  readonly addresses: readonly string[];
 }
 
 export interface ServiceBookOptions {

@@ -22,6 +22,7 @@ const announcedSchema = v.object({
   spec: v.object({
     type: v.nullish(v.string(), "ClusterIP"),
     loadBalancerClass: text,
+    externalIPs: v.nullish(v.array(v.string())),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"]), "Cluster"),
     healthCheckNodePort: v.nullish(v.number()),
     ports: v.nullish(v.array(v.object({ protocol: v.nullish(v.string(), "TCP"), port: v.number() })), []),
@@ -34,21 +35,24 @@ const announcedSchema = v.object({
   ),
 });
 
-/** Identity, class, labels, our annotations and addresses. For other types than LoadBalancer, only the identity. */
+/** Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity. */
 export function announcedServiceView(object: KubeObject): ServiceView {
   const { metadata, spec, status } = readShape(announcedSchema, object);
   const isLoadBalancer = spec.type === "LoadBalancer";
-  const isLocal = isLoadBalancer && spec.externalTrafficPolicy === "Local";
+  const externalIPs = spec.externalIPs ?? none;
+  const isAnnounced = isLoadBalancer || externalIPs.length > 0;
+  const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
   const { ingress } = status.loadBalancer;
   return {
     namespace: shared(metadata.namespace),
     name: metadata.name,
-    uid: isLoadBalancer ? metadata.uid : "",
+    uid: isAnnounced ? metadata.uid : "",
     creationTimestampMs: 0,
-    labels: isLoadBalancer && Object.keys(metadata.labels).length > 0 ? metadata.labels : nothing,
-    annotations: isLoadBalancer ? ownAnnotations(metadata.annotations) : nothing,
+    labels: isAnnounced && Object.keys(metadata.labels).length > 0 ? metadata.labels : nothing,
+    annotations: isAnnounced ? ownAnnotations(metadata.annotations) : nothing,
     type: shared(spec.type),
     ...(spec.loadBalancerClass && { loadBalancerClass: shared(spec.loadBalancerClass) }),
+    ...(externalIPs.length > 0 && { externalIPs }),
     clusterIPs: none,
     ipFamilies: none,
     ipFamilyPolicy: "SingleStack",

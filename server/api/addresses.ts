@@ -74,6 +74,35 @@ const policies = about(
       }),
     ),
     onRemoval: optional(v.picklist(["keep", "release"])),
+    ignoresLoadBalancerIp: optional(v.boolean()),
+    externalIps: optional(
+      about(
+        "The announced addresses of spec.externalIPs",
+        v.array(v.object({ ...serviceName.entries, addresses: texts })),
+      ),
+    ),
+    prefix: optional(
+      about(
+        "The IPv6 prefix from the nodes' interface, and former ones that are still announced",
+        v.object({
+          interface: text,
+          current: optional(text),
+          former: v.array(v.object({ prefix: text, until: instant })),
+        }),
+      ),
+    ),
+    dhcp: optional(
+      v.object({
+        interface: text,
+        clients: v.array(
+          v.object({
+            ...serviceName.entries,
+            mac: text,
+            lease: optional(v.object({ address: text, server: text, expiresAt: instant })),
+          }),
+        ),
+      }),
+    ),
   }),
 );
 

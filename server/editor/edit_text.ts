@@ -67,6 +67,13 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
     const parent = document.getIn(field.path.slice(0, -1));
     if (isMap(parent)) parent.flow = false;
   }
+  // A DHCP pool has no ranges, but the schema requires the field.
+  if (
+    document.hasIn(["metadata", "annotations", "metallb.io/dhcp"]) &&
+    !document.hasIn(["spec", "addresses"])
+  ) {
+    document.setIn(["spec", "addresses"], document.createNode([]));
+  }
   return document.toString({ lineWidth: 0 });
 }
 

@@ -83,3 +83,10 @@ describe("the form and the text of an object", () => {
     expect(parseError("- a")).toBeDefined();
   });
 });
+
+test("a DHCP pool from the form has the empty list of addresses that the schema requires", () => {
+  const values = { "field:metadata/annotations/metallb.io/dhcp": ["eth0"] };
+  expect(writeFields("metadata:\n  name: office\nspec: {}\n", "IPAddressPool", values)).toContain(
+    "addresses: []",
+  );
+});

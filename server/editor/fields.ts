@@ -49,10 +49,15 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
     annotation("reuse-after", "text", { unset: "10m" }),
     annotation("quota-per-namespace", "text", { unset: "team-a=10,*=5" }),
     annotation("on-removal", "choice", { choices: ["release", "keep"], unset: "release" }),
+    annotation("prefix-from", "text", { unset: "eth0" }),
+    annotation("dhcp", "text", { unset: "eth0" }),
+    annotation("external-ips", "choice", { choices: ["ignore", "announce"], unset: "ignore" }),
+    annotation("ignore-load-balancer-ip", "choice", { choices: ["false", "true"], unset: "false" }),
   ],
   L2Advertisement: [
     spec("ipAddressPools", "names", { of: "IPAddressPool" }),
     spec("interfaces", "lines", { unset: "eth0" }),
+    annotation("interfaces", "text", { unset: "eth*,eno1" }),
   ],
   BGPAdvertisement: [
     spec("ipAddressPools", "names", { of: "IPAddressPool" }),
@@ -86,6 +91,7 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
     annotation("address-pool", "choice", { of: "IPAddressPool" }),
     annotation("loadBalancerIPs", "text", { unset: "192.168.1.241" }),
     annotation("allow-shared-ip", "text"),
+    annotation("addresses", "text", { unset: "1" }),
     spec("externalTrafficPolicy", "choice", { choices: ["Cluster", "Local"], unset: "Cluster" }),
     spec("ipFamilyPolicy", "choice", {
       choices: ["SingleStack", "PreferDualStack", "RequireDualStack"],

@@ -58,6 +58,22 @@ export interface PoolPolicies {
   quota?: { namespaces: { namespace: string; limit: number }[]; others?: number };
   /** metallb.io/on-removal. */
   onRemoval?: "keep" | "release";
+  /** metallb.io/ignore-load-balancer-ip. */
+  ignoresLoadBalancerIp?: boolean;
+  /** metallb.io/external-ips: the announced ones. Absent if the pool announces none. */
+  externalIps?: { namespace: string; name: string; addresses: string[] }[];
+  /** metallb.io/prefix-from, with the former prefixes that are still announced. */
+  prefix?: { interface: string; current?: string; former: { prefix: string; until: Instant }[] };
+  /** metallb.io/dhcp. */
+  dhcp?: {
+    interface: string;
+    clients: {
+      namespace: string;
+      name: string;
+      mac: string;
+      lease?: { address: string; server: string; expiresAt: Instant };
+    }[];
+  };
 }
 
 /** A Service that has an address. */

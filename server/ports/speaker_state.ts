@@ -1,5 +1,6 @@
 import type { AddressRecord, HistoryEntry } from "#core/announcement/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
+import type { DhcpReport } from "#core/service/mod.ts";
 import type { BfdSessionRow, BgpSessionRow } from "./bgp.ts";
 import type { Instant } from "./common.ts";
 import type { AddressConflict, Move } from "./layer2.ts";
@@ -44,6 +45,10 @@ export interface SpeakerState {
   issues: ConfigIssue[];
   /** Next hops of the node's default routes, which no pool should contain. */
   gateways?: string[];
+  /** The IPv6 /64s of the interfaces that are not deprecated. */
+  prefixes?: { interface: string; prefix: string }[];
+  /** The DHCP clients that this node runs. */
+  dhcp?: DhcpReport[];
   conflicts?: AddressConflict[];
   /** The API server has been away since then, and the speaker uses its last known state. */
   cachedSince?: Instant;

@@ -74,7 +74,9 @@ export function PoolRegion(props: PoolProps) {
   return (
     <div {...region(regionId, url, ["pools"], everyMs)} class="stack">
       <PoolFacts pool={pool} now={props.now} words={words} />
-      {pool.policies === undefined ? null : <Policies policies={pool.policies} words={words} />}
+      {pool.policies === undefined ? null : (
+        <Policies now={props.now} policies={pool.policies} words={words} />
+      )}
       <section aria-labelledby="map-title">
         <div class="title">
           <h2 id="map-title">{words.t("map.title")}</h2>

@@ -1,22 +1,30 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
 import type { Words } from "../i18n/mod.ts";
-import type { PoolPolicies } from "../ports.ts";
+import type { Instant, PoolPolicies } from "../ports.ts";
 import { ServiceLink } from "./parts/service_link.tsx";
 
 /** List entries beyond this number are only counted. */
 const shownMax = 8;
 
+interface PoliciesProps {
+  policies: PoolPolicies;
+  now: Instant;
+  words: Words;
+}
+
 /** The settings from the pool's annotations, each with its annotation. */
-export function Policies({ policies, words }: { policies: PoolPolicies; words: Words }) {
+export function Policies({ policies, now, words }: PoliciesProps) {
   const { t } = words;
-  const { quota, reuseAfterMs, onRemoval, excluded = [], reservations = [] } = policies;
+  const { quota, reuseAfterMs, onRemoval, excluded = [], reservations = [], externalIps } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
   return (
     <section aria-labelledby="policies-title">
       <h2 id="policies-title">{t("policies.title")}</h2>
       <dl class="facts policies">
+        <Prefix policies={policies} now={now} words={words} />
+        <Leases policies={policies} now={now} words={words} />
         {byPool.length === 0 ? null : (
           <Policy term={t("policies.reservations")} annotation="reservations">
             <Listed items={byPool.map(reservationLine)} words={words} />
@@ -47,12 +55,67 @@ export function Policies({ policies, words }: { policies: PoolPolicies; words: W
             {t(`policies.${onRemoval}`)}
           </Policy>
         )}
+        {externalIps === undefined ? null : (
+          <Policy term={t("policies.externalIps")} annotation="external-ips">
+            <Listed
+              items={externalIps.length > 0 ? externalIps.map(reservationLine) : [t("policies.noneYet")]}
+              words={words}
+            />
+          </Policy>
+        )}
+        {policies.ignoresLoadBalancerIp ? (
+          <Policy term="spec.loadBalancerIP" annotation="ignore-load-balancer-ip">
+            {t("policies.ignored")}
+          </Policy>
+        ) : null}
       </dl>
     </section>
   );
 }
 
-function reservationLine(one: NonNullable<PoolPolicies["reservations"]>[number]) {
+function Prefix({ policies: { prefix }, now, words }: PoliciesProps) {
+  if (!prefix) return null;
+  const { t } = words;
+  return (
+    <Policy term={t("policies.prefix", { interface: prefix.interface })} annotation="prefix-from">
+      {prefix.current === undefined ? t("policies.noPrefix") : <div class="address">{prefix.current}</div>}
+      {prefix.former.map((one) => (
+        <div class="muted">
+          {t("policies.formerPrefix", {
+            prefix: one.prefix,
+            duration: words.duration(Math.max(0, one.until - now)),
+          })}
+        </div>
+      ))}
+    </Policy>
+  );
+}
+
+function Leases({ policies: { dhcp }, now, words }: PoliciesProps) {
+  if (!dhcp) return null;
+  const { t } = words;
+  const lines = dhcp.clients.map(({ namespace, name, mac, lease }) => (
+    <>
+      {reservationLine({ namespace, name, addresses: lease ? [lease.address] : [] })}
+      <div class="muted">
+        {lease
+          ? t("policies.lease", {
+              mac,
+              server: lease.server,
+              duration: words.duration(Math.max(0, lease.expiresAt - now)),
+            })
+          : t("policies.noLease", { mac })}
+      </div>
+    </>
+  ));
+  return (
+    <Policy term={t("policies.dhcp", { interface: dhcp.interface })} annotation="dhcp">
+      <Listed items={lines.length > 0 ? lines : [t("policies.noneYet")]} words={words} />
+    </Policy>
+  );
+}
+
+function reservationLine(one: { namespace: string; name: string; addresses: string[] }) {
   return (
     <>
       <ServiceLink namespace={one.namespace} name={one.name} />{" "}

@@ -96,6 +96,7 @@ export class InterfaceWatch implements Source, Timed {
     if (unusable === "excluded") return undefined;
     const { name, index, mac, isUp, hasCarrier } = link;
     const addresses = this.#table.addresses(index);
+    const prefixes = this.#table.preferredPrefixes(index);
     return {
       name,
       index,
@@ -105,6 +106,7 @@ export class InterfaceWatch implements Source, Timed {
       isUsable: unusable === undefined,
       ...(unusable === undefined ? {} : { unusable }),
       addresses,
+      ...(prefixes.length > 0 && { prefixes }),
     };
   }
 }

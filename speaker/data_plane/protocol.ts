@@ -86,6 +86,8 @@ export interface InterfaceState {
   /** Why it is not usable. */
   unusable?: UnusableReason;
   addresses: string[];
+  /** The IPv6 /64s that are not deprecated; absent if there are none. */
+  prefixes?: string[];
 }
 
 export interface AddressCounters {

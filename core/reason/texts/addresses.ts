@@ -18,8 +18,6 @@ export const addressesTexts = {
   "service.second-address-missing":
     "ipFamilyPolicy is PreferDualStack, but there is no second address beside {address}: {details}",
   "service.assigned": 'address {address} assigned from pool "{pool}"',
-  "service.external-address":
-    "{address} in spec.externalIPs is an address of an IPAddressPool, but the Service has another one; write it as metallb.io/loadBalancerIPs",
   "service.kept": 'address {address} kept, from pool "{pool}"',
   "pool.none": "no IPAddressPool is configured in the namespace of the controller",
   "pool.all-vanished":
@@ -75,4 +73,40 @@ export const addressesTexts = {
   "address.too-many": "{count} addresses were asked for; allowed are one, or one IPv4 and one IPv6",
   "address.two-requests":
     "both spec.loadBalancerIP and the annotation metallb.io/loadBalancerIPs are set; allowed is one of them",
+  "service.external-address":
+    '{address} in spec.externalIPs is an address of pool "{pool}", which does not announce external IPs; set metallb.io/external-ips: announce on the pool, or write it as metallb.io/loadBalancerIPs',
+  "external.announced":
+    '{address} in spec.externalIPs is announced, because pool "{pool}" has metallb.io/external-ips: announce',
+  "external.other-pool":
+    '{address} in spec.externalIPs is in pool "{pool}", but the Service has addresses of pool "{own}"; all must be from one pool',
+  "external.reserved": "address {address} is in spec.externalIPs of {service}",
+  "external.kept":
+    "address {address} is in spec.externalIPs of {service}; this Service had it before and keeps it",
+  "service.ip-ignored":
+    "spec.loadBalancerIP {address} is ignored, because the Service has metallb.io/ignore-load-balancer-ip",
+  "service.ip-ignored-by-pool":
+    'spec.loadBalancerIP {address} is ignored, because pool "{pool}" has metallb.io/ignore-load-balancer-ip',
+  "service.fewer-addresses": "the Service now asks for {count} of each family (metallb.io/addresses)",
+  "service.further-missing":
+    "the Service has {has} of the {count} {family} addresses that metallb.io/addresses asks for",
+  "service.leased": "address {address} is a lease of DHCP server {server}, for the MAC {mac}",
+  "prefix.unknown":
+    'pool "{pool}" takes its IPv6 prefix from interface {interface}, and no node has reported a usable one yet',
+  "prefix.current": 'pool "{pool}" has the prefix {prefix}, from interface {interface} of the nodes',
+  "prefix.changed": "the prefix on interface {interface} is now {prefix}, so {successor} replaces {address}",
+  "prefix.former":
+    "address {address} is in a former prefix; it is announced beside {successor} until metallb.io/prefix-grace-period ends",
+  "prefix.overlap":
+    'the prefix {prefix} on interface {interface} is not used, because the pool would then overlap pool "{other}"; change the ranges of one of them',
+  "pool.dhcp-limit": 'pool "{pool}" takes one DHCP lease for each Service, and at most {most} in all',
+  "dhcp.waiting": 'pool "{pool}" waits for a speaker to get a lease from the DHCP server on {interface}',
+  "dhcp.no-answer":
+    "no DHCP server offers an address on {interface} of node {node}; check that the server runs, has free addresses and accepts the MAC {mac}",
+  "dhcp.refused": "DHCP server {server} refused address {address} ({message})",
+  "dhcp.expired": "the lease of {address} has expired, because DHCP server {server} did not renew it",
+  "dhcp.cannot-send": "node {node} cannot send DHCP requests on {interface}: {message}",
+  "dhcp.address-in-use": "the DHCP server gave address {address}, which {other} uses already; it is declined",
+  "dhcp.address-of-pool":
+    'the DHCP server gave address {address}, which belongs to pool "{other}"; it is declined. Take the addresses of that pool out of the server\'s range',
+  "dhcp.ended": 'pool "{pool}" no longer has a DHCP lease of {address}',
 } as const satisfies Record<string, string>;

@@ -73,4 +73,10 @@ export const announcementsTexts = {
   "move.left": "the speaker on node {from} was stopped",
   "move.preferred": "node {to} comes first now",
   "move.withdrawn": "the address is no longer announced",
+  "announce.won-own-address":
+    "node {node} announces {address}; the addresses of this Service go to different nodes where possible (metallb.io/addresses)",
+  "announce.address-elsewhere":
+    "node {node} could announce {address}, but it goes to node {winner} (metallb.io/addresses)",
+  "announce.selected-interfaces":
+    'this layer 2 advertisement selects pool "{pool}" and the Service, on the interfaces {interfaces}',
 } as const satisfies Record<string, string>;

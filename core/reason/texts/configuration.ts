@@ -16,8 +16,6 @@ export const configurationTexts = {
     'there is no namespace "{namespace}"; this entry selects nothing until there is one',
   "lint.namespace-name":
     '"{text}" cannot be the name of a namespace, so this entry selects nothing; write one name in each entry',
-  "lint.interface-name":
-    '"{text}" cannot be the name of an interface, so this entry selects none; write one whole name in each entry, without patterns',
   "lint.no-pool": "its selectors match no IPAddressPool, so it announces nothing",
   "lint.no-node": "its selectors match no node (the cluster has {count}), so it has no effect",
   "lint.peer-missing":
@@ -35,4 +33,10 @@ export const configurationTexts = {
   "annotation.unknown": "there is no annotation {name}, so it has no effect; a {kind} can have: {known}",
   "annotation.foreign": "{name} is read by another load balancer, not by this one; write {own}",
   "annotation.flag": '{name} is "{value}", which is neither true nor false, so it has no effect',
+  "lint.interface-name":
+    '"{text}" cannot be the name of an interface, so this entry selects none; write one whole name in each entry, and patterns in the annotation metallb.io/interfaces',
+  "annotation.address-count":
+    'metallb.io/addresses is "{value}", so it has no effect; allowed is a number from 1 to {most}. Addresses themselves go into metallb.io/loadBalancerIPs',
+  "annotation.address-count-shared":
+    "metallb.io/addresses has no effect together with metallb.io/allow-shared-ip; remove one of the two",
 } as const satisfies Record<string, string>;

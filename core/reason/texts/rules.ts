@@ -132,4 +132,20 @@ export const ruleTexts = {
   "rule.node-router-id":
     "{entry} is not a BGP identifier; it is written as a non-zero IPv4 address (RFC 6286 §2.1); the BGPPeer's own value is used",
   "rule.annotation-unknown-peer": '{entry} is for the BGPPeer "{name}", which this node does not have',
+  "rule.flag-malformed": "{text} is neither true nor false",
+  "rule.external-ips-unknown": "{text} is neither announce nor ignore",
+  "rule.interface-pattern":
+    "{text} is no interface; allowed is a name such as eth0, of up to 15 characters, in which * stands for any text and ? for one character",
+  "rule.interface-patterns-count":
+    'there are {count} patterns; allowed are 1 to {most}, separated by commas, such as "eth*,eno1"',
+  "rule.prefix-host-part":
+    "{range} is no range of host parts; with metallb.io/prefix-from write only the last 64 bits, from ::1 on, such as ::f0-::ff",
+  "rule.prefix-without-ipv6":
+    "the pool has no IPv6 range for the prefix; add host parts such as ::f0-::ff to spec.addresses",
+  "rule.prefix-grace-malformed": "{text} is no duration from 0s to {most}, such as 10m",
+  "rule.prefix-grace-alone":
+    "it has no effect without metallb.io/prefix-from; add that annotation, or remove this one",
+  "rule.dhcp-with-ranges": "a pool with metallb.io/dhcp has no ranges of its own; write addresses: []",
+  "rule.dhcp-with-setting":
+    "{setting} cannot be combined with DHCP, where the server manages the addresses; remove one of the two",
 } as const satisfies Record<string, string>;

@@ -19,8 +19,6 @@ export const addressesKo = {
   "service.second-address-missing":
     "ipFamilyPolicy가 PreferDualStack이지만 {address} 외에 두 번째 주소가 없습니다: {details}",
   "service.assigned": '"{pool}" 풀에서 {address} 주소를 할당했습니다',
-  "service.external-address":
-    "spec.externalIPs의 {address} 주소는 IPAddressPool에 속하지만 서비스에는 다른 주소가 할당되어 있습니다. metallb.io/loadBalancerIPs에 쓰세요",
   "service.kept": '"{pool}" 풀의 {address} 주소를 계속 사용합니다',
   "pool.none": "컨트롤러의 네임스페이스에 IPAddressPool이 하나도 없습니다",
   "pool.all-vanished":
@@ -77,4 +75,43 @@ export const addressesKo = {
   "address.too-many": "주소를 {count}개 요청했습니다. 하나, 또는 IPv4와 IPv6를 하나씩 요청할 수 있습니다",
   "address.two-requests":
     "spec.loadBalancerIP와 metallb.io/loadBalancerIPs 애너테이션이 모두 있습니다. 하나만 쓰세요",
+  "service.external-address":
+    'spec.externalIPs의 {address} 주소는 "{pool}" 풀에 속하지만 이 풀은 외부 IP를 광고하지 않습니다. 풀에 metallb.io/external-ips: announce를 설정하거나 metallb.io/loadBalancerIPs에 쓰세요',
+  "external.announced":
+    '"{pool}" 풀의 metallb.io/external-ips: announce 설정에 따라 spec.externalIPs의 {address} 주소를 광고합니다',
+  "external.other-pool":
+    'spec.externalIPs의 {address} 주소는 "{pool}" 풀에 있지만 서비스는 "{own}" 풀의 주소를 사용합니다. 모든 주소가 한 풀에 있어야 합니다',
+  "external.reserved": "{address} 주소는 {service} 서비스의 spec.externalIPs에 있습니다",
+  "external.kept":
+    "{address} 주소는 {service} 서비스의 spec.externalIPs에 있지만, 먼저 할당받은 이 서비스가 계속 사용합니다",
+  "service.ip-ignored":
+    "서비스의 metallb.io/ignore-load-balancer-ip 설정에 따라 spec.loadBalancerIP의 {address} 값을 무시합니다",
+  "service.ip-ignored-by-pool":
+    '"{pool}" 풀의 metallb.io/ignore-load-balancer-ip 설정에 따라 spec.loadBalancerIP의 {address} 값을 무시합니다',
+  "service.fewer-addresses":
+    "서비스가 이제 주소 체계마다 주소를 {count}개만 요청합니다(metallb.io/addresses)",
+  "service.further-missing":
+    "metallb.io/addresses로 요청한 {family} 주소 {count}개 중 {has}개만 할당되었습니다",
+  "service.leased": "{address} 주소는 {server} DHCP 서버에서 임대했습니다(MAC {mac})",
+  "prefix.unknown":
+    '"{pool}" 풀은 {interface} 인터페이스의 IPv6 프리픽스를 사용하지만, 사용할 수 있는 프리픽스를 보고한 노드가 아직 없습니다',
+  "prefix.current": '"{pool}" 풀은 노드의 {interface} 인터페이스에서 가져온 {prefix} 프리픽스를 사용합니다',
+  "prefix.changed":
+    "{interface} 인터페이스가 이제 {prefix} 프리픽스를 사용하므로 {address} 주소가 {successor} 주소로 바뀝니다",
+  "prefix.former":
+    "{address} 주소는 이전 프리픽스에 속합니다. metallb.io/prefix-grace-period가 끝날 때까지 {successor} 주소와 함께 광고합니다",
+  "prefix.overlap":
+    '"{other}" 풀과 겹치게 되므로 {interface} 인터페이스의 {prefix} 프리픽스를 사용하지 않습니다. 둘 중 한 풀의 범위를 바꾸세요',
+  "pool.dhcp-limit": '"{pool}" 풀은 서비스마다 DHCP 임대를 하나씩, 모두 합쳐 최대 {most}개까지 받습니다',
+  "dhcp.waiting":
+    '"{pool}" 풀은 스피커가 {interface} 인터페이스의 DHCP 서버에서 주소를 임대하기를 기다립니다',
+  "dhcp.no-answer":
+    "{node} 노드의 {interface} 인터페이스에서 주소를 제안하는 DHCP 서버가 없습니다. 서버가 실행 중인지, 남은 주소가 있는지, {mac} MAC 주소를 허용하는지 확인하세요",
+  "dhcp.refused": "{server} DHCP 서버가 {address} 주소를 거부했습니다({message})",
+  "dhcp.expired": "{server} DHCP 서버가 갱신해 주지 않아 {address} 주소의 임대가 만료되었습니다",
+  "dhcp.cannot-send": "{node} 노드가 {interface} 인터페이스로 DHCP 요청을 보낼 수 없습니다: {message}",
+  "dhcp.address-in-use": "DHCP 서버가 준 {address} 주소는 이미 사용 중이어서({other}) 거절합니다",
+  "dhcp.address-of-pool":
+    'DHCP 서버가 준 {address} 주소는 "{other}" 풀에 속하므로 거절합니다. 서버의 할당 범위에서 이 풀의 주소를 빼세요',
+  "dhcp.ended": '"{pool}" 풀에 {address} 주소의 DHCP 임대가 더 이상 없습니다',
 } satisfies Partial<Record<ReasonCode, string>>;

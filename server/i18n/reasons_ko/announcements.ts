@@ -75,4 +75,10 @@ export const announcementsKo = {
   "move.left": "{from} 노드의 스피커가 중지되었습니다",
   "move.preferred": "이제 {to} 노드가 우선합니다",
   "move.withdrawn": "더 이상 이 주소를 광고하지 않습니다",
+  "announce.won-own-address":
+    "{node} 노드가 {address} 주소를 광고합니다. 이 서비스의 주소는 가능한 한 서로 다른 노드에 배치됩니다(metallb.io/addresses)",
+  "announce.address-elsewhere":
+    "{node} 노드도 {address} 주소를 광고할 수 있지만 {winner} 노드에 배치되었습니다(metallb.io/addresses)",
+  "announce.selected-interfaces":
+    '이 레이어 2 광고 설정은 "{pool}" 풀과 이 서비스를 선택하며 {interfaces} 인터페이스를 사용합니다',
 } satisfies Partial<Record<ReasonCode, string>>;

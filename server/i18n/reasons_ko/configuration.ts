@@ -17,8 +17,6 @@ export const configurationKo = {
     '"{namespace}" 네임스페이스가 없습니다. 생길 때까지 이 항목은 아무것도 선택하지 않습니다',
   "lint.namespace-name":
     '"{text}" 값은 네임스페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다. 항목마다 이름을 하나씩 쓰세요',
-  "lint.interface-name":
-    '"{text}" 값은 인터페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다. 항목마다 패턴 없이 전체 이름을 하나씩 쓰세요',
   "lint.no-pool": "셀렉터에 맞는 IPAddressPool이 없어 아무것도 광고하지 않습니다",
   "lint.no-node": "셀렉터에 맞는 노드가 없어 효과가 없습니다(클러스터의 노드: {count}개)",
   "lint.peer-missing": '적용된 "{peer}" BGPPeer가 없습니다. 생길 때까지 이 항목으로는 경로를 보내지 않습니다',
@@ -38,4 +36,10 @@ export const configurationKo = {
     "{name} 애너테이션은 없으므로 효과가 없습니다. {kind} 오브젝트에 쓸 수 있는 애너테이션: {known}",
   "annotation.foreign": "{name} 애너테이션은 다른 로드 밸런서용입니다. {own} 애너테이션을 쓰세요",
   "annotation.flag": '{name} 값 "{value}"은(는) true도 false도 아니므로 효과가 없습니다',
+  "lint.interface-name":
+    '"{text}" 값은 인터페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다. 항목마다 전체 이름을 하나씩 쓰고, 패턴은 metallb.io/interfaces 애너테이션에 쓰세요',
+  "annotation.address-count":
+    'metallb.io/addresses의 "{value}" 값은 효과가 없습니다. 1~{most} 범위의 숫자를 쓰세요. 주소 자체는 metallb.io/loadBalancerIPs에 씁니다',
+  "annotation.address-count-shared":
+    "metallb.io/addresses는 metallb.io/allow-shared-ip와 함께 쓰면 효과가 없습니다. 둘 중 하나를 지우세요",
 } satisfies Partial<Record<ReasonCode, string>>;

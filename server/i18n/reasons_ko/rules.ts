@@ -132,4 +132,20 @@ export const rulesKo = {
   "rule.node-router-id":
     "{entry} 값은 BGP 식별자가 아닙니다. 0이 아닌 IPv4 주소로 쓰십시오(RFC 6286 §2.1). BGPPeer의 값을 씁니다",
   "rule.annotation-unknown-peer": '{entry} 값은 BGPPeer "{name}"의 것인데, 이 노드에는 그 피어가 없습니다',
+  "rule.flag-malformed": "{text} 값은 true도 false도 아닙니다",
+  "rule.external-ips-unknown": "{text} 값은 announce도 ignore도 아닙니다",
+  "rule.interface-pattern":
+    "{text} 값은 인터페이스가 아닙니다. eth0처럼 15자 이하의 이름을 쓰세요. *는 임의의 문자열, ?는 한 글자를 뜻합니다",
+  "rule.interface-patterns-count":
+    '패턴이 {count}개입니다. "eth*,eno1"처럼 쉼표로 구분해 1~{most}개를 쓸 수 있습니다',
+  "rule.prefix-host-part":
+    "{range} 값은 호스트 부분의 범위가 아닙니다. metallb.io/prefix-from을 쓸 때는 ::f0-::ff처럼 ::1부터의 하위 64비트만 쓰세요",
+  "rule.prefix-without-ipv6":
+    "프리픽스를 붙일 IPv6 범위가 풀에 없습니다. spec.addresses에 ::f0-::ff 같은 호스트 부분을 추가하세요",
+  "rule.prefix-grace-malformed": "{text} 값은 올바른 기간이 아닙니다. 10m처럼 0s~{most} 범위로 쓰세요",
+  "rule.prefix-grace-alone":
+    "metallb.io/prefix-from 없이는 효과가 없습니다. 해당 애너테이션을 추가하거나 이 애너테이션을 지우세요",
+  "rule.dhcp-with-ranges": "metallb.io/dhcp를 쓰는 풀에는 자체 범위를 둘 수 없습니다. addresses: []로 쓰세요",
+  "rule.dhcp-with-setting":
+    "DHCP에서는 서버가 주소를 관리하므로 {setting} 설정을 함께 쓸 수 없습니다. 둘 중 하나를 지우세요",
 } satisfies Partial<Record<ReasonCode, string>>;

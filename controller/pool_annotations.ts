@@ -1,0 +1,137 @@
+import {
+  formatDhcpRecords,
+  formatReservations,
+  type Pool,
+  type PrefixState,
+  policyAnnotations,
+  rangeInPrefix,
+  sourceAnnotations,
+  usableRanges,
+} from "#core/config/mod.ts";
+import { nodesOfPool } from "#core/election/mod.ts";
+import { choosePrefix } from "#core/ipam/mod.ts";
+import { matchesInterface, parseAddress, rangesOverlap } from "#core/net/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { dhcpRecordsOf, type ServiceBook } from "#core/service/mod.ts";
+import type { Clock, ConfigObject, EventRecorder } from "#k8s/mod.ts";
+import type { Speakers } from "./speakers.ts";
+import type { World } from "./world.ts";
+
+interface Parts {
+  readonly book: ServiceBook;
+  readonly speakers: Pick<Speakers, "announcers" | "rows">;
+  readonly world: Pick<World, "config" | "cluster">;
+  readonly recorder: Pick<EventRecorder, "record">;
+  readonly namespace: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** An annotation has to change by time alone. */
+  due(): void;
+}
+
+/**
+ * The state that the leader stores in the annotations of a pool: reservations, announced external IPs, the IPv6 prefix
+ * and DHCP leases (docs/decisions/003 and 013). They are in no manifest, so tools that apply manifests leave them alone.
+ */
+export class PoolAnnotations {
+  readonly #parts: Parts;
+  /** The last warning about each pool's prefix. */
+  readonly #warned = new WeakMap<Pool, string>();
+  #timer: { at: number; cancel(): void } | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    parts.signal.addEventListener("abort", () => this.#timer?.cancel(), { once: true });
+  }
+
+  /** Null removes an annotation. */
+  of(object: ConfigObject, pool: Pool): Record<string, string | null> {
+    const prefix = this.#prefix(object, pool);
+    return {
+      [policyAnnotations.recorded]: this.#parts.book.recordedIn(pool.name) ?? null,
+      [policyAnnotations.announcedExternal]: this.#externalIps(pool) || null,
+      [sourceAnnotations.currentPrefix]: prefix ? JSON.stringify(prefix) : null,
+      [sourceAnnotations.leases]: pool.dhcp ? this.#leases(object, pool) : null,
+    };
+  }
+
+  #externalIps({ name, policy }: Pool): string {
+    if (!policy?.announcesExternalIps) return "";
+    return formatReservations(
+      [...this.#parts.book.decisions()].flatMap(({ service, external }) =>
+        external?.pool === name
+          ? { service, addresses: external.addresses.flatMap((text) => parseAddress(text) ?? []) }
+          : [],
+      ),
+    );
+  }
+
+  #leases({ metadata }: ConfigObject, pool: Pool): string {
+    const { book, speakers, clock } = this.#parts;
+    const probed = speakers.announcers.conflicts().filter(({ phase }) => phase === "probe");
+    const records = dhcpRecordsOf(pool, book, {
+      poolUid: metadata.uid,
+      reports: [...speakers.announcers.states()].flatMap(({ dhcp = [] }) => dhcp),
+      strangerAt: (address) => probed.find((conflict) => conflict.address === address)?.mac,
+      nowMs: clock.now(),
+    });
+    return formatDhcpRecords(records);
+  }
+
+  #prefix(object: ConfigObject, pool: Pool): PrefixState | undefined {
+    if (!pool.prefix) return undefined;
+    const { state, graceMs, interface: on } = pool.prefix;
+    const now = this.#parts.clock.now();
+    let next = choosePrefix(state, this.#reportedPrefixes(pool.name, on), graceMs, now);
+    const other = next && next.current !== state?.current ? this.#overlapped(pool, next.current) : undefined;
+    if (next && other) {
+      this.#warn(
+        object,
+        pool,
+        reason("prefix.overlap", { prefix: next.current, interface: on, other: other.name }),
+      );
+      next = choosePrefix(state, [], graceMs, now);
+    }
+    for (const endsAt of Object.values(next?.former ?? {})) this.#wakeAt(endsAt);
+    return next;
+  }
+
+  /** Empty until every speaker was asked: after a start the first one to answer must not decide alone. */
+  #reportedPrefixes(pool: string, pattern: string): string[][] {
+    const { speakers, world } = this.#parts;
+    if (speakers.rows().some(({ answers, error }) => !answers && error === undefined)) return [];
+    return nodesOfPool(pool, world.config.l2Advertisements, world.cluster().nodes).map(({ name }) =>
+      (speakers.announcers.stateOf(name)?.prefixes ?? [])
+        .filter((each) => matchesInterface([pattern], each.interface))
+        .map(({ prefix }) => prefix),
+    );
+  }
+
+  #overlapped({ name, ranges }: Pool, prefix: string): Pool | undefined {
+    const moved = ranges.map((range) => rangeInPrefix(range, prefix));
+    return this.#parts.world.config.pools.find(
+      (other) =>
+        other.name !== name &&
+        usableRanges(other).some((range) => moved.some((own) => rangesOverlap(own, range))),
+    );
+  }
+
+  #warn({ apiVersion, kind, metadata: { name, uid } }: ConfigObject, pool: Pool, why: Reason): void {
+    const { recorder, namespace } = this.#parts;
+    const text = reasonText(why);
+    if (this.#warned.get(pool) === text) return;
+    this.#warned.set(pool, text);
+    recorder.record({ apiVersion, kind, namespace, name, uid }, "Warning", "PrefixNotUsed", text);
+  }
+
+  #wakeAt(at: number): void {
+    const { clock, due } = this.#parts;
+    if (this.#timer && this.#timer.at <= at) return;
+    this.#timer?.cancel();
+    const cancel = clock.after(at - clock.now(), () => {
+      this.#timer = undefined;
+      due();
+    });
+    this.#timer = { at, cancel };
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * A DHCP client (RFC 2131, 2132, 4361) for an address that no interface has: that of a Service.
+ *
+ * ```ts
+ * const client = new DhcpClient({ mac, hostName: "web", random }, now);
+ * const request = client.due(now); // again at client.nextDeadline, and after each reply
+ * if (request) send(encodeDhcpRequest(request, macOfTheInterface));
+ * const reply = decodeDhcpReply(frame);
+ * if (typeof reply !== "string") client.receive(reply, now); // then see client.lease and client.failure
+ * ```
+ */
+export { type ClientLease, DhcpClient, type DhcpFailure } from "./client.ts";
+export {
+  type DhcpFault,
+  type DhcpReply,
+  type DhcpRequest,
+  decodeDhcpReply,
+  dhcpClientPort,
+  encodeDhcpRequest,
+} from "./message.ts";

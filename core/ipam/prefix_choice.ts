@@ -1,0 +1,51 @@
+import type { PrefixState } from "#core/config/mod.ts";
+
+const seenMax = 16;
+const formerMax = 4;
+
+/**
+ * The prefix of a pool with `metallb.io/prefix-from`. `reports` has the /64s of each node that are not deprecated.
+ *
+ * Only prefixes count that most nodes have. The current one stays until it is no longer among them, or until one
+ * appears that was never seen: many routers do not deprecate the old prefix (RFC 8978). A unique local prefix never
+ * replaces a global one, so nothing moves while the provider is away.
+ */
+export function choosePrefix(
+  state: PrefixState | undefined,
+  reports: readonly (readonly string[])[],
+  graceMs: number,
+  nowMs: number,
+): PrefixState | undefined {
+  const common = commonPrefixes(reports);
+  const isGlobalKnown = [...common, ...(state ? [state.current] : [])].some(isGlobal);
+  const candidates = isGlobalKnown ? common.filter(isGlobal) : common;
+  const fresh = candidates.filter((prefix) => prefix !== state?.current && !state?.seen.includes(prefix));
+  const seen = [...fresh, ...(state?.seen ?? [])];
+  const current =
+    [...fresh, state?.current, ...seen].find(
+      (prefix) => prefix !== undefined && candidates.includes(prefix),
+    ) ?? state?.current;
+  if (current === undefined) return undefined;
+  const former = Object.entries({ ...state?.former, ...(state && { [state.current]: nowMs + graceMs }) })
+    .map(([prefix, endsAt]) => [prefix, Math.min(endsAt, Math.floor(nowMs + graceMs))] as const)
+    .filter(([prefix, endsAt]) => prefix !== current && endsAt > nowMs);
+  return {
+    current,
+    former: Object.fromEntries(former.slice(-formerMax)),
+    // A prefix that the nodes still have must not become new again.
+    seen: seen.filter((prefix, index) => index < seenMax || candidates.includes(prefix)),
+  };
+}
+
+/** The prefixes of more than half of the nodes that have any, sorted. */
+function commonPrefixes(reports: readonly (readonly string[])[]): string[] {
+  const nodes = reports.filter((prefixes) => prefixes.length > 0);
+  const isCommon = (prefix: string) =>
+    nodes.filter((prefixes) => prefixes.includes(prefix)).length * 2 > nodes.length;
+  return [...new Set(nodes.flat())].filter(isCommon).sort();
+}
+
+/** Not in fc00::/7 (RFC 4193). */
+function isGlobal(prefix: string): boolean {
+  return !/^f[cd][0-9a-f]{2}:/.test(prefix);
+}

@@ -1,0 +1,46 @@
+import { prefixOf } from "#core/config/mod.ts";
+import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
+import type { Draft } from "./draft.ts";
+
+/*
+ * A Service of a pool with `metallb.io/prefix-from` holds a host part. When the prefix changes, it gets the same host
+ * part in the new prefix. The old address stays at the end of its status for the grace period, because kube-proxy
+ * serves only addresses of the status. The allocator need not know it: no pool can allocate it any more.
+ */
+
+/** The addresses in the current prefix of the Service's pool, each once. */
+export function renumbered({ allocator, lastPool }: Draft, had: readonly IpAddress[]): readonly IpAddress[] {
+  if (!allocator.pool(lastPool)?.prefix) return had;
+  const all = had.map((address) => allocator.inCurrentPrefix(address, lastPool));
+  return all.filter((address, at) => all.findIndex((other) => sameAddress(other, address)) === at);
+}
+
+/** The Service's addresses in former prefixes that are still announced. Notes where its prefix is from. */
+export function formerAddresses(draft: Draft): readonly string[] {
+  const { allocator, context, view } = draft;
+  const holding = allocator.holdingOf(draft.key);
+  const pool = allocator.pool(holding[0]?.pool);
+  if (!pool?.prefix?.state || holding.every(({ address }) => address.family === "ipv4")) return none;
+  const { current, former } = pool.prefix.state;
+  const source = { pool: pool.name, prefix: current, interface: pool.prefix.interface };
+  draft.note("noted", reason("prefix.current", source), "pool", pool.name);
+  const had = context.previous?.addresses ?? view.ingress;
+  const known = new Set(had);
+  return had.filter((text) => {
+    const old = parseAddress(text);
+    const successor = old && formatAddress(allocator.inCurrentPrefix(old, pool.name));
+    if (!old || !successor || successor === text || !holding.some((held) => held.text === successor))
+      return false;
+    if (!known.has(successor)) {
+      const message = reasonText(reason("prefix.changed", { ...source, address: text, successor }));
+      draft.events.push({ type: "Normal", reason: "PrefixChanged", message });
+      known.add(successor);
+    }
+    if (former[prefixOf(old)] === undefined) return false;
+    draft.note("noted", reason("prefix.former", { address: text, successor }), "address", text);
+    return true;
+  });
+}
+
+const none: readonly string[] = [];

@@ -1,0 +1,160 @@
+import type { Clock } from "#clock/mod.ts";
+import type { DhcpLease, DhcpRecord, DhcpRecords } from "#core/config/mod.ts";
+import { DhcpClient, type DhcpRequest } from "#core/dhcp/mod.ts";
+import { type Mac, matchesInterface } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import type { DhcpReport } from "#core/service/mod.ts";
+import { type Logger, SystemError } from "#io/mod.ts";
+import { type DhcpInterface, DhcpLink } from "./link.ts";
+
+export interface DhcpParts {
+  readonly node: string;
+  readonly log: Logger;
+  readonly clock: Clock;
+  interfaces(): readonly DhcpInterface[];
+  /** The reports changed. */
+  changed(): void;
+}
+
+/** The main thread cannot wait for a packet socket. It is open, and read at this rate, only while a reply is awaited. */
+const readEveryMs = 100;
+/** In one turn, so that a takeover of many leases does not overrun a small router. */
+const requestsMax = 10;
+/** Smaller differences between the two clocks are not passed on, so that an unchanged lease is reported unchanged. */
+const clockStepMs = 5_000;
+
+/** The DHCP clients of one pool. */
+export class PoolClients {
+  readonly #parts: DhcpParts;
+  readonly #clients = new Map<Mac, DhcpClient>();
+  #reports: readonly DhcpReport[] = [];
+  #pattern = "";
+  #link: DhcpLink | undefined;
+  #sendError: string | undefined;
+  /** The wall clock minus the steady clock. */
+  #offsetMs = 0;
+  #cancel: (() => void) | undefined;
+
+  constructor(parts: DhcpParts) {
+    this.#parts = parts;
+  }
+
+  get reports(): readonly DhcpReport[] {
+    return this.#reports;
+  }
+
+  /** Without `records` the clients stay as they are. */
+  set(pattern: string, records: DhcpRecords | undefined): void {
+    this.#pattern = pattern;
+    if (!records) return;
+    const now = this.#now();
+    const ended = new Map(this.#clients);
+    for (const [service, record] of Object.entries(records)) {
+      const client = this.#clients.get(record.mac) ?? this.#newClient(service, record, now);
+      this.#clients.set(record.mac, client);
+      ended.delete(record.mac);
+      if (client.lease && client.lease.address === record.decline) this.#send(client.decline(now));
+    }
+    for (const [mac, client] of ended) {
+      this.#send(client.release());
+      this.#clients.delete(mac);
+    }
+    this.#turn();
+  }
+
+  releaseAll(): void {
+    this.set(this.#pattern, {});
+  }
+
+  stop(): void {
+    this.#cancel?.();
+    this.#closeLink();
+  }
+
+  #newClient(service: string, { mac, lease }: DhcpRecord, now: number): DhcpClient {
+    const hostName = service.slice(service.indexOf("/") + 1);
+    const stored = lease && { lease: { ...lease, expiresAt: lease.expiresAt - this.#offsetMs } };
+    return new DhcpClient({ mac, hostName, random: () => this.#parts.clock.random(), ...stored }, now);
+  }
+
+  #turn(): void {
+    const now = this.#now();
+    const clients = [...this.#clients.values()];
+    for (const reply of this.#link?.replies() ?? []) this.#clients.get(reply.mac)?.receive(reply, now);
+    const due = clients.filter(({ nextDeadline }) => nextDeadline <= now);
+    for (const client of due.slice(0, requestsMax)) this.#send(client.due(now));
+    if (!clients.some(({ awaitsReply }) => awaitsReply)) this.#closeLink();
+    this.#report();
+    this.#cancel?.();
+    if (clients.length === 0) return;
+    const idleMs = this.#link ? 0 : Math.min(...clients.map(({ nextDeadline }) => nextDeadline)) - now;
+    this.#cancel = this.#parts.clock.after(Math.max(readEveryMs, idleMs), () => this.#turn());
+  }
+
+  #send(request: DhcpRequest | undefined): void {
+    if (!request) return;
+    const usable = this.#parts.interfaces().filter(({ isUsable }) => isUsable);
+    const on = usable.find(({ name }) => matchesInterface([this.#pattern], name));
+    if (on?.index !== this.#link?.on.index || on?.mac !== this.#link?.on.mac) this.#closeLink();
+    this.#sendError = on
+      ? undefined
+      : `no such usable interface; usable: ${
+          usable
+            .slice(0, 4)
+            .map(({ name }) => name)
+            .join(", ") || "none"
+        }`;
+    if (!on) return;
+    try {
+      this.#link ??= new DhcpLink(on);
+      this.#link.send(request);
+      this.#parts.log.debug("DHCP message sent", {
+        type: request.type,
+        mac: request.mac,
+        ip: request.address,
+      });
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      this.#sendError = error.message;
+      this.#closeLink();
+    }
+  }
+
+  #report(): void {
+    const reports = [...this.#clients].map(([mac, client]): DhcpReport => {
+      if (client.lease) return { mac, lease: this.#stored(client.lease) };
+      const problem = this.#problemOf(mac, client);
+      return { mac, ...(problem && { problem }) };
+    });
+    if (Bun.deepEquals(reports, this.#reports)) return;
+    this.#reports = reports;
+    this.#parts.changed();
+  }
+
+  #stored({ address, server, expiresAt }: DhcpLease): DhcpLease {
+    return { address, server, expiresAt: Math.round(expiresAt + this.#offsetMs) };
+  }
+
+  #problemOf(mac: Mac, { failure }: DhcpClient): Reason | undefined {
+    const where = { node: this.#parts.node, interface: this.#pattern };
+    if (this.#sendError !== undefined)
+      return reason("dhcp.cannot-send", { ...where, message: this.#sendError });
+    if (!failure) return undefined;
+    if (failure.type === "no-answer") return reason("dhcp.no-answer", { ...where, mac });
+    const { address, server } = failure;
+    if (failure.type === "expired") return reason("dhcp.expired", { address, server });
+    return reason("dhcp.refused", { address, server, message: failure.message || "DHCPNAK" });
+  }
+
+  #now(): number {
+    const { clock } = this.#parts;
+    const now = clock.steady();
+    if (Math.abs(clock.now() - now - this.#offsetMs) > clockStepMs) this.#offsetMs = clock.now() - now;
+    return now;
+  }
+
+  #closeLink(): void {
+    this.#link?.close();
+    this.#link = undefined;
+  }
+}
