@@ -1,17 +1,24 @@
-/** How often the event loop is probed; the longest delay within {@link windowMs} is reported. */
-const probeMs = 500;
+/** The longest delay within this time is reported. */
 const windowMs = 10_000;
+/** Each probe wakes the process, so they are frequent only while one in the window was late. */
+const restProbeMs = 2_000;
+const busyProbeMs = 500;
+const lateMs = 100;
 
 /** Measures how late a timer fires, which is how long other code blocked the event loop. Returns a stop function. */
 export function watchEventLoop(report: (longestSeconds: number) => void): () => void {
-  let expectedAt = performance.now() + probeMs;
-  let lags: { at: number; seconds: number }[] = [];
-  const timer = setInterval(() => {
-    const now = performance.now();
-    lags.push({ at: now, seconds: Math.max(0, now - expectedAt) / 1000 });
-    lags = lags.filter((lag) => now - lag.at < windowMs);
-    report(Math.max(...lags.map((lag) => lag.seconds)));
-    expectedAt = now + probeMs;
-  }, probeMs);
-  return () => clearInterval(timer);
+  let lags: { at: number; ms: number }[] = [];
+  let timer = probeAfter(busyProbeMs);
+  return () => clearTimeout(timer);
+
+  function probeAfter(delayMs: number): Timer {
+    const expectedAt = performance.now() + delayMs;
+    return setTimeout(() => {
+      const now = performance.now();
+      lags = [...lags.filter(({ at }) => now - at < windowMs), { at: now, ms: now - expectedAt }];
+      const longestMs = Math.max(0, ...lags.map(({ ms }) => ms));
+      report(longestMs / 1000);
+      timer = probeAfter(longestMs >= lateMs ? busyProbeMs : restProbeMs);
+    }, delayMs);
+  }
 }

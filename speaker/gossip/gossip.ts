@@ -42,6 +42,7 @@ export class Gossip {
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
+  #deadline = Infinity;
   #joinsAt = Infinity;
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
@@ -211,7 +212,12 @@ export class Gossip {
   }
 
   #arm(): void {
-    if (this.#phase === "listening") this.#wake.arm(Math.min(this.#machine.nextDeadline(), this.#joinsAt));
+    if (this.#phase !== "listening") return;
+    const deadline = Math.min(this.#machine.nextDeadline(), this.#joinsAt);
+    // Nearly every probe is answered, so its timeout would wake the process for nothing.
+    if (deadline > this.#deadline) this.#wake.arm(undefined);
+    this.#deadline = deadline;
+    this.#wake.arm(deadline);
   }
 
   #do(actions: readonly MemberlistAction[]): void {

@@ -86,7 +86,7 @@ export class Memberlist {
     return Math.min(
       this.#prober.nextDeadline(),
       this.#roster.nextDeadline(),
-      this.#nextGossipAt,
+      this.#isIdle() ? Infinity : this.#nextGossipAt,
       this.#nextSyncAt,
     );
   }
@@ -108,6 +108,7 @@ export class Memberlist {
 
   /** Call it at {@link nextDeadline}, after passing in the datagrams that wait in the socket. */
   expire(now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     this.#postponeVerdicts(now);
     this.#prober.expire(now);
     this.#roster.expire(now);
@@ -124,6 +125,7 @@ export class Memberlist {
   }
 
   packetReceived(datagram: Uint8Array, from: Endpoint, now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     const { messages, faults } = this.#options.wire.openPacket(datagram);
     for (const fault of faults) this.#actions.push({ type: "fault", fault, from });
     for (const message of messages) this.#take(message, from, now);
@@ -132,6 +134,7 @@ export class Memberlist {
 
   /** A message arrived on a stream that another member opened. Send `answer`, already encrypted, back on it. */
   streamReceived(message: StreamMessage, now: number): { answer?: Uint8Array; actions: MemberlistAction[] } {
+    this.#skipIdleGossip(now);
     const { name, wire } = this.#options;
     let answer: Uint8Array | undefined;
     if (message.type === "ping" && (message.node === "" || message.node === name)) {
@@ -146,6 +149,7 @@ export class Memberlist {
 
   /** An answer arrived on a stream that this side opened. */
   streamAnswered(id: number, message: StreamMessage, now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     const stream = this.#outbox.close(id);
     if (stream && message.type === "error")
       this.#actions.push({ type: "refused", by: stream.to, error: message.error });
@@ -169,12 +173,14 @@ export class Memberlist {
   }
 
   update(metadata: Uint8Array, now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     this.#announceSelf(metadata, now);
     return this.#drain();
   }
 
   /** Sends a goodbye at once and repeats it until {@link MemberlistAction} `left`, or until the driver's time limit. */
   leave(now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     const goodbye = this.#roster.leave(now, () => this.#leftNow());
     if (!goodbye) return [];
     this.#isLeaving = true;
@@ -190,6 +196,7 @@ export class Memberlist {
    * ring of watchers, and to the accused, so that it can refute a wrong verdict within a round trip.
    */
   declareDead(name: string, now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
     if (!node || isGone(node) || name === this.#options.name) return [];
     const verdict = {
@@ -211,6 +218,7 @@ export class Memberlist {
    * for that.
    */
   confirmAlive(name: string, now: number): MemberlistAction[] {
+    this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
     const suspicion = this.#roster.suspicionOf(name);
     if (!node || !suspicion) return [];
@@ -280,6 +288,18 @@ export class Memberlist {
   /** Sends at once, in addition to the gossip. */
   #sendDirectly(nodes: readonly Node[], message: Dead): void {
     for (const node of nodes) this.#outbox.sendDirectly(node, [message]);
+  }
+
+  /** Gossip's ticks are needed to send it, and to notice that this node is late while a verdict is open. */
+  #isIdle(): boolean {
+    return !this.#outbox.hasGossip && !this.#prober.isProbing && this.#roster.nextDeadline() === Infinity;
+  }
+
+  /** Ticks that passed without a need do not count as missed. */
+  #skipIdleGossip(now: number): void {
+    if (this.#nextGossipAt >= now || !this.#isIdle()) return;
+    const { gossipIntervalMs } = this.#options.settings;
+    this.#nextGossipAt += Math.ceil((now - this.#nextGossipAt) / gossipIntervalMs) * gossipIntervalMs;
   }
 
   /**

@@ -37,6 +37,10 @@ export class MemberlistOutbox {
     this.#broadcasts = new Broadcasts(options.settings.retransmitMult);
   }
 
+  get hasGossip(): boolean {
+    return this.#broadcasts.length > 0;
+  }
+
   broadcast(message: PacketMessage & { node: string }, finished?: () => void): void {
     this.#broadcasts.add(message.node, encodePacket(message), finished);
   }

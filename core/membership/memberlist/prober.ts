@@ -69,6 +69,10 @@ export class Prober {
     this.#probe = undefined;
   }
 
+  get isProbing(): boolean {
+    return this.#probe !== undefined;
+  }
+
   nextDeadline(): number {
     const probe = this.#probe;
     // The next probe starts only after the current one ends.
