@@ -20,12 +20,17 @@ const { version, engines } = JSON.parse(readFileSync(join(projectRoot, "package.
 };
 /** The data plane's worker is an entry point of its own. */
 const entryPoints = ["main.ts", "speaker/data_plane/worker.ts"];
+/**
+ * With splitting each part loads only its own code. Bytecode stays in the file, which the kernel shares and can drop,
+ * whereas parsed code is private memory.
+ */
+const buildFlags = ["--compile", "--minify", "--splitting", "--bytecode", "--format=esm"];
 
 /** Compiles the program into one file and returns its path. */
 export async function compileProgram(directory: string, flags: string[] = []): Promise<string> {
   const output = join(directory, "metallb");
   const { exitCode, stderr } =
-    await Bun.$`${process.execPath} build --compile --minify ${flags} ${entryPoints} --outfile ${output}`
+    await Bun.$`${process.execPath} build ${buildFlags} ${flags} ${entryPoints} --outfile ${output}`
       .cwd(projectRoot)
       .quiet()
       .nothrow();

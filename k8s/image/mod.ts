@@ -4,9 +4,13 @@
 export const appletNames = ["arp", "ip", "wget"] as const;
 export type AppletName = (typeof appletNames)[number];
 
-/**
- * Environment of the runtime. JavaScriptCore sizes its heap by the memory of the machine, which a Pod shares with all
- * others. With 100 MB it collects sooner: a speaker with 10,000 Services needs 13 to 30 MB less, for about a third more CPU
- * time at its start (`bun run bench speaker_memory`). This is no limit: the heap still grows when it must.
- */
-export const runtimeEnvironment: Readonly<Record<string, string>> = { BUN_JSC_forceRAMSize: "100000000" };
+/** Environment of the runtime. `bun run bench rest scale` measures with it, and takes other values from its own environment. */
+export const runtimeEnvironment: Readonly<Record<string, string>> = {
+  // JavaScriptCore sizes its heap by the memory of the machine, which a Pod shares with all others. With 100 MB it
+  // collects sooner. This is no limit: the heap still grows when it must.
+  BUN_JSC_forceRAMSize: "100000000",
+  // By default there is a marking thread for each core. On heaps this small they mostly wait for each other, spinning.
+  BUN_JSC_numberOfGCMarkers: "1",
+  // Milliseconds between the allocator's searches for free pages. With the default of 100, one follows every wake-up.
+  MIMALLOC_PURGE_HOLES_MIN_INTERVAL: "5000",
+};

@@ -73,7 +73,11 @@ describe.skipIf(lacking !== undefined)(title, () => {
     }
     const settings = json(blob(config)).config;
     expect([settings.User, settings.Entrypoint]).toEqual(["65534:65534", ["/usr/bin/metallb"]]);
-    expect(settings.Env).toEqual(["BUN_JSC_forceRAMSize=100000000"]);
+    expect(settings.Env).toEqual([
+      "BUN_JSC_forceRAMSize=100000000",
+      "BUN_JSC_numberOfGCMarkers=1",
+      "MIMALLOC_PURGE_HOLES_MIN_INTERVAL=5000",
+    ]);
   });
 
   test("the image has the program, its C library and no shell", async () => {
