@@ -24,6 +24,8 @@ const watchOpenMs = 30_000;
  * second apart).
  */
 const overdueMs = 30_000;
+/** A proxy may keep a connection that the server has lost. So a watch ends after this much silence, without an error. */
+const silenceMaxMs = 600_000;
 /** If the continue token expires, the list starts again; the third time is an error. */
 const listAttemptsMax = 3;
 
@@ -176,6 +178,7 @@ export class RestClient implements KubeClient {
     const ended = new AbortController();
     const limitMs = options.timeoutSeconds * 1000 + overdueMs;
     const cancel = this.#clock.after(limitMs, () => ended.abort());
+    const silence = watchSilence(this.#clock);
     const query = listQuery(options, {
       watch: "true",
       allowWatchBookmarks: "true",
@@ -188,12 +191,16 @@ export class RestClient implements KubeClient {
         resource: resource.plural,
         path: resourcePath(resource, options.namespace) + query,
         timeoutMs: watchOpenMs,
-        signal: AbortSignal.any([options.signal, ended.signal]),
+        signal: AbortSignal.any([options.signal, ended.signal, silence.signal]),
       });
       if (!response.body) throw new Error(`The watch of ${resource.plural} has no body`);
       options.onOpen?.();
-      yield* watchEvents(response.body, () => this.#contact?.answered());
+      yield* watchEvents(response.body, () => {
+        silence.heard();
+        this.#contact?.answered();
+      });
     } catch (error) {
+      if (silence.signal.aborted) return;
       if (!ended.signal.aborted) throw error;
       const asked = `${options.timeoutSeconds} s`;
       throw new Error(`The API server did not end the watch of ${resource.plural} after ${asked}`, {
@@ -201,6 +208,7 @@ export class RestClient implements KubeClient {
       });
     } finally {
       cancel();
+      silence.stop();
       ended.abort();
     }
   }
@@ -215,6 +223,18 @@ export class RestClient implements KubeClient {
       timeoutMs: callTimeoutMs,
     });
   }
+}
+
+/** Its signal aborts when nothing was heard for {@link silenceMaxMs}. */
+function watchSilence(clock: Clock): { signal: AbortSignal; heard(): void; stop(): void } {
+  const silent = new AbortController();
+  let heardAt = clock.steady();
+  let cancel = clock.after(silenceMaxMs, function check(): void {
+    const leftMs = heardAt + silenceMaxMs - clock.steady();
+    if (leftMs > 0) cancel = clock.after(leftMs, check);
+    else silent.abort();
+  });
+  return { signal: silent.signal, heard: () => (heardAt = clock.steady()), stop: () => cancel() };
 }
 
 function limited({ signal, mayGo, timeoutMs = callTimeoutMs }: CallLimits) {

@@ -80,7 +80,7 @@ describe("createInformer()", () => {
     expect(client.listCount).toBe(1);
   });
 
-  test("requests a random duration of 290 to 580 s", async () => {
+  test("requests a random duration of 30 to 60 minutes", async () => {
     const client = new FakeClient();
     client.lists.push({ items: [], resourceVersion: "5" });
     const { clock } = start(client);
@@ -90,7 +90,7 @@ describe("createInformer()", () => {
     await clock.advance(1_000);
     client.openWatch.end();
     await settle();
-    expect(client.timeouts).toEqual([290, 580]);
+    expect(client.timeouts).toEqual([1_800, 3_598]);
   });
 
   test("after 410 it lists again at once and reports only differences", async () => {

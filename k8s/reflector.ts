@@ -123,8 +123,9 @@ async function listAll(options: ReflectorOptions): Promise<string> {
 
 async function watchOn(options: ReflectorOptions, from: string, cursor: Cursor): Promise<void> {
   const { client, resource, scope, sink, clock, signal } = options;
+  // 30 to 60 minutes, the API server's own default.
   // Random, so that a thousand clients that lost one server do not keep reconnecting at the same time.
-  const timeoutSeconds = 290 + Math.floor(clock.random() * 291);
+  const timeoutSeconds = 1_800 + Math.floor(clock.random() * 1_800);
   cursor.hasEvents = false;
   const watch = client.watch(resource, from, {
     ...scope,

@@ -6,14 +6,14 @@ export type WatchedCopy = Pick<Informer<unknown>, "connected" | "isRefused" | "l
 interface Options {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** After this time without an answer or event, one small request checks whether the server still answers. */
+  readonly quietMs: number;
   /** {@link CachedState.since} became defined or undefined. */
   changed(): void;
 }
 
 /** A watch that ends is resumed within a second; only a longer gap is reported. */
 const graceMs = 5_000;
-/** After this time without an answer or event, one small request checks whether the server still answers. */
-const quietMs = 10_000;
 
 /**
  * Whether the local copies of the cluster are live. They are not if a watch is lost for any reason except a refusal, or
@@ -91,7 +91,7 @@ export class CachedState {
   }
 
   #askWhenQuiet(ask: () => Promise<unknown>): void {
-    const { clock, signal } = this.#options;
+    const { clock, signal, quietMs } = this.#options;
     if (signal.aborted) return;
     const quiet = clock.steady() - this.#answeredAt;
     // Random, so that a thousand speakers of a quiet cluster do not send their requests at once.

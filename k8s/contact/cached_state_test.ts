@@ -23,7 +23,12 @@ function start() {
   const ended = new AbortController();
   const copies = [new Copy(), new Copy()] as const;
   const world = { answers: true, asked: 0, changes: 0 };
-  const cached = new CachedState({ clock, signal: ended.signal, changed: () => world.changes++ });
+  const cached = new CachedState({
+    clock,
+    quietMs: 10_000,
+    signal: ended.signal,
+    changed: () => world.changes++,
+  });
   cached.follow(copies, async () => {
     world.asked++;
     if (!world.answers) throw new Error("no answer");

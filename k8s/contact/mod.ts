@@ -27,6 +27,9 @@ interface Options {
   changed(): void;
 }
 
+/** Longer than the silence at rest: the Lease is renewed every 12 s, and watches get a bookmark each minute. */
+const quietMs: Readonly<Record<Part, number>> = { controller: 13_000, speaker: 70_000 };
+
 type Called = Parameters<ContactListener["denied"]>[0];
 
 export class ApiContact implements ContactListener {
@@ -38,6 +41,7 @@ export class ApiContact implements ContactListener {
     this.#cached = new CachedState({
       clock,
       signal,
+      quietMs: quietMs[part],
       changed: () => {
         const { cachedSince, problem } = this;
         if (cachedSince === undefined) log.info("the API server is back");

@@ -199,7 +199,7 @@ describe("while", () => {
   }, 60_000);
 });
 
-test("an idle watch stays open until the server should have ended it, even if the system clock is set back by hours", async () => {
+test("a watch is resumed after ten minutes of silence without an error, even if the system clock is set back by hours", async () => {
   const api = createApiServer({ now: Date.now });
   api.addToken(token, { username: "product", groups: ["system:masters"] });
   const proxy = await FaultyProxy.start((request) => api.fetch(request));
@@ -227,15 +227,14 @@ test("an idle watch stays open until the server should have ended it, even if th
   await eventually("the line is lost", 5_000, async () => stall.hits > 0);
   stall.lift();
   clock.setWall(-5 * 3_600_000);
-  await clock.advance(319_000);
+  await clock.advance(599_000);
   expect([nodes.connected, nodes.get("late")]).toEqual([true, undefined]);
   await clock.advance(1_000);
-  await eventually("it is given up", 5_000, async () => errors.length === 1);
-  expect(errors[0]).toContain("did not end the watch of nodes after 290 s");
   await eventually("what was missed is known", 5_000, async () => {
     await clock.advance(100);
     return nodes.get("late") === "late";
   });
+  expect(errors).toEqual([]);
   // Resumed without another list.
   expect(proxy.requests().filter(({ verb }) => verb === "LIST")).toHaveLength(1);
   ended.abort();
