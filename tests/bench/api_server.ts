@@ -104,6 +104,7 @@ async function makeService(index: number, addressesFrom: string | undefined): Pr
 /** From now on, counts every change of the kinds that a controller may write. */
 async function watch(): Promise<void> {
   watching.abort();
+  served.clear();
   watching = new AbortController();
   const { signal } = watching;
   const { services, ipAddressPools, configurationStates, events } = resources;

@@ -1,8 +1,7 @@
 /**
  * Whether the memory of controller and speaker grows: Services, their endpoints and their addresses are
  * created and deleted for `--seconds N` (30), and the slope of the resident memory of both processes is
- * printed, by least squares over the second half. A minute only shows that there are no large leaps; an hour
- * gives a slope in kilobytes.
+ * printed, by least squares over the second half. The API server keeps all events meanwhile.
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -49,7 +48,6 @@ try {
     await inParallel(services, 8, (index) => come(client, came + index));
     await inParallel(services, 8, (index) => change(client, came + index));
     await inParallel(services, 8, (index) => go(client, came + index));
-    await forgetEvents(client);
     came += services;
   }
   clearInterval(timer);
@@ -99,17 +97,6 @@ async function change(client: KubeClient, index: number): Promise<void> {
 async function go(client: KubeClient, index: number): Promise<void> {
   await client.remove(resources.services, `s${index}`, "default");
   await client.remove(resources.endpointSlices, `s${index}`, "default");
-}
-
-/**
- * As an API server does an hour later: the console shows the events of existing Services, and keeps a copy.
- */
-async function forgetEvents(client: KubeClient): Promise<void> {
-  const { items } = await client.list(resources.events);
-  await inParallel(items.length, 8, (index) => {
-    const { name = "", namespace } = items[index]?.metadata ?? {};
-    return client.remove(resources.events, name, namespace);
-  });
 }
 
 function slice(index: number, ready: boolean): KubeObject {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeKubeconfig } from "#api_server/mod.ts";
 import { connectKubernetes, type KubeClient, type KubeObject } from "#k8s/mod.ts";
+import { runtimeEnvironment } from "../../k8s/image/mod.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { cpuMsOf } from "./measure.ts";
 
@@ -98,8 +99,14 @@ export class BenchCluster {
     return (await connectKubernetes({ kubeconfig: this.kubeconfig, userAgent: "bench" })).client;
   }
 
-  startController(): ControllerProcess {
-    const controller = new ControllerProcess(this.#directory, this.#controllers.length, this.kubeconfig);
+  /** `program`: a build to run in place of these sources. */
+  startController(program?: string): ControllerProcess {
+    const controller = new ControllerProcess(
+      this.#directory,
+      this.#controllers.length,
+      this.kubeconfig,
+      program,
+    );
     this.#controllers.push(controller);
     return controller;
   }
@@ -129,17 +136,18 @@ export class ControllerProcess {
   readonly #socket: string;
   readonly #child: Bun.Subprocess;
 
-  constructor(directory: string, index: number, kubeconfig: string) {
+  constructor(directory: string, index: number, kubeconfig: string, program?: string) {
     this.#logFile = join(directory, `controller-${index}.log`);
     this.#socket = join(directory, `controller-${index}.sock`);
-    const main = `${import.meta.dir}/../../main.ts`;
+    const metallb = program ? [program] : [process.execPath, `${import.meta.dir}/../../main.ts`];
     const own = ["--kubeconfig", kubeconfig, "--namespace", ownNamespace];
     const served = ["--host", "127.0.0.1", "--port", "0", "--unix-socket", this.#socket];
     const out = openSync(this.#logFile, "w");
-    this.#child = Bun.spawn([process.execPath, main, "controller", ...own, ...served], {
+    this.#child = Bun.spawn([...metallb, "controller", ...own, ...served], {
       stdin: "ignore",
       stdout: out,
       stderr: out,
+      env: { ...runtimeEnvironment, ...process.env },
     });
   }
 

@@ -1,0 +1,94 @@
+/** The sandbox's API as a station of the LAN. Counts its requests, and answers each {@link ApiQuestion} with a JSON line. */
+import { createApiServer, createCertificates, serveApiServer } from "#api_server/mod.ts";
+import { resources } from "#k8s/mod.ts";
+import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
+import { exampleService, ownNamespace } from "../cluster.ts";
+
+interface Begin {
+  readonly listen: string;
+  readonly nodes: readonly { readonly name: string; readonly address: string }[];
+  readonly secretKey: string;
+}
+
+export type ApiQuestion =
+  | ({ do: "begin" } & Begin)
+  /** Services with two endpoints each. */
+  | { do: "services"; count: number; perSecond: number }
+  /** So far, by kind, such as `PATCH services/status`. */
+  | { do: "requests" };
+
+const api = createApiServer({ now: Date.now });
+const { client } = api;
+const requests: Record<string, number> = {};
+let nodeNames: string[] = [];
+
+for await (const line of console) {
+  const question = JSON.parse(line) as ApiQuestion;
+  if (question.do === "services") await createServices(question.count, question.perSecond);
+  console.log(JSON.stringify(question.do === "begin" ? await begin(question) : requests));
+}
+process.exit(0);
+
+async function begin({ listen, nodes, secretKey }: Begin): Promise<{ url: string; ca: string }> {
+  nodeNames = nodes.map(({ name }) => name);
+  await applyBase(client, baseObjects(nodes, secretKey, Date.now(), "10.244.0.0/16"));
+  for (const part of ["controller", "speaker"]) {
+    const username = `system:serviceaccount:${ownNamespace}:${part}`;
+    api.addToken(part, { username, groups: ["system:serviceaccounts", "system:authenticated"] });
+  }
+  for (const { name, address } of nodes) await createSpeakerPod(name, address);
+  const metadata = { name: "bench", namespace: ownNamespace };
+  await client.create(resources.ipAddressPools, { metadata, spec: { addresses: ["10.99.128.0/18"] } });
+  await client.create(resources.l2Advertisements, { metadata, spec: {} });
+  const certificate = await createCertificates({ names: [], addresses: [listen], now: new Date() });
+  const fetch = (request: Request): Promise<Response> | Response => {
+    const kind = kindOf(request);
+    requests[kind] = (requests[kind] ?? 0) + 1;
+    return api.fetch(request);
+  };
+  const { url } = serveApiServer({ ...api, fetch }, { hostname: listen, port: 6443, certificate });
+  return { url, ca: certificate.caPem };
+}
+
+function kindOf({ method, url }: Request): string {
+  if (url.includes("watch=true")) return "WATCH";
+  const path = new URL(url).pathname.replace(
+    /^\/(api\/v1\/|apis\/[^/]+\/[^/]+\/)?(namespaces\/[^/]+\/)?/,
+    "",
+  );
+  return `${method} ${path.replace(/\/[^/]+/, "")}`;
+}
+
+async function createSpeakerPod(nodeName: string, podIP: string): Promise<void> {
+  const pod = { name: `speaker-${nodeName}`, namespace: ownNamespace };
+  await client.create(resources.pods, {
+    metadata: { ...pod, labels: { app: "metallb", component: "speaker" } },
+    spec: { nodeName, containers: [{ name: "speaker", image: "metallb-ts" }] },
+  });
+  const status = { podIP, conditions: [{ type: "Ready", status: "True" }] };
+  await client.patch(resources.pods, { ...pod, subresource: "status" }, "merge", { status });
+}
+
+async function createServices(count: number, perSecond: number): Promise<void> {
+  const startedAt = performance.now();
+  for (let index = 0; index < count; index++) {
+    const earlyMs = startedAt + (index * 1e3) / perSecond - performance.now();
+    if (earlyMs > 0 || index % 8 === 0) await Bun.sleep(Math.max(0, earlyMs));
+    const { name } = (await client.create(resources.services, exampleService(index))).metadata;
+    await client.create(resources.endpointSlices, {
+      metadata: {
+        name: `${name}-abcde`,
+        namespace: "default",
+        labels: { "kubernetes.io/service-name": name },
+      },
+      addressType: "IPv4",
+      endpoints: [2 * index, 2 * index + 1].map((pod) => ({
+        addresses: [`10.244.${pod >> 8}.${pod & 255}`],
+        nodeName: nodeNames[pod % nodeNames.length],
+        conditions: { ready: true, serving: true, terminating: false },
+        targetRef: { kind: "Pod", namespace: "default", name: `${name}-${pod}`, uid: crypto.randomUUID() },
+      })),
+      ports: [{ name: "http", port: 8080, protocol: "TCP" }],
+    });
+  }
+}

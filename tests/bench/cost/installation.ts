@@ -1,0 +1,123 @@
+import { openSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { writeKubeconfig } from "#api_server/mod.ts";
+import { compileProgram } from "../../../k8s/image/build.ts";
+import { runtimeEnvironment } from "../../../k8s/image/mod.ts";
+import { eventually } from "../../integration/harness/eventually.ts";
+import { LineProcess } from "../../integration/harness/line_process.ts";
+import { temporaryDirectory } from "../../integration/harness/temporary.ts";
+import { ownNamespace } from "../cluster.ts";
+import { cleanUpOnSignal } from "../ending.ts";
+import { Lan } from "../failover/lan.ts";
+import type { ApiQuestion } from "./api_child.ts";
+import { type Usage, usageOf } from "./usage.ts";
+
+export const nodes = ["node1", "node2", "node3"] as const;
+/** The two last are references: a Bun process that only answers the probes, and the API server. */
+export type Process = "controller" | (typeof nodes)[number] | "empty" | "api";
+export type Requests = Readonly<Record<string, number>>;
+
+/** What the processes have used up to one moment. */
+export interface Reading {
+  readonly atMs: number;
+  readonly usage: Readonly<Record<Process, Usage>>;
+  readonly requests: Requests;
+}
+
+/** The manifests ask for three probes in ten seconds. */
+const probeEveryMs = 3_333;
+
+/** A controller and three speakers as the image runs them, with the manifests' rights and probes, each in a namespace. */
+export class Installation {
+  readonly #directory = temporaryDirectory("cost");
+  readonly #lan = new Lan([...nodes, "controller", "empty"], false);
+  readonly #api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
+  readonly #children = new Map<Process, Bun.Subprocess>();
+  readonly #probes = setInterval(() => void this.#areReady(), probeEveryMs);
+
+  /** `program`: another build to measure. Without it, these sources are compiled. */
+  async start(program?: string): Promise<void> {
+    cleanUpOnSignal(() => this.stop());
+    const metallb = program ?? (await compileProgram(this.#directory));
+    await this.#startApi();
+    this.#spawn("controller", [metallb, ...this.#arguments("controller", "controller")]);
+    for (const node of nodes) {
+      this.#spawn(node, [
+        ...[metallb, ...this.#arguments("speaker", node), "--node-name", node],
+        ...["--ml-bindaddr", this.#lan.reached(node), "--ml-secret-key-path", this.#directory],
+      ]);
+    }
+    const server = `Bun.serve({ unix: "${this.#file("empty.sock")}", fetch: () => new Response("ok") })`;
+    this.#spawn("empty", [process.execPath, "--eval", server]);
+    await eventually("all parts are ready", () => this.#areReady(), 60_000, 250);
+  }
+
+  /** Resolves when each is announced, and its ServiceL2Status is written. */
+  async createServices(count: number, perSecond: number): Promise<void> {
+    await this.#ask({ do: "services", count, perSecond });
+    const areWritten = async (): Promise<boolean> =>
+      ((await this.#ask<Requests>({ do: "requests" }))["PATCH servicel2statuses/status"] ?? 0) >= count;
+    await eventually(`${count} Services are announced`, areWritten, 600_000, 500);
+  }
+
+  async read(): Promise<Reading> {
+    const requests = await this.#ask<Requests>({ do: "requests" });
+    const processes = [...this.#children, ["api", this.#api] as const];
+    const usage = Object.fromEntries(processes.map(([name, { pid }]) => [name, usageOf(pid)]));
+    return { atMs: performance.now(), requests, usage: usage as Reading["usage"] };
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#probes);
+    for (const child of this.#children.values()) child.kill("SIGKILL");
+    const ended = this.#api.end();
+    this.#lan.remove();
+    rmSync(this.#directory, { recursive: true, force: true });
+    await ended;
+  }
+
+  async #startApi(): Promise<void> {
+    const secretKey = crypto.getRandomValues(new Uint8Array(16)).toBase64();
+    writeFileSync(this.#file("secretkey"), secretKey);
+    const { url: server, ca: caPem } = await this.#ask<{ url: string; ca: string }>({
+      do: "begin",
+      listen: this.#lan.reached("api"),
+      nodes: nodes.map((name) => ({ name, address: this.#lan.reached(name) })),
+      secretKey,
+    });
+    for (const token of ["controller", "speaker"])
+      writeFileSync(this.#file(`${token}.kubeconfig`), writeKubeconfig({ server, caPem, token }));
+  }
+
+  #arguments(part: "controller" | "speaker", station: Process): string[] {
+    return [
+      ...[part, "--kubeconfig", this.#file(`${part}.kubeconfig`), "--namespace", ownNamespace],
+      ...["--pod-name", `${part}-${station}`, "--unix-socket", this.#file(`${station}.sock`)],
+    ];
+  }
+
+  #spawn(station: Process, command: string[]): void {
+    const child = Bun.spawn(this.#lan.command(station, ...command), {
+      stdio: ["ignore", openSync(this.#file(`${station}.log`), "a"), "inherit"],
+      env: { ...runtimeEnvironment, ...process.env },
+    });
+    this.#children.set(station, child);
+  }
+
+  async #areReady(): Promise<boolean> {
+    const probe = (station: Process): Promise<boolean> =>
+      fetch("http://pod/readyz", { unix: this.#file(`${station}.sock`), keepalive: false }).then(
+        ({ ok }) => ok,
+        () => false,
+      );
+    return (await Promise.all([...this.#children.keys()].map(probe))).every(Boolean);
+  }
+
+  #ask<Answer>(question: ApiQuestion): Promise<Answer> {
+    return this.#api.ask(question) as Promise<Answer>;
+  }
+
+  #file(name: string): string {
+    return join(this.#directory, name);
+  }
+}

@@ -1,0 +1,27 @@
+/** What `--services` cost: while they are created, `--rate` a second, and at rest afterwards. */
+import { Installation } from "./cost/installation.ts";
+import { readOptions } from "./cost/options.ts";
+import { printCreation, printRequests, printRest } from "./cost/report.ts";
+
+// A minute includes one round of gratuitous ARP.
+const options = readOptions({ services: 10_000, rate: 1_000, settle: 30, seconds: 60 });
+const { services } = options;
+const installation = new Installation();
+try {
+  await installation.start(options.program);
+  const empty = await installation.read();
+  await installation.createServices(services, options.rate);
+  const created = await installation.read();
+  printCreation(services, empty, created);
+  printRequests("for each Service", services, empty, created);
+  await Bun.sleep(options.settle * 1e3);
+  const settled = await installation.read();
+  await Bun.sleep(options.seconds * 1e3);
+  printRest(
+    `${services.toLocaleString("en")} announced Services at rest`,
+    settled,
+    await installation.read(),
+  );
+} finally {
+  await installation.stop();
+}
