@@ -5,11 +5,17 @@ import type { AddressConflict, MissingAnnouncement, SpeakerState } from "#server
 type Announcement = SpeakerState["announcements"][number];
 type Session = SpeakerState["sessions"][number];
 
+interface Reported {
+  readonly node: string;
+  readonly announcement: Announcement;
+  readonly next: Reported | undefined;
+}
+
 /** The nodes' announcements, merged from the states of all speakers that answer. Updated with each new state. */
 export class AnnouncerIndex {
   readonly #states = new Map<string, SpeakerState>();
-  /** address -> node -> the state that the node reports. */
-  readonly #layer2 = new Map<string, Map<string, Announcement>>();
+  /** By address. Nearly always one node reports it, so these are chained instead of having a map each. */
+  readonly #layer2 = new Map<string, Reported>();
   /** Only nodes that report any. */
   readonly #conflicts = new Map<string, (AddressConflict & { node: string })[]>();
   /** Service -> nodes that sent a route for it. */
@@ -30,17 +36,22 @@ export class AnnouncerIndex {
 
   #setLayer2(node: string, before: SpeakerState | undefined, state: SpeakerState | undefined): Set<string> {
     const touched = new Set<string>();
-    const held = new Map(before?.announcements.map((one) => [one.address, one]));
+    if (before?.announcements === state?.announcements) return touched;
+    // Rows that a speaker did not send again are the same objects.
+    const gone = new Set(before?.announcements);
     for (const announcement of state?.announcements ?? []) {
+      if (gone.delete(announcement)) continue;
       const { address } = announcement;
-      const known = held.get(address);
+      const known = this.layer2Of(address).get(node);
+      if (known) gone.delete(known);
       if (!known || !isUnchanged(known, announcement)) touched.add(address);
-      held.delete(address);
-      nested(this.#layer2, address, () => new Map<string, Announcement>()).set(node, announcement);
+      this.#layer2.set(address, replaced(this.#layer2.get(address), node, announcement) as Reported);
     }
-    for (const address of held.keys()) {
+    for (const { address } of gone) {
       touched.add(address);
-      removeNested(this.#layer2, address, node);
+      const others = replaced(this.#layer2.get(address), node, undefined);
+      if (others) this.#layer2.set(address, others);
+      else this.#layer2.delete(address);
     }
     return touched;
   }
@@ -93,10 +104,21 @@ export class AnnouncerIndex {
 
   /** Nodes that answer for the address, without those that have not announced it yet or hand it over. */
   answeringFor(address: string): string[] {
-    return [...this.layer2Of(address)].flatMap(([node, { interfaces, yieldingTo }]) => {
-      const isOut = interfaces.length > 0 || this.#states.get(node)?.recordOnly;
-      return isOut && yieldingTo === undefined ? [node] : [];
-    });
+    const nodes: string[] = [];
+    for (let each = this.#layer2.get(address); each; each = each.next) {
+      const { interfaces, yieldingTo } = each.announcement;
+      const isOut = interfaces.length > 0 || this.#states.get(each.node)?.recordOnly;
+      if (isOut && yieldingTo === undefined) nodes.push(each.node);
+    }
+    return nodes;
+  }
+
+  /** Whether a speaker reports one of the addresses on layer 2, or a route for one of the Services. */
+  knows(addresses: readonly string[], services: readonly string[]): boolean {
+    return (
+      addresses.some((address) => this.#layer2.has(address)) ||
+      services.some((service) => this.#bgp.has(service))
+    );
   }
 
   /** Addresses that at least one speaker answers for. */
@@ -105,7 +127,10 @@ export class AnnouncerIndex {
   }
 
   layer2Of(address: string): ReadonlyMap<string, Announcement> {
-    return this.#layer2.get(address) ?? new Map();
+    const byNode = new Map<string, Announcement>();
+    for (let each = this.#layer2.get(address); each; each = each.next)
+      byNode.set(each.node, each.announcement);
+    return byNode;
   }
 
   bgpOf(service: string): ReadonlySet<string> {
@@ -114,7 +139,9 @@ export class AnnouncerIndex {
 
   /** Where the Service should be announced and is not, as the speakers report it. */
   missingOf(service: string): MissingAnnouncement[] {
-    const missing = [...(this.#missing.get(service)?.values() ?? [])].flat();
+    const byNode = this.#missing.get(service);
+    if (!byNode) return [];
+    const missing = [...byNode.values()].flat();
     // If other nodes have routers, a node without one is configured that way.
     const isSent = this.bgpOf(service).size > 0;
     return missing
@@ -130,13 +157,25 @@ export class AnnouncerIndex {
   }
 }
 
+/** The chain with the node's announcement replaced, added at the end, or removed. */
+function replaced(
+  chain: Reported | undefined,
+  node: string,
+  announcement: Announcement | undefined,
+): Reported | undefined {
+  if (chain && chain.node !== node) return { ...chain, next: replaced(chain.next, node, announcement) };
+  return announcement ? { node, announcement, next: chain?.next } : chain?.next;
+}
+
 /** By Service. */
 function missingIn(state: SpeakerState | undefined): Map<string, MissingAnnouncement[]> {
   const found = new Map<string, MissingAnnouncement[]>();
   if (!state) return found;
   const { node, addresses } = state;
   const all = addresses
-    ? addresses.map((record) => ({ services: record.services, missing: missingOfRecord(node, record) }))
+    ? addresses
+        .filter((record) => record.state !== "announced" || record.missingPeers)
+        .map((record) => ({ services: record.services, missing: missingOfRecord(node, record) }))
     : state.routes.map((route) => ({ services: route.services, missing: missingOfRoute(state, route) }));
   for (const { services, missing } of all) {
     if (missing.length === 0) continue;

@@ -189,6 +189,7 @@ export class ConsoleView implements ConsolePort {
 
   watched(isWatched: boolean): void {
     this.#apiWatch?.watched(isWatched);
+    this.#parts.speakers.watched(isWatched);
   }
 
   contact(): Contact {
@@ -238,6 +239,11 @@ export class ConsoleView implements ConsolePort {
 
   services(query: ServiceQuery): ServicePage {
     return this.#services.query(query);
+  }
+
+  async loadEvents(namespace: string, name: string): Promise<void> {
+    const key = `${namespace}/${name}`;
+    if (this.#services.stateOf(key)) await this.#parts.events.load(key);
   }
 
   service(namespace: string, name: string): ServiceDetail | undefined {
@@ -344,6 +350,7 @@ export class ConsoleView implements ConsolePort {
 
   #announcers(addresses: readonly string[], services: readonly string[]): ServiceRow["announcers"] {
     const { announcers } = this.#parts.speakers;
+    if (!announcers.knows(addresses, services)) return [];
     const layer2 = new Set(addresses.flatMap((address) => announcers.answeringFor(address)));
     const bgp = new Set(services.flatMap((service) => [...announcers.bgpOf(service)]));
     return [

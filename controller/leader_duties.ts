@@ -5,6 +5,7 @@ import {
   EventRecorder,
   type KubeClient,
   type Logger,
+  sleep,
 } from "#k8s/mod.ts";
 import type { Allocation } from "./allocation.ts";
 import { type Configuration, controllerVerdict } from "./configuration.ts";
@@ -32,6 +33,9 @@ export interface DutyParts {
   clock: Clock;
 }
 
+/** While Services wait for their status, each event waits this long: the address matters more than the note about it. */
+const eventPauseMs = 200;
+
 /** The leader's tasks: writes status, events and ConfigurationState. All of them end with the signal of its term. */
 export class LeaderDuties {
   readonly #parts: DutyParts;
@@ -39,7 +43,7 @@ export class LeaderDuties {
   readonly #state: ConfigurationStateWriter;
   readonly #poolStatus: PoolStatusWriter;
   readonly #rejected: RejectedChanges;
-  #isAllocating = false;
+  #statusWriter: StatusWriter | undefined;
 
   constructor(parts: DutyParts, signal: AbortSignal) {
     this.#parts = parts;
@@ -50,6 +54,7 @@ export class LeaderDuties {
     this.#recorder = new EventRecorder(client, {
       component: "metallb-controller",
       host: podName,
+      turn: () => (this.#statusWriter?.isBehind ? sleep(clock, eventPauseMs, signal) : undefined),
       ...{ log, clock, signal },
     });
     this.#state = new ConfigurationStateWriter({
@@ -82,7 +87,7 @@ export class LeaderDuties {
       decision: (service) => allocation.book.decision(service),
       failed: () => metrics.updateErrors.inc(),
     });
-    this.#isAllocating = true;
+    this.#statusWriter = statusWriter;
     allocation.start(statusWriter);
     this.#poolStatus.mark();
   }
@@ -97,7 +102,7 @@ export class LeaderDuties {
 
   /** The counters of pools may have changed. */
   poolsChanged(): void {
-    if (this.#isAllocating) this.#poolStatus.mark();
+    if (this.#statusWriter) this.#poolStatus.mark();
   }
 
   /** A speaker may have reported another prefix or lease. */

@@ -6,6 +6,7 @@ import {
   type ControllerCaches,
   EndpointIndex,
   type EventRecorder,
+  type KubeClient,
   type Logger,
 } from "#k8s/mod.ts";
 import type { LeadershipView } from "#server/ports.ts";
@@ -19,6 +20,7 @@ import type { Topics } from "./topics.ts";
 import { World } from "./world.ts";
 
 interface ModelParts {
+  readonly client: KubeClient;
   readonly caches: ControllerCaches;
   readonly namespace: string;
   readonly loadBalancerClass: string;
@@ -113,7 +115,13 @@ export function openModel(parts: ModelParts): Model {
   const world = new World({ ...facts, config: () => configuration.config });
   const view = new ConsoleView({
     ...{ ...facts, world, topics },
-    events: new ServiceEvents(caches.events, () => topics.poke("services")),
+    events: new ServiceEvents({
+      client: parts.client,
+      log,
+      clock,
+      signal,
+      changed: () => topics.poke("services"),
+    }),
     issues: () => configuration.issues,
     declaredRanges: (pool) => configuration.declaredRanges(pool),
     ...(contact && { contact }),

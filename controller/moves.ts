@@ -9,7 +9,7 @@ const sameMoveMs = 3_000;
  * once. If only one of the reports has a duration, that report is kept.
  */
 export class MoveHistory {
-  #moves: Move[] = [];
+  readonly #moves: Move[] = [];
   /** Keys of all reports received, so that none is added twice. */
   readonly #seen = new Set<string>();
 
@@ -38,9 +38,10 @@ export class MoveHistory {
       this.#moves.splice(twin, 1);
     }
     const at = this.#moves.findIndex((other) => other.at <= move.at);
-    this.#moves.splice(at < 0 ? this.#moves.length : at, 0, move);
-    this.#moves = this.#moves.slice(0, movesMax);
-    return this.#moves.includes(move);
+    const place = at < 0 ? this.#moves.length : at;
+    this.#moves.splice(place, 0, move);
+    if (this.#moves.length > movesMax) this.#moves.pop();
+    return place < movesMax;
   }
 }
 

@@ -1,26 +1,97 @@
-import type { EventView, Informer } from "#k8s/mod.ts";
+import {
+  type Clock,
+  createInformer,
+  type EventView,
+  eventView,
+  type Informer,
+  type KubeClient,
+  type Logger,
+  onAnyChange,
+  resources,
+  sleep,
+} from "#k8s/mod.ts";
 
-/** The events of each Service that the API server still stores, for the console. */
+interface Parts {
+  readonly client: KubeClient;
+  readonly log: Logger;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  changed(): void;
+}
+
+interface Watched {
+  readonly events: Informer<EventView>;
+  readonly loaded: Promise<unknown>;
+  readonly ended: AbortController;
+  usedAt: number;
+}
+
+const watchedMax = 32;
+const unusedMs = 300_000;
+/** After this time a page is shown without events, and gets them with its next refresh. */
+const loadMaxMs = 1_500;
+
+/**
+ * The events of the Services that somebody looks at. A copy of all events would grow with every Service of the last
+ * hour, also with deleted ones.
+ */
 export class ServiceEvents {
-  readonly #byService = new Map<string, Map<string, EventView>>();
+  readonly #parts: Parts;
+  /** The least recently used comes first. */
+  readonly #watched = new Map<string, Watched>();
 
-  constructor(events: Informer<EventView>, changed: () => void) {
-    events.subscribe({
-      changed: (after) => {
-        const known = this.#byService.get(after.about) ?? new Map<string, EventView>();
-        this.#byService.set(after.about, known.set(after.name, after));
-        changed();
-      },
-      removed: (before) => {
-        const known = this.#byService.get(before.about);
-        known?.delete(before.name);
-        if (known?.size === 0) this.#byService.delete(before.about);
-      },
-    });
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
-  /** Newest first. */
+  /** Watches the Service's events for a while. Resolves when they are known, or the API server takes too long. */
+  async load(service: string): Promise<void> {
+    const watched = this.#watched.get(service) ?? this.#watch(service);
+    watched.usedAt = this.#parts.clock.steady();
+    this.#watched.delete(service);
+    this.#watched.set(service, watched);
+    const [oldest = ""] = this.#watched.keys();
+    if (this.#watched.size > watchedMax) this.#end(oldest);
+    await watched.loaded;
+  }
+
+  /** Newest first; empty without {@link load}. */
   of(service: string): EventView[] {
-    return [...(this.#byService.get(service)?.values() ?? [])].sort((a, b) => b.at - a.at);
+    return [...(this.#watched.get(service)?.events.values() ?? [])].sort((a, b) => b.at - a.at);
+  }
+
+  #watch(service: string): Watched {
+    const { client, log, clock, changed } = this.#parts;
+    const [namespace = "", name] = service.split("/");
+    const ended = new AbortController();
+    const signal = AbortSignal.any([this.#parts.signal, ended.signal]);
+    const events = createInformer(client, {
+      ...{ namespace, log, clock, signal },
+      resource: resources.events,
+      fieldSelector: `involvedObject.kind=Service,involvedObject.name=${name}`,
+      project: eventView,
+    });
+    const loaded = Promise.race([events.whenAnswered(), sleep(clock, loadMaxMs, signal)]);
+    // The first list is no news. Otherwise more open pages than watches would keep refreshing each other.
+    let isShown = false;
+    void loaded.then(() => (isShown = true));
+    onAnyChange(events, () => isShown && changed());
+    const watched = { events, loaded, ended, usedAt: clock.steady() };
+    void this.#endWhenUnused(service, watched, signal);
+    return watched;
+  }
+
+  async #endWhenUnused(service: string, watched: Watched, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#parts;
+    while (!signal.aborted) {
+      const leftMs = watched.usedAt + unusedMs - clock.steady();
+      if (leftMs > 0) await sleep(clock, leftMs, signal);
+      else this.#end(service);
+    }
+  }
+
+  #end(service: string): void {
+    this.#watched.get(service)?.ended.abort();
+    this.#watched.delete(service);
   }
 }

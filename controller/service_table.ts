@@ -30,6 +30,8 @@ interface Slot {
   readonly key: string;
   /** Undefined: must be built again. */
   entry: Entry | undefined;
+  /** Kept apart from the entry, because it is also needed while nobody looks at the rows. */
+  state: ServiceState | undefined;
 }
 
 /**
@@ -49,10 +51,10 @@ export class ServiceTable {
   touch(service: string): void {
     const slot = this.#slots.get(service);
     const isServed = this.#isServed(service);
-    if (slot) slot.entry = undefined;
+    if (slot) slot.entry = slot.state = undefined;
     if (isServed === (slot !== undefined)) return;
     this.#sorted = undefined;
-    if (isServed) this.#slots.set(service, { key: service, entry: undefined });
+    if (isServed) this.#slots.set(service, { key: service, entry: undefined, state: undefined });
     else this.#slots.delete(service);
   }
 
@@ -61,13 +63,24 @@ export class ServiceTable {
   }
 
   stateOf(service: string): ServiceState | undefined {
-    return this.#entry(this.#slots.get(service))?.state;
+    const slot = this.#slots.get(service);
+    return slot && this.#state(slot);
+  }
+
+  #state(slot: Slot): ServiceState | undefined {
+    if (slot.state) return slot.state;
+    const decision = this.#sources.decision(slot.key);
+    if (!decision) return undefined;
+    if (decision.addresses.length === 0) slot.state = "pending";
+    else if (this.#sources.announcers(decision).length === 0) slot.state = "unannounced";
+    else slot.state = this.#sources.missing?.(slot.key).length ? "partial" : "announced";
+    return slot.state;
   }
 
   countsByState(): Record<ServiceState, number> {
     const counts = { pending: 0, unannounced: 0, partial: 0, announced: 0 };
     for (const slot of this.#slots.values()) {
-      const state = this.#entry(slot)?.state;
+      const state = this.#state(slot);
       if (state) counts[state]++;
     }
     return counts;
@@ -111,7 +124,8 @@ export class ServiceTable {
     const { key } = slot;
     const view = this.#sources.view(key);
     const decision = this.#sources.decision(key);
-    if (!view || !decision) return undefined;
+    const state = this.#state(slot);
+    if (!view || !decision || !state) return undefined;
     const announcers = this.#sources.announcers(decision);
     const { pool, pending } = decision;
     const missing = this.#sources.missing?.(key) ?? [];
@@ -132,7 +146,7 @@ export class ServiceTable {
     const entry: Entry = {
       key,
       row,
-      state: stateOf(row),
+      state,
       text: [key, ...addresses, row.pool ?? "", ...announcers.map((one) => one.node)]
         .join("\n")
         .toLowerCase(),
@@ -153,12 +167,6 @@ export class ServiceTable {
     const pending = this.#sources.whyUnannounced(decision);
     return pending ? { ...row, pending } : row;
   }
-}
-
-function stateOf({ addresses, announcers, missing = [] }: ServiceRow): ServiceState {
-  if (addresses.length === 0) return "pending";
-  if (announcers.length === 0) return "unannounced";
-  return missing.length > 0 ? "partial" : "announced";
 }
 
 const filters = ["all", "assigned", "pending", "unannounced", "partial"] as const;

@@ -1,6 +1,7 @@
 import type { PodView } from "#k8s/mod.ts";
 import { backoffMs, type Clock, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState, type SpeakerState } from "#server/mod.ts";
+import { baseHeader, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
 
 export type SpeakerFetch = (
@@ -15,6 +16,8 @@ export interface LinkOptions {
   token(): Promise<string | undefined>;
   /** Seconds that a speaker may hold a request open. With more speakers it is longer. */
   waitSeconds(): number;
+  /** Aborts when the waiting request should be replaced by one that is answered at once; then returns a new signal. */
+  doubt(): AbortSignal;
   answered(state: SpeakerState): void;
   /** The speaker does not answer; `problem` is a sentence. */
   silent(problem: string): void;
@@ -23,29 +26,34 @@ export interface LinkOptions {
 
 /** Added to the time that the speaker may hold the request. */
 const graceMs = 1_000;
-/**
- * The whole state is sent each time, so a speaker whose state changes all the time is read at most ten times a second.
- */
-const pauseMs = 100;
+/** Between two readings. Both sides compare all rows for each, so a large state is read less often. */
+const pauseMinMs = 100;
+const pauseMaxMs = 1_000;
+const pausePerAddressMs = 0.3;
 const retryMaxMs = 2_000;
 
 /** Follows one speaker by long polling of its state, until the signal aborts. */
 export async function followSpeaker(options: LinkOptions): Promise<void> {
   const { clock, signal, answered, silent } = options;
-  let after: number | undefined;
+  let received: ReceivedState | undefined;
   let failures = 0;
+  let doubt = options.doubt();
   while (!signal.aborted) {
+    const waitSeconds = !received || doubt.aborted ? 0 : options.waitSeconds();
+    if (waitSeconds === 0) doubt = options.doubt();
+    const until = waitSeconds === 0 ? [signal] : [signal, doubt];
     try {
-      const state = await poll(options, after);
+      const next = await poll(options, received, waitSeconds, until);
       if (signal.aborted) return;
       // A smaller version means that the speaker restarted.
-      if (state && (after !== state.version || failures > 0)) answered(state);
-      after = state?.version ?? after;
+      if (next.state.version !== received?.state.version) answered(next.state);
+      received = next;
       failures = 0;
-      await sleep(clock, pauseMs, signal);
+      const pauseMs = (next.state.addresses?.length ?? 0) * pausePerAddressMs;
+      await sleep(clock, Math.min(pauseMaxMs, Math.max(pauseMinMs, pauseMs)), signal);
     } catch (error) {
-      if (signal.aborted) return;
-      after = undefined;
+      if (until.some(({ aborted }) => aborted)) continue;
+      received = undefined;
       failures++;
       silent(words(error, options.pod.podIP));
       await sleep(clock, Math.min(backoffMs(failures, clock.random()), retryMaxMs), signal);
@@ -53,27 +61,32 @@ export async function followSpeaker(options: LinkOptions): Promise<void> {
   }
 }
 
-/** Undefined: the state is still at version `after`. */
-async function poll(options: LinkOptions, after: number | undefined): Promise<SpeakerState | undefined> {
-  const { pod, fetch, clock, token, signal } = options;
-  const waitSeconds = after === undefined ? 0 : options.waitSeconds();
+async function poll(
+  { pod, fetch, clock, token }: LinkOptions,
+  before: ReceivedState | undefined,
+  waitSeconds: number,
+  until: readonly AbortSignal[],
+): Promise<ReceivedState> {
+  const after = before?.state.version;
   const host = pod.podIP.includes(":") ? `[${pod.podIP}]` : pod.podIP;
   const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}`;
   const bearer = await token();
   const limit = new AbortController();
-  const limitMs = waitSeconds * 1_000 + graceMs;
+  const limitMs = (before ? Math.max(1, waitSeconds) : 0) * 1_000 + graceMs;
   const cancel = clock.after(limitMs, () => limit.abort(new SilentError(limitMs)));
   try {
     const response = await fetch(`http://${host}:${speakerPort}/api/v1/state${query}`, {
       headers: {
+        [baseHeader]: before?.snapshot ?? "none",
         ...(bearer && { Authorization: `Bearer ${bearer}` }),
         ...(after !== undefined && { "If-None-Match": `"${after}"` }),
       },
-      signal: AbortSignal.any([signal, limit.signal]),
+      signal: AbortSignal.any([...until, limit.signal]),
     });
-    if (response.status === 304) return undefined;
+    if (response.status === 304 && before) return before;
     if (!response.ok) throw new Error(await refusal(response, Boolean(bearer)));
-    return parseSpeakerState(await response.json());
+    const json: unknown = await response.json();
+    return receiveState(json, parseSpeakerState(json), before);
   } catch (error) {
     throw limit.signal.aborted ? limit.signal.reason : error;
   } finally {

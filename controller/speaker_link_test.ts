@@ -18,6 +18,7 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
     clock,
     token: async () => token,
     waitSeconds: () => 10,
+    doubt: () => new AbortController().signal,
     answered: (state) => states.push(state),
     silent: (problem) => problems.push(problem),
     signal: abort.signal,

@@ -43,12 +43,14 @@ interface Followed {
   /** Since when the speaker does not answer, and the error. */
   silent?: { at: number; problem: string; isLogged?: true };
   stop: AbortController;
+  /** Aborted to ask the speaker at once whether it is still there. */
+  doubt: AbortController;
 }
 
 /** A Pod has its address before its speaker listens: silence counts only after this time. */
 const startMs = 10_000;
 
-/** The longest poll, and the limit of polls per second for all speakers together. */
+/** The poll at rest, and the limit of polls per second for all speakers together while a console is open. */
 const waitMaxSeconds = 10;
 const pollsPerSecond = 20;
 
@@ -59,6 +61,7 @@ export class Speakers {
   readonly #followed = new Map<string, Followed>();
   readonly #moves = new MoveHistory();
   #living: ReadonlySet<string> | undefined;
+  #isWatched = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -66,6 +69,17 @@ export class Speakers {
       changed: (after, before) => this.#follow(after, before),
       removed: (before) => this.#forget(before),
     });
+  }
+
+  /** While a console is open, polls are short, so that a speaker that hangs shows within seconds. */
+  watched(isWatched: boolean): void {
+    this.#isWatched = isWatched;
+    if (isWatched) for (const followed of this.#followed.values()) askAtOnce(followed);
+  }
+
+  #waitSeconds(): number {
+    if (!this.#isWatched) return waitMaxSeconds;
+    return Math.min(waitMaxSeconds, Math.max(1, Math.ceil(this.#followed.size / pollsPerSecond)));
   }
 
   rows(): SpeakerRow[] {
@@ -191,7 +205,7 @@ export class Speakers {
       return;
     }
     if (before) this.#forget(before);
-    const followed: Followed = { pod, stop: new AbortController() };
+    const followed: Followed = { pod, stop: new AbortController(), doubt: new AbortController() };
     this.#followed.set(key, followed);
     this.#parts.changed(["speakers"], nothing());
     const { podIP } = pod;
@@ -203,8 +217,8 @@ export class Speakers {
       clock,
       token,
       signal: AbortSignal.any([signal, followed.stop.signal]),
-      waitSeconds: () =>
-        Math.min(waitMaxSeconds, Math.max(1, Math.ceil(this.#followed.size / pollsPerSecond))),
+      waitSeconds: () => this.#waitSeconds(),
+      doubt: () => followed.doubt.signal,
       answered: (state) => this.#answered(followed, state),
       silent: (problem) => this.#silent(followed, problem),
     }).catch((error: unknown) => log.error("following a speaker ended", { pod: key, error: String(error) }));
@@ -229,7 +243,10 @@ export class Speakers {
       !this.answersOn(state.node) ||
       !Bun.deepEquals(before?.facts, state.facts) ||
       membersText(before) !== membersText(state);
-    if (hasOtherNodes) this.#living = undefined;
+    if (hasOtherNodes) {
+      this.#living = undefined;
+      this.#askLost(lostIn(state).difference(lostIn(before)));
+    }
     const touched = { ...this.announcers.set(state.node, state), hasOtherNodes };
     const topics: Topic[] = ["speakers"];
     const hasMoved = this.#moves.add(state.moves);
@@ -240,6 +257,13 @@ export class Speakers {
       !Bun.deepEquals(before?.gateways, state.gateways);
     if (isJudgedAnew) topics.push("configuration");
     this.#parts.changed(topics, touched);
+  }
+
+  /** A node that fails closes no connection, but the other speakers report it within a second. */
+  #askLost(nodes: ReadonlySet<string>): void {
+    if (nodes.size === 0) return;
+    for (const followed of this.#followed.values())
+      if (nodes.has(followed.pod.nodeName ?? "")) askAtOnce(followed);
   }
 
   #silent(followed: Followed, problem: string): void {
@@ -272,6 +296,16 @@ function living(states: Iterable<SpeakerState>): Set<string> {
   const [first, ...others] = states;
   const alive = first?.members.filter(({ state }) => state === "alive").map(({ node }) => node) ?? [];
   return new Set([...alive, ...(first ? [first, ...others] : []).map(({ node }) => node)]);
+}
+
+function askAtOnce(followed: Followed): void {
+  const { doubt } = followed;
+  followed.doubt = new AbortController();
+  doubt.abort();
+}
+
+function lostIn(state: SpeakerState | undefined): Set<string> {
+  return new Set(state?.members.filter((member) => member.state !== "alive").map(({ node }) => node));
 }
 
 function membersText(state: SpeakerState | undefined): string {

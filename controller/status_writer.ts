@@ -38,6 +38,8 @@ export const writersMax = 8;
 export class StatusWriter {
   readonly #parts: Parts;
   readonly #due = new Set<string>();
+  /** Never reaches the end. A new iterator would first step over the places of all deleted entries. */
+  readonly #oldestDue = this.#due.values();
   readonly #busy = new Set<string>();
   readonly #again = new Set<string>();
   readonly #failures = new Map<string, { count: number; cancel: () => void }>();
@@ -51,6 +53,11 @@ export class StatusWriter {
   /** Services with a write that is due, under way or waiting for a retry. */
   get pending(): number {
     return this.#due.size + this.#busy.size + this.#failures.size;
+  }
+
+  /** More writes are due than are sent at a time. */
+  get isBehind(): boolean {
+    return this.#due.size > writersMax;
   }
 
   enqueue(service: string): void {
@@ -72,8 +79,8 @@ export class StatusWriter {
   }
 
   #pump(): void {
-    for (const service of this.#due) {
-      if (this.#busy.size >= writersMax || this.#parts.signal.aborted) return;
+    while (this.#due.size > 0 && this.#busy.size < writersMax && !this.#parts.signal.aborted) {
+      const service = this.#oldestDue.next().value as string;
       this.#due.delete(service);
       this.#busy.add(service);
       this.#write(service).finally(() => {

@@ -58,10 +58,14 @@ export async function reviewAccess(
 export interface TokenReviewerOptions {
   /** How long a positive answer is cached; 0 asks each time, which one-time login tokens need. */
   rememberMs: number;
+  /** Tokens of this namespace's ServiceAccounts, such as the controller's, are cached until they expire, an hour at most. */
+  ownNamespace?: string;
   now?: () => number;
 }
 
 const rememberedMax = 1_000;
+/** The kubelet replaces a Pod's token within an hour, although it may be valid for a year. */
+const ownTokenMaxMs = 3_600_000;
 /** Console, API and the speakers' state show Services of all namespaces. */
 const whatIsShown = { resourceAttributes: { group: "", resource: "services", verb: "list" } };
 
@@ -69,6 +73,7 @@ const whatIsShown = { resourceAttributes: { group: "", resource: "services", ver
 export class TokenReviewer {
   readonly #client: Pick<KubeClient, "review">;
   readonly #rememberMs: number;
+  readonly #ownNamespace: string | undefined;
   readonly #now: () => number;
   /** By the token's hash, so that no token is kept. */
   readonly #remembered = new Map<string, { identity: ReviewedIdentity; until: number }>();
@@ -76,6 +81,7 @@ export class TokenReviewer {
   constructor(client: Pick<KubeClient, "review">, options: TokenReviewerOptions = { rememberMs: 0 }) {
     this.#client = client;
     this.#rememberMs = options.rememberMs;
+    this.#ownNamespace = options.ownNamespace;
     this.#now = options.now ?? Date.now;
   }
 
@@ -92,16 +98,30 @@ export class TokenReviewer {
     const answer = await reviewAccess(this.#client, token, whatIsShown);
     if (answer.code === "unauthenticated") return undefined;
     if (answer.code === "forbidden") return { username: answer.username, groups: [], isForbidden: true };
-    if (this.#rememberMs > 0) this.#remember(key, answer.identity);
+    if (this.#rememberMs > 0) this.#remember(key, answer.identity, expiryOf(token));
     return answer.identity;
   }
 
-  #remember(key: string, identity: ReviewedIdentity): void {
+  #remember(key: string, identity: ReviewedIdentity, expiresAt: number): void {
     for (const oldest of this.#remembered.keys()) {
       if (this.#remembered.size < rememberedMax) break;
       this.#remembered.delete(oldest);
     }
-    this.#remembered.set(key, { identity, until: this.#now() + this.#rememberMs });
+    const isOwn =
+      this.#ownNamespace !== undefined &&
+      identity.username.startsWith(`system:serviceaccount:${this.#ownNamespace}:`);
+    const until = Math.min(expiresAt, this.#now() + (isOwn ? ownTokenMaxMs : this.#rememberMs));
+    this.#remembered.set(key, { identity, until });
+  }
+}
+
+/** The claim `exp` of a JWT (RFC 7519 §4.1.4) in epoch milliseconds; Infinity for other tokens. */
+function expiryOf(token: string): number {
+  try {
+    const { exp } = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
+    return typeof exp === "number" ? exp * 1_000 : Infinity;
+  } catch {
+    return Infinity;
   }
 }
 

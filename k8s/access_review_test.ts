@@ -7,6 +7,7 @@ const ann = { username: "ann", groups: ["admins"] };
 
 /** An API server that knows Ann's token and her rights. */
 class Reviews extends FakeClient {
+  user = ann;
   isKnown = true;
   isAllowed = true;
 
@@ -14,7 +15,7 @@ class Reviews extends FakeClient {
     this.reviewed.push(object.spec);
     const isToken = resource.plural === "tokenreviews";
     const status = isToken
-      ? { authenticated: this.isKnown, ...(this.isKnown && { user: ann }) }
+      ? { authenticated: this.isKnown, ...(this.isKnown && { user: this.user }) }
       : { allowed: this.isAllowed };
     return { metadata: { name: "" }, status };
   }
@@ -62,6 +63,32 @@ test("with a cache it checks a valid token once a minute and any other each time
   await reviewer.authenticate("other");
   expect(client.reviewed).toHaveLength(8);
 });
+
+test.each([
+  ["metallb-system", 86_400, 3_600],
+  ["metallb-system", 600, 600],
+  ["metallb-system-2", 600, 60],
+  ["shop", 10, 10],
+])(
+  "the token of an account in %s that lives for %d s is reviewed again after %d s",
+  async (namespace, exp, seconds) => {
+    const client = new Reviews();
+    client.user = { username: `system:serviceaccount:${namespace}:controller`, groups: [] };
+    let now = 0;
+    const reviewer = new TokenReviewer(client, {
+      rememberMs: 60_000,
+      ownNamespace: "metallb-system",
+      now: () => now,
+    });
+    const token = `header.${Buffer.from(JSON.stringify({ exp })).toString("base64url")}.signature`;
+    await reviewer.authenticate(token);
+    client.isKnown = false;
+    now = seconds * 1_000 - 1;
+    expect(await reviewer.authenticate(token)).toEqual(client.user);
+    now++;
+    expect(await reviewer.authenticate(token)).toBeUndefined();
+  },
+);
 
 test("rejects when the API server is away, and when it answers nonsense", async () => {
   const away = {

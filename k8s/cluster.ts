@@ -10,7 +10,6 @@ import {
   type ConfigObject,
   configObject,
   endpointSliceView,
-  eventView,
   namespaceView,
   nodeView,
   podView,
@@ -52,14 +51,8 @@ export function watchForController(options: ClusterOptions) {
   return {
     services: watch({ resource: resources.services, project: serviceView }),
     slices: watch({ ...slices, project: endpointSliceView }),
-    ...watchShared(options),
+    ...watchShared(options, configObject),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
-    /** For the console only. */
-    events: watch({
-      resource: resources.events,
-      fieldSelector: "involvedObject.kind=Service",
-      project: eventView,
-    }),
   };
 }
 
@@ -70,7 +63,8 @@ export function watchForSpeaker(options: ClusterOptions) {
   return {
     services: watch({ resource: resources.services, project: announcedServiceView }),
     slices: watch({ ...slices, project: announcedSliceView }),
-    ...watchShared(options),
+    // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
+    ...watchShared(options, ({ status: _, ...object }) => configObject(object)),
     /** The announcer of each Service, as the speakers write it. */
     l2Statuses: watch({ resource: resources.serviceL2Statuses, namespace, project: serviceL2StatusView }),
     /** For the passwords of BGPPeers. */
@@ -93,18 +87,18 @@ export async function whenAnswered(
  * kinds are refused, the controller still works.
  */
 export async function whenAllocatable(caches: ControllerCaches): Promise<void> {
-  const { services, pools, events: _events, speakers: _speakers, ...others } = caches;
+  const { services, pools, speakers: _speakers, ...others } = caches;
   await Promise.all([services.whenSynced(), pools.whenSynced(), whenAnswered(others)]);
 }
 
 const slices = { resource: resources.endpointSlices, labelSelector: "kubernetes.io/service-name" };
 
-function watchShared(options: ClusterOptions) {
+function watchShared(options: ClusterOptions, project: (object: KubeObject) => ConfigObject) {
   const watch = watcher(options);
   const { namespace, speakerLabels = speakerSelector } = options;
   const config = Object.entries(configResources).map(([kind, resource]) => [
     kind,
-    watch({ resource, namespace, project: configObject }),
+    watch({ resource, namespace, project }),
   ]);
   return {
     nodes: watch({ resource: resources.nodes, project: nodeView }),

@@ -22,6 +22,8 @@ export interface RecorderOptions {
   clock?: Clock;
   /** When it aborts, unsent events are dropped: from then on another replica records them. */
   signal?: AbortSignal;
+  /** Awaited before each write, so that more urgent writes go first. */
+  turn?(): Promise<void> | undefined;
 }
 
 type EventType = "Normal" | "Warning";
@@ -48,7 +50,8 @@ const refillPerObjectMs = 300_000;
 const queueMax = 10_000;
 /** The API server deletes events after an hour, so we forget them, too. */
 const forgetAfterMs = 3_600_000;
-const rememberedMax = 20_000;
+/** A repeated event that was forgotten becomes a new object instead of a higher count. client-go's limit is the same. */
+const rememberedMax = 4_096;
 const sendersMax = 4;
 /** Limits of the API server (core/v1 Event). */
 const messageBytesMax = 1024;
@@ -141,6 +144,8 @@ export class EventRecorder {
   async #sendAll(): Promise<void> {
     const { signal } = this.#options;
     for (let event = this.#queue.shift(); event; event = this.#queue.shift()) {
+      const turn = this.#options.turn?.();
+      if (turn) await turn;
       if (signal?.aborted) break;
       const { count } = event;
       try {

@@ -183,7 +183,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
       this.#remove(key);
       before = undefined;
     }
-    delete object.metadata.managedFields;
+    if (object.metadata.managedFields) delete object.metadata.managedFields;
     let value: T;
     try {
       value = this.options.project(object);
@@ -192,9 +192,12 @@ class Store<T> implements Informer<T>, ReflectorSink {
       log.error("cannot read an object", { resource: resource.plural, object: key, error: String(error) });
       return;
     }
-    this.#entries.set(key, { uid, resourceVersion, value });
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
-    if (before && Bun.deepEquals(before.value, value)) return;
+    if (before && Bun.deepEquals(before.value, value)) {
+      before.resourceVersion = resourceVersion;
+      return;
+    }
+    this.#entries.set(key, { uid, resourceVersion, value });
     this.#notify((handler) => handler.changed(value, before?.value));
   }
 

@@ -88,7 +88,9 @@ export class KeyedQueue {
       if (at > now) next = Math.min(next, at);
       else if (!this.#running.has(key)) {
         if (!this.#bucket.take(now)) {
-          next = now + this.#limits.refillMs;
+          // Requests in a row cost this process, and all that watch the objects, less than one request per wake-up.
+          this.pause(Math.min(this.#due.size, Math.ceil(this.#limits.burst / 2)) * this.#limits.refillMs);
+          next = this.#pausedUntil;
           break;
         }
         this.#due.delete(key);

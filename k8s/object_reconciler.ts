@@ -5,6 +5,7 @@ import type { Logger } from "./logger.ts";
 import { labelValue, objectName } from "./names.ts";
 import type { PodReference } from "./own_pod.ts";
 import { type Informer, type KubeClient, KubeError, type KubeObject, type ResourceType } from "./types.ts";
+import { sharedText, sharedValue } from "./views/shared.ts";
 
 /** The wanted content of an object; other fields stay as stored. */
 export interface WantedObject {
@@ -51,6 +52,8 @@ export interface ReconcilerOptions {
    * `creates.labels`.
    */
   readonly stored?: Pick<Informer<StoredObject>, "subscribe" | "synced" | "whenAnswered">;
+  /** Reduces the answer to a write, if `stored` has a smaller form than {@link StoredObject}. */
+  readonly project?: (object: KubeObject) => StoredObject;
   /** How a status is written: as a merge patch, or by server-side apply. */
   readonly patchType?: "merge" | "apply";
   readonly fieldManager?: string;
@@ -141,7 +144,7 @@ export class ObjectReconciler {
         labelSelector: Object.entries(creates?.labels ?? {})
           .map(([name, value]) => `${name}=${labelValue(value)}`)
           .join(),
-        project: (object) => object,
+        project: storedPart,
       });
     this.#informer = informer;
     informer.subscribe({
@@ -223,10 +226,14 @@ export class ObjectReconciler {
     return keyLabels ? keyLabels.map((label) => labels?.[label] ?? "").join("/") : name;
   }
 
+  #learnAnswer(object: KubeObject): void {
+    this.#learn((this.#options.project ?? storedPart)(object));
+  }
+
   #learn(object: StoredObject): void {
     const key = this.#keyOf(object);
     const others = this.#othersOf(key, object);
-    this.#stored.set(key, [...others, object]);
+    this.#stored.set(key, others.length === 0 ? [object] : [...others, object]);
     this.#touch(key);
   }
 
@@ -382,7 +389,7 @@ export class ObjectReconciler {
       },
     };
     try {
-      this.#learn(await client.create(resource, object));
+      this.#learnAnswer(await client.create(resource, object));
     } catch (error) {
       // If the kind cannot be listed, this error shows that the object exists.
       if (generated || !(error instanceof KubeError) || error.reason !== "AlreadyExists") throw error;
@@ -399,7 +406,7 @@ export class ObjectReconciler {
     try {
       if (verb === "patch") {
         const body = { metadata: { annotations: wanted.annotations } };
-        this.#learn(await client.patch(resource, { name, namespace }, "merge", body, { ...manager }));
+        this.#learnAnswer(await client.patch(resource, { name, namespace }, "merge", body, { ...manager }));
         return;
       }
       const status = this.#withTimes(wanted.status ?? {}, object.status);
@@ -415,7 +422,7 @@ export class ObjectReconciler {
       if (wanted.status && !Bun.deepEquals(stored.status, status))
         this.#accepted.set(key, { wanted: wanted.status, stored: stored.status });
       else this.#accepted.delete(key);
-      this.#learn(stored);
+      this.#learnAnswer(stored);
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       if (error.code === 404) this.#forget(object);
@@ -492,6 +499,21 @@ interface Condition {
   readonly type: string;
   readonly status: string;
   readonly lastTransitionTime?: string;
+}
+
+function storedPart({ metadata, status }: StoredObject): StoredObject {
+  const { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp } = metadata;
+  return {
+    metadata: {
+      name,
+      ...(labels && { labels }),
+      ...(annotations && { annotations }),
+      ...(ownerReferences && { ownerReferences: sharedValue(ownerReferences) }),
+      ...(creationTimestamp && { creationTimestamp: sharedText(creationTimestamp) }),
+      ...(deletionTimestamp && { deletionTimestamp }),
+    },
+    status,
+  };
 }
 
 function apiVersionOf({ group, version }: ResourceType): string {

@@ -52,6 +52,13 @@ export interface DecisionParts {
 }
 
 /**
+ * After a decision about Services the next one waits, because the data plane's orders are compared as a whole: 1 ms for
+ * each 40 Services of the cluster. A change of nodes or configuration never waits.
+ */
+const servicesPerPauseMs = 40;
+const pauseMaxMs = 250;
+
+/**
  * Passes facts to the election, and its decisions to the parts that apply them. Changes of one turn of the event loop
  * are decided together in the next. Nothing is decided before {@link start}.
  */
@@ -66,6 +73,9 @@ export class Decisions {
   readonly #lost = new Set<string>();
   #phase: "waiting" | "running" | "stopped" = "waiting";
   #cancelTurn: (() => void) | undefined;
+  /** When that turn is, and until when changes of Services wait; by the steady clock. */
+  #turnAt = Infinity;
+  #pausedUntil = 0;
   /** For changes that depend on time alone. */
   #cancelDeadline: (() => void) | undefined;
   #backups = "";
@@ -149,10 +159,17 @@ export class Decisions {
   }
 
   #schedule(): void {
-    if (this.#cancelTurn !== undefined || this.#phase !== "running") return;
-    this.#cancelTurn = this.#parts.clock.after(0, () => {
-      this.#cancelTurn = undefined;
+    const { clock, cluster } = this.#parts;
+    const now = clock.steady();
+    const at = this.#marks.size > 0 ? now : Math.max(now, this.#pausedUntil);
+    if (at >= this.#turnAt || this.#phase !== "running") return;
+    this.#cancelTurn?.();
+    this.#turnAt = at;
+    this.#cancelTurn = clock.after(at - now, () => {
+      this.#turnAt = Infinity;
       this.#decide();
+      const pauseMs = Math.floor(cluster.services.size / servicesPerPauseMs);
+      this.#pausedUntil = clock.steady() + Math.min(pauseMaxMs, pauseMs);
     });
   }
 
@@ -160,6 +177,7 @@ export class Decisions {
     const { announcements, routes, metrics, clock } = this.#parts;
     const now = clock.now();
     const isAnnouncedAgain = this.#marks.has("announcement");
+    const isMarked = this.#marks.size > 0;
     this.#applyMarks(now);
     const decided = this.#election.decide(now);
     announcements.decided(decided.layer2);
@@ -171,7 +189,8 @@ export class Decisions {
     this.#servingChecks.follow(this.#election.servingChecks());
     this.#findOrphans();
     metrics.updates.inc();
-    this.#parts.changed();
+    // The record reports the changes of its own addresses.
+    if (isMarked || decided.routes.length > 0) this.#parts.changed();
     this.#awaitDeadline(now);
   }
 

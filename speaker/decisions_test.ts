@@ -178,6 +178,23 @@ describe("Decisions", () => {
     expect(orders.length).toBe(2);
   });
 
+  test("among 2,000 Services further ones are decided together, but a failed node at once", async () => {
+    const { start, serve, orders, pass, fail } = await speaker(["node1", "node2"]);
+    const add = (index: number): void => serve(`s${index}`, `10.0.${index >> 8}.${index & 255}`);
+    for (let index = 0; index < 2_000; index++) add(index);
+    await pass();
+    await start();
+    orders.length = 0;
+    for (let index = 2_000; index < 2_040; index++) {
+      add(index);
+      await pass(1);
+    }
+    expect(orders.length).toBeLessThanOrEqual(1);
+    fail("node2");
+    await pass();
+    expect(orders.at(-1)?.length).toBe(2_040);
+  });
+
   test("1,121 addresses of a node that fails are one entry of the history, and none is missing", async () => {
     const { start, serve, pass, send, fail, record, recorded } = await speaker(["node1", "node2"]);
     const addresses = Array.from({ length: 1_121 }, (_, index) => `10.0.${index >> 8}.${index & 255}`);

@@ -12,6 +12,7 @@ import type { Version } from "./status.ts";
 interface Parts {
   readonly options: SpeakerOptions;
   readonly client: KubeClient;
+  readonly namespace: string;
   readonly metrics: SpeakerMetrics;
   readonly version: Version;
   readonly log: Logger;
@@ -29,9 +30,10 @@ export async function serveSpeaker(parts: Parts): Promise<{ port: number; stop()
   const scraped = registryMetrics(metrics.registry);
   const app = createSpeakerServer({
     state,
+    version: () => version.number,
     waitingFor,
     waitForChange: (after, timeoutMs, signal) => version.wait(after, timeoutMs, signal),
-    auth: new TokenReviewer(client, { rememberMs: 60_000 }),
+    auth: new TokenReviewer(client, { rememberMs: 60_000, ownNamespace: parts.namespace }),
     probe: prober && ((request, signal) => prober.ask(request, signal)),
     metrics: options.isPlainMetricsOff ? undefined : scraped,
   });

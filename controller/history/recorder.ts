@@ -27,6 +27,9 @@ interface Parts {
 
 /** Speakers' reports come in bursts and are compared once. */
 const collectMs = 500;
+/** So many allocations are written one by one; further ones within `burstMs` are written together. */
+const singleMax = 20;
+const burstMs = 2_000;
 const sampleMs = 30 * 60_000;
 /** Moves with one cause on several nodes become one entry if they are no further apart than this. */
 const togetherMs = 5_000;
@@ -53,6 +56,7 @@ export class HistoryRecorder {
   #silent: Map<string, number> | undefined;
   #objects: Map<string, Resource> | undefined;
   readonly #writers = new Map<string, { username: string; at: number }>();
+  #burst: Recorded[] = [];
   #isDue = false;
   #fullAt: ReadonlyMap<string, number | undefined> = new Map();
 
@@ -109,7 +113,7 @@ export class HistoryRecorder {
     const base = { at, startedAt: at, count: 1 };
     if (before) {
       const why = pending && { why: pending };
-      this.#add({
+      this.#addAllocation({
         ...base,
         ...why,
         key: `${at} released ${service}`,
@@ -118,8 +122,24 @@ export class HistoryRecorder {
       });
     }
     if (after !== "") {
-      this.#add({ ...base, key: `${at} allocated ${service}`, kind: "allocated", subjects: about(after) });
+      this.#addAllocation({
+        ...base,
+        key: `${at} allocated ${service}`,
+        kind: "allocated",
+        subjects: about(after),
+      });
     }
+  }
+
+  #addAllocation(entry: Recorded): void {
+    const count = this.#burst.push(entry);
+    if (count <= singleMax) this.#add(entry);
+    if (count > 1) return;
+    this.#parts.clock.after(burstMs, () => {
+      const waiting = this.#burst.slice(singleMax);
+      this.#burst = [];
+      if (waiting.length > 0) this.#add(waiting);
+    });
   }
 
   /** Speakers sent new states, or stopped answering. */
@@ -294,9 +314,9 @@ export class HistoryRecorder {
   }
 
   /** A full disk stops the history, not the controller. */
-  #add(entry: Recorded): void {
+  #add(entries: Recorded | Recorded[]): void {
     try {
-      this.#parts.store.add(entry);
+      this.#parts.store.addAll([entries].flat());
       this.#parts.changed();
     } catch (error) {
       this.#parts.log.warn("cannot write the history", { error: String(error) });

@@ -77,6 +77,16 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
+  test("of a burst of allocations the first are written at once, and all others together", async () => {
+    const total = (search = ""): number => store.query({ search, group: "all", page: 1, pageSize: 1 }).total;
+    for (let index = 0; index < 200; index++) decide(`shop/web-${index}`, [`10.0.0.${index}`]);
+    expect(total()).toBe(20);
+    await clock.advance(2_000);
+    expect([total(), total("web-199")]).toEqual([200, 1]);
+    decide("shop/later", ["10.0.1.1"]);
+    expect(total()).toBe(201);
+  });
+
   test("the takeovers of several nodes from a failed one are one entry, also after a restart", async () => {
     const reported = [
       speakerState({ node: "node1", history: [moved(1, "node1", 3)] }),

@@ -58,7 +58,7 @@ export class HistoryStore {
   readonly #database: Database;
   readonly #limits: HistoryLimits;
   readonly #isLasting: boolean;
-  #written = 0;
+  #untilPrune = 0;
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
   constructor(file: string | undefined, limits = file === undefined ? memoryLimits : lastingLimits) {
@@ -76,21 +76,34 @@ export class HistoryStore {
     this.#database.close();
   }
 
-  add({ key, ...row }: Recorded): void {
-    const subjects = new Set(row.subjects.slice(0, subjectsMax).map(subjectText));
-    const body = JSON.stringify({ ...row, subjects: row.subjects.slice(0, subjectsShownMax) });
+  add(entry: Recorded): void {
+    this.addAll([entry]);
+  }
+
+  /** In one transaction, the oldest first. Leaves out those that the limit would remove at once. */
+  addAll(entries: readonly Recorded[]): void {
     this.#database.transaction(() => {
-      // An entry only grows, so its earlier subjects stay.
-      const { id } = this.#database
-        .query(
-          `INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)
-           ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body RETURNING id`,
-        )
-        .get(key, row.at, row.kind, body) as { id: number };
-      const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");
-      for (const subject of subjects) insert.run(id, subject);
-      if (this.#written++ % pruneEvery === 0) this.#prune(row.at);
+      for (const entry of entries.slice(-this.#limits.entriesMax)) this.#insert(entry);
+      this.#untilPrune -= entries.length;
+      const last = entries.at(-1);
+      if (last && this.#untilPrune <= 0) this.#prune(last.at);
     })();
+  }
+
+  #insert({ key, ...row }: Recorded): void {
+    const body = JSON.stringify({ ...row, subjects: row.subjects.slice(0, subjectsShownMax) });
+    // An entry only grows, so its earlier subjects stay.
+    this.#database
+      .query(
+        `INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)
+         ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body`,
+      )
+      .run(key, row.at, row.kind, body);
+    this.#database
+      .query(
+        "INSERT OR IGNORE INTO subject (entry, name) SELECT entry.id, value FROM entry, json_each(?) WHERE entry.key = ?",
+      )
+      .run(JSON.stringify(row.subjects.slice(0, subjectsMax).map(subjectText)), key);
   }
 
   query(query: HistoryQuery): HistoryPage {
@@ -173,6 +186,7 @@ export class HistoryStore {
 
   #prune(now: number): void {
     const { entriesMax, ageMaxMs } = this.#limits;
+    this.#untilPrune = pruneEvery;
     this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);
     this.#database
       .query(

@@ -125,7 +125,7 @@ function openCopy(
   /** Resolves when everything is listed and decided, and each ready speaker was read once. */
   async function complete(limited: <T>(work: Promise<T>) => Promise<T>): Promise<void> {
     await limited(whenAllocatable(caches));
-    await limited(Promise.all([caches.speakers.whenAnswered(), caches.events.whenAnswered()]));
+    await limited(caches.speakers.whenAnswered());
     model.configuration.start();
     model.allocation.start({ enqueue() {}, forget() {} });
     written.resolve(await WrittenStates.read({ client, namespace, addressesOf, isFor }));

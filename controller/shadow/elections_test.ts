@@ -31,7 +31,6 @@ const status = (node: string): ServiceL2StatusView => ({
   service: "default/web",
   owner: node,
   node,
-  isFilled: true,
   isStuck: false,
   interfaces: [],
   createdAt: 0,

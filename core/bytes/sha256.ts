@@ -4,7 +4,7 @@
  */
 export function sha256(message: Uint8Array): Uint8Array {
   const padded = pad(message);
-  const state = Int32Array.from(initialState);
+  const state = initialState.slice();
   for (let offset = 0; offset < padded.length; offset += blockBytes) compress(state, padded, offset);
   const digest = new Uint8Array(32);
   for (let at = 0; at < 32; at++) digest[at] = word(state, at >> 2) >>> (24 - (at & 3) * 8);
@@ -18,9 +18,8 @@ function pad(message: Uint8Array): Uint8Array {
   const padded = new Uint8Array(Math.ceil((message.length + 9) / blockBytes) * blockBytes);
   padded.set(message);
   padded[message.length] = 0x80;
-  const view = new DataView(padded.buffer, padded.length - 8);
-  view.setUint32(0, Math.floor(message.length / 2 ** 29));
-  view.setUint32(4, message.length << 3);
+  for (let bits = message.length * 8, at = padded.length - 1; bits > 0; bits = Math.floor(bits / 256))
+    padded[at--] = bits % 256;
   return padded;
 }
 

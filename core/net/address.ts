@@ -26,16 +26,21 @@ export function parseAddress(text: string): IpAddress | undefined {
 }
 
 function parseIpv4(text: string): IpAddress | undefined {
-  const parts = text.split(".");
-  if (parts.length !== 4) return undefined;
   let value = 0;
-  for (const part of parts) {
-    if (!/^(0|[1-9][0-9]{0,2})$/.test(part)) return undefined;
-    const octet = Number(part);
+  let dots = 0;
+  /** -1 before its first digit. */
+  let octet = -1;
+  for (let at = 0; at < text.length; at++) {
+    const digit = text.charCodeAt(at) - 0x30;
+    if (text[at] === "." && octet >= 0) {
+      value = value * 256 + octet;
+      octet = -1;
+      dots++;
+    } else if (digit >= 0 && digit <= 9 && octet !== 0) octet = Math.max(0, octet) * 10 + digit;
+    else return undefined;
     if (octet > 255) return undefined;
-    value = value * 256 + octet;
   }
-  return { family: "ipv4", value: BigInt(value) };
+  return dots === 3 && octet >= 0 ? { family: "ipv4", value: BigInt(value * 256 + octet) } : undefined;
 }
 
 function parseIpv6(text: string): IpAddress | undefined {

@@ -1,8 +1,9 @@
 import * as v from "valibot";
 import type { EndpointView, ServiceView } from "#core/service/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { type EndpointSliceView, endpointSliceView } from "./kubernetes.ts";
+import { type EndpointSliceView, endpointSliceView, ingressAddresses } from "./kubernetes.ts";
 import { readShape, text, textMap } from "./shape.ts";
+import { sharedText, sharedValue } from "./shared.ts";
 
 /**
  * Services and endpoints as a speaker stores them: it has all of the cluster's, but needs little of each. Fields that
@@ -44,14 +45,14 @@ export function announcedServiceView(object: KubeObject): ServiceView {
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
   const { ingress } = status.loadBalancer;
   return {
-    namespace: shared(metadata.namespace),
+    namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: isAnnounced ? metadata.uid : "",
     creationTimestampMs: 0,
     labels: isAnnounced && Object.keys(metadata.labels).length > 0 ? metadata.labels : nothing,
     annotations: isAnnounced ? ownAnnotations(metadata.annotations) : nothing,
-    type: shared(spec.type),
-    ...(spec.loadBalancerClass && { loadBalancerClass: shared(spec.loadBalancerClass) }),
+    type: sharedText(spec.type),
+    ...(spec.loadBalancerClass && { loadBalancerClass: sharedText(spec.loadBalancerClass) }),
     ...(externalIPs.length > 0 && { externalIPs }),
     clusterIPs: none,
     ipFamilies: none,
@@ -61,7 +62,7 @@ export function announcedServiceView(object: KubeObject): ServiceView {
     selector: nothing,
     // The speaker needs them to check that its node serves.
     ports: isLocal ? spec.ports.map(({ protocol, port }) => ({ name: "", protocol, port })) : none,
-    ingress: isLoadBalancer && ingress ? ingress.flatMap(({ ip }) => (ip ? [ip] : [])) : none,
+    ingress: isLoadBalancer && ingress ? ingressAddresses(ingress) : none,
   };
 }
 
@@ -77,7 +78,7 @@ export function announcedSliceView(object: KubeObject): EndpointSliceView {
     serving.set(nodeName, servingOn(nodeName, isTerminating));
   }
   return {
-    namespace: shared(namespace),
+    namespace,
     name,
     ...(service !== undefined && { service }),
     endpoints: sharedList(serving),
@@ -88,28 +89,11 @@ function ownAnnotations(annotations: Readonly<Record<string, string>>): Readonly
   const own = Object.entries(annotations).filter(
     ([name]) => name.startsWith("metallb.io/") || name.startsWith("metallb.universe.tf/"),
   );
-  if (own.length === 0) return nothing;
   // Often only the pool, so many Services have equal annotations.
-  const key = JSON.stringify(own);
-  const known = sharedAnnotations.get(key);
-  if (known) return known;
-  const kept = Object.fromEntries(own.map(([name, value]) => [name, shared(value)]));
-  if (sharedAnnotations.size < annotationsMax) sharedAnnotations.set(key, kept);
-  return kept;
+  return own.length === 0 ? nothing : sharedValue(Object.fromEntries(own));
 }
 
-const annotationsMax = 512;
-const sharedAnnotations = new Map<string, Readonly<Record<string, string>>>();
 const sharedMax = 8_192;
-const sharedTexts = new Map<string, string>();
-
-/** The first copy of a frequent string, because JSON parsing creates a new one each time. */
-function shared(value: string): string {
-  const known = sharedTexts.get(value);
-  if (known !== undefined) return known;
-  if (sharedTexts.size < sharedMax) sharedTexts.set(value, value);
-  return value;
-}
 
 /** An endpoint counts if it has an address; the address itself does not matter. */
 const someAddress: readonly string[] = ["(not kept)"];

@@ -3,6 +3,7 @@ import type { SecretFacts } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/service/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, readShape, text, textMap, texts } from "./shape.ts";
+import { sharedText, sharedValue } from "./shared.ts";
 
 /** A Service with its resourceVersion, which is the precondition of a write. */
 export interface VersionedService extends ServiceView {
@@ -57,27 +58,33 @@ export function serviceView(object: KubeObject): VersionedService {
   const { metadata, spec, status } = readShape(serviceSchema, object);
   // An older API server, or a Service without a cluster address, sets only the single field.
   const clusterIPs = spec.clusterIPs.length > 0 ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : [];
+  // kubectl keeps a copy of the whole manifest there.
+  const { "kubectl.kubernetes.io/last-applied-configuration": _, ...annotations } = metadata.annotations;
   return {
-    namespace: metadata.namespace,
+    namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     creationTimestampMs: Date.parse(metadata.creationTimestamp) || 0,
-    labels: metadata.labels,
-    annotations: metadata.annotations,
-    type: spec.type,
+    labels: sharedValue(metadata.labels),
+    annotations: sharedValue(annotations),
+    type: sharedText(spec.type),
     ...(typeof spec.loadBalancerClass === "string" && { loadBalancerClass: spec.loadBalancerClass }),
     ...(spec.loadBalancerIP && { loadBalancerIP: spec.loadBalancerIP }),
     ...(spec.externalIPs.length > 0 && { externalIPs: spec.externalIPs }),
     clusterIPs,
-    ipFamilies: spec.ipFamilies,
-    ipFamilyPolicy: spec.ipFamilyPolicy,
+    ipFamilies: sharedValue(spec.ipFamilies),
+    ipFamilyPolicy: sharedText(spec.ipFamilyPolicy),
     externalTrafficPolicy: spec.externalTrafficPolicy,
-    selector: spec.selector,
-    ports: spec.ports.map(({ nodePort, ...port }) => (nodePort ? { ...port, nodePort } : port)),
-    // An entry with only a hostname comes from another controller and is not an address.
-    ingress: (status.loadBalancer.ingress ?? []).flatMap(({ ip }) => (ip ? [ip] : [])),
+    selector: sharedValue(spec.selector),
+    ports: sharedValue(spec.ports.map(({ nodePort, ...port }) => (nodePort ? { ...port, nodePort } : port))),
+    ingress: ingressAddresses(status.loadBalancer.ingress ?? []),
   };
+}
+
+/** An entry with only a hostname comes from another controller and is not an address. */
+export function ingressAddresses(ingress: readonly { ip?: string | null | undefined }[]): string[] {
+  return ingress.filter(({ ip }) => ip).map(({ ip }) => ip ?? "");
 }
 
 /** One EndpointSlice: its Service and its endpoints. */
@@ -107,14 +114,14 @@ export function endpointSliceView(object: KubeObject): EndpointSliceView {
   const { metadata, endpoints } = readShape(endpointSliceSchema, object);
   const owner = metadata.labels["kubernetes.io/service-name"];
   return {
-    namespace: metadata.namespace,
+    namespace: sharedText(metadata.namespace),
     name: metadata.name,
     ...(owner && { service: `${metadata.namespace}/${owner}` }),
     endpoints: endpoints.map(({ addresses, nodeName, conditions }) => {
       const isReady = conditions.ready ?? true;
       return {
         addresses,
-        ...(nodeName && { nodeName }),
+        ...(nodeName && { nodeName: sharedText(nodeName) }),
         canServe: isReady || conditions.serving === true,
         ...(!isReady && conditions.serving === true && { isTerminating: true }),
       };

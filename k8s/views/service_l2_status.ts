@@ -3,6 +3,7 @@ import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
 import { readShape, text, textMap } from "./shape.ts";
+import { sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
 export const l2StatusLabels = {
@@ -20,15 +21,12 @@ export interface ServiceL2StatusView {
   readonly owner: string;
   /** The announcer of the Service; before the status is set, the owner. */
   readonly node: string;
-  readonly isFilled: boolean;
   /** Its status names another node or Service than its labels, and cannot be changed any more. */
   readonly isStuck: boolean;
   /** Sorted; empty means every interface. */
   readonly interfaces: readonly string[];
   /** Epoch milliseconds. */
   readonly createdAt: number;
-  /** Of the Pod that owns it. */
-  readonly ownerUid?: string;
 }
 
 const statusSchema = v.object({
@@ -50,8 +48,6 @@ const statusSchema = v.object({
   ),
 });
 
-const everyInterface: readonly string[] = [];
-
 /**
  * Also a {@link StoredObject}, for the writer. Throws if the label for the node or the Service is missing; MetalLB
  * ignores such an object, too.
@@ -69,24 +65,77 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     (status.node && labelValue(status.node) !== owner) ||
     (status.serviceName && status.serviceName !== serviceName) ||
     (status.serviceNamespace && status.serviceNamespace !== serviceNamespace);
-  const interfaces = (status.interfaces ?? []).map(({ name }) => name).sort();
-  const ownerUid = metadata.ownerReferences?.find(({ kind }) => kind === "Pod")?.uid;
-  const { name, labels, creationTimestamp, deletionTimestamp } = metadata;
-  return {
-    metadata: {
-      ...{ name, labels, ownerReferences: metadata.ownerReferences ?? [] },
-      ...(creationTimestamp && { creationTimestamp }),
-      ...(deletionTimestamp && { deletionTimestamp }),
-    },
-    status: object.status,
-    name,
-    service: `${serviceNamespace}/${serviceName}`,
+  const isOwnService = status.serviceName === serviceName && status.serviceNamespace === serviceNamespace;
+  const { serviceName: _, serviceNamespace: __, ...rest } = (object.status ?? {}) as Record<string, unknown>;
+  const common = sharedValue<Common>({
     owner,
     node: status.node || owner,
-    isFilled: Boolean(status.node && status.serviceName && status.serviceNamespace),
     isStuck: Boolean(isOther),
-    interfaces: interfaces.length === 0 ? everyInterface : interfaces,
-    createdAt: Date.parse(metadata.creationTimestamp ?? "") || 0,
-    ...(ownerUid !== undefined && { ownerUid }),
-  };
+    interfaces: (status.interfaces ?? []).map(({ name }) => name).sort(),
+    ownerReferences: metadata.ownerReferences,
+    deletionTimestamp: metadata.deletionTimestamp,
+    isOwnService,
+    status: isOwnService ? rest : object.status,
+  });
+  const createdAt = Date.parse(metadata.creationTimestamp ?? "") || 0;
+  return new CompactStatus(metadata.name, `${serviceNamespace}/${serviceName}`, createdAt, common);
+}
+
+/** Equal for nearly all objects of one speaker. */
+interface Common extends Pick<ServiceL2StatusView, "owner" | "node" | "isStuck" | "interfaces"> {
+  readonly ownerReferences: readonly { readonly kind: string; readonly uid: string }[];
+  readonly deletionTimestamp: string | null | undefined;
+  /** The status names the Service of the labels. Then `status` lacks these two fields. */
+  readonly isOwnService: boolean;
+  readonly status: unknown;
+}
+
+/** Every speaker holds the objects of all nodes, so `metadata` and `status` are put together when they are read. */
+class CompactStatus implements ServiceL2StatusView, StoredObject {
+  constructor(
+    readonly name: string,
+    readonly service: string,
+    readonly createdAt: number,
+    private readonly common: Common,
+  ) {}
+
+  get owner(): string {
+    return this.common.owner;
+  }
+
+  get node(): string {
+    return this.common.node;
+  }
+
+  get isStuck(): boolean {
+    return this.common.isStuck;
+  }
+
+  get interfaces(): readonly string[] {
+    return this.common.interfaces;
+  }
+
+  get metadata(): StoredObject["metadata"] {
+    const { owner, ownerReferences, deletionTimestamp } = this.common;
+    const slash = this.service.indexOf("/");
+    const labels = {
+      [l2StatusLabels.node]: owner,
+      [l2StatusLabels.serviceNamespace]: this.service.slice(0, slash),
+      [l2StatusLabels.serviceName]: this.service.slice(slash + 1),
+    };
+    const creationTimestamp = `${new Date(this.createdAt).toISOString().slice(0, 19)}Z`;
+    return {
+      name: this.name,
+      labels,
+      ownerReferences,
+      creationTimestamp,
+      ...(deletionTimestamp && { deletionTimestamp }),
+    };
+  }
+
+  get status(): unknown {
+    const { isOwnService, status } = this.common;
+    const [serviceNamespace, serviceName] = this.service.split("/");
+    return isOwnService ? { serviceNamespace, serviceName, ...(status as object) } : status;
+  }
 }

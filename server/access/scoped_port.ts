@@ -13,6 +13,8 @@ export function portFor(identity: Pick<Identity, "namespaces"> | undefined, port
     contact: () => port.contact(),
     overview: () => ownOverview(port, services),
     services,
+    loadEvents: async (namespace, name) =>
+      namespaces.includes(namespace) ? port.loadEvents?.(namespace, name) : undefined,
     service: (namespace, name) =>
       namespaces.includes(namespace) ? port.service(namespace, name) : undefined,
     pools: () => [],

@@ -53,6 +53,8 @@ export interface Operation {
   summary: string;
   query?: Query;
   answer: v.GenericSchema;
+  /** Fetches what `read` needs and the port does not keep. */
+  load?(port: ConsolePort, params: ApiRequest["params"]): Promise<void> | undefined;
   /** Undefined means 404, with the text of `missing`. */
   read(request: ApiRequest): unknown;
   missing?(params: ApiRequest["params"]): string;
@@ -139,6 +141,7 @@ export const operations: readonly Operation[] = [
     path: "/services/{namespace}/{name}",
     summary: "A Service with its events and every step of the decision",
     answer: serviceDetail,
+    load: (port, { namespace = "", name = "" }) => port.loadEvents?.(namespace, name),
     read: ({ port, params: { namespace = "", name = "" } }) => port.service(namespace, name),
     missing: noService,
   }),

@@ -73,6 +73,8 @@ export interface ConsolePort {
   pools(): PoolSummary[];
   pool(name: string): PoolDetail | undefined;
   services(query: ServiceQuery): ServicePage;
+  /** Until this has resolved, {@link service} may lack the Service's events. */
+  loadEvents?(namespace: string, name: string): Promise<void>;
   service(namespace: string, name: string): ServiceDetail | undefined;
   layer2(query: { search: string; page: number; pageSize: number }): Page<Layer2Row>;
   moves(limit: number): Move[];

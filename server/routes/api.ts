@@ -31,8 +31,9 @@ export function apiRoutes(parts: ConsoleParts): Hono<ConsoleEnv> {
   });
   app.get("/openapi.json", (c) => c.json(openApiDocument(parts.version)));
   for (const one of operations) {
-    app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), (c) => {
+    app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();
+      await one.load?.(c.var.port, params);
       const found = one.read({ port: c.var.port, shadow: parts.shadow, params, query: c.req.query() });
       if (found === undefined) return c.json({ error: one.missing?.(params) ?? "there is none" }, 404);
       return c.json(shaped(one.answer, found) as object);

@@ -141,9 +141,10 @@ export function pageRoutes(parts: ConsoleParts): Hono<ConsoleEnv> {
     });
   });
 
-  app.get("/services/:namespace/:name", (c) => {
+  app.get("/services/:namespace/:name", async (c) => {
     const { words, port } = c.var;
     const { namespace, name } = c.req.param();
+    await port.loadEvents?.(namespace, name);
     const service = port.service(namespace, name);
     const apiPath = `/api/v1${servicePath(namespace, name)}`;
     const view = { title: `${namespace}/${name}`, section: "services", apiPath } as const;

@@ -6,9 +6,11 @@ import { createHealth, type Readiness } from "../health.ts";
 import type { AuthPort, MetricsPort, SpeakerState } from "../ports.ts";
 import { serveMetrics } from "../routes/metrics.ts";
 import { keepOpen } from "../serve.ts";
+import { baseHeader, StateSnapshots } from "./state_changes.ts";
 
 export interface SpeakerServerOptions {
-  /** Called once for each response. */
+  version(): number;
+  /** Called only for a response that holds the state. */
   state(): SpeakerState;
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the client disconnects. */
   waitForChange(after: number, timeoutMs: number, signal: AbortSignal): Promise<void>;
@@ -40,6 +42,7 @@ const query = v.object({
 export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   const app = new Hono();
   const tokens = new TokenCheck(options.auth);
+  const snapshots = new StateSnapshots();
   app.route("/", createHealth(options.waitingFor ?? (() => [])));
   app.get("/metrics", serveMetrics(options.metrics));
   app.get("/api/v1/state", async (c) => {
@@ -53,15 +56,15 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
       );
     }
     const { after, wait } = parsed.output;
-    if (after !== undefined && wait > 0 && options.state().version <= after) {
+    if (after !== undefined && wait > 0 && options.version() <= after) {
       keepOpen(c);
       await options.waitForChange(after, wait * 1_000, c.req.raw.signal);
     }
     c.header("Cache-Control", "no-store");
-    const state = options.state();
     // The state of a node with thousands of routes is large, so an unchanged one is not sent again.
-    if (c.req.header("If-None-Match") === `"${state.version}"`) return c.body(null, 304);
-    return c.json(state);
+    if (c.req.header("If-None-Match") === `"${options.version()}"`) return c.body(null, 304);
+    const base = c.req.header(baseHeader);
+    return c.json(base === undefined ? options.state() : snapshots.answer(options.state(), base));
   });
   const { probe } = options;
   if (probe) {

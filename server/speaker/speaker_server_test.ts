@@ -24,6 +24,7 @@ function start() {
   const waits: { after: number; timeoutMs: number }[] = [];
   let change = () => {};
   const app = createSpeakerServer({
+    version: () => state.version,
     state: () => state,
     waitForChange: (after, timeoutMs) => {
       waits.push({ after, timeoutMs });

@@ -52,6 +52,7 @@ export class Incumbents {
 
 /** While the objects of both the new and the old announcer exist, the new one counts: it was created last. */
 function incumbentOf(objects: readonly View[]): string | undefined {
+  if (objects.length < 2) return objects[0]?.isStuck ? undefined : objects[0]?.node;
   return objects
     .filter(({ isStuck }) => !isStuck)
     .toSorted((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? 1 : -1))[0]?.node;

@@ -10,6 +10,7 @@ import {
   resources,
   type ServiceL2StatusView,
   type StoredObject,
+  serviceL2StatusView,
   type WantedObject,
 } from "#k8s/mod.ts";
 import { Incumbents } from "./incumbents.ts";
@@ -43,6 +44,7 @@ export class L2Statuses {
       ...options,
       resource: resources.serviceL2Statuses,
       stored: informer,
+      project: serviceL2StatusView,
       creates: {
         labels: { [l2StatusLabels.node]: node },
         owner: pod,

@@ -134,7 +134,13 @@ describe.skipIf(lacking !== undefined)(title, () => {
     await eventually("every status belongs to a present speaker", statusesAreOwned, 30_000);
     // The controller asks the API server about each login, and about each client that reads a speaker's
     // state.
-    await fetch(cluster.loginUrl);
+    const login = await fetch(cluster.loginUrl, { redirect: "manual" });
+    const cookie = login.headers
+      .getSetCookie()
+      .map((line) => line.split(";")[0])
+      .join("; ");
+    // The page of a Service shows its events.
+    await fetch(new URL("/services/default/reserved", cluster.loginUrl), { headers: { cookie } });
     // The definition uses the webhook as the manifests do, so the controller writes its CA there.
     await cluster.kubectl("patch", "crd", "bgppeers.metallb.io", "--type=merge", "-p", conversion);
     // A missing certificate is created again at the next start.

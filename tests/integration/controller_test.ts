@@ -241,6 +241,7 @@ describe("controller on a sandbox API", () => {
     let state = speakerState(address ?? "");
     let wake = Promise.withResolvers<void>();
     const app = createSpeakerServer({
+      version: () => state.version,
       state: () => state,
       waitForChange: async (_after, timeoutMs) => {
         await Promise.race([wake.promise, Bun.sleep(timeoutMs)]);

@@ -45,6 +45,7 @@ const vital: ReadonlySet<string> = new Set([
 const called = ({ part, verb, resource }: Right) => `${part} ${verb} ${resource}`;
 const isElsewhere = (right: Right) => elsewhere.some((pattern) => pattern.test(called(right)));
 
+let consolePort = 0;
 let count = 0;
 const nextName = () => `svc-${++count}`;
 
@@ -52,7 +53,8 @@ beforeAll(async () => {
   await cluster.pool("pool", "10.0.0.0/16");
   await cluster.advertise();
   await cluster.serve("before");
-  await cluster.startController();
+  consolePort = (await cluster.startController()).port;
+  cluster.api.addToken("reader", { username: "reader", groups: ["system:masters"] });
   await cluster.startSpeaker();
   await cluster.pass(30);
 }, 30_000);
@@ -72,6 +74,13 @@ const isAlwaysUsed = ({ resource }: Right): boolean => !resource.endsWith("revie
 
 /** Makes the component use the missing right. */
 async function provoke({ part, verb, resource }: Right): Promise<void> {
+  if (resource === "events" && (verb === "list" || verb === "watch")) {
+    // Events are read for a Service that somebody looks at. The answer may wait for virtual time.
+    const url = `http://127.0.0.1:${consolePort}/api/v1/services/default/before`;
+    const answer = fetch(url, { headers: { Authorization: "Bearer reader" } });
+    while (Bun.peek.status(answer) === "pending") await cluster.pass(0.01);
+    await cluster.pass(1);
+  }
   if (verb === "watch") accounts.break();
   else if (verb === "list") accounts.break({ part, resource });
   else if (resource.endsWith("reviews")) await cluster.look();

@@ -1,0 +1,79 @@
+import { expect, test } from "bun:test";
+import type { Informer, PodView } from "#k8s/mod.ts";
+import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
+import type { SpeakerState } from "#server/ports.ts";
+import { Speakers } from "./speakers.ts";
+import { speakerPod, speakerState } from "./testing.ts";
+
+/** Two speakers that hold each poll as long as it asks. One without a state hangs. */
+async function follow() {
+  const clock = new ManualClock();
+  const states = new Map(["node1", "node2"].map((node) => [node, speakerState({ node })]));
+  const answers = new Map<string, () => void>();
+  const polls: string[] = [];
+  const subscribe: Informer<PodView>["subscribe"] = ({ changed }) => {
+    for (const name of states.keys()) changed(speakerPod({ name, nodeName: name, podIP: name }), undefined);
+  };
+  const speakers = new Speakers({
+    ...{ clock, log: keptLog(), signal: new AbortController().signal, changed() {} },
+    pods: { subscribe } as Informer<PodView>,
+    token: async () => "token",
+    fetch: (url, { signal }) =>
+      new Promise((resolve, reject) => {
+        const { hostname: node, searchParams } = new URL(url);
+        const answer = () => states.has(node) && resolve(Response.json(states.get(node)));
+        polls.push(node);
+        answers.set(node, answer);
+        clock.after(Number(searchParams.get("wait")) * 1_000, answer);
+        signal.addEventListener("abort", () => reject(signal.reason));
+      }),
+  });
+  await clock.advance(0);
+  await clock.advance(500);
+  const report = async (state: SpeakerState): Promise<void> => {
+    states.set(state.node, state);
+    answers.get(state.node)?.();
+    await clock.advance(0);
+  };
+  return { clock, states, polls, speakers, report, silent: () => speakers.silent().map(({ node }) => node) };
+}
+
+const node2Failed = speakerState({
+  version: 2,
+  members: [{ node: "node2", address: "", state: "dead", since: 0 }],
+});
+
+test("at rest each speaker is asked once in ten seconds", async () => {
+  const { clock, polls, silent } = await follow();
+  polls.length = 0;
+  await clock.advance(61_000);
+  expect([polls.length, silent()]).toEqual([12, []]);
+});
+
+test("a speaker that hangs is silent two seconds after another reports it dead", async () => {
+  const { clock, states, report, silent } = await follow();
+  states.delete("node2");
+  await report(node2Failed);
+  await clock.advance(2_000);
+  expect(silent()).toEqual(["node2"]);
+});
+
+test("a speaker that is reported dead and still answers is asked once, and never counts as silent", async () => {
+  const { clock, polls, report, silent } = await follow();
+  polls.length = 0;
+  await report(node2Failed);
+  expect(silent()).toEqual([]);
+  await clock.advance(5_000);
+  // The question, and the next long poll.
+  expect([polls.filter((node) => node === "node2").length, silent()]).toEqual([2, []]);
+});
+
+test("while a console is open, a speaker that hangs is silent within three seconds without any report", async () => {
+  const { clock, states, speakers, silent } = await follow();
+  speakers.watched(true);
+  await clock.advance(0);
+  await clock.advance(1_500);
+  states.delete("node2");
+  await clock.advance(3_000);
+  expect(silent()).toEqual(["node2"]);
+});
