@@ -2,9 +2,9 @@ import { describe, expect, test } from "bun:test";
 import * as v from "valibot";
 import { loggedIn } from "#tests/console/client.ts";
 import { makeAnnotatedWorld, makeWorld, smallSize } from "#tests/console/world/mod.ts";
+import released from "#tests/released/recorded/api_fields.txt" with { type: "text" };
 import { openApiDocument } from "./openapi.ts";
 import { operations } from "./operations.ts";
-import released from "./testing/released_fields.txt" with { type: "text" };
 
 interface Schema {
   $ref?: string;
