@@ -14,12 +14,12 @@ const limitMs = 30_000;
 export function bundleCommand(version: string): Command {
   return new Command("bundle")
     .description(
-      "collect configuration, Services, status, events and logs for whoever is to help; no Secrets",
+      "collect configuration, Services, status, events and logs in a support archive, without Secrets",
     )
     .argument("[file]", "the archive, a .tar.gz", "metallb-bundle.tar.gz")
-    .option("--kubeconfig <file>", "credentials; without it $KUBECONFIG or ~/.kube/config")
+    .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
-    .option("--lb-class <class>", "as the controller's flag", "")
+    .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "")
     .action(async (file: string, { kubeconfig, namespace, lbClass }: Flags) => {
       const [{ makeBundle, readCluster }, { statusText }, { words }, { translatorFor }] = await Promise.all([
         import("#controller/mod.ts"),
@@ -37,7 +37,7 @@ export function bundleCommand(version: string): Command {
       const folder = file.replace(/^.*\//, "").replace(/\.(tar\.gz|tgz)$/, "");
       const { archive, fileCount, missing } = await makeBundle(reading.connection, folder, version, {
         // In English, because the bundle is made for others to read.
-        "status.txt": `${statusText(reading, words("en"), translatorFor({})).text}\n`,
+        "status.txt": `${(await statusText(reading, words("en"), translatorFor({}))).text}\n`,
         "overview.json": JSON.stringify(reading.view.overview(), undefined, 2),
       });
       writeFileSync(file, archive);

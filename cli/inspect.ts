@@ -15,7 +15,7 @@ const limitMs = 30_000;
 /** `metallb status`: the whole cluster on one screen. */
 export function statusCommand(version: string): Command {
   return withConnection(new Command("status"))
-    .description("what is announced by whom, what waits and why; exit code 1 where something needs attention")
+    .description("show Services, pools, speakers and BGP sessions; exit code 1 if something needs attention")
     .action((flags: Flags) =>
       read(flags, version, async (reading) => {
         const [{ statusText }, { words }, { translatorFor }] = await Promise.all([
@@ -24,7 +24,11 @@ export function statusCommand(version: string): Command {
           import("./inspect/texts.ts"),
         ]);
         const language = languageOf(process.env);
-        const { text, needsAttention } = statusText(reading, words(language), translatorFor(process.env));
+        const { text, needsAttention } = await statusText(
+          reading,
+          words(language),
+          translatorFor(process.env),
+        );
         if (needsAttention) process.exitCode = 1;
         return flags.json ? JSON.stringify(statusData(reading), undefined, 2) : text;
       }),
@@ -41,17 +45,24 @@ function statusData(reading: ClusterReading) {
 /** `metallb explain NAMESPACE/NAME`, or an address: every decision from the pool to the node. */
 export function explainCommand(version: string): Command {
   return withConnection(new Command("explain"))
-    .description("why a Service has its address or none, and who announces it")
+    .description("show how a Service got its address and announcer, or why it has none")
     .argument("<what...>", "a Service as namespace/name (or: service namespace/name), or an address")
     .action((what: string[], flags: Flags) =>
       read(flags, version, async (reading) => {
-        const [{ explained }, { translatorFor }] = await Promise.all([
+        const [{ explained }, { readAnnounceFailures }, { translatorFor }] = await Promise.all([
           import("./inspect/explained.ts"),
+          import("./inspect/announce_failures.ts"),
           import("./inspect/texts.ts"),
         ]);
         const subject = what.filter((word) => !/^(svc|services?|address(es)?|ip)$/.test(word)).join("/");
         const language = languageOf(process.env);
-        const { text, data, isFound } = explained(reading, subject, language, translatorFor(process.env));
+        const failures = await readAnnounceFailures(reading.connection.client);
+        const { text, data, isFound } = explained(
+          { ...reading, failures },
+          subject,
+          language,
+          translatorFor(process.env),
+        );
         if (!isFound) process.exitCode = 1;
         return flags.json ? JSON.stringify(data, undefined, 2) : text;
       }),
@@ -60,10 +71,10 @@ export function explainCommand(version: string): Command {
 
 function withConnection(command: Command): Command {
   return command
-    .option("--kubeconfig <file>", "credentials; without it $KUBECONFIG or ~/.kube/config")
+    .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
-    .option("--lb-class <class>", "as the controller's flag", "")
-    .option("--json", "for programs", false);
+    .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "")
+    .option("--json", "print JSON", false);
 }
 
 async function read(

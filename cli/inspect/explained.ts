@@ -1,8 +1,11 @@
 import type { ClusterReading } from "#controller/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { explanationOf, words } from "#server/mod.ts";
+import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
 import { explainText } from "./explain_text.ts";
 import type { Translate } from "./texts.ts";
+
+type Reading = ClusterReading & { failures: AnnounceFailures };
 
 export interface Explained {
   text: string;
@@ -16,7 +19,7 @@ export interface Explained {
  * `kubectl` or a URL.
  */
 export function explained(
-  reading: ClusterReading,
+  reading: Reading,
   subject: string,
   language: "en" | "ko",
   translate: Translate,
@@ -46,7 +49,7 @@ function addressIn(subject: string): string | undefined {
 }
 
 function explainAddress(
-  reading: ClusterReading,
+  reading: Reading,
   address: string,
   language: "en" | "ko",
   translate: Translate,
@@ -70,12 +73,7 @@ function explainAddress(
   );
 }
 
-function explainService(
-  reading: ClusterReading,
-  service: string,
-  language: "en" | "ko",
-  translate: Translate,
-) {
+function explainService(reading: Reading, service: string, language: "en" | "ko", translate: Translate) {
   const [namespace = "", name = ""] = service.split("/");
   const detail = reading.view.service(namespace, name);
   if (!detail) return undefined;
@@ -87,6 +85,8 @@ function explainService(
         `  ${translate("unwrittenOne", { service, wanted: list(unwritten.addresses), seen: list(reading.addressesOf(service)) })}`,
       ]
     : [];
+  const message = lastFailureOf(reading.failures.get(service) ?? [], detail.pending);
+  if (message !== undefined) notes.push(translate("lastEvent", { message }));
   const explanation = explanationOf(detail, words(language));
   return {
     text: explainText(explanation, notes, words(language), translate),

@@ -3,9 +3,10 @@ import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Words } from "#server/mod.ts";
 import type { BgpSessionRow, PoolSummary } from "#server/ports.ts";
 import { table } from "../layout.ts";
-import type { Translate } from "./texts.ts";
+import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
+import type { TextKey, Translate } from "./texts.ts";
 
-/** Longer lists are truncated on a terminal. */
+/** Longer lists are truncated, so their problems come first. */
 const shownMax = 20;
 
 export interface ClusterStatus {
@@ -18,8 +19,13 @@ export interface ClusterStatus {
 const troubledStates = ["pending", "unannounced", "partial"] as const;
 
 /** The cluster on one screen: problems are listed with their reasons, everything else is only counted. */
-export function statusText(reading: ClusterReading, words: Words, translate: Translate): ClusterStatus {
+export async function statusText(
+  reading: ClusterReading,
+  words: Words,
+  translate: Translate,
+): Promise<ClusterStatus> {
   const { view, connection, speakerPods, refused, rejectedBySpeakers } = reading;
+  const failures = await readAnnounceFailures(connection.client);
   const sessions = view.sessions();
   const issues = view.issues();
   const unwritten = unwrittenLines(reading, translate);
@@ -29,23 +35,33 @@ export function statusText(reading: ClusterReading, words: Words, translate: Tra
     speakerPods.length === 0 ||
     speakerPods.some(({ ready }) => !ready) ||
     sessions.some(({ state }) => state !== "Established");
+  const titled = (title: TextKey, lines: readonly string[], mark = "✗"): string[] => {
+    const shown = lines.slice(0, shownMax).map((line) => `  ${mark} ${line}`);
+    return lines.length === 0
+      ? []
+      : [translate(title), ...shown, ...more(lines.length - shown.length, translate)];
+  };
   const sections = [
     [translate("of", { namespace: connection.namespace })],
-    [...servicesHead(reading, translate), ...troubledLines(reading, words, translate)],
+    [...servicesHead(reading, translate), ...troubledLines(reading, failures, words, translate)],
     [...poolLines(view.pools(), translate), ...(reading.hasOldConfig ? [translate("oldConfig")] : [])],
     speakerLines(reading, translate),
-    sessions.length === 0 ? [] : [sessionsHead(sessions, translate), sessionTable(sessions, translate)],
-    titled(translate("rejected"), issues.map(issueLine)),
+    sessions.length === 0 ? [] : [sessionsHead(sessions, translate), ...sessionLines(sessions, translate)],
     titled(
-      translate("rejectedBySpeakers"),
+      "rejected",
+      issues.map((issue) => issueLine(issue, words)),
+    ),
+    titled(
+      "rejectedBySpeakers",
       rejectedBySpeakers.map(({ message, nodes }) => `${message} (${nodes.join(", ")})`),
     ),
     titled(
-      translate("findings"),
+      "findings",
       (view.findings?.() ?? []).map((one) => `${one.kind} ${one.name}: ${words.reason(one.why)}`),
+      "!",
     ),
-    titled(translate("unwritten"), unwritten),
-    titled(translate("refused"), refused),
+    titled("unwritten", unwritten),
+    titled("refused", refused),
     needsAttention ? [] : [translate("calm")],
   ];
   const text = sections
@@ -67,12 +83,20 @@ function servicesHead({ view }: ClusterReading, translate: Translate): string[] 
   return [translate("services", { total: all, announced: assigned - unannounced, unannounced, pending })];
 }
 
-function troubledLines(reading: ClusterReading, words: Words, translate: Translate): string[] {
+function troubledLines(
+  reading: ClusterReading,
+  failures: AnnounceFailures,
+  words: Words,
+  translate: Translate,
+): string[] {
   const found = troubledStates.map((state) => ({ state, ...rows(reading, state) }));
   const lines = found.flatMap(({ state, rows: some }) =>
     some.map(({ namespace, name, pending, missing = [] }) => {
       const why = pending ?? missing[0]?.why;
-      return [`  ✗ ${translate(state)}`, `${namespace}/${name}`, why ? words.reason(why) : ""];
+      const service = `${namespace}/${name}`;
+      const message = lastFailureOf(failures.get(service) ?? [], why);
+      const sentence = message === undefined ? why && words.reason(why) : translate("lastEvent", { message });
+      return [`  ✗ ${translate(state)}`, service, sentence ?? ""];
     }),
   );
   const hidden = found.reduce((sum, { total }) => sum + total, 0) - lines.length;
@@ -116,7 +140,9 @@ function speakerLines({ view, speakerPods }: ClusterReading, translate: Translat
   if (speakerPods.length === 0) return [translate("noSpeakers")];
   const rowOf = new Map(view.speakers().map((row) => [row.pod, row]));
   const lines = speakerPods
-    .toSorted((a, b) => (a.nodeName ?? "").localeCompare(b.nodeName ?? ""))
+    .toSorted(
+      (a, b) => Number(a.ready) - Number(b.ready) || (a.nodeName ?? "").localeCompare(b.nodeName ?? ""),
+    )
     .slice(0, shownMax)
     .map(({ name, nodeName = "", ready }) => [
       `  ${nodeName}`,
@@ -139,19 +165,29 @@ function sessionsHead(sessions: readonly BgpSessionRow[], translate: Translate):
   return translate("sessions", { up, total: sessions.length });
 }
 
-function sessionTable(sessions: readonly BgpSessionRow[], translate: Translate): string {
+function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate): string[] {
   const headings = (["node", "peer", "address", "state", "bfd"] as const).map((name) =>
     translate(`column.${name}`),
   );
   const [first = "", ...others] = headings;
-  const lines = sessions.map(({ node, peer, address, state, bfd = "-" }) => [
-    `  ${node}`,
-    peer,
-    address,
-    state === "Established" ? state : `✗ ${state}`,
-    bfd,
-  ]);
-  return table([[`  ${first}`, ...others], ...lines]);
+  const downFirst = sessions.toSorted(
+    (a, b) => Number(a.state === "Established") - Number(b.state === "Established"),
+  );
+  const hint = downFirst[0]?.state === "Established" ? [] : [`  ${translate("sessionErrors")}`];
+  const lines = downFirst
+    .slice(0, shownMax)
+    .map(({ node, peer, address, state, bfd = "-" }) => [
+      `  ${node}`,
+      peer,
+      address,
+      state === "Established" ? state : `✗ ${state}`,
+      bfd,
+    ]);
+  return [
+    table([[`  ${first}`, ...others], ...lines]),
+    ...more(sessions.length - lines.length, translate),
+    ...hint,
+  ];
 }
 
 function unwrittenLines(reading: ClusterReading, translate: Translate): string[] {
@@ -165,13 +201,9 @@ function unwrittenLines(reading: ClusterReading, translate: Translate): string[]
   );
 }
 
-function issueLine({ kind, name, path, message }: ConfigIssue): string {
+function issueLine({ kind, name, path, message, why }: ConfigIssue, words: Words): string {
+  if (why && words.language !== "en") return `${kind} ${name}: ${path}: ${words.reason(why)}`;
   return message.startsWith(path) ? `${kind} ${name}: ${message}` : `${kind} ${name}: ${path}: ${message}`;
-}
-
-function titled(title: string, lines: readonly string[]): string[] {
-  if (lines.length === 0) return [];
-  return [title, ...lines.slice(0, shownMax).map((line) => `  ✗ ${line}`)];
 }
 
 function more(count: number, translate: Translate): string[] {

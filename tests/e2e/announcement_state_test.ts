@@ -68,7 +68,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const metrics = await (await fetch(new URL("/metrics", cluster.loginUrl))).text();
     expect(metrics).toMatch(/^metallb_controller_services_pending 0$/m);
     expect(metrics).toMatch(/^metallb_controller_service_pending_oldest_seconds 0$/m);
-    expect((await metallb("explain", "default/elsewhere")).stdout).toContain("another load balancer");
+    expect((await metallb("explain", "default/elsewhere")).stdout).toContain("Another load balancer");
   });
 
   test("no node has the advertised interface: the Service is not announced, and the reason names the interface", async () => {
@@ -80,9 +80,11 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(JSON.stringify(row.pending)).toContain("eth9");
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /not announced +default\/metallb-demo/.test(stdout);
+      return code === 1 && /not announced +default\/metallb-demo .*\(eth9\)/.test(stdout);
     });
-    expect((await metallb("explain", "default/metallb-demo")).stdout).not.toMatch(/✓ announcer/);
+    const { stdout } = await metallb("explain", "default/metallb-demo");
+    expect(stdout).not.toMatch(/✓ announcer/);
+    expect(stdout).toContain("(eth9)");
     await patch("l2advertisement", "example", { interfaces: null });
     await eventually(
       "it is announced again",

@@ -57,7 +57,7 @@ describe("the administrator's verbs", () => {
   });
   afterAll(() => cluster?.stop());
 
-  async function speaker(node: string, index: number): Promise<void> {
+  async function speaker(node: string, index: number, isReady = true): Promise<void> {
     await cluster.client.create(resources.nodes, {
       apiVersion: "v1",
       kind: "Node",
@@ -68,7 +68,7 @@ describe("the administrator's verbs", () => {
     const spec = { nodeName: node, containers: [{ name: "speaker", image: "speaker" }] };
     await cluster.client.create(resources.pods, { apiVersion: "v1", kind: "Pod", metadata, spec });
     const target = { name: metadata.name, namespace: ownNamespace, subresource: "status" } as const;
-    const conditions = [{ type: "Ready", status: "True" }];
+    const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
     await cluster.client.patch(resources.pods, target, "merge", {
       status: { podIP: `192.168.1.1${index}`, conditions },
     });
@@ -230,5 +230,15 @@ describe("the administrator's verbs", () => {
     expect(text).toContain("waiting");
     expect(text).toContain("192.0.2.254");
     expect(text).not.toContain("s3cret");
+  });
+
+  test("status shows the problems of a long list, and counts what it leaves out", async () => {
+    for (let index = 10; index < 35; index++) {
+      await speaker(`worker${index}`, index, index < 34);
+      await cluster.pool(`wrong${index}`, ["192.0.2.500/32"]);
+    }
+    const { stdout } = await metallb(["status"], { LC_ALL: "ko_KR.UTF-8" });
+    expect(stdout).toMatch(/worker34 +speaker-worker34 +✗/);
+    expect(stdout).toMatch(/✗ IPAddressPool wrong\d+: .*아닙니다.*\n {2}… 그 밖에 5개/);
   });
 });
