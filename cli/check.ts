@@ -15,11 +15,11 @@ export function checkCommand(): Command {
     .enablePositionalOptions()
     .addCommand(checkUpgradeCommand())
     .description(
-      "judge manifests of metallb.io as the cluster will, without one; exit code 1: something is rejected, 2: nothing could be judged",
+      "validate manifests without a cluster; exit code 1 if one is rejected, 2 if a file is unreadable or there is nothing to check",
     )
     .argument("<files...>", "YAML and JSON files, folders of them, or - for standard input")
-    .option("--namespace <name>", "namespace of MetalLB; without it the one that all objects name")
-    .option("--json", "for programs", false)
+    .option("--namespace <name>", "namespace of MetalLB; by default the one that all objects name")
+    .option("--json", "print JSON", false)
     .action(async (files: string[], { json, namespace }: { json: boolean; namespace?: string }) => {
       const [{ checkManifests }, { findManifests }, { translatorFor }] = await Promise.all([
         import("./check/check_manifests.ts"),

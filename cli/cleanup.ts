@@ -4,7 +4,7 @@ import { Command } from "commander";
 export function cleanupCommand(version: string): Command {
   return new Command("cleanup")
     .description("after uninstalling: list what MetalLB left in the cluster; --yes removes it")
-    .option("--kubeconfig <file>", "credentials; without it $KUBECONFIG or ~/.kube/config")
+    .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--namespace <name>", "namespace that MetalLB was installed in", "metallb-system")
     .option("--yes", "remove all of it: addresses in Services, every pool and peer, MetalLB's kinds", false)
     .action(async (flags: { kubeconfig?: string; namespace: string; yes: boolean }) => {

@@ -8,7 +8,7 @@ export function convertCommand(): Command {
       "<file>",
       "the ConfigMap, Helm values with configInline, AddressPools, or the configuration itself; - for standard input",
     )
-    .option("--namespace <name>", "namespace of the objects; without it the ConfigMap's, else metallb-system")
+    .option("--namespace <name>", "namespace of the objects; by default the ConfigMap's, else metallb-system")
     .action(async (file: string, { namespace }: { namespace?: string }) => {
       const { convertText } = await import("./convert/convert_text.ts");
       const { readText } = await import("./read_text.ts");

@@ -11,14 +11,14 @@ export function strictArpCommand(version: string): Command {
     return (await connectKubernetes({ kubeconfig, userAgent: `metallb/${version}` })).client;
   };
   const command = new Command("strictarp")
-    .description("whether kube-proxy in IPVS mode leaves ARP to the announcer; exit code 1 where it does not")
+    .description("check that kube-proxy in IPVS mode has strictARP on; exit code 1 if not")
     .enablePositionalOptions()
-    .option("--kubeconfig <file>", "credentials; without it $KUBECONFIG or ~/.kube/config")
+    .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .action(async ({ kubeconfig }: { kubeconfig?: string }) => report(await connect(kubeconfig)));
   command
     .command("enable")
     .description("set strictARP: true in the ConfigMap kube-proxy")
-    .option("--kubeconfig <file>", "credentials; without it $KUBECONFIG or ~/.kube/config")
+    .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--restart", "restart kube-proxy, as kubectl rollout restart does", false)
     .action(async ({ kubeconfig, restart }: { kubeconfig?: string; restart: boolean }) =>
       enable(await connect(kubeconfig), restart),

@@ -1,10 +1,12 @@
-/** Returns a text of a catalogue in the user's language; `{name}` is a placeholder. */
+/** Returns a text of a catalogue in the user's language; `{name}` is a placeholder, `{name file|files}` a count. */
 export type Translate<Key extends string> = (
   key: Key,
   values?: Readonly<Record<string, string | number>>,
 ) => string;
 
 type Environment = Readonly<Record<string, string | undefined>>;
+
+const placeholder = /\{(\w+)(?: (\w+)\|(\w+))?\}/g;
 
 /** Korean if the locale is (POSIX: LC_ALL before LC_MESSAGES before LANG), else English. */
 export function languageOf({ LC_ALL, LC_MESSAGES, LANG }: Environment): "en" | "ko" {
@@ -18,5 +20,8 @@ export function translator<Key extends string>(
 ): Translate<Key> {
   const catalogue = texts[languageOf(environment)];
   return (key, values = {}) =>
-    catalogue[key].replaceAll(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
+    catalogue[key].replaceAll(placeholder, (whole, name: string, one?: string, many?: string) => {
+      const value = values[name] ?? whole;
+      return one === undefined ? String(value) : `${value} ${value === 1 ? one : many}`;
+    });
 }

@@ -332,7 +332,7 @@ test("in a Korean locale everything is Korean", () => {
   expect(text).toContain('spec.addresses[0]: "10.0.0.1" 값은 단일 주소입니다. 10.0.0.1/32 형식으로 쓰십시오');
   expect(text).toContain('✗ 거부됨   a.yaml:4  IPAddressPool A: metadata.name: "A" 이름은 쓸 수 없습니다.');
   expect(text).toEndWith("검사 2개, 거부 2개, 경고 0개");
-  const placeholders = (each: string) => each.match(/\{\w+\}/g)?.sort() ?? [];
+  const placeholders = (each: string) => each.match(/\{\w+/g)?.sort() ?? [];
   for (const [key, english] of Object.entries(catalogues.en)) {
     expect(placeholders(catalogues.ko[key as keyof typeof catalogues.en])).toEqual(placeholders(english));
   }

@@ -3,10 +3,10 @@ import { Command } from "commander";
 /** `metallb check upgrade`: what changes in a cluster that runs MetalLB when this program takes its place. */
 export function checkUpgradeCommand(): Command {
   return new Command("upgrade")
-    .description("say what changes when MetalLB in a cluster is replaced by this program; reads only")
-    .option("--kubeconfig <file>", "credentials; without it those of the Pod, $KUBECONFIG or ~/.kube/config")
+    .description("show what changes if metallb-ts replaces MetalLB in a cluster; read-only")
+    .option("--kubeconfig <file>", "credentials; by default those of the Pod, $KUBECONFIG or ~/.kube/config")
     .option("--namespace <name>", "namespace of MetalLB", "metallb-system")
-    .option("--json", "for programs", false)
+    .option("--json", "print JSON", false)
     .action(async (options: { kubeconfig?: string; namespace: string; json: boolean }) => {
       const { connectKubernetes } = await import("#k8s/mod.ts");
       const { checkUpgrade } = await import("./upgrade/check_upgrade.ts");

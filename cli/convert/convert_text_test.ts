@@ -273,7 +273,7 @@ describe("convertText()", () => {
 });
 
 test("both languages have every text with the same placeholders", () => {
-  const placeholders = (text: string) => [...text.matchAll(/\{\w+\}/g)].map(([name]) => name).sort();
+  const placeholders = (text: string) => [...text.matchAll(/\{\w+/g)].map(([name]) => name).sort();
   for (const key of Object.keys(catalogues.en) as (keyof typeof catalogues.en)[]) {
     expect([key, placeholders(catalogues.ko[key])]).toEqual([key, placeholders(catalogues.en[key])]);
   }

@@ -24,7 +24,8 @@ const english = {
   "input.other":
     "it is neither a ConfigMap, nor Helm values with configInline, nor a configuration of MetalLB before 0.13, which has {known}",
   "input.objects": "kind {kind} is not a ConfigMap; custom resources of metallb.io need no conversion",
-  summary: "{objects} objects made; {lost} values not converted; {rejected} objects would be rejected",
+  summary:
+    "{objects object|objects} made; {lost value|values} not converted; {rejected object|objects} would be rejected",
 } as const;
 
 export type TextKey = keyof typeof english;

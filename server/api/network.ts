@@ -17,7 +17,7 @@ import {
 const { exactOptional: optional } = v;
 
 const conflict = about(
-  "A host that is no speaker uses an address which a node announces, or is to announce",
+  "A host other than a speaker uses an address that a node announces or should announce",
   v.object({
     address: text,
     mac: about("Of the other host", text),

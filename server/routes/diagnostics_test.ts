@@ -47,7 +47,7 @@ describe("a question to the network", () => {
       `${mac} answers, which is the announcer node2 (on eth0, 1.2 ms)`,
     ],
     ["another node", neighbours([{ ...reply, node: "node3" }]), "That node does not announce the address"],
-    ["a host from outside", neighbours([reply]), "which is no node of this cluster"],
+    ["a host from outside", neighbours([reply]), "which is not a node of this cluster"],
     [
       "two hosts",
       neighbours([

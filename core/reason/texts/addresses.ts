@@ -41,8 +41,7 @@ export const addressesTexts = {
   "address.malformed": '"{text}" is not an IP address',
   "address.invisible-character":
     '"{text}" is not an IP address: there is an invisible character ({point}) in it',
-  "address.look-alike":
-    '"{text}" is not an IP address: "{character}" ({point}) stands where "{plain}" is wanted',
+  "address.look-alike": '"{text}" is not an IP address: "{character}" ({point}) should be "{plain}"',
   "address.outside-pools": "address {address} is in no IPAddressPool; known ranges: {ranges}",
   "address.other-pool":
     'address {address} belongs to pool "{actual}", but the Service asks for pool "{wanted}"',

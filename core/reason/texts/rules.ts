@@ -7,12 +7,12 @@ export const ruleTexts = {
   "rule.field-type-5": "{value} is not a list",
   "rule.field-range": "{value} is not a whole number from {min} to {max}",
   "rule.field-missing": "it is missing",
-  "rule.list-duplicate": '"{text}" is already in {at}[{first}]; each entry may stand once',
+  "rule.list-duplicate": '"{text}" is already in {at}[{first}]; each entry may appear once',
   "rule.name-missing": "the object has no name",
   "rule.name-duplicate": 'there is another {kind} "{name}"',
   "rule.object-too-many": "there are {resources} objects of this kind; {objectsMax} are supported",
-  "rule.selector-duplicate": "this selector says the same as {at}[{first}]; each may stand once",
-  "rule.selector-duplicate-2": "this expression says the same as {path}[{first}]; each may stand once",
+  "rule.selector-duplicate": "this selector is the same as {at}[{first}]; each may appear once",
+  "rule.selector-duplicate-2": "this expression is the same as {path}[{first}]; each may appear once",
   "rule.selector-operator": '"{operator}" is not an operator; allowed are {keys}',
   "rule.selector-values": "operator {operator} needs some values, but {count} are given",
   "rule.selector-no-values": "operator {operator} needs no values, but {count} are given",
@@ -30,17 +30,17 @@ export const ruleTexts = {
     "{text} is not a range: one end is IPv4 and the other IPv6; write one range for each family",
   "rule.range-reversed":
     "{text} is not a range: the start is above the end; write it as first-last with first <= last, or as a CIDR such as 192.168.1.0/24",
-  "rule.range-look-alike": '{text} is not a range: "{character}" ({point}) stands where "{plain}" is wanted',
+  "rule.range-look-alike": '{text} is not a range: "{character}" ({point}) should be "{plain}"',
   "rule.range-invisible": "{text} is not a range: there is an invisible character ({point}) after {after}",
   "rule.range-invisible-first":
     "{text} is not a range: there is an invisible character ({point}) at the beginning",
-  "rule.pool-empty": "there are no addresses; give one range at least, such as 192.168.1.240-192.168.1.250",
+  "rule.pool-empty": "there are no addresses; give at least one range, such as 192.168.1.240-192.168.1.250",
   "rule.pool-too-many-ranges":
     "it has {addresses} entries; {rangesMax} are supported: write neighbouring ones as one range, or use several pools",
   "rule.pool-overlap":
     '{range} overlaps {range2} of the older IPAddressPool "{pool}": both have {range3}; an address may be in one pool only',
   "rule.pool-overlap-itself":
-    "{range} overlaps {range2} in spec.addresses[{index}]: both have {range3}; an address may stand in one range only",
+    "{range} overlaps {range2} in spec.addresses[{index}]: both have {range3}; an address may be in one range only",
   "rule.pool-aggregate-too-wide":
     'BGPAdvertisement "{ad}" has this pool, and its spec.{field} of {length} is shorter than {prefix} of IPAddressPool "{pool}", so it would announce addresses outside the pool; leave the range out, or change the advertisement first',
   "rule.pool-local-pref-conflict":
@@ -66,9 +66,9 @@ export const ruleTexts = {
   "rule.failback-malformed":
     "{text} is neither immediate, nor never, nor a duration from 0s to {most} such as 30s, 10m or 1h30m",
   "rule.spread-unknown":
-    "{text} is not bounded, the only spread there is; leave the annotation out for MetalLB's order",
+    "{text} is not bounded, which is the only value; leave the annotation out for MetalLB's order",
   "rule.connected-route-malformed": "{text} is neither true nor false",
-  "rule.endpoint-delay-malformed": "{text} is no duration from 0s to {most} such as 2s, 500ms or 1m",
+  "rule.endpoint-delay-malformed": "{text} is not a duration from 0s to {most} such as 2s, 500ms or 1m",
   "rule.advertisement-selectors-with-aggregation":
     "{length} cannot go with spec.serviceSelectors: an aggregate would also announce Services that are not selected; leave it out, or set it to {full}",
   "rule.advertisement-community-unknown":
@@ -88,8 +88,8 @@ export const ruleTexts = {
   "rule.community-duplicate":
     '"{name}" is already defined by the older Community "{other}"; each alias may be defined once',
   "rule.community-duplicate-2": '"{name}" is already defined at {path}; each alias may be defined once',
-  "rule.neither-set": "neither is set of {one} and {other}; exactly one is allowed",
-  "rule.both-set": "both are set of {one} and {other}; exactly one is allowed",
+  "rule.neither-set": "neither {one} nor {other} is set; exactly one is allowed",
+  "rule.both-set": "both {one} and {other} are set; exactly one is allowed",
   "rule.peer-my-asn-missing": "it is missing; allowed are 1 to {asnMax}",
   "rule.peer-router-id":
     '"{spec}" is not a BGP identifier; it is written as a non-zero IPv4 address (RFC 6286 §2.1)',
@@ -98,7 +98,7 @@ export const ruleTexts = {
     "it is true, but spec.peerASN equals spec.myASN ({myASN}): an iBGP session has no such limit; set it to false",
   "rule.peer-no-zone":
     "{written} is a link-local address, which needs the node's interface, too: write it as {written2}%eth0, or set spec.interface alone for an unnumbered peer",
-  "rule.peer-zone": "{written} is no link-local address, so it has no zone; leave out {zone}",
+  "rule.peer-zone": "{written} is not a link-local address, so it has no zone; leave out {zone}",
   "rule.peer-source-family": '"{spec}" is not of the family of spec.peerAddress "{spec2}"',
   "rule.peer-hold-time": "a hold time of {holdTimeMs} is not allowed; allowed are 0s, and 3s to 65535s",
   "rule.peer-keepalive-time":
@@ -125,7 +125,7 @@ export const ruleTexts = {
   "rule.connection-mode": "{mode} is neither active nor passive nor both",
   "rule.ttl-security": "{ttlSecurity} is neither true nor false",
   "rule.ttl-security-multihop":
-    "it is true, and so is spec.ebgpMultiHop: what crosses routers on its way would be dropped",
+    "it is true, and so is spec.ebgpMultiHop: packets that cross a router would be dropped",
   "rule.long-lived-without-restart": "it needs spec.enableGracefulRestart, which is false",
   "rule.node-asn": "{entry} is not an AS number; allowed are 1 to {asnMax}; the BGPPeer's own value is used",
   "rule.node-address": "{entry} is not an IP address; the BGPPeer's own value is used",

@@ -1,6 +1,6 @@
 /** States of an address on a node, and their changes (core/announcement). */
 export const statesTexts = {
-  "state.starting": "node {node} is to announce it and has not sent the first gratuitous frame yet",
+  "state.starting": "node {node} should announce it, but has not sent the first gratuitous frame yet",
   "state.probing": "node {node} asks the network whether another host uses the address",
   "state.announced": "node {node} answers on {interfaces}",
   "state.recorded": "node {node} would announce it; its speaker only records",

@@ -20,7 +20,7 @@ export function Succession({ row, words }: { row: Layer2Row; words: Words }) {
         {ranked.length === 0
           ? words.t("layer2.noCandidate")
           : backup === undefined
-            ? words.t("layer2.noHeir")
+            ? words.t("layer2.noBackup")
             : words.t("layer2.backup", { node: backup.node })}
         {more > 0 ? <span class="muted"> +{words.number(more)}</span> : null}
         {excluded.length > 0 ? (
