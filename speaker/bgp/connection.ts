@@ -26,8 +26,8 @@ export interface Connection {
   close(): Promise<void>;
 }
 
-/** Octets read from and written to one peer per turn of the event loop, so that no peer delays the others. */
-export const turnBytes = 65_536;
+/** Octets read from one peer per turn of the event loop, so that no peer delays the others. */
+export const turnBytes = 16_384;
 
 /** Time to send the last message, and for the peer to close after it. */
 const closeTimeMs = 1_000;
@@ -45,6 +45,8 @@ export class TcpConnection implements Connection {
   #queue: Uint8Array[] = [];
   /** Received, but not delivered to the owner yet. */
   #unread: Uint8Array[] = [];
+  /** Octets that may still be delivered in this turn of the event loop. */
+  #allowance = turnBytes;
   #isPaused = false;
   /** Set when the peer is gone while some of its data is still unread. */
   #lossReason: string | undefined;
@@ -127,22 +129,27 @@ export class TcpConnection implements Connection {
   #receive(chunk: Uint8Array): void {
     if (this.#isClosing) return;
     this.#unread.push(chunk);
-    if (this.#unread.length === 1) this.#readTurn();
+    this.#readTurn();
   }
 
   /** Without turns Bun would read from a peer that never stops sending, and do nothing else. */
   #readTurn(): void {
-    const first = this.#unread[0];
-    if (!first) return;
-    this.#deliver((events) => events.data(first.subarray(0, turnBytes)));
-    if (this.#isClosing) return;
-    if (first.length > turnBytes) this.#unread[0] = first.subarray(turnBytes);
-    else this.#unread.shift();
-    if (this.#unread.length > 0) {
-      this.#pause(true);
-      setImmediate(() => this.#readTurn());
-    } else if (this.#lossReason !== undefined) this.#reportLoss(this.#lossReason);
-    else this.#pause(false);
+    for (let first = this.#unread[0]; first && this.#allowance > 0; first = this.#unread[0]) {
+      if (this.#allowance === turnBytes) setImmediate(() => this.#nextTurn());
+      const chunk = first.subarray(0, this.#allowance);
+      this.#allowance -= chunk.length;
+      this.#deliver((events) => events.data(chunk));
+      if (this.#isClosing) return;
+      if (chunk.length < first.length) this.#unread[0] = first.subarray(chunk.length);
+      else this.#unread.shift();
+    }
+    if (this.#unread.length === 0 && this.#lossReason !== undefined) this.#reportLoss(this.#lossReason);
+    else this.#pause(this.#unread.length > 0);
+  }
+
+  #nextTurn(): void {
+    this.#allowance = turnBytes;
+    if (this.#unread.length > 0) this.#readTurn();
   }
 
   #pause(isPaused: boolean): void {

@@ -37,6 +37,9 @@ const ttlCheckMs = 1_500;
 /** Connections that both sides dialled at once arrive within this time. */
 const collisionTimeMs = 5_000;
 
+/** UPDATEs sent to one peer per turn of the event loop: 100,000 IPv4 routes if they share their attributes. */
+const turnUpdates = 128;
+
 /** One peer: its routes, its session, and their state for users. */
 export class PeerSession implements PairOwner {
   readonly journal = new Journal();
@@ -370,16 +373,27 @@ export class PeerSession implements PairOwner {
 
   /** Sends one turn's worth of UPDATEs. The rest waits for the next turn, or until the kernel takes more. */
   #flush(): void {
-    if (this.#main.state.state !== "Established" || !this.#main.transport.isWritable) return;
+    let count = 0;
+    while (count < turnUpdates) {
+      const written = this.#writeUpdates();
+      if (written === 0) return;
+      count += written;
+    }
+    this.scheduleFlush();
+  }
+
+  /** Only a few at a time, so that the peer works on them while the next ones are packed. Returns their number. */
+  #writeUpdates(): number {
+    if (this.#main.state.state !== "Established" || !this.#main.transport.isWritable) return 0;
     const updates = this.ribOut.take(turnBytes);
     const oversized = this.ribOut.takeOversized();
     if (oversized) this.reportProblem(oversizedText(oversized));
-    if (updates.length === 0) return;
+    if (updates.length === 0) return 0;
     const now = this.world.clock.steady();
     for (const { text, type = "UPDATE" } of updates) this.journal.recordSent(now, type, text);
     this.#main.write(Buffer.concat(updates.map(({ bytes }) => bytes)));
-    this.scheduleFlush();
     this.world.changed();
+    return updates.length;
   }
 }
 

@@ -25,9 +25,17 @@ export function readPrefix(reader: Reader, family: Family): Prefix {
       `a prefix of ${length} bits needs ${octets} octets, ${reader.remaining} are left`,
     );
   }
+  if (family === "ipv4") return readIpv4Prefix(reader, length);
   let value = 0n;
   for (let index = 0; index < octets; index++) value = (value << 8n) | BigInt(reader.u8());
   return maskAddress({ family, value: value << BigInt(bits - octets * 8) }, length);
+}
+
+/** With numbers, because each operation on a bigint allocates, and a router may send a million prefixes. */
+function readIpv4Prefix(reader: Reader, length: number): Prefix {
+  let word = 0;
+  for (let bit = 0; bit < length; bit += 8) word |= reader.u8() << (24 - bit);
+  return { address: { family: "ipv4", value: BigInt((word & (-1 << (32 - length))) >>> 0) }, length };
 }
 
 export function readPrefixes(reader: Reader, family: Family): Prefix[] {
@@ -51,7 +59,8 @@ export function writePrefix(writer: Writer, prefix: Prefix): void {
   const octets = (prefix.length + 7) >> 3;
   if (family === "ipv4") {
     const number = Number(value);
-    for (let shift = 24; shift > 24 - octets * 8; shift -= 8) writer.u8((number >>> shift) & 0xff);
+    if (octets === 4) writer.u32(number);
+    else for (let shift = 24; shift > 24 - octets * 8; shift -= 8) writer.u8((number >>> shift) & 0xff);
   } else {
     let at = 0;
     for (const shift of wordShifts) {

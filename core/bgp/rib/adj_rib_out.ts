@@ -1,17 +1,25 @@
 import { type Family, type IpAddress, type Prefix, sameAddress } from "#core/net/mod.ts";
-import { type AddressFamily, type Community, sameFamily, unicastOf } from "../codec/mod.ts";
+import type { Queue } from "#core/queue/mod.ts";
+import {
+  type AddressFamily,
+  type Community,
+  prefixFieldLength,
+  sameFamily,
+  unicastOf,
+} from "../codec/mod.ts";
 import { type AttributeSet, AttributeSets } from "./attribute_set.ts";
 import { type ExportContext, type NextHops, nextHopsOf } from "./export_policy.ts";
-import { type Entry, RouteOutbox } from "./outbox.ts";
+import { type Entry, newEntry, RouteOutbox } from "./outbox.ts";
 import {
   announcement,
   type EncodedUpdate,
   endOfRib,
-  hasRoom,
   type Packing,
   refreshMark,
+  roomOf,
   withdrawal,
 } from "./packing.ts";
+import { Refreshes } from "./refreshes.ts";
 import type { Route } from "./route.ts";
 import { type PrefixKey, prefixKey } from "./route.ts";
 
@@ -45,14 +53,12 @@ export interface RouteGroup {
  */
 export class AdjRibOut {
   readonly #entries = new Map<PrefixKey, Entry>();
-  readonly #sets = new AttributeSets<Entry>();
+  readonly #sets = new AttributeSets();
   readonly #outbox = new RouteOutbox();
   #context: ExportContext | undefined;
   /** Families whose End-of-RIB is still to be sent. */
   #endsOfRib: AddressFamily[] = [];
-  /** Families whose ROUTE-REFRESH answer still needs its begin or end marker (RFC 7313 §4.2). */
-  #refreshBegins: AddressFamily[] = [];
-  #refreshEnds: AddressFamily[] = [];
+  #refreshes = new Refreshes();
   /** True after replace(): before the whole table is known, no End-of-RIB can be sent. */
   #isFilled = false;
   #generation = 0;
@@ -60,7 +66,7 @@ export class AdjRibOut {
   #gracefulShutdown = false;
   readonly #announced: Record<Family, number> = { ipv4: 0, ipv6: 0 };
   /** Changed since the last takeChanged(). */
-  #changed = new Set<Prefix>();
+  #changed: Entry[] = [];
 
   /** Number of prefixes that the peer has from us. */
   get announced(): number {
@@ -99,7 +105,7 @@ export class AdjRibOut {
   groups(prefixesMax: number): RouteGroup[] {
     type Group = RouteGroup & { count: number; readonly prefixes: Prefix[] };
     const groups: Group[] = [];
-    const bySet = new Map<AttributeSet<Entry>, Partial<Record<SendState, Group>>>();
+    const bySet = new Map<AttributeSet, Partial<Record<SendState, Group>>>();
     for (const entry of this.#entries.values()) {
       const { desired, prefix } = entry;
       const state = this.#stateOf(entry);
@@ -118,7 +124,7 @@ export class AdjRibOut {
     return groups;
   }
 
-  #described(set: AttributeSet<Entry>): Omit<RouteGroup, "state" | "count" | "prefixes"> {
+  #described(set: AttributeSet): Omit<RouteGroup, "state" | "count" | "prefixes"> {
     const { family, communities, largeCommunities, localPref } = set.policy;
     const sent = this.#context && set.attributes(this.#context);
     const preference = sent ? sent.LOCAL_PREF : localPref;
@@ -137,10 +143,16 @@ export class AdjRibOut {
   }
 
   /** Prefixes whose {@link stateOf} may have changed since the last call. */
-  takeChanged(): ReadonlySet<Prefix> {
+  takeChanged(): Prefix[] {
     const changed = this.#changed;
-    if (changed.size > 0) this.#changed = new Set();
-    return changed;
+    this.#changed = [];
+    for (const entry of changed) entry.isChanged = false;
+    return changed.map(({ prefix }) => prefix);
+  }
+
+  #markChanged(entry: Entry): void {
+    if (!entry.isChanged) this.#changed.push(entry);
+    entry.isChanged = true;
   }
 
   /** Number of distinct attribute sets; prefixes of one set share UPDATEs. */
@@ -178,10 +190,9 @@ export class AdjRibOut {
   close(): void {
     this.#context = undefined;
     this.#endsOfRib = [];
-    this.#refreshBegins = [];
-    this.#refreshEnds = [];
+    this.#refreshes = new Refreshes();
     for (const entry of this.#entries.values()) {
-      this.#changed.add(entry.prefix);
+      this.#markChanged(entry);
       this.#outbox.remove(entry);
       this.#markSent(entry, undefined);
     }
@@ -190,10 +201,9 @@ export class AdjRibOut {
   /** The peer requested the routes of a family again (RFC 2918 §4), perhaps with begin and end markers (RFC 7313). */
   refresh(family: AddressFamily, isFramed = false): void {
     const isOf = (other: AddressFamily) => sameFamily(other, family);
+    if (!this.#context?.families.some(isOf)) return;
     // The initial routes are still being sent: their End-of-RIB answers the request, too.
-    if (isFramed && this.#context?.families.some(isOf) && !this.#endsOfRib.some(isOf)) {
-      this.#refreshBegins.push(family);
-    }
+    if (!this.#refreshes.request(family, isFramed && !this.#endsOfRib.some(isOf))) return;
     this.#resend((entry) => sameFamily(family, unicastOf(entry.prefix.address.family)));
   }
 
@@ -236,25 +246,24 @@ export class AdjRibOut {
 
   /** Announcements first, so that a replacement exists before the old route is withdrawn. */
   #next(context: ExportContext): EncodedUpdate | undefined {
-    const begun = this.#refreshBegins.shift();
-    if (begun) {
-      this.#refreshEnds.push(begun);
-      return refreshMark(begun, "begin");
-    }
-    const set = this.#outbox.readySet;
-    if (set) return this.#fill(announcement(set, context), set.pending, set);
+    const begin = this.#refreshes.begin();
+    if (begin) return begin;
+    const { ready } = this.#outbox;
+    if (ready) return this.#fill(announcement(ready.set, context), ready.queue, ready.set);
     for (const family of ["ipv4", "ipv6"] as const) {
       const queue = this.#outbox.withdrawals[family];
-      if (queue.size > 0) return this.#fill(withdrawal(family, context), queue, undefined);
+      if (queue.first) return this.#fill(withdrawal(family, context), queue, undefined);
     }
     const ended = this.#isFilled ? this.#endsOfRib.shift() : undefined;
     if (ended) return endOfRib(ended);
-    const refreshed = this.#refreshEnds.shift();
-    return refreshed && refreshMark(refreshed, "end");
+    const answered = this.#refreshes.end();
+    if (!answered) return undefined;
+    if (answered.again) this.refresh(answered.family, answered.again.isFramed);
+    return answered.isFramed ? refreshMark(answered.family, "end") : this.#next(context);
   }
 
   /** Packs as many entries of the queue as fit into one UPDATE. */
-  #fill({ free, pack }: Packing, queue: Set<Entry>, sent: AttributeSet<Entry> | undefined): EncodedUpdate {
+  #fill({ free, pack }: Packing, queue: Queue<Entry>, sent: AttributeSet | undefined): EncodedUpdate {
     return pack(this.#outbox.take(queue, free).map((entry) => this.#markSent(entry, sent)));
   }
 
@@ -270,8 +279,7 @@ export class AdjRibOut {
     const key = prefixKey(route.prefix);
     let entry = this.#entries.get(key);
     if (!entry) {
-      const { prefix } = route;
-      entry = { key, prefix, desired: undefined, sent: undefined, queue: undefined, generation: 0 };
+      entry = newEntry(key, route.prefix);
       this.#entries.set(key, entry);
     }
     entry.generation = this.#generation;
@@ -293,7 +301,7 @@ export class AdjRibOut {
   }
 
   #enqueue(entry: Entry): void {
-    this.#changed.add(entry.prefix);
+    this.#markChanged(entry);
     const wanted = this.#sendable(entry);
     if (wanted && entry.sent && this.#isSameOnWire(wanted, entry.sent)) this.#markSent(entry, wanted);
     if (wanted === entry.sent) this.#outbox.remove(entry);
@@ -302,19 +310,21 @@ export class AdjRibOut {
   }
 
   /** Records what the peer has for the prefix from now on. */
-  #markSent(entry: Entry, sent: AttributeSet<Entry> | undefined): Prefix {
+  #markSent(entry: Entry, sent: AttributeSet | undefined): Prefix {
     const before = entry.sent;
-    if (!before !== !sent) this.#changed.add(entry.prefix);
+    if (!before !== !sent) {
+      this.#markChanged(entry);
+      this.#announced[entry.prefix.address.family] += sent ? 1 : -1;
+    }
     if (sent) this.#sets.retain(sent);
     entry.sent = sent;
-    this.#announced[entry.prefix.address.family] += Number(sent !== undefined) - Number(before !== undefined);
     if (before) this.#sets.release(before);
     if (!sent && !entry.desired) this.#entries.delete(entry.key);
     return entry.prefix;
   }
 
   /** True if the peer sees no difference, such as two local preferences for an external peer (RFC 4271 §5.1.5). */
-  #isSameOnWire(wanted: AttributeSet<Entry>, sent: AttributeSet<Entry>): boolean {
+  #isSameOnWire(wanted: AttributeSet, sent: AttributeSet): boolean {
     if (wanted === sent || sent === this.#sets.outdated || !this.#context) return wanted === sent;
     const [a, b] = [wanted.bytes(this.#context), sent.bytes(this.#context)];
     const hops = [wanted, sent].map(({ policy }) => this.#context && nextHopsOf(policy, this.#context));
@@ -322,18 +332,17 @@ export class AdjRibOut {
   }
 
   /** The desired attributes, if the session can carry them. */
-  #sendable({ prefix, desired }: Entry): AttributeSet<Entry> | undefined {
+  #sendable({ prefix, desired }: Entry): AttributeSet | undefined {
     if (!this.#context || !desired) return undefined;
     const obstacle = this.#obstacle(desired, prefix, this.#context);
     if (obstacle === "size") this.#oversized = prefix;
     return obstacle ? undefined : desired;
   }
 
-  #obstacle(desired: AttributeSet<Entry>, prefix: Prefix, context: ExportContext): Obstacle | undefined {
-    const family = unicastOf(prefix.address.family);
-    if (!context.families.some((carried) => sameFamily(carried, family))) return "family";
-    if (!nextHopsOf(desired.policy, context)) return "nextHop";
-    return hasRoom(desired, prefix, context) ? undefined : "size";
+  #obstacle(desired: AttributeSet, prefix: Prefix, context: ExportContext): Obstacle | undefined {
+    desired.room ??= roomOf(desired, context);
+    if (typeof desired.room === "string") return desired.room;
+    return desired.room >= prefixFieldLength(prefix) ? undefined : "size";
   }
 }
 

@@ -515,3 +515,30 @@ describe("AdjRibIn", () => {
     expect([rib.count, rib.isFull]).toEqual([200_000, true]);
   });
 });
+
+test.each([false, true])(
+  "any number of refreshes during an answer cause one more (with markers: %p)",
+  (isFramed) => {
+    const rib = new AdjRibOut();
+    rib.replace(routes(2_000));
+    rib.open(external);
+    drain(rib);
+    rib.refresh(ipv4Unicast, isFramed);
+    const answer = drain(rib).map(({ text }) => text);
+    const sent: EncodedUpdate[] = [];
+    for (let round = 0; round < 3; round++) {
+      for (let count = 0; count < 100; count++) rib.refresh(ipv4Unicast, isFramed);
+      sent.push(...rib.take(1));
+    }
+    expect([...sent, ...drain(rib)].map(({ text }) => text)).toEqual([...answer, ...answer]);
+  },
+);
+
+test("10,000 routes are announced in 13 UPDATEs and withdrawn in 13, and each change is reported once", () => {
+  const rib = new AdjRibOut();
+  rib.open(external);
+  rib.change(routes(10_000), []);
+  expect([drain(rib).length, rib.takeChanged().length]).toEqual([13, 10_000]);
+  rib.change([], [...rib.prefixes()]);
+  expect([drain(rib).length, rib.takeChanged().length]).toEqual([13, 10_000]);
+});

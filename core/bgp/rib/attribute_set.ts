@@ -2,14 +2,15 @@ import { encodeRouteAttributes, type PathAttributes } from "../codec/mod.ts";
 import { type ExportContext, exportAttributes, type Policy, policyKey, policyOf } from "./export_policy.ts";
 import type { Route } from "./route.ts";
 
+/** Octets left for prefixes in an UPDATE, or what the session lacks to send any. */
+export type Room = number | "family" | "nextHop";
+
 /** Attributes shared by many routes, so that one UPDATE carries hundreds of them. */
-export class AttributeSet<Entry> {
-  /** Entries whose announcement is still to be sent. */
-  readonly pending = new Set<Entry>();
+export class AttributeSet {
   /** Number of entries that want this set or were sent with it. */
   references = 0;
-  /** Octets left for prefixes in its announcements; undefined until computed in this session. */
-  free: number | undefined;
+  /** Result of `roomOf()`; undefined until computed in this session. */
+  room: Room | undefined;
   #attributes: PathAttributes | undefined;
   #bytes: Uint8Array | undefined;
 
@@ -29,28 +30,28 @@ export class AttributeSet<Entry> {
   forgetContext(): void {
     this.#attributes = undefined;
     this.#bytes = undefined;
-    this.free = undefined;
+    this.room = undefined;
   }
 }
 
 /** One AttributeSet per distinct policy, as long as an entry refers to it; so policies compare by identity. */
-export class AttributeSets<Entry> {
+export class AttributeSets {
   /** Placeholder for entries that must be sent again: it differs from every real set. */
-  readonly outdated = new AttributeSet<Entry>({
+  readonly outdated = new AttributeSet({
     key: "outdated",
     family: "ipv4",
     communities: [],
     largeCommunities: [],
   });
-  readonly #sets = new Map<string, AttributeSet<Entry>>();
+  readonly #sets = new Map<string, AttributeSet>();
   /** Consecutive routes usually share their communities, so the last result is cached. */
-  #last: { route: Route; set: AttributeSet<Entry> } | undefined;
+  #last: { route: Route; set: AttributeSet } | undefined;
 
   get size(): number {
     return this.#sets.size;
   }
 
-  of(route: Route): AttributeSet<Entry> {
+  of(route: Route): AttributeSet {
     if (this.#last && isSamePolicy(this.#last.route, route)) return this.#last.set;
     const key = policyKey(route);
     let set = this.#sets.get(key);
@@ -62,11 +63,11 @@ export class AttributeSets<Entry> {
     return set;
   }
 
-  retain(set: AttributeSet<Entry>): void {
+  retain(set: AttributeSet): void {
     set.references++;
   }
 
-  release(set: AttributeSet<Entry>): void {
+  release(set: AttributeSet): void {
     set.references--;
     if (set.references > 0) return;
     this.#sets.delete(set.policy.key);
@@ -80,7 +81,7 @@ export class AttributeSets<Entry> {
 
 function isSamePolicy(a: Route, b: Route): boolean {
   return (
-    a.communities === b.communities &&
+    (a.communities === b.communities || a.communities.length + b.communities.length === 0) &&
     a.nextHop === b.nextHop &&
     a.localPref === b.localPref &&
     a.prefix.address.family === b.prefix.address.family

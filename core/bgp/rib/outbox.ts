@@ -1,43 +1,48 @@
 import type { Family, Prefix } from "#core/net/mod.ts";
+import { Queue, type Queued } from "#core/queue/mod.ts";
 import { prefixFieldLength } from "../codec/mod.ts";
 import type { AttributeSet } from "./attribute_set.ts";
 import type { PrefixKey } from "./route.ts";
 
 /** One prefix, with its wanted and its sent attributes. */
-export interface Entry {
+export interface Entry extends Queued<Entry> {
   readonly key: PrefixKey;
   readonly prefix: Prefix;
-  desired: AttributeSet<Entry> | undefined;
-  sent: AttributeSet<Entry> | undefined;
-  /** The queue that contains it: the pending entries of its desired set, or the withdrawals. */
-  queue: Set<Entry> | undefined;
+  desired: AttributeSet | undefined;
+  sent: AttributeSet | undefined;
+  /** It is in the list of takeChanged(). */
+  isChanged: boolean;
   /** Number of the last replace() that contained it. */
   generation: number;
 }
 
 /** Entries whose announcement or withdrawal is still to be sent, each at most once, grouped as UPDATEs carry them. */
 export class RouteOutbox {
-  /** Sets with pending entries, in order of arrival. */
-  readonly #ready = new Set<AttributeSet<Entry>>();
-  readonly withdrawals: Readonly<Record<Family, Set<Entry>>> = { ipv4: new Set(), ipv6: new Set() };
+  /** In order of arrival. */
+  readonly #announcements = new Map<AttributeSet, Queue<Entry>>();
+  readonly withdrawals: Readonly<Record<Family, Queue<Entry>>> = { ipv4: new Queue(), ipv6: new Queue() };
   #size = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  /** The next attribute set to send. */
-  get readySet(): AttributeSet<Entry> | undefined {
-    for (const set of this.#ready) {
-      if (set.pending.size > 0) return set;
-      this.#ready.delete(set);
+  /** The next attribute set to send, with its entries. */
+  get ready(): { set: AttributeSet; queue: Queue<Entry> } | undefined {
+    for (const [set, queue] of this.#announcements) {
+      if (queue.first) return { set, queue };
+      this.#announcements.delete(set);
     }
     return undefined;
   }
 
-  announce(entry: Entry, set: AttributeSet<Entry>): void {
-    this.#ready.add(set);
-    this.#move(entry, set.pending);
+  announce(entry: Entry, set: AttributeSet): void {
+    let queue = this.#announcements.get(set);
+    if (!queue) {
+      queue = new Queue();
+      this.#announcements.set(set, queue);
+    }
+    this.#move(entry, queue);
   }
 
   withdraw(entry: Entry): void {
@@ -49,22 +54,37 @@ export class RouteOutbox {
   }
 
   /** Takes as many entries off the queue as fit into the octets, at least one. */
-  take(queue: Set<Entry>, octets: number): Entry[] {
+  take(queue: Queue<Entry>, octets: number): Entry[] {
     const taken: Entry[] = [];
     let free = octets;
-    for (const entry of queue) {
+    for (let entry = queue.first; entry; entry = queue.first) {
       free -= prefixFieldLength(entry.prefix);
       if (free < 0 && taken.length > 0) break;
       taken.push(entry);
+      this.remove(entry);
     }
-    for (const entry of taken) this.remove(entry);
     return taken;
   }
 
-  #move(entry: Entry, queue: Set<Entry> | undefined): void {
+  #move(entry: Entry, queue: Queue<Entry> | undefined): void {
     if (entry.queue === queue) return;
-    if (entry.queue?.delete(entry)) this.#size--;
-    if (queue?.add(entry)) this.#size++;
-    entry.queue = queue;
+    if (entry.queue) this.#size--;
+    if (queue) this.#size++;
+    if (queue) queue.push(entry);
+    else Queue.remove(entry);
   }
+}
+
+export function newEntry(key: PrefixKey, prefix: Prefix): Entry {
+  return {
+    key,
+    prefix,
+    desired: undefined,
+    sent: undefined,
+    isChanged: false,
+    generation: 0,
+    queue: undefined,
+    previous: undefined,
+    next: undefined,
+  };
 }

@@ -9,13 +9,13 @@ import {
   describeUpdate,
   encodeRouteRefresh,
   familyOf,
-  prefixFieldLength,
   reachLengthMin,
+  sameFamily,
   unicastOf,
   unreachLengthMin,
   updateLengthMin,
 } from "../codec/mod.ts";
-import type { AttributeSet } from "./attribute_set.ts";
+import type { AttributeSet, Room } from "./attribute_set.ts";
 import { type ExportContext, isMultiprotocol, nextHopsOf } from "./export_policy.ts";
 
 /** One UPDATE to send, or a ROUTE-REFRESH that marks a begin or an end. */
@@ -37,7 +37,7 @@ const noBytes = new Uint8Array(0);
 const nothing = { nlri: [], withdrawn: [], attributes: {}, problems: [] };
 
 /** Prefixes of one attribute set (RFC 4271 §4.3, RFC 4760 §3, RFC 8950 §3). */
-export function announcement(set: AttributeSet<unknown>, context: ExportContext): Packing {
+export function announcement(set: AttributeSet, context: ExportContext): Packing {
   const { family } = set.policy;
   const [attributes, bytes] = [set.attributes(context), set.bytes(context)];
   const nextHops = nextHopsOf(set.policy, context) ?? [];
@@ -62,13 +62,11 @@ export function announcement(set: AttributeSet<unknown>, context: ExportContext)
   };
 }
 
-/**
- * True if the attributes leave room for a prefix: the length of a message is limited (RFC 4271 §4), and there may be
- * many communities.
- */
-export function hasRoom(set: AttributeSet<unknown>, prefix: Prefix, context: ExportContext): boolean {
-  set.free ??= announcement(set, context).free;
-  return set.free >= prefixFieldLength(prefix);
+/** The length of a message is limited (RFC 4271 §4), and there may be many communities. */
+export function roomOf(set: AttributeSet, context: ExportContext): Room {
+  const family = unicastOf(set.policy.family);
+  if (!context.families.some((carried) => sameFamily(carried, family))) return "family";
+  return nextHopsOf(set.policy, context) ? announcement(set, context).free : "nextHop";
 }
 
 /** Withdraws in the way that the session announces the family (RFC 4271 §4.3, RFC 4760 §4). */

@@ -16,6 +16,8 @@ export interface Route {
 export type PrefixKey = number | bigint;
 
 export function prefixKey({ address, length }: Prefix): PrefixKey {
-  if (address.family === "ipv4") return Number(address.value) * 64 + length;
-  return (address.value << 8n) | BigInt(length);
+  if (address.family === "ipv6") return (address.value << 8n) | BigInt(length);
+  // Most routes are /32s, and 32-bit integers are the fastest keys of a Map.
+  const word = Number(address.value) | 0;
+  return length === 32 ? word : word + (length + 1) * 2 ** 32;
 }
