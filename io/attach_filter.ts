@@ -1,4 +1,5 @@
-import { bpfInstructionBytes } from "./bpf.ts";
+import { assemble, bpfInstructionBytes } from "./bpf.ts";
+import { wholePacket } from "./bpf_parts.ts";
 import { MemoryBlock } from "./memory.ts";
 import { setPointerOption } from "./socket.ts";
 
@@ -18,4 +19,9 @@ export function attachFilter(fd: number, filter: Uint8Array): void {
   descriptor.view.setUint16(0, filter.length / bpfInstructionBytes, true);
   descriptor.view.setBigUint64(8, BigInt(program.pointer), true);
   setPointerOption(fd, SOL_SOCKET, SO_ATTACH_FILTER, descriptor, "attach a socket filter");
+}
+
+/** While a socket is muted, the kernel drops all that arrives for it. */
+export function muteSocket(fd: number, isMuted: boolean): void {
+  attachFilter(fd, assemble([{ keep: isMuted ? 0 : wholePacket }]));
 }

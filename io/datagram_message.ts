@@ -46,9 +46,16 @@ export class ReceivedMessage {
   readonly #vector = this.#block.carve(16);
   readonly #header = this.#block.carve(56);
   readonly #layout: (typeof layouts)[Family];
+  readonly #source: Uint8Array;
+  readonly #destination: Uint8Array;
+  /** Reused while the length stays the same. */
+  #lastPayload = this.#payload.bytes;
 
   constructor(family: Family) {
     this.#layout = layouts[family];
+    const { source, addressBytes } = this.#layout;
+    this.#source = this.#name.bytes.subarray(source, source + addressBytes);
+    this.#destination = new Uint8Array(addressBytes);
     this.#vector.view.setBigUint64(0, BigInt(this.#payload.pointer), true);
     this.#vector.view.setBigUint64(8, BigInt(payloadBytesMax), true);
     const { view } = this.#header;
@@ -58,34 +65,24 @@ export class ReceivedMessage {
     view.setBigUint64(32, BigInt(this.#control.pointer), true);
   }
 
-  /** Undefined if no datagram waits. Truncated ones are skipped. */
+  /** Undefined if no datagram waits. One that is longer than the buffer has an empty payload. */
   receive(fd: number): Datagram | undefined {
-    for (;;) {
-      const { view } = this.#header;
-      view.setUint32(8, sockaddrBytesMax, true);
-      view.setUint32(40, controlBytesMax, true);
-      view.setUint32(44, 0, true);
-      const length = this.#libc.recvmsg(fd, this.#header.pointer, 0);
-      if (length < 0) return undefined;
-      if ((view.getInt32(48, true) & MSG_TRUNC) === 0) return this.#datagram(length);
-    }
+    const { view } = this.#header;
+    view.setUint32(8, sockaddrBytesMax, true);
+    view.setUint32(40, controlBytesMax, true);
+    view.setUint32(44, 0, true);
+    const length = this.#libc.recvmsg(fd, this.#header.pointer, 0);
+    if (length < 0) return undefined;
+    return this.#datagram((view.getInt32(48, true) & MSG_TRUNC) === 0 ? length : 0);
   }
 
   #datagram(length: number): Datagram {
-    const { source, addressBytes } = this.#layout;
-    return {
-      payload: this.#payload.bytes.subarray(0, length),
-      source: this.#name.bytes.subarray(source, source + addressBytes),
-      sourcePort: this.#name.view.getUint16(2),
-      ...this.#readControl(),
-    };
-  }
-
-  #readControl(): Pick<Datagram, "destination" | "interfaceIndex" | "ttl"> {
     const { level, ttl: ttlType, info, infoAddress, infoIndex, addressBytes } = this.#layout;
-    const { view, bytes } = this.#control;
+    const { view } = this.#control;
     const end = this.#header.view.getUint32(40, true);
-    let [ttl, interfaceIndex, destination] = [0, 0, new Uint8Array(addressBytes)];
+    const destination = this.#destination;
+    let ttl = 0;
+    let interfaceIndex = 0;
     for (let at = 0; at + controlHeaderBytes <= end; ) {
       const size = view.getUint32(at, true);
       if (size < controlHeaderBytes || at + size > end) break;
@@ -94,10 +91,12 @@ export class ReceivedMessage {
       if (type === ttlType) ttl = view.getInt32(data, true);
       else if (type === info) {
         interfaceIndex = view.getInt32(data + infoIndex, true);
-        destination = bytes.subarray(data + infoAddress, data + infoAddress + addressBytes);
+        for (let i = 0; i < addressBytes; i++) destination[i] = view.getUint8(data + infoAddress + i);
       }
       at += (size + 7) & ~7;
     }
-    return { ttl, interfaceIndex, destination };
+    if (this.#lastPayload.length !== length) this.#lastPayload = this.#payload.bytes.subarray(0, length);
+    const sourcePort = this.#name.view.getUint16(2);
+    return { payload: this.#lastPayload, source: this.#source, sourcePort, destination, interfaceIndex, ttl };
   }
 }

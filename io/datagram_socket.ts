@@ -5,7 +5,7 @@ import { AF_INET, AF_INET6, EADDRINUSE, libc, SOCK_DGRAM, SystemError } from "./
 import { MemoryBlock, type Region } from "./memory.ts";
 import { type Endpoint, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
 import { bindSocket, localEndpoint, openSocket, setBytesOption, setIntOption } from "./socket.ts";
-import { ttlFilter } from "./ttl_filter.ts";
+import { udpFilter } from "./udp_filter.ts";
 
 export interface DatagramOptions {
   readonly family: Family;
@@ -48,6 +48,9 @@ export class DatagramSocket {
   readonly #libc = libc();
   readonly #address = new MemoryBlock(0).carve(sockaddrBytesMax);
   readonly #message: ReceivedMessage | undefined;
+  /** The destination that `#address` holds. */
+  #to: Endpoint | undefined;
+  #addressLength = 0;
 
   /** Throws a SystemError, such as EADDRINUSE if another program uses the port. */
   constructor(options: DatagramOptions) {
@@ -67,7 +70,7 @@ export class DatagramSocket {
       if (options.device !== undefined)
         setBytesOption(this.fd, SOL_SOCKET, SO_BINDTODEVICE, new TextEncoder().encode(options.device), what);
       if (options.minimumTtl !== undefined)
-        attachFilter(this.fd, ttlFilter(options.family, options.minimumTtl));
+        this.attach(udpFilter({ ttl: { family: options.family, minimum: options.minimumTtl } }));
       this.#bind(options);
     } catch (error) {
       this.close();
@@ -82,9 +85,22 @@ export class DatagramSocket {
 
   /** Returns 0, or the errno. */
   send(bytes: Region, length: number, to: Endpoint): number {
-    const addressLength = writeSockaddr(this.#address.bytes, to);
-    const result = this.#libc.sendto(this.fd, bytes.pointer, length, 0, this.#address.pointer, addressLength);
+    if (to !== this.#to) this.#addressLength = writeSockaddr(this.#address.bytes, to);
+    this.#to = to;
+    const result = this.#libc.sendto(
+      this.fd,
+      bytes.pointer,
+      length,
+      0,
+      this.#address.pointer,
+      this.#addressLength,
+    );
     return result === -1 ? this.#libc.errno() : 0;
+  }
+
+  /** Replaces the filter, also that of `minimumTtl`. */
+  attach(filter: Uint8Array): void {
+    attachFilter(this.fd, filter);
   }
 
   /** The bound port. */

@@ -47,12 +47,14 @@ describe.each(families)("DatagramSocket over $family", ({ family, text }) => {
     },
   );
 
-  test("skips datagrams that are too long for the buffer", () => {
+  test("returns a datagram that is too long without its payload, so that it counts against the budget of a turn", () => {
     const to = new DatagramSocket({ family, port: 0, ttl: 1, isReceiver: true });
     const from = new DatagramSocket({ family, port: 0, ttl: 1, isReceiver: false });
     const end = { address: address(text), port: to.port };
     expect(from.send(region("long"), 3_000, end)).toBe(0);
     expect(from.send(region("short"), 5, end)).toBe(0);
+    expect(isReadable(to.fd, limitMs)).toBeTrue();
+    expect(to.receive()?.payload.length).toBe(0);
     expect(isReadable(to.fd, limitMs)).toBeTrue();
     expect(to.receive()?.payload.length).toBe(5);
     from.close();

@@ -7,6 +7,7 @@
  * ```
  */
 export { arpFilter } from "./arp_filter.ts";
+export { muteSocket } from "./attach_filter.ts";
 export { bpfInstructionBytes } from "./bpf.ts";
 export { type BpfAncillary, runBpf } from "./bpf_machine.ts";
 export type { Datagram } from "./datagram_message.ts";
@@ -32,6 +33,7 @@ export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { PacketSocket } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
+export { RateLimit } from "./rate_limit.ts";
 export { routerFilter } from "./router_filter.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { interfaceIndex } from "./socket.ts";
@@ -40,4 +42,5 @@ export { tcpUnacknowledged } from "./tcp_info.ts";
 export { type ListenOptions, listenTcp, requireTtl, tcpEnds } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";
 export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";
+export { udpFilter, udpSampleRate } from "./udp_filter.ts";
 export { udpPortFilter } from "./udp_port_filter.ts";

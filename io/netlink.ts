@@ -11,6 +11,8 @@ const groups = 0x1 | 0x10 | 0x100;
 const datagramBytesMax = 65_536;
 const attemptsMax = 5;
 const answerLimitMs = 1_000;
+/** Shared, because each datagram is decoded at once. */
+const datagram = new MemoryBlock(datagramBytesMax).carve(datagramBytesMax);
 
 /**
  * Lists every interface and address of the process's network namespace, and then reports each change. Needs no
@@ -19,14 +21,10 @@ const answerLimitMs = 1_000;
 export class LinkMonitor {
   readonly fd: number;
   readonly #libc = libc();
-  readonly #block = new MemoryBlock(datagramBytesMax + 64);
-  readonly #datagram: Region;
-  readonly #request: Region;
+  readonly #request: Region = new MemoryBlock(0).carve(32);
   #sequence = 0;
 
   private constructor() {
-    this.#datagram = this.#block.carve(datagramBytesMax);
-    this.#request = this.#block.carve(32);
     this.fd = openSocket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE, "watch interfaces");
     // sockaddr_nl (12): family u16 | pad u16 | port u32 | groups u32
     this.#request.view.setUint16(0, AF_NETLINK, true);
@@ -94,8 +92,8 @@ export class LinkMonitor {
   }
 
   #receive() {
-    const length = this.#libc.recv(this.fd, this.#datagram.pointer, datagramBytesMax, 0);
-    if (length >= 0) return decodeNetlink(this.#datagram.bytes.subarray(0, length));
+    const length = this.#libc.recv(this.fd, datagram.pointer, datagramBytesMax, 0);
+    if (length >= 0) return decodeNetlink(datagram.bytes.subarray(0, length));
     const errno = this.#libc.errno();
     if (errno === ENOBUFS) return "overrun";
     if (errno === EAGAIN || errno === EINTR) return "empty";

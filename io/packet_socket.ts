@@ -14,6 +14,10 @@ const receiveBufferBytes = 1 << 20;
 /** Same number as SO_ATTACH_FILTER, but for reading. */
 const SO_GET_FILTER = 26;
 
+/** For look(); a thread makes one call at a time. */
+const block = new MemoryBlock(64);
+const looked = { address: block.carve(32), length: block.carve(4) };
+
 /** Whole Ethernet frames of one EtherType on one interface (packet(7)). Needs CAP_NET_RAW. */
 export class PacketSocket {
   readonly fd: number;
@@ -66,9 +70,7 @@ export class PacketSocket {
    * sockaddr_ll as in {@link writeLinkSockaddr}, with the address's length at 11 and the address at 12.
    */
   look(): { interfaceIndex: number; mac: Uint8Array; filterSteps: number } {
-    const block = new MemoryBlock(64);
-    const address = block.carve(32);
-    const length = block.carve(4);
+    const { address, length } = looked;
     length.view.setUint32(0, 32, true);
     const what = "look at a packet socket";
     check(this.#libc.getsockname(this.fd, address.pointer, length.pointer), what, "getsockname");

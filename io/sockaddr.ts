@@ -5,10 +5,10 @@ import { AF_INET, AF_INET6, AF_PACKET } from "./libc.ts";
 export const sockaddrBytesMax = 128;
 
 export interface Endpoint {
-  address: IpAddress;
-  port: number;
+  readonly address: IpAddress;
+  readonly port: number;
   /** Interface index of a link-local IPv6 address. */
-  scopeId?: number;
+  readonly scopeId?: number;
 }
 
 /**

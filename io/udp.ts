@@ -1,4 +1,5 @@
 import { parseAddress } from "#core/net/mod.ts";
+import { attachFilter } from "./attach_filter.ts";
 import { AF_INET, AF_INET6, libc, SOCK_DGRAM } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
@@ -17,6 +18,10 @@ const familyOptions = {
 };
 /** DSCP CS6, "network control" (RFC 4594 §3.1): routers keep it when a link is full. */
 const networkControl = 48 << 2;
+const SOL_SOCKET = 1;
+const SO_RCVBUF = 8;
+/** Holds the start of a flood, until its filter is attached. The kernel may grant less. */
+const receiveBufferBytes = 1 << 20;
 
 /**
  * A UDP socket for a poll loop; it never blocks.
@@ -39,6 +44,7 @@ export class UdpSocket {
     try {
       setIntOption(this.fd, level, freeBind, 1, what);
       setIntOption(this.fd, level, trafficClass, networkControl, what);
+      setIntOption(this.fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
       bindSocket(this.fd, { address: parsed, port });
       this.port = localEndpoint(this.fd)?.port ?? port;
     } catch (error) {
@@ -58,6 +64,11 @@ export class UdpSocket {
   send(datagram: Region, length: number, to: UdpDestination): number {
     const result = this.#libc.sendto(this.fd, datagram.pointer, length, 0, to.sockaddr.pointer, to.length);
     return result === -1 ? this.#libc.errno() : 0;
+  }
+
+  /** Replaces the filter, an assembled program. */
+  attach(filter: Uint8Array): void {
+    attachFilter(this.fd, filter);
   }
 
   close(): void {

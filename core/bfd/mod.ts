@@ -21,7 +21,6 @@ export {
   type SeenFrame,
 } from "./echo.ts";
 export {
-  authenticationName,
   bfdPorts,
   type ControlPacket,
   decodeControlPacket,
@@ -31,6 +30,7 @@ export {
   type SessionState,
   singleHopTtl,
   sourcePorts,
+  yourDiscriminatorAt,
 } from "./packet.ts";
 export {
   type BfdArrival,

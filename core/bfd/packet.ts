@@ -4,6 +4,8 @@ import { Reader, Writer } from "#core/bytes/mod.ts";
 export const bfdVersion = 1;
 /** RFC 5880 §4.1: the mandatory section. */
 export const controlPacketBytes = 24;
+/** Offset of Your Discriminator. */
+export const yourDiscriminatorAt = 8;
 
 /** A BFD Control packet. Intervals are in microseconds, as on the wire. */
 export interface ControlPacket {
@@ -134,18 +136,4 @@ export function diagnosticCode(name: Diagnostic): number {
 /** The diagnostic of a received packet. Codes from 9 on have no name here. */
 export function diagnosticName(code: number): string {
   return diagnostics[code] ?? `diagnostic ${code}`;
-}
-
-/** RFC 5880 §4.1, Auth Type: the index is the code. */
-const authenticationTypes = [
-  "reserved",
-  "Simple Password",
-  "Keyed MD5",
-  "Meticulous Keyed MD5",
-  "Keyed SHA1",
-  "Meticulous Keyed SHA1",
-];
-
-export function authenticationName(type: number): string {
-  return authenticationTypes[type] ?? `type ${type}`;
 }

@@ -112,6 +112,8 @@ export interface BfdContext {
   readonly now: number;
   /** Uniform, 0 included, 1 excluded. */
   readonly random: () => number;
+  /** Periodic packets are due at multiples of this where the jitter allows, so that many sessions share a wake-up. */
+  readonly tickMs?: number;
 }
 
 export type BfdStep = readonly [BfdSession, readonly SessionAction[]];

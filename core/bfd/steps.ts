@@ -9,6 +9,7 @@ import {
 import type { BfdContext, BfdSession, BfdStep, PollSequence, SessionAction } from "./session.ts";
 import {
   isRemoteDemanding,
+  nextPeriodicAt,
   toMs,
   toUs,
   transmitInterval,
@@ -51,15 +52,14 @@ export function send(
   context: BfdContext,
   isFinal: boolean,
 ): BfdSession {
-  const { now, random } = context;
+  const { now } = context;
   const packet = packetOf(session, isFinal);
   actions.push({ type: "send", packet });
-  const sent = { ...session, sentAt: now, lastSent: packet };
-  if (isFinal) return sent;
+  if (isFinal) return { ...session, sentAt: now, lastSent: packet };
   const interval = transmitInterval(session);
-  const transmitAt = now + toMs(withJitter(interval, session.bfd.DetectMult, random));
+  const transmitAt = nextPeriodicAt(interval, session.bfd.DetectMult, context);
   const poll = afterPacket[session.poll] ?? session.poll;
-  return { ...sent, poll, transmitAt, transmitInterval: interval };
+  return { ...session, sentAt: now, lastSent: packet, poll, transmitAt, transmitInterval: interval };
 }
 
 /** §6.8.7: a passive system sends nothing before it knows the peer's discriminator. */

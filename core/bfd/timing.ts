@@ -37,6 +37,22 @@ export function withJitter(interval: number, detectMult: number, random: () => n
   return interval * (0.75 + (detectMult === 1 ? 0.15 : 0.25) * random());
 }
 
+/** When the periodic packet after one that is sent now is due: on a tick, if one lies within the jitter. */
+export function nextPeriodicAt(
+  interval: number,
+  detectMult: number,
+  { now, random, tickMs }: BfdContext,
+): number {
+  const due = now + toMs(withJitter(interval, detectMult, random));
+  if (tickMs === undefined) return due;
+  const tick = Math.floor(due / tickMs) * tickMs;
+  if (tick >= now + toMs(withJitter(interval, detectMult, least))) return tick;
+  return tick + tickMs <= now + toMs(withJitter(interval, detectMult, most)) ? tick + tickMs : due;
+}
+
+const least = (): number => 0;
+const most = (): number => 1;
+
 /**
  * §6.8.4, Asynchronous mode: the longest allowed silence of the peer, in microseconds; undefined before its first
  * packet.

@@ -9,7 +9,7 @@ import type {
   SessionEvent,
 } from "./session.ts";
 import { enter, maySendPeriodically, send, settle } from "./steps.ts";
-import { desiredMinTx, detectAt, echoInterval, requiredMinRx, toMs, withJitter } from "./timing.ts";
+import { desiredMinTx, detectAt, echoInterval, nextPeriodicAt, requiredMinRx, toMs } from "./timing.ts";
 
 /** A new session in state Down (RFC 5880 §6.8.1), and its first packet unless it is passive. */
 export function newSession(parameters: BfdParameters, LocalDiscr: number, context: BfdContext): BfdStep {
@@ -62,6 +62,7 @@ export function transition(session: BfdSession, event: SessionEvent, context: Bf
 
 /** RFC 5880 §6.8.6, after the packet passed the rules of reception. */
 export function receivePacket(session: BfdSession, packet: ControlPacket, context: BfdContext): BfdStep {
+  if (isRoutine(session, packet)) return [{ ...session, receivedAt: context.now }, []];
   const updated: BfdSession = { ...withRemote(session, packet), receivedAt: context.now };
   const { SessionState } = updated.bfd;
   if (SessionState === "AdminDown") return settle(session, updated, context);
@@ -71,6 +72,24 @@ export function receivePacket(session: BfdSession, packet: ControlPacket, contex
     move ? enter(updated, move.to, context.now, move.diag) : updated,
     context,
     packet.poll,
+  );
+}
+
+/** Nearly every packet: both sides are up, and the peer repeats what it said last. */
+function isRoutine({ bfd, remote }: BfdSession, packet: ControlPacket): boolean {
+  return (
+    bfd.SessionState === "Up" &&
+    bfd.RemoteSessionState === "Up" &&
+    packet.state === "Up" &&
+    !packet.poll &&
+    !packet.final &&
+    packet.myDiscriminator === bfd.RemoteDiscr &&
+    packet.demand === bfd.RemoteDemandMode &&
+    packet.requiredMinRxInterval === bfd.RemoteMinRxInterval &&
+    packet.detectMult === remote?.detectMult &&
+    packet.desiredMinTxInterval === remote.desiredMinTxInterval &&
+    packet.requiredMinEchoRxInterval === remote.requiredMinEchoRxInterval &&
+    packet.diag === remote.diag
   );
 }
 
@@ -123,7 +142,7 @@ export function nextDeadline(session: BfdSession): number {
 /** Handles all expired deadlines: silence of the peer first, then packets to send. */
 export function expire(session: BfdSession, context: BfdContext): BfdStep {
   const judged = withEchoFailure(withSilence(session, context), context);
-  const [settled, actions] = settle(session, judged, context);
+  const [settled, actions] = judged === session ? [session, []] : settle(session, judged, context);
   const sent: SessionAction[] = [...actions];
   let next = settled;
   if (next.transmitAt !== undefined && next.transmitAt <= context.now && maySendPeriodically(next))
@@ -161,13 +180,13 @@ function withEchoFailure(session: BfdSession, { now }: BfdContext): BfdSession {
 }
 
 /** §6.8.9: at the interval that both sides allow, with jitter as for control packets. */
-function sendEcho(session: BfdSession, actions: SessionAction[], { now, random }: BfdContext): BfdSession {
+function sendEcho(session: BfdSession, actions: SessionAction[], context: BfdContext): BfdSession {
   const { echo } = session;
   const interval = echoInterval(session);
-  if (interval === undefined || echo.sendAt === undefined || echo.sendAt > now) return session;
+  if (interval === undefined || echo.sendAt === undefined || echo.sendAt > context.now) return session;
   const sequence = echo.sequence + 1;
   actions.push({ type: "sendEcho", sequence });
-  const sendAt = now + toMs(withJitter(interval, session.bfd.DetectMult, random));
+  const sendAt = nextPeriodicAt(interval, session.bfd.DetectMult, context);
   return { ...session, echo: { ...echo, sequence, sendAt } };
 }
 

@@ -35,7 +35,7 @@ export class Disputes<Port> {
   }
 
   nextDeadline(): number {
-    for (const { dueAt } of this.#open.values()) return dueAt;
+    if (this.#open.size > 0) for (const { dueAt } of this.#open.values()) return dueAt;
     return Infinity;
   }
 

@@ -1,20 +1,35 @@
-import { broadcastMac, type Mac } from "#core/net/mod.ts";
-import { arpOperation, encodeArp, type Ipv4Number } from "./arp.ts";
+import { broadcastMac } from "#core/net/mod.ts";
+import { Queue, type Queued } from "#core/queue/mod.ts";
+import { arpOffsets, arpOperation, encodeArp } from "./arp.ts";
 
-/** The two frames of one announcement, a request and a reply as MetalLB sends them: hosts differ in which they accept. */
-export function gratuitousFrames(mac: Mac, address: Ipv4Number): Uint8Array[] {
-  return [arpOperation.request, arpOperation.reply].map((operation) =>
-    encodeArp({
-      destination: broadcastMac,
-      source: mac,
-      operation,
-      senderMac: mac,
-      senderAddress: address,
-      targetMac: broadcastMac,
-      targetAddress: address,
-      trailer: new Uint8Array(0),
-    }),
-  );
+/** An announcement is a request and a reply, as MetalLB sends them: hosts differ in which they accept. */
+export const gratuitousOperations: readonly number[] = [arpOperation.request, arpOperation.reply];
+
+const template = encodeArp({
+  destination: broadcastMac,
+  source: broadcastMac,
+  operation: 0,
+  senderMac: broadcastMac,
+  senderAddress: 0,
+  targetMac: broadcastMac,
+  targetAddress: 0,
+  trailer: new Uint8Array(0),
+});
+
+/** Writes a gratuitous ARP frame and returns `into`. Allocates nothing, as a takeover sends thousands. */
+export function writeGratuitous(
+  operation: number,
+  mac: Uint8Array,
+  address: Uint8Array,
+  into: Uint8Array,
+): Uint8Array {
+  into.set(template);
+  into[arpOffsets.operation + 1] = operation;
+  into.set(mac, arpOffsets.source);
+  into.set(mac, arpOffsets.senderMac);
+  into.set(address, arpOffsets.senderAddress);
+  into.set(address, arpOffsets.targetAddress);
+  return into;
 }
 
 export interface GratuitousTiming {
@@ -32,7 +47,8 @@ export const defaultGratuitousTiming: GratuitousTiming = {
   refreshIntervalMs: 60_000,
 };
 
-interface Entry {
+interface Entry<Address> extends Queued<Entry<Address>> {
+  readonly address: Address;
   dueAt: number;
   burstEndsAt: number;
 }
@@ -43,9 +59,10 @@ interface Entry {
  */
 export class GratuitousSchedule<Address> {
   readonly #timing: GratuitousTiming;
-  readonly #fresh = new Map<Address, Entry>();
-  readonly #burst = new Map<Address, Entry>();
-  readonly #refresh = new Map<Address, Entry>();
+  readonly #entries = new Map<Address, Entry<Address>>();
+  readonly #fresh = new Queue<Entry<Address>>();
+  readonly #burst = new Queue<Entry<Address>>();
+  readonly #refresh = new Queue<Entry<Address>>();
   /** Cached, because it is read after each answered frame. */
   #nextDeadline = Infinity;
 
@@ -56,13 +73,24 @@ export class GratuitousSchedule<Address> {
   /** Starts a burst, or restarts the current one. */
   start(address: Address, now: number): void {
     this.#remove(address);
-    this.#fresh.set(address, { dueAt: now, burstEndsAt: now + this.#timing.burstMs });
+    const burstEndsAt = now + this.#timing.burstMs;
+    const entry = {
+      address,
+      dueAt: now,
+      burstEndsAt,
+      queue: undefined,
+      previous: undefined,
+      next: undefined,
+    };
+    this.#entries.set(address, entry);
+    this.#fresh.push(entry);
     this.#nextDeadline = this.#earliest();
   }
 
   /** True if more frames of its burst follow. */
   isInBurst(address: Address): boolean {
-    return this.#fresh.has(address) || this.#burst.has(address);
+    const queue = this.#entries.get(address)?.queue;
+    return queue === this.#fresh || queue === this.#burst;
   }
 
   stop(address: Address): void {
@@ -79,27 +107,26 @@ export class GratuitousSchedule<Address> {
   takeDue(now: number, max: number): Address[] {
     const due: Address[] = [];
     for (const queue of [this.#fresh, this.#burst, this.#refresh]) {
-      for (const [address, entry] of queue) {
-        if (due.length >= max || entry.dueAt > now) break;
-        due.push(address);
-        queue.delete(address);
-        this.#again(address, entry, now);
+      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < max; entry = queue.first) {
+        due.push(entry.address);
+        this.#again(entry, now);
       }
     }
     this.#nextDeadline = this.#earliest();
     return due;
   }
 
-  #again(address: Address, { burstEndsAt }: Entry, now: number): void {
+  #again(entry: Entry<Address>, now: number): void {
     const { burstIntervalMs, refreshIntervalMs } = this.#timing;
-    if (now + burstIntervalMs <= burstEndsAt)
-      this.#burst.set(address, { dueAt: now + burstIntervalMs, burstEndsAt });
-    else if (refreshIntervalMs !== Infinity)
-      this.#refresh.set(address, { dueAt: now + refreshIntervalMs, burstEndsAt });
+    const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;
+    entry.dueAt = now + (isInBurst ? burstIntervalMs : refreshIntervalMs);
+    (isInBurst ? this.#burst : this.#refresh).push(entry);
   }
 
   #remove(address: Address): void {
-    this.#fresh.delete(address) || this.#burst.delete(address) || this.#refresh.delete(address);
+    const entry = this.#entries.get(address);
+    if (entry) Queue.remove(entry);
+    this.#entries.delete(address);
   }
 
   #earliest(): number {
@@ -107,7 +134,6 @@ export class GratuitousSchedule<Address> {
   }
 }
 
-function firstDue(queue: ReadonlyMap<unknown, Entry>): number {
-  for (const entry of queue.values()) return entry.dueAt;
-  return Infinity;
+function firstDue<Address>(queue: Queue<Entry<Address>>): number {
+  return queue.first?.dueAt ?? Infinity;
 }

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { decodeArp, defaultGratuitousTiming, GratuitousSchedule, gratuitousFrames } from "./mod.ts";
+import { macToBytes } from "#core/net/mod.ts";
+import {
+  decodeArp,
+  defaultGratuitousTiming,
+  GratuitousSchedule,
+  gratuitousOperations,
+  writeGratuitous,
+} from "./mod.ts";
 
 /** Runs the schedule on virtual time and returns when each address was announced. */
 function run(schedule: GratuitousSchedule<number>, untilMs: number, max = 1_000): Map<number, number[]> {
@@ -10,7 +17,7 @@ function run(schedule: GratuitousSchedule<number>, untilMs: number, max = 1_000)
   return sent;
 }
 
-test("gratuitousFrames() are a request and a reply, each naming the address as sender and target", () => {
+test("an announcement is a request and a reply, each naming the address as sender and target", () => {
   const mac = "02:00:00:00:00:01";
   const common = {
     destination: "ff:ff:ff:ff:ff:ff",
@@ -21,7 +28,10 @@ test("gratuitousFrames() are a request and a reply, each naming the address as s
     targetAddress: 0xc0a801f0,
     trailer: new Uint8Array(0),
   };
-  expect(gratuitousFrames(mac, 0xc0a801f0).map(decodeArp)).toEqual([
+  const frames = gratuitousOperations.map((operation) =>
+    writeGratuitous(operation, macToBytes(mac), Uint8Array.of(192, 168, 1, 240), new Uint8Array(42).fill(9)),
+  );
+  expect(frames.map(decodeArp)).toEqual([
     { ...common, operation: 1 },
     { ...common, operation: 2 },
   ]);

@@ -34,7 +34,8 @@ export {
   defaultGratuitousTiming,
   GratuitousSchedule,
   type GratuitousTiming,
-  gratuitousFrames,
+  gratuitousOperations,
+  writeGratuitous,
 } from "./gratuitous.ts";
 export { Handover, type HandoverUser, handoverLimitMs, type Messenger } from "./handover.ts";
 export { decodeHandover, encodeHandover, handoverBytesMax, handoverKind } from "./handover_messages.ts";

@@ -86,8 +86,11 @@ export function respondNdp(
 }
 
 /** The unsolicited advertisement of an address, to all nodes (RFC 4861 §7.2.6). */
-export function unsolicitedAdvertisement(link: NdpLink, target: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(ndpFrameBytes);
+export function unsolicitedAdvertisement(
+  link: NdpLink,
+  target: Uint8Array,
+  frame: Uint8Array = new Uint8Array(ndpFrameBytes),
+): Uint8Array {
   writeToAll(link, target, frame);
   return frame;
 }

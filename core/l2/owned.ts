@@ -78,7 +78,7 @@ export class OwnedTable {
     const known = this.#all.get(canonical);
     if (known) {
       if (sameNames(known.interfaces, interfaces)) return { entry: known, what: "same" };
-      known.interfaces = new Set(interfaces);
+      known.interfaces = namesOf(interfaces);
       return { entry: known, what: "moved" };
     }
     const bytes = addressToBytes(parsed);
@@ -87,7 +87,7 @@ export class OwnedTable {
       key: readU32(bytes, bytes.length - 4),
       bytes,
       address,
-      interfaces: new Set(interfaces),
+      interfaces: namesOf(interfaces),
       isAnswered: true,
       takenAt: -Infinity,
       requests: 0,
@@ -139,6 +139,12 @@ export function ipv4Number(text: string): Ipv4Number | undefined {
 
 export function ipv4Text(key: Ipv4Number): string {
   return formatAddress({ family: "ipv4", value: BigInt(key) });
+}
+
+const everyInterface: ReadonlySet<string> = new Set();
+
+function namesOf(interfaces: readonly string[]): ReadonlySet<string> {
+  return interfaces.length === 0 ? everyInterface : new Set(interfaces);
 }
 
 function sameBytes(address: Uint8Array, frame: Uint8Array, at: number): boolean {

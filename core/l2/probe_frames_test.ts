@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { Writer } from "#core/bytes/mod.ts";
 import { addressToBytes, type IpAddress, macToBytes, parseAddress } from "#core/net/mod.ts";
 import {
   arpProbe,
@@ -6,10 +7,10 @@ import {
   decodeNdp,
   foreignDetection,
   foreignProbe,
-  gratuitousFrames,
   ipv4Number,
   ndpProbe,
   OwnedTable,
+  writeGratuitous,
 } from "./mod.ts";
 
 const ours = "02:00:00:00:00:01";
@@ -44,7 +45,12 @@ describe("arpProbe()", () => {
     ["our own that came back", arpProbe(ours, vip), "eth0", false],
     ["one for another address", arpProbe(theirs, vip + 1), "eth0", false],
     ["one on an interface where it is not announced", arpProbe(theirs, vip), "eth1", false],
-    ["an announcement", gratuitousFrames(theirs, vip)[0], "eth0", false],
+    [
+      "an announcement",
+      writeGratuitous(1, macToBytes(theirs), new Writer(4).u32(vip).finish(), new Uint8Array(42)),
+      "eth0",
+      false,
+    ],
   ])("foreignProbe() judges %s", (_, frame, name, isForeign) => {
     const entry = frame && foreignProbe(frame, name, table(), [macToBytes(ours)]);
     expect(entry?.address).toBe(isForeign ? "192.0.2.240" : undefined);

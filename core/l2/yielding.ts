@@ -63,7 +63,8 @@ export class Yielding<Address> {
   }
 
   nextDeadline(): number {
-    for (const { endsAt } of this.#entries.values()) return Math.min(endsAt, this.#offerAt);
+    if (this.#entries.size > 0)
+      for (const { endsAt } of this.#entries.values()) return Math.min(endsAt, this.#offerAt);
     return Infinity;
   }
 

@@ -1,21 +1,21 @@
 import {
   arpFrameBytes,
   arpOffsets,
-  arpOperation,
   arpProbe,
-  encodeArp,
   etherTypeArp,
   foreignClaim,
   foreignProbe,
-  gratuitousFrames,
+  gratuitousOperations,
   type Owned,
   type Rival,
   respond,
   senderMac,
+  writeGratuitous,
 } from "#core/l2/mod.ts";
-import { broadcastMac } from "#core/net/mod.ts";
 import { arpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
+
+const question = arpProbe(askerMac, 0);
 
 /** IPv4: requests are broadcast, so there is no group to join. */
 export const arp: PortProtocol = {
@@ -33,19 +33,16 @@ export const arp: PortProtocol = {
   },
   claim: (frame, link, owned, ownMacs) => rival(frame, foreignClaim(frame, link.name, owned, ownMacs)),
   rivalProbe: (frame, link, owned, ownMacs) => rival(frame, foreignProbe(frame, link.name, owned, ownMacs)),
-  announcement: (link, { key }) => gratuitousFrames(link.macText, key),
+  announcement: gratuitousOperations.map(
+    (operation) =>
+      (link, { bytes }, into) =>
+        writeGratuitous(operation, link.mac, bytes, into),
+  ),
   probe: (link, { key }) => arpProbe(link.macText, key),
-  question: (_, { key }) =>
-    encodeArp({
-      destination: broadcastMac,
-      source: askerMac,
-      operation: arpOperation.request,
-      senderMac: askerMac,
-      senderAddress: 0,
-      targetMac: "00:00:00:00:00:00",
-      targetAddress: key,
-      trailer: new Uint8Array(0),
-    }),
+  question: (_, { bytes }) => {
+    question.set(bytes, arpOffsets.targetAddress);
+    return question;
+  },
 };
 
 function rival(frame: Uint8Array, entry: Owned | undefined): Rival | undefined {

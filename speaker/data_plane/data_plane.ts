@@ -1,4 +1,3 @@
-import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { EventFd } from "#io/mod.ts";
 import type { BfdSessionSettings } from "./bfd/types.ts";
 import { OwnChanges } from "./own_changes.ts";
@@ -11,6 +10,7 @@ import type {
   WorkerData,
   WorkerOptions,
 } from "./protocol.ts";
+import { StandbyChanges } from "./standby_changes.ts";
 
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
@@ -23,6 +23,7 @@ export class DataPlane {
   readonly #listeners = new Set<(report: Report) => void>();
   readonly #ended: Promise<void>;
   readonly #ownChanges = new OwnChanges();
+  readonly #standbyChanges = new StandbyChanges();
   #isStopping = false;
   #hasEnded = false;
 
@@ -30,16 +31,21 @@ export class DataPlane {
   constructor(options: WorkerOptions) {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    port1.on("message", (report: Report) => {
+    port1.addEventListener("message", (event) => {
+      const report: Report = (event as MessageEvent).data;
       for (const listener of this.#listeners) listener(report);
     });
-    const workerData: WorkerData = { options, port: port2, bell: this.#bell.fd };
-    this.#worker = new Worker(workerEntry(), { workerData, transferList: [port2] });
+    port1.start();
+    const port = port2 as unknown as WorkerData["port"];
+    const workerData: WorkerData = { options, port, bell: this.#bell.fd };
+    // The Worker of node:worker_threads takes the same options, and needs megabytes more for its streams.
+    this.#worker = new Worker(workerEntry(), { workerData, transferList: [port2] } as object);
     this.#ended = new Promise((resolve) => {
-      this.#worker.on("error", (cause: Error) =>
-        fail(`the data-plane worker threw: ${cause.message}`, cause),
+      this.#worker.addEventListener("error", ({ message, error }) =>
+        fail(`the data-plane worker threw: ${message}`, error),
       );
-      this.#worker.on("exit", (code) => {
+      this.#worker.addEventListener("close", (event) => {
+        const { code } = event as CloseEvent;
         this.#hasEnded = true;
         port1.close();
         this.#bell.close();
@@ -64,7 +70,7 @@ export class DataPlane {
 
   /** Sets all addresses that this node takes over at once when their announcer fails. */
   standby(addresses: StandbyAddress[]): void {
-    this.#command({ type: "standby", addresses });
+    this.#command({ type: "standby", ...this.#standbyChanges.take(addresses) });
   }
 
   /** Sets the nodes that take over from this one, those with the most addresses first. */
@@ -96,7 +102,7 @@ export class DataPlane {
   async stop(graceMs = 0): Promise<void> {
     if (!this.#isStopping) this.#command({ type: "stop", graceMs });
     this.#isStopping = true;
-    const limit = setTimeout(() => void this.#worker.terminate(), graceMs + stopLimitMs);
+    const limit = setTimeout(() => this.#worker.terminate(), graceMs + stopLimitMs);
     await this.#ended;
     clearTimeout(limit);
   }

@@ -6,8 +6,6 @@ import type { Port } from "./port.ts";
 import { protocols } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 
-/** Frames read from one interface per turn. */
-const turnBudget = 64;
 const frameBytesMax = 2_048;
 
 export interface FramesUser {
@@ -44,9 +42,15 @@ export class Frames {
   }
 
   /** Runs for every request and allocates nothing. */
-  serve(port: Port, ownMacs: readonly Uint8Array[], isProbing: boolean, now: number): void {
+  serve(
+    port: Port,
+    framesMax: number,
+    ownMacs: readonly Uint8Array[],
+    isProbing: boolean,
+    now: number,
+  ): void {
     const { protocol } = port;
-    for (let count = 0; count < turnBudget; count++) {
+    for (let count = 0; count < framesMax; count++) {
       const length = port.socket.receive(this.#received);
       if (length === 0) return;
       if (length < 0) {
@@ -68,8 +72,9 @@ export class Frames {
   /** Returns true for the first announcement since the address was taken. */
   announce(port: Port, entry: Owned, now: number): boolean {
     this.#reports.counted(entry);
-    for (const frame of port.protocol.announcement(port, entry)) {
-      if (!this.send(port, frame, "announce", now)) return false;
+    for (const write of port.protocol.announcement) {
+      write(port, entry, this.#sent.bytes);
+      if (!this.#sendWritten(port, port.protocol.frameBytes, "announce", now)) return false;
       entry.gratuitous++;
     }
     entry.gratuitousAt = this.#clock.now();
@@ -83,15 +88,19 @@ export class Frames {
 
   send(port: Port, frame: Uint8Array, what: string, now: number): boolean {
     this.#sent.bytes.set(frame);
-    const errno = port.socket.send(this.#sent, frame.length);
+    return this.#sendWritten(port, frame.length, what, now);
+  }
+
+  #sendWritten(port: Port, length: number, what: string, now: number): boolean {
+    const errno = port.socket.send(this.#sent, length);
     if (errno !== 0) this.#problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
     return errno === 0;
   }
 
   #answer(port: Port, entry: Owned, now: number): void {
+    const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
     entry.requests++;
     this.#reports.counted(entry);
-    const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
     if (errno === 0) entry.responses++;
     else this.#problems.report(`Cannot answer requests on ${port.name}: send: ${errnoName(errno)}`, now);
   }

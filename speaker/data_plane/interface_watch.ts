@@ -1,6 +1,6 @@
-import { compileExclusions, type Link, LinkTable, unusableReason } from "#core/l2/mod.ts";
+import { compileExclusions, type Link, type LinkEvent, LinkTable, unusableReason } from "#core/l2/mod.ts";
 import { LinkMonitor } from "#io/mod.ts";
-import type { Source, Timed } from "./loop.ts";
+import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { ServingLink } from "./port_protocol.ts";
 import type { InterfaceState, Report } from "./protocol.ts";
 
@@ -11,6 +11,7 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 /** Follows the interfaces of this node by netlink, and selects the usable ones. */
 export class InterfaceWatch implements Source, Timed {
+  readonly slackMs = checkSlackMs;
   readonly #excluded: RegExp | undefined;
   readonly #report: (report: Report) => void;
   readonly #changed: (usable: ServingLink[], all: Link[]) => void;
@@ -41,7 +42,7 @@ export class InterfaceWatch implements Source, Timed {
     if (events === "overrun") {
       // Any interface may have been deleted and created again, even with the same name and index.
       this.#changed([], []);
-      this.expire(now);
+      this.#rebuild(this.#reopen(), now);
       return;
     }
     let isChanged = false;
@@ -57,12 +58,21 @@ export class InterfaceWatch implements Source, Timed {
     return this.#nextRescanAt;
   }
 
-  /** Lists everything again on a new socket, because an overrun socket has lost events. */
+  /** Keeps its socket: while connections use up the descriptors of the process, it would get no other. */
   expire(now: number): void {
-    this.#nextRescanAt = now + rescanMs;
+    this.#rebuild(this.#monitor.list() ?? this.#reopen(), now);
+  }
+
+  /** Lists everything on a new socket, because an overrun socket has lost events. */
+  #reopen(): LinkEvent[] {
     this.close();
     const { monitor, events } = LinkMonitor.open();
     this.#monitor = monitor;
+    return events;
+  }
+
+  #rebuild(events: readonly LinkEvent[], now: number): void {
+    this.#nextRescanAt = now + rescanMs;
     this.#table = new LinkTable();
     for (const event of events) this.#table.apply(event);
     this.#reportChange();

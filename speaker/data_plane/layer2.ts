@@ -19,7 +19,7 @@ import { Ports } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 import type { OwnChange, OwnedAddress, Report, StandbyAddress } from "./protocol.ts";
 
-/** Addresses announced and probed per turn, before the sockets are read again. */
+/** Frames read, and addresses announced and probed, per interface and turn. */
 const turnBudget = 64;
 
 /**
@@ -58,7 +58,7 @@ export class Layer2 implements Timed {
   readonly #disputes = new Disputes<Port>();
   readonly #handover: Handover;
   readonly #ports: Ports;
-  #standby = new Map<string, StandbyAddress[]>();
+  readonly #standby = new Map<string, StandbyAddress>();
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
   #verdicts = 0;
@@ -88,7 +88,7 @@ export class Layer2 implements Timed {
       release: (entry, to, why) => this.#release(entry, to, why),
     });
     this.#ports = new Ports(this.#owned, problems, timing, {
-      serve: (port, now) => this.#frames.serve(port, this.#ports.ownMacs, this.#probing.size > 0, now),
+      serve: (port, now) => this.#serve(port, turnBudget, now),
       opened: (port, now) => this.#opened(port, now),
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
       changed: portsChanged,
@@ -124,8 +124,10 @@ export class Layer2 implements Timed {
     }
   }
 
-  setStandby(addresses: readonly StandbyAddress[]): void {
-    this.#standby = Map.groupBy(addresses, ({ behind }) => behind);
+  /** Adds or updates standby addresses, and removes others. */
+  setStandby(wanted: readonly StandbyAddress[], unwanted: readonly string[] = []): void {
+    for (const address of unwanted) this.#standby.delete(address);
+    for (const each of wanted) this.#standby.set(each.address, each);
   }
 
   setBackups(nodes: readonly string[]): void {
@@ -138,7 +140,8 @@ export class Layer2 implements Timed {
     if (this.#isLeaving) return;
     if (why === "left") this.#handover.left(node, now);
     for (const entry of this.#handover.gone(node)) this.#announce(entry, now);
-    for (const { address, interfaces } of this.#standby.get(node) ?? []) {
+    for (const { address, interfaces, behind } of this.#standby.values()) {
+      if (behind !== node) continue;
       const found = this.#owned.set(address, interfaces);
       if (found?.what !== "new") continue;
       this.#taken.set(found.entry, this.#verdicts);
@@ -159,14 +162,14 @@ export class Layer2 implements Timed {
 
   /** Handles a handover message. Requests that arrived before it are answered first. */
   receive(from: string, kind: number, payload: Uint8Array, now: number): void {
-    for (const port of [...this.#ports]) port.serve(now);
+    for (const port of this.#ports.all) port.serve(now);
     this.#handover.receive(from, kind, payload, now);
   }
 
   /** Keeps answering until other nodes do, and takes over nothing. */
   leave(now: number): void {
     this.#isLeaving = true;
-    for (const port of this.#ports) for (const entry of this.#owned.values()) port.schedule.stop(entry);
+    for (const port of this.#ports.all) for (const entry of this.#owned.values()) port.schedule.stop(entry);
     for (const entry of this.#owned.values()) this.#probing.stop(entry);
     this.#handover.leave(now);
   }
@@ -188,11 +191,7 @@ export class Layer2 implements Timed {
 
   expire(now: number): void {
     this.#ports.expire(now);
-    for (const port of this.#ports) {
-      if (port.schedule.nextDeadline() > now) continue;
-      for (const entry of port.schedule.takeDue(now, turnBudget))
-        if (this.#frames.announce(port, entry, now)) this.#handover.announced(entry, now);
-    }
+    for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
     for (const entry of passed) this.#begin(entry, now);
@@ -203,6 +202,19 @@ export class Layer2 implements Timed {
 
   close(): void {
     this.#ports.closeAll();
+  }
+
+  /** Looks for a request after each address: that costs a fraction of sending its frames. */
+  #announceDue(port: Port, now: number): void {
+    for (const entry of port.schedule.takeDue(now, turnBudget)) {
+      if (this.#frames.announce(port, entry, now)) this.#handover.announced(entry, now);
+      this.#serve(port, 1, now);
+      if (!this.#ports.has(port)) return;
+    }
+  }
+
+  #serve(port: Port, framesMax: number, now: number): void {
+    this.#frames.serve(port, framesMax, this.#ports.ownMacs, this.#probing.size > 0, now);
   }
 
   #want(wanted: OwnedAddress, now: number): void {
@@ -254,7 +266,7 @@ export class Layer2 implements Timed {
       if (this.#probing.has(entry)) this.#release(entry, to, "limit");
       return;
     }
-    for (const port of this.#ports) port.schedule.stop(entry);
+    for (const port of this.#ports.all) port.schedule.stop(entry);
     this.#handover.yieldTo(entry, to, now);
   }
 
@@ -266,7 +278,7 @@ export class Layer2 implements Timed {
     }
     // After a short partition both nodes hold the address, and neighbours have cached the MAC of the node that gives it
     // up.
-    for (const port of this.#ports)
+    for (const port of this.#ports.all)
       if (entry.isAnswered && port.carries(entry) && !port.schedule.isInBurst(entry))
         port.schedule.start(entry, now);
   }
@@ -274,7 +286,7 @@ export class Layer2 implements Timed {
   /** Without an interface that carries it, the address waits for one. */
   #probe(entry: Owned, now: number): void {
     let isCarried = false;
-    for (const port of this.#ports) {
+    for (const port of this.#ports.all) {
       if (!port.carries(entry)) continue;
       isCarried = true;
       this.#frames.send(port, port.protocol.probe(port, entry), "probe for an address", now);
@@ -290,7 +302,7 @@ export class Layer2 implements Timed {
   #probeAgain(entry: Owned, now: number): void {
     if (!entry.isAnswered || this.#handover.isShared(entry)) return;
     entry.isAnswered = false;
-    for (const port of this.#ports) port.schedule.stop(entry);
+    for (const port of this.#ports.all) port.schedule.stop(entry);
     this.#reports.silenced(entry);
     this.#probing.start(entry, now);
   }
@@ -301,13 +313,13 @@ export class Layer2 implements Timed {
   }
 
   #announce(entry: Owned, now: number): void {
-    for (const port of this.#ports) if (port.carries(entry)) port.schedule.start(entry, now);
+    for (const port of this.#ports.all) if (port.carries(entry)) port.schedule.start(entry, now);
   }
 
   #release(entry: Owned, to: string, why: "claimed" | "limit"): void {
     entry.isAnswered = false;
     this.#probing.stop(entry);
-    for (const port of this.#ports) port.schedule.stop(entry);
+    for (const port of this.#ports.all) port.schedule.stop(entry);
     this.#reports.forget(entry);
     this.#reports.released(entry, to, why);
   }

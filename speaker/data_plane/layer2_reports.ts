@@ -1,21 +1,32 @@
 import type { TimeSource } from "#clock/mod.ts";
 import { ConflictLimiter, conflictIntervalMs, type Owned, type OwnedTable } from "#core/l2/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
+import { RateLimit } from "#io/mod.ts";
 import type { AddressCounters, Report } from "./protocol.ts";
 
 /** For each address. */
 const countersIntervalMs = 500;
 /** Counters are sent in pieces, so that requests are answered in between. */
-const countersAtOnce = 512;
-const pieceIntervalMs = 20;
+const countersAtOnce = 64;
+const pieceIntervalMs = 2;
+
+/** Hosts reported for one address in an interval: a single host can send from any number of MACs. */
+const rivalsMax = 8;
+
+interface Place {
+  readonly index: number;
+  readonly name: string;
+  readonly mac: Mac;
+}
 
 /** Reports on the owned addresses to the main thread: each event once, counters at most twice a second. */
 export class Layer2Reports {
   readonly #clock: TimeSource;
   readonly #report: (report: Report) => void;
   readonly #conflicts = new ConflictLimiter(conflictIntervalMs);
-  /** Where each address was announced, by interface index. */
-  readonly #announcedOn = new Map<Owned, Map<number, { name: string; mac: Mac }>>();
+  readonly #rivals = new WeakMap<Owned, RateLimit>();
+  /** Where each address was announced. */
+  readonly #announcedOn = new Map<Owned, readonly Place[]>();
   readonly #counted = new Set<Owned>();
   #round: Owned[] = [];
   #roundAt = -Infinity;
@@ -33,22 +44,24 @@ export class Layer2Reports {
 
   /** Reports each interface and MAC once, with all interfaces so far. Returns true for the first one. */
   announced(entry: Owned, port: { index: number; name: string; macText: Mac }): boolean {
-    const interfaces = this.#announcedOn.get(entry) ?? new Map<number, { name: string; mac: Mac }>();
-    if (interfaces.get(port.index)?.mac === port.macText) return false;
-    const isFirst = interfaces.size === 0;
-    this.#announcedOn.set(entry, interfaces.set(port.index, { name: port.name, mac: port.macText }));
+    const before = this.#announcedOn.get(entry) ?? [];
+    const at = before.findIndex(({ index }) => index === port.index);
+    if (at !== -1 && before[at]?.mac === port.macText) return false;
+    const place = { index: port.index, name: port.name, mac: port.macText };
+    const places = at === -1 ? [...before, place] : before.with(at, place);
+    this.#announcedOn.set(entry, places);
     this.#report({
       type: "announced",
       address: entry.address,
-      interfaces: [...interfaces.values()],
+      interfaces: places.map(({ name, mac }) => ({ name, mac })),
       at: this.#clock.now(),
     });
-    return isFirst;
+    return before.length === 0;
   }
 
   /** Whether a gratuitous frame was sent since the address was taken. */
   isAnnounced(entry: Owned): boolean {
-    return (this.#announcedOn.get(entry)?.size ?? 0) > 0;
+    return (this.#announcedOn.get(entry)?.length ?? 0) > 0;
   }
 
   /** Another host uses the address. */
@@ -60,6 +73,9 @@ export class Layer2Reports {
     now: number,
   ): void {
     if (!this.#conflicts.admit(entry.address, mac, on.name, now)) return;
+    const rivals = this.#rivals.get(entry) ?? new RateLimit(rivalsMax, conflictIntervalMs);
+    this.#rivals.set(entry, rivals);
+    if (!rivals.admit(now)) return;
     this.#report({
       type: "conflict",
       address: entry.address,
@@ -92,8 +108,12 @@ export class Layer2Reports {
 
   /** The interface no longer serves the family. */
   forgetInterface(index: number, family: Family): void {
-    for (const [entry, interfaces] of this.#announcedOn)
-      if (entry.family === family) interfaces.delete(index);
+    for (const [entry, places] of this.#announcedOn)
+      if (entry.family === family)
+        this.#announcedOn.set(
+          entry,
+          places.filter((place) => place.index !== index),
+        );
   }
 
   nextDeadline(): number {

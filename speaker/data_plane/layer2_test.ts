@@ -100,3 +100,14 @@ describe("an address that is probed for before its first use", () => {
     expect(isAnswered()).toBeUndefined();
   });
 });
+
+test("a standby address that was removed, or is now behind another node, is not taken over", () => {
+  const { layer2 } = worker();
+  const other = { address: "192.168.1.241", interfaces: [], behind: "node2" };
+  layer2.setStandby([...standby, other]);
+  layer2.setStandby([{ ...other, behind: "node3" }], [address]);
+  layer2.lost("node2", "dead", 0);
+  expect(layer2.owned.size).toBe(0);
+  layer2.lost("node3", "dead", 0);
+  expect(layer2.owned.size).toBe(1);
+});

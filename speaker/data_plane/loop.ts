@@ -7,11 +7,16 @@ export interface Source {
   serve(now: number): void;
 }
 
+/** The slack of periodic checks: the longest interval of the heartbeats. */
+export const checkSlackMs = 300;
+
 /** State with deadlines, in monotonic milliseconds. */
 export interface Timed {
   /** Infinity for none. */
   nextDeadline(): number;
   expire(now: number): void;
+  /** How long a deadline may wait for a turn that happens anyway, which saves a wake-up. Default 0. */
+  readonly slackMs?: number;
 }
 
 /**
@@ -26,6 +31,8 @@ export class Loop {
   #sources: readonly Source[] = [];
   #isStale = true;
   #isRunning = true;
+  /** Known after a turn in which nothing expired. */
+  #wakeAt: number | undefined;
 
   /** `woken` is called at the start of each turn, before anything is read. */
   constructor(clock: TimeSource, timed: readonly Timed[], woken: (now: number) => void = () => {}) {
@@ -43,13 +50,27 @@ export class Loop {
   /** Blocks the thread until {@link stop}. */
   run(): void {
     while (this.#isRunning) {
-      if (this.#isStale) this.#poll.watch(this.#sources.map((source) => source.fd));
-      this.#isStale = false;
-      this.#poll.wait(this.#nearest() - this.#clock.steady());
-      this.#woken(this.#clock.steady());
-      this.#serve();
-      this.#expire();
+      this.wait();
+      this.turn();
     }
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** Blocks until a source is readable or the nearest deadline is reached. */
+  wait(): void {
+    if (this.#isStale) this.#poll.watch(this.#sources.map((source) => source.fd));
+    this.#isStale = false;
+    this.#poll.wait((this.#wakeAt ?? this.#nearest()) - this.#clock.steady());
+  }
+
+  /** Handles what {@link wait} has waited for. */
+  turn(): void {
+    this.#woken(this.#clock.steady());
+    this.#serve();
+    this.#expire();
   }
 
   stop(): void {
@@ -68,12 +89,21 @@ export class Loop {
 
   #expire(): void {
     const now = this.#clock.steady();
-    for (const timed of this.#timed) if (timed.nextDeadline() <= now) timed.expire(now);
+    let wakeAt: number | undefined = Infinity;
+    for (const timed of this.#timed) {
+      const deadline = timed.nextDeadline();
+      if (deadline <= now) {
+        timed.expire(now);
+        wakeAt = undefined;
+      } else if (wakeAt !== undefined && deadline < wakeAt)
+        wakeAt = Math.min(wakeAt, deadline + (timed.slackMs ?? 0));
+    }
+    this.#wakeAt = wakeAt;
   }
 
   #nearest(): number {
     let nearest = Infinity;
-    for (const timed of this.#timed) nearest = Math.min(nearest, timed.nextDeadline());
+    for (const timed of this.#timed) nearest = Math.min(nearest, timed.nextDeadline() + (timed.slackMs ?? 0));
     return nearest;
   }
 }

@@ -1,5 +1,5 @@
-import { expect, test } from "bun:test";
-import { EventFd } from "#io/mod.ts";
+import { expect, spyOn, test } from "bun:test";
+import { EventFd, PollSet } from "#io/mod.ts";
 import { Loop, type Source, type Timed } from "./loop.ts";
 
 /** Advances by one millisecond with each call. */
@@ -68,4 +68,17 @@ test("Loop serves no source after stop()", () => {
   expect(served).toEqual(["first"]);
   first.bell.close();
   second.bell.close();
+});
+
+test("Loop handles a deadline with slack in the turn of a later one, without a wake-up of its own", () => {
+  const waits = spyOn(PollSet.prototype, "wait");
+  let now = 0;
+  const expiredAt: number[] = [];
+  const due = (at: number): Timed => ({ nextDeadline: () => at, expire: () => void expiredAt.push(now) });
+  const loop = new Loop({ steady: () => now, now: () => 0 }, [{ ...due(1), slackMs: 10 }, due(3)]);
+  loop.wait();
+  now = waits.mock.calls[0]?.[0] ?? 0;
+  waits.mockRestore();
+  loop.turn();
+  expect(expiredAt).toEqual([3, 3]);
 });

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import {
   encodeNdp,
   etherTypeIpv6,
@@ -19,7 +18,7 @@ import { ndpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
 /** One nonce for all probes of this process is enough to recognize them (RFC 7527 §4.1). */
-const ownNonce = Uint8Array.from(randomBytes(nonceBytes));
+const ownNonce = crypto.getRandomValues(new Uint8Array(nonceBytes));
 
 /** IPv6: solicitations go to the solicited-node group, announcements come from the link-local address. */
 export const ndp: PortProtocol = {
@@ -37,7 +36,7 @@ export const ndp: PortProtocol = {
   },
   claim: (frame, link, owned, ownMacs) => foreignAdvertisement(frame, link.name, owned, ownMacs),
   rivalProbe: (frame, link, owned, ownMacs) => foreignDetection(frame, link.name, owned, ownMacs, ownNonce),
-  announcement: (link, { bytes }) => [unsolicitedAdvertisement(link, bytes)],
+  announcement: [(link, { bytes }, into) => unsolicitedAdvertisement(link, bytes, into)],
   probe: (link, { bytes }) => ndpProbe(link.macText, bytes, ownNonce),
   question: (link, { bytes }) =>
     encodeNdp({

@@ -1,7 +1,7 @@
 import type { OwnedAddress, WireCommand } from "./protocol.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
-const pieceMax = 256;
+const pieceMax = 64;
 
 /** Keeps the last set that was sent, and splits the difference to a new one into messages. */
 export class OwnChanges {

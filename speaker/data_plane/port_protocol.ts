@@ -54,10 +54,10 @@ export interface PortProtocol {
     owned: OwnedTable,
     ownMacs: readonly Uint8Array[],
   ): Rival | undefined;
-  /** The frames of one announcement. */
-  announcement(link: PortLink, owned: Owned): Uint8Array[];
+  /** Each function writes one frame of an announcement. */
+  readonly announcement: readonly ((link: PortLink, owned: Owned, into: Uint8Array) => void)[];
   /** A probe for the address. */
   probe(link: PortLink, owned: Owned): Uint8Array;
-  /** A request for the address as a neighbour would send it. Only the self-check uses it; it is never sent. */
+  /** A request for the address as a neighbour would send it, valid until the next call. For the self-check only. */
   question(link: PortLink, owned: Owned): Uint8Array;
 }

@@ -26,7 +26,7 @@ export class Ports {
   readonly #problems: Problems;
   readonly #timing: GratuitousTiming;
   readonly #user: PortsUser;
-  readonly #all = new Set<Port>();
+  #all: readonly Port[] = [];
   #links: readonly ServingLink[] = [];
   #ownMacs: Uint8Array[] = [];
 
@@ -37,12 +37,13 @@ export class Ports {
     this.#user = user;
   }
 
-  [Symbol.iterator](): IterableIterator<Port> {
-    return this.#all[Symbol.iterator]();
+  /** A snapshot: ports may open and close while the caller walks it. */
+  get all(): readonly Port[] {
+    return this.#all;
   }
 
   has(port: Port): boolean {
-    return this.#all.has(port);
+    return this.#all.includes(port);
   }
 
   get ownMacs(): readonly Uint8Array[] {
@@ -51,11 +52,11 @@ export class Ports {
 
   /** Protocols without a port on an interface that should have one. */
   missing(): { link: ServingLink; protocol: PortProtocol }[] {
-    return this.#links.flatMap((link) =>
-      protocols
-        .filter((protocol) => protocol.serves(link) && !this.#has(link, protocol))
-        .map((protocol) => ({ link, protocol })),
-    );
+    const missing = [];
+    for (const link of this.#links)
+      for (const protocol of protocols)
+        if (protocol.serves(link) && !this.#has(link, protocol)) missing.push({ link, protocol });
+    return missing;
   }
 
   /** Whether an interface carries the address. */
@@ -119,7 +120,8 @@ export class Ports {
   }
 
   close(port: Port): void {
-    this.#all.delete(port);
+    if (!this.has(port)) return;
+    this.#all = this.#all.filter((each) => each !== port);
     port.close();
     this.#user.closed(port);
     this.#user.changed();
@@ -127,7 +129,7 @@ export class Ports {
 
   closeAll(): void {
     for (const port of this.#all) port.close();
-    this.#all.clear();
+    this.#all = [];
   }
 
   #has(link: ServingLink, protocol: PortProtocol): boolean {
@@ -138,7 +140,7 @@ export class Ports {
   #open(link: ServingLink, protocol: PortProtocol, now: number): void {
     this.#attempt(now, () => {
       const port = new Port(protocol, link, this.#timing, (each, at) => this.#user.serve(each, at));
-      this.#all.add(port);
+      this.#all = [...this.#all, port];
       this.#user.changed();
       for (const entry of this.#owned.values()) port.include(entry);
       this.#listen(port, now);

@@ -62,10 +62,19 @@ export type Command =
   | { type: "stop"; graceMs: number };
 
 /**
- * Like {@link Command}, but only with the differences of the owned addresses, in pieces, so that requests are answered
- * in between.
+ * Like {@link Command}, but only with the differences of the addresses. Those of owned addresses come in pieces, so
+ * that requests are answered in between.
  */
-export type WireCommand = Exclude<Command, { type: "own" }> | ({ type: "own" } & OwnChange);
+export type WireCommand =
+  | Exclude<Command, { type: "own" | "standby" }>
+  | ({ type: "own" } & OwnChange)
+  | ({ type: "standby" } & StandbyChange);
+
+export interface StandbyChange {
+  /** New or changed. */
+  addresses: StandbyAddress[];
+  unwanted?: string[];
+}
 
 export interface OwnChange {
   wanted: OwnedAddress[];

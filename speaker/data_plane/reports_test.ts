@@ -70,3 +70,12 @@ test("Problems reports the same message once in ten seconds", () => {
     "another",
   ]);
 });
+
+test("Layer2Reports reports eight hosts a second for an address, however many MACs claim it", () => {
+  const { reported, entry, reports } = setUp();
+  for (let host = 10; host < 100; host++)
+    reports.conflict(entry, `02:00:00:00:01:${host}`, eth0, "probe", host);
+  expect(reported).toHaveLength(8);
+  reports.conflict(entry, "02:00:00:00:02:00", eth0, "probe", 1_010);
+  expect(reported).toHaveLength(9);
+});

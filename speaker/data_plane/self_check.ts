@@ -1,7 +1,6 @@
 import { type Owned, type OwnedTable, sameMacBytes } from "#core/l2/mod.ts";
-import type { Family } from "#core/net/mod.ts";
 import { bpfInstructionBytes, groupsOf, MemoryBlock, runBpf, SystemError } from "#io/mod.ts";
-import type { Timed } from "./loop.ts";
+import { checkSlackMs, type Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
 import type { SelfCheckFault } from "./protocol.ts";
@@ -10,7 +9,7 @@ const intervalMs = 1_000;
 /** Consecutive failures of one interface and protocol before they are reported; each one replaces the socket. */
 const failuresMax = 3;
 /** Addresses checked per port and run; the next run continues with the others. */
-const triedAtOnce = 64;
+const triedAtOnce = 16;
 /** Reading the kernel's groups takes milliseconds if there are thousands. */
 const groupsIntervalMs = 10_000;
 const manyGroups = 1_000;
@@ -36,15 +35,17 @@ export interface SelfCheckUser {
  * because a node does not receive its own broadcasts.
  */
 export class SelfCheck implements Timed {
+  readonly slackMs = checkSlackMs;
   readonly #owned: OwnedTable;
   readonly #ports: Ports;
   readonly #user: SelfCheckUser;
   readonly #reply = new MemoryBlock(frameBytesMax).carve(frameBytesMax).bytes;
   /** By interface and protocol, with the number of failures in a row. */
-  readonly #failures = new Map<string, SelfCheckFault & { count: number }>();
+  #failures = new Map<string, SelfCheckFault & { count: number }>();
   #dueAt: number;
   #groupsAt: number;
-  #from = 0;
+  /** Continues where the last run stopped. */
+  #cursor: Iterator<Owned> | undefined;
   #reported: SelfCheckFault[] = [];
 
   constructor(owned: OwnedTable, ports: Ports, user: SelfCheckUser, now: number) {
@@ -60,22 +61,24 @@ export class SelfCheck implements Timed {
   }
 
   expire(now: number): void {
-    this.#dueAt = now + intervalMs;
+    this.#dueAt = Math.max(this.#dueAt, now - checkSlackMs) + intervalMs;
     const sample = this.#sample();
     for (const entry of sample) if (!this.#ports.carries(entry)) this.#user.uncarried(entry, now);
     const isGroupsTurn = now >= this.#groupsAt;
-    const seen = new Set<string>();
-    for (const port of [...this.#ports]) {
-      const fault = this.#fault(port, sample, isGroupsTurn);
-      this.#note(port.name, port.protocol.family, fault, seen);
-      if (fault !== undefined) this.#ports.reopen(port, now);
+    const faults: SelfCheckFault[] = [];
+    for (const port of this.#ports.all) {
+      const why = this.#fault(port, sample, isGroupsTurn);
+      if (why === undefined) continue;
+      faults.push({ interface: port.name, family: port.protocol.family, why });
+      this.#ports.reopen(port, now);
     }
     for (const { link, protocol } of this.#ports.missing())
-      this.#note(link.name, protocol.family, "its socket cannot be opened", seen);
-    this.#ports.openMissing(now);
-    for (const id of this.#failures.keys()) if (!seen.has(id)) this.#failures.delete(id);
+      faults.push({ interface: link.name, family: protocol.family, why: "its socket cannot be opened" });
     if (isGroupsTurn)
       this.#groupsAt = now + (this.#owned.size > manyGroups ? manyGroupsIntervalMs : groupsIntervalMs);
+    if (faults.length === 0 && this.#failures.size === 0) return;
+    this.#ports.openMissing(now);
+    this.#count(faults);
     this.#judge(now);
   }
 
@@ -87,12 +90,13 @@ export class SelfCheck implements Timed {
     this.#user.changed(faults, now);
   }
 
-  #note(on: string, family: Family, why: string | undefined, seen: Set<string>): void {
-    const id = `${on} ${family}`;
-    seen.add(id);
-    if (why === undefined) this.#failures.delete(id);
-    else
-      this.#failures.set(id, { interface: on, family, why, count: (this.#failures.get(id)?.count ?? 0) + 1 });
+  #count(faults: readonly SelfCheckFault[]): void {
+    const before = this.#failures;
+    this.#failures = new Map();
+    for (const fault of faults) {
+      const id = `${fault.interface} ${fault.family}`;
+      this.#failures.set(id, { ...fault, count: (before.get(id)?.count ?? 0) + 1 });
+    }
   }
 
   #fault(port: Port, sample: readonly Owned[], isGroupsTurn: boolean): string | undefined {
@@ -109,9 +113,12 @@ export class SelfCheck implements Timed {
     for (const entry of sample)
       if (port.carries(entry) && !this.#isAnswered(port, entry))
         return `it does not answer for ${entry.address}`;
-    if (!isGroupsTurn || port.protocol.family !== "ipv6") return undefined;
-    const joined = groupsOf(port.name);
-    for (const group of port.groups.joined()) if (!joined.has(group)) return `it has left the group ${group}`;
+    if (!isGroupsTurn) return undefined;
+    let joined: Set<string> | undefined;
+    for (const group of port.groups.joined()) {
+      joined ??= groupsOf(port.name);
+      if (!joined.has(group)) return `it has left the group ${group}`;
+    }
     return undefined;
   }
 
@@ -127,13 +134,12 @@ export class SelfCheck implements Timed {
   /** Returns the next answered addresses, and starts over after the last one. */
   #sample(): Owned[] {
     const sample: Owned[] = [];
-    let index = 0;
-    for (const entry of this.#owned.values()) {
-      if (index++ < this.#from) continue;
-      if (sample.length === triedAtOnce) break;
-      if (entry.isAnswered) sample.push(entry);
+    this.#cursor ??= this.#owned.values();
+    while (this.#cursor && sample.length < triedAtOnce) {
+      const { done, value } = this.#cursor.next();
+      if (done) this.#cursor = undefined;
+      else if (value.isAnswered) sample.push(value);
     }
-    this.#from = sample.length < triedAtOnce ? 0 : index - 1;
     return sample;
   }
 }

@@ -2,7 +2,6 @@
  * Entry point of the data-plane worker, also in the compiled binary. It connects the parts to one loop, which blocks
  * this thread until the main thread stops it.
  */
-import { randomBytes } from "node:crypto";
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
@@ -23,7 +22,7 @@ const clock = systemClock;
 const report = (each: Report) => port.postMessage(each);
 const problems = new Problems(report);
 const bell = new EventFd(bellFd);
-const boot = randomBytes(6).readUIntBE(0, 6) || 1;
+const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0, 6) || 1;
 
 const ring = new RingDriver(options, boot, clock, report, problems);
 const layer2 = new Layer2({
@@ -96,7 +95,7 @@ port.close();
 
 function watch(): void {
   // Requests first: those that arrived before another node's claim, or a command, are still answered.
-  loop.watch([...layer2.ports, commands, ring, interfaces, ...bfd.sources()]);
+  loop.watch([...layer2.ports.all, commands, ring, interfaces, ...bfd.sources()]);
 }
 
 /** One command per turn, so that requests are answered between the pieces of a large change. */
@@ -110,7 +109,7 @@ function readCommands(now: number): void {
 
 function apply(command: WireCommand, now: number): void {
   if (command.type === "own") layer2.own(command, now);
-  else if (command.type === "standby") layer2.setStandby(command.addresses);
+  else if (command.type === "standby") layer2.setStandby(command.addresses, command.unwanted);
   else if (command.type === "backups") {
     layer2.setBackups(command.nodes);
     ring.setBackups(command.nodes, now);

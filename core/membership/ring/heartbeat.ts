@@ -178,6 +178,8 @@ export const backupsMax = 32;
 export class Heartbeat {
   readonly #parts: RingParts;
   readonly #outside: Outside;
+  /** Computed once for each version of the roster. */
+  #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
   #beatNumber = 0;
   #nextBeatAt = Infinity;
   #nextRandomProbeAt = -Infinity;
@@ -226,8 +228,9 @@ export class Heartbeat {
       awareness.worse(now);
       watch.shift(lateMs, now);
     }
-    // Keep the phase, so that heartbeats stay evenly spaced; missed ones are not sent later.
-    this.#nextBeatAt = (isLate ? now : this.#nextBeatAt) + timing.intervalMs;
+    // At multiples of the interval. A speaker's clock starts at the wall time, so on nodes with NTP the heartbeats of an
+    // interval leave and arrive together, and the CPU sleeps in between. Missed ones are not sent later.
+    this.#nextBeatAt = (isLate ? now : now - (now % timing.intervalMs)) + timing.intervalMs;
     awareness.tick(now);
     this.#beat(lateMs, now);
     watch.tick(now);
@@ -248,17 +251,31 @@ export class Heartbeat {
       awareness: awareness.level,
       digest,
     } as const;
-    // Members that join get heartbeats too: otherwise two new ones would wait for each other forever.
-    const isJoining = ({ newRun }: Member) => newRun !== undefined && now - newRun.heardAt < joiningMs;
-    const watchers = new Set([
-      ...watchersOf(roster, undefined, self.zone),
-      ...watchersOf(roster, undefined, self.zone, (each) => roster.isInRing(each) || isJoining(each)),
-    ]);
-    for (const watcher of watchers) {
-      if (!watcher) continue;
+    for (const watcher of this.#watchers(now)) {
       post.send(watcher, beat);
       this.#sendBackups(watcher, now);
     }
+  }
+
+  /** Members that join get heartbeats too: otherwise two new ones would wait for each other forever. */
+  #watchers(now: number): readonly Member[] {
+    const { roster, self } = this.#parts;
+    if (this.#ring?.version !== roster.version)
+      this.#ring = {
+        version: roster.version,
+        watchers: watchersOf(roster, undefined, self.zone).filter((each) => each !== undefined),
+        isWhole: roster.members().every((each) => roster.isInRing(each)),
+      };
+    const { watchers, isWhole } = this.#ring;
+    if (isWhole) return watchers;
+    const isJoining = ({ newRun }: Member) => newRun !== undefined && now - newRun.heardAt < joiningMs;
+    const withJoining = watchersOf(
+      roster,
+      undefined,
+      self.zone,
+      (each) => roster.isInRing(each) || isJoining(each),
+    );
+    return [...new Set([...watchers, ...withJoining])].filter((each) => each !== undefined);
   }
 
   #sendBackups(watcher: Member, now: number): void {

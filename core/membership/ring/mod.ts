@@ -35,4 +35,5 @@ export {
   proofBytes,
   type RingAction,
   type RingMessage,
+  receiverBootWordAt,
 } from "./wire.ts";

@@ -185,6 +185,8 @@ function readList<T>(reader: Reader, entryBytes: number, read: (reader: Reader) 
 
 interface Row<Kind extends MessageKind> {
   readonly code: number;
+  /** Given for frequent kinds, which are then encoded without a buffer for the longest datagram. */
+  readonly bodyBytes?: number;
   write(writer: Writer, message: MessageOf<Kind>): void;
   read(reader: Reader): Omit<MessageOf<Kind>, "kind">;
 }
@@ -197,6 +199,7 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   // number u32 | incarnation 6 | late by, ms u16 | awareness u8 | digest u32
   beat: {
     code: 1,
+    bodyBytes: 17,
     write(writer, { number, incarnation, lateMs, awareness, digest }) {
       writer.u32(number);
       writeU48(writer, incarnation);
@@ -242,6 +245,7 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   // token u32 | digest u32
   probe: {
     code: 5,
+    bodyBytes: 8,
     write: (writer, { token, digest }) => void writer.u32(token).u32(digest),
     read: (reader) => ({ token: reader.u32(), digest: reader.u32() }),
   },
@@ -258,6 +262,7 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   // token u32 | living member 6 | its boot 6 | digest u32
   ack: {
     code: 7,
+    bodyBytes: 20,
     write(writer, { token, target, boot, digest }) {
       writer.u32(token);
       writeU48(writer, target);
@@ -389,8 +394,20 @@ const kindByCode = new Map(
 /** One type for all rows: TypeScript cannot see that a message meets the row of its own kind. */
 const rows = messageTable as Record<
   MessageKind,
-  { code: number; write(writer: Writer, message: RingMessage): void; read(reader: Reader): object }
+  {
+    code: number;
+    bodyBytes?: number;
+    write(writer: Writer, message: RingMessage): void;
+    read(reader: Reader): object;
+  }
 >;
+
+/** Offset of the lower 32 bits of the receiver's boot. */
+export const receiverBootWordAt = 12;
+
+const nameDecoder = new TextDecoder();
+/** A speaker always sends the same name. */
+let lastName = { node: "", bytes: new Uint8Array(0) };
 
 /**
  *  0 magic "ml" | 2 version 2 | 3 kind u8 | 4 boot 6 | 10 receiver's boot 6 | 16 sequence u32
@@ -399,9 +416,14 @@ const rows = messageTable as Record<
  * A receiver ignores bytes after the body, so later versions can add some.
  */
 export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: Datagram): Uint8Array {
-  const name = new TextEncoder().encode(node);
+  if (lastName.node !== node) lastName = { node, bytes: new TextEncoder().encode(node) };
+  const name = lastName.bytes;
   const row = rows[message.kind];
-  const writer = new Writer(datagramBytesMax - proofBytes).u16(magic).u8(version).u8(row.code);
+  const bodyBytes = row.bodyBytes ?? Infinity;
+  const writer = new Writer(Math.min(23 + name.length + bodyBytes, datagramBytesMax - proofBytes))
+    .u16(magic)
+    .u8(version)
+    .u8(row.code);
   writeU48(writer, boot);
   writeU48(writer, receiverBoot);
   writer.u32(sequence).u8(name.length).bytes(name).u16(0);
@@ -430,7 +452,7 @@ function decode(reader: Reader): Datagram | DatagramFault {
   const boot = readU48(reader);
   const receiverBoot = readU48(reader);
   const sequence = reader.u32();
-  const node = new TextDecoder().decode(reader.bytes(reader.u8()));
+  const node = nameDecoder.decode(reader.bytes(reader.u8()));
   if (node === "" || node.includes("\ufffd")) return "bad-name";
   const body = reader.sub(reader.u16());
   const message = { kind, ...rows[kind].read(body) } as RingMessage;

@@ -12,13 +12,15 @@ import type { BfdSessionReport } from "./types.ts";
 
 /** For counters and intervals; a change of state is reported at once. */
 const countersIntervalMs = 500;
+/** Reporting a session costs as much as several of its packets, so many sessions are reported less often. */
+const intervalPerSessionMs = 10;
 
 /** Reports the sessions to the main thread. */
 export class BfdReports {
   readonly #clock: TimeSource;
   readonly #report: (report: { type: "bfd"; sessions: BfdSessionReport[] }) => void;
   readonly #changed = new Set<DrivenSession>();
-  #reportedAt = -Infinity;
+  #dueAt = -Infinity;
 
   constructor(clock: TimeSource, report: (report: { type: "bfd"; sessions: BfdSessionReport[] }) => void) {
     this.#clock = clock;
@@ -35,12 +37,12 @@ export class BfdReports {
   }
 
   nextDeadline(): number {
-    return this.#changed.size > 0 ? this.#reportedAt + countersIntervalMs : Infinity;
+    return this.#changed.size > 0 ? this.#dueAt : Infinity;
   }
 
   expire(now: number): void {
     if (this.nextDeadline() > now) return;
-    this.#reportedAt = now;
+    this.#dueAt = now + Math.max(countersIntervalMs, this.#changed.size * intervalPerSessionMs);
     this.#send([...this.#changed]);
     this.#changed.clear();
   }

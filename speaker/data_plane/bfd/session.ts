@@ -1,4 +1,5 @@
 import {
+  type BfdContext,
   type BfdParameters,
   type BfdSession,
   type BfdStep,
@@ -16,10 +17,15 @@ import {
   toMs,
   transition,
 } from "#core/bfd/mod.ts";
-import type { IpAddress } from "#core/net/mod.ts";
+import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { isForwarding } from "#io/mod.ts";
 import type { Sender } from "./sockets.ts";
 import type { BfdCounters, BfdSessionSettings } from "./types.ts";
+
+/** At 50 ms, three ticks lie within the jitter. */
+export const tickMs = 4;
+
+const contextAt = (now: number): BfdContext => ({ now, random: Math.random, tickMs });
 
 /** What a session needs from its driver. */
 export interface BfdSessionWorld {
@@ -43,6 +49,8 @@ export class DrivenSession {
     discarded: 0,
   };
   readonly localDiscr: number;
+  /** Undefined if any address of this node will do. */
+  readonly localBytes: Uint8Array | undefined;
   /** Identifies this session's Echo packets. */
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
   /** Times of the monotonic clock. */
@@ -52,6 +60,7 @@ export class DrivenSession {
   readonly #sender: Sender;
   readonly #world: BfdSessionWorld;
   #session: BfdSession;
+  #deadline = Infinity;
 
   constructor(
     settings: BfdSessionSettings,
@@ -63,9 +72,11 @@ export class DrivenSession {
   ) {
     this.settings = settings;
     this.localDiscr = localDiscr;
+    const local = parseAddress(settings.localAddress ?? "");
+    this.localBytes = local && addressToBytes(local);
     this.#sender = sender;
     this.#world = world;
-    const [session, actions] = newSession(parameters, localDiscr, { now, random: Math.random });
+    const [session, actions] = newSession(parameters, localDiscr, contextAt(now));
     this.#session = session;
     this.#carryOut([session, actions], now);
   }
@@ -83,11 +94,11 @@ export class DrivenSession {
   }
 
   nextDeadline(): number {
-    return nextDeadline(this.#session);
+    return this.#deadline;
   }
 
   expire(now: number): void {
-    this.#carryOut(expire(this.#session, { now, random: Math.random }), now);
+    this.#carryOut(expire(this.#session, contextAt(now)), now);
   }
 
   receive(packet: ControlPacket, now: number): void {
@@ -102,7 +113,7 @@ export class DrivenSession {
   }
 
   apply(event: SessionEvent, now: number): void {
-    this.#carryOut(transition(this.#session, event, { now, random: Math.random }), now);
+    this.#carryOut(transition(this.#session, event, contextAt(now)), now);
   }
 
   /** Sends AdminDown, so that the peer does not see a failure; returns until when to repeat it (RFC 5880 §6.8.16). */
@@ -118,6 +129,7 @@ export class DrivenSession {
   #carryOut([session, actions]: BfdStep, now: number): void {
     const before = this.#session;
     this.#session = session;
+    this.#deadline = nextDeadline(session);
     for (const action of actions) this.#perform(action, now);
     const isUrgent = before.bfd.SessionState !== session.bfd.SessionState;
     if (isUrgent || before !== session) this.#world.changed(this, isUrgent);

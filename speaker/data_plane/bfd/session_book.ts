@@ -1,4 +1,4 @@
-import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressToBytes, type IpAddress } from "#core/net/mod.ts";
 import { type Datagram, interfaceIndex, SystemError } from "#io/mod.ts";
 import type { DrivenSession } from "./session.ts";
 import type { ReceiverKind } from "./sockets.ts";
@@ -26,6 +26,10 @@ export class SessionBook {
     return this.#byDiscriminator.get(localDiscr);
   }
 
+  discriminators(): number[] {
+    return [...this.#byDiscriminator.keys()];
+  }
+
   /** Several sessions may have the same peer address: on other interfaces, or with other addresses of this node. */
   bySender(
     kind: ReceiverKind,
@@ -33,7 +37,9 @@ export class SessionBook {
   ): DrivenSession | undefined {
     const sessions = this.#bySender.get(senderKey(kind, source)) ?? [];
     const here = sessions.filter(({ settings }) => hasIndex(settings.interface, index));
-    return here.find(({ settings }) => isAddress(settings.localAddress, destination)) ?? here[0];
+    return (
+      here.find(({ localBytes }) => !localBytes || Buffer.compare(localBytes, destination) === 0) ?? here[0]
+    );
   }
 
   /** RFC 5880 §6.8.1: unique, not zero, and hard to guess. */
@@ -84,9 +90,4 @@ function hasIndex(name: string | undefined, index: number): boolean {
     if (error instanceof SystemError) return false;
     throw error;
   }
-}
-
-function isAddress(text: string | undefined, bytes: Uint8Array): boolean {
-  const address = text === undefined ? undefined : parseAddress(text);
-  return !address || Buffer.compare(addressToBytes(address), bytes) === 0;
 }

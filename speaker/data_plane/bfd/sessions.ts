@@ -7,13 +7,18 @@ import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import { Echo, EchoMirror } from "./echo.ts";
 import { BfdReports } from "./reports.ts";
-import { canEcho, DrivenSession, sessionParameters } from "./session.ts";
+import { canEcho, DrivenSession, sessionParameters, tickMs } from "./session.ts";
 import { SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
 import type { BfdSessionReport, BfdSessionSettings } from "./types.ts";
 
 /** At most one message about packets from unknown senders in this time. */
 const strangersIntervalMs = 10_000;
+/**
+ * From this many expected packets per tick, the sockets are read at each tick and no longer wake the thread: a wake-up
+ * costs more than a packet. A failure is then found up to a tick later.
+ */
+const batchPacketsMin = 2;
 
 /**
  * Runs all BFD sessions of this node: passes datagrams to core/bfd and sends its answers. It runs in the data-plane
@@ -31,6 +36,8 @@ export class BfdSessions implements Timed {
   #mirror: EchoMirror | undefined;
   /** No session has an earlier deadline. */
   #nearest = Infinity;
+  /** When the sockets are read next; Infinity while they wake the thread. */
+  #readAt = Infinity;
   #strangersAfter = -Infinity;
 
   /** `changed` is called when the set of sources changes. */
@@ -43,12 +50,17 @@ export class BfdSessions implements Timed {
     this.#problems = problems;
     this.#changed = changed;
     this.#reports = new BfdReports(clock, report);
-    this.#receivers = new Receivers(problems, (...datagram) => this.#receive(...datagram), changed);
+    this.#receivers = new Receivers(problems, {
+      received: (receiver, datagram, now) => this.#receive(receiver, datagram, now),
+      discriminators: () => this.#book.discriminators(),
+      changed,
+    });
     this.#echo = new Echo(problems, changed);
   }
 
   sources(): Source[] {
-    return [...this.#receivers.sources(), ...this.#echo.sources(), ...(this.#mirror ? [this.#mirror] : [])];
+    const receivers = this.#readAt === Infinity ? this.#receivers.sources() : [];
+    return [...receivers, ...this.#echo.sources(), ...(this.#mirror ? [this.#mirror] : [])];
   }
 
   /**
@@ -74,6 +86,8 @@ export class BfdSessions implements Timed {
       }
     }
     for (const session of before) this.#remove(session, now);
+    const perTick = wanted.reduce((sum, { receiveIntervalMs }) => sum + tickMs / receiveIntervalMs, 0);
+    this.#readAt = perTick >= batchPacketsMin ? now : Infinity;
     this.#openPorts(now);
     this.#nearest = now;
   }
@@ -84,10 +98,19 @@ export class BfdSessions implements Timed {
   }
 
   nextDeadline(): number {
-    return Math.min(this.#nearest, this.#reports.nextDeadline(), this.#receivers.nextDeadline());
+    return Math.min(
+      this.#nearest,
+      this.#readAt,
+      this.#reports.nextDeadline(),
+      this.#receivers.nextDeadline(),
+    );
   }
 
   expire(now: number): void {
+    if (this.#readAt !== Infinity) {
+      this.#readAt = (Math.floor(now / tickMs) + 1) * tickMs;
+      for (const receiver of this.#receivers.sources()) receiver.serve(now);
+    }
     if (this.#nearest <= now) this.#expireSessions(now);
     this.#reports.expire(now);
     this.#receivers.expire(now);
@@ -168,7 +191,7 @@ export class BfdSessions implements Timed {
     return session !== undefined && session.session.parameters.requiredMinEchoRxIntervalMs > 0;
   }
 
-  #receive({ kind, portMinimumTtl }: Receiver, datagram: Datagram, now: number): void {
+  #receive({ kind, portMinimumTtl }: Receiver, datagram: Datagram, now: number): boolean {
     const { payload, ttl } = datagram;
     const received = receiveControlPacket<DrivenSession>(
       { payload, ttl, portMinimumTtl },
@@ -182,12 +205,13 @@ export class BfdSessions implements Timed {
       session.receive(packet, now);
       if (session.session.parameters.echoIntervalMs !== undefined)
         this.#echo.peerSeen(session, datagram, now);
-      return;
+      return true;
     }
     // After a restart peers still send the discriminators of the previous process.
     const session = received.session ?? this.#book.bySender(kind, datagram);
     if (session) session.discarded(received.discarded, now);
     else this.#strange(datagram, received.discarded, now);
+    return false;
   }
 
   #strange({ source }: Datagram, why: string, now: number): void {

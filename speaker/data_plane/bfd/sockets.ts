@@ -1,4 +1,4 @@
-import { bfdPorts, singleHopTtl, sourcePorts } from "#core/bfd/mod.ts";
+import { bfdPorts, singleHopTtl, sourcePorts, yourDiscriminatorAt } from "#core/bfd/mod.ts";
 import { type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import {
   type Datagram,
@@ -8,7 +8,9 @@ import {
   interfaceIndex,
   MemoryBlock,
   SystemError,
+  udpFilter,
 } from "#io/mod.ts";
+import { FloodGuard } from "../flood_guard.ts";
 import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { BfdSessionSettings } from "./types.ts";
@@ -21,8 +23,17 @@ export interface ReceiverKind {
   readonly vrf: string;
 }
 
-/** Datagrams read per turn, so that other sources are not delayed. */
-const turnBudget = 256;
+export interface ReceiversUser {
+  /** Returns false if the datagram was discarded. */
+  received(receiver: Receiver, datagram: Datagram, now: number): boolean;
+  /** The local discriminators of all sessions. */
+  discriminators(): number[];
+  /** The set of sockets changed. */
+  changed(): void;
+}
+
+/** Datagrams read per turn. After a pause, each session's packet must be read before its silence is judged. */
+const turnBudget = 1_024;
 /** How soon a port used by another program is tried again. */
 const reopenPortMs = 5_000;
 
@@ -30,18 +41,26 @@ const reopenPortMs = 5_000;
 export class Receiver implements Source {
   readonly portMinimumTtl: number;
   readonly #socket: DatagramSocket;
-  readonly #received: (receiver: Receiver, datagram: Datagram, now: number) => void;
+  readonly guard: FloodGuard;
+  readonly #user: ReceiversUser;
 
   constructor(
     readonly kind: ReceiverKind,
-    received: (receiver: Receiver, datagram: Datagram, now: number) => void,
+    problems: Problems,
+    user: ReceiversUser,
   ) {
     const { family, isMultihop, vrf } = kind;
     this.portMinimumTtl = isMultihop ? 1 : singleHopTtl;
-    this.#received = received;
+    this.#user = user;
+    const port = isMultihop ? bfdPorts.multihop : bfdPorts.singleHop;
+    this.guard = new FloodGuard(`BFD port ${port}`, problems, (isStrict) => {
+      const ttl = { family, minimum: this.portMinimumTtl };
+      const word = { at: yourDiscriminatorAt, values: user.discriminators() };
+      this.#socket.attach(udpFilter(isStrict ? { ttl, word } : { ttl }));
+    });
     this.#socket = new DatagramSocket({
       family,
-      port: isMultihop ? bfdPorts.multihop : bfdPorts.singleHop,
+      port,
       ttl: singleHopTtl,
       isReceiver: true,
       minimumTtl: this.portMinimumTtl,
@@ -57,7 +76,7 @@ export class Receiver implements Source {
     for (let count = 0; count < turnBudget; count++) {
       const datagram = this.#socket.receive();
       if (!datagram) return;
-      this.#received(this, datagram, now);
+      if (!this.#user.received(this, datagram, now)) this.guard.rejected(now);
     }
   }
 
@@ -69,20 +88,14 @@ export class Receiver implements Source {
 /** The ports that the current sessions need; one that cannot be opened is tried again. */
 export class Receivers {
   readonly #problems: Problems;
-  readonly #received: (receiver: Receiver, datagram: Datagram, now: number) => void;
-  readonly #changed: () => void;
+  readonly #user: ReceiversUser;
   #open = new Map<string, Receiver>();
   #wanted: readonly ReceiverKind[] = [];
   #retryAt = Infinity;
 
-  constructor(
-    problems: Problems,
-    received: (receiver: Receiver, datagram: Datagram, now: number) => void,
-    changed: () => void,
-  ) {
+  constructor(problems: Problems, user: ReceiversUser) {
     this.#problems = problems;
-    this.#received = received;
-    this.#changed = changed;
+    this.#user = user;
   }
 
   sources(): Source[] {
@@ -99,17 +112,22 @@ export class Receivers {
       if (this.#open.has(key)) continue;
       const receiver = before.get(key) ?? this.#tryOpen(kind, now);
       before.delete(key);
+      receiver?.guard.renew(now);
       if (receiver) this.#open.set(key, receiver);
     }
     for (const receiver of before.values()) receiver.close();
-    this.#changed();
+    this.#user.changed();
   }
 
   nextDeadline(): number {
-    return this.#retryAt;
+    let nearest = this.#retryAt;
+    if (this.#open.size > 0)
+      for (const { guard } of this.#open.values()) nearest = Math.min(nearest, guard.nextDeadline());
+    return nearest;
   }
 
   expire(now: number): void {
+    for (const { guard } of this.#open.values()) guard.expire(now);
     if (this.#retryAt <= now) this.want(this.#wanted, now);
   }
 
@@ -120,7 +138,7 @@ export class Receivers {
 
   #tryOpen(kind: ReceiverKind, now: number): Receiver | undefined {
     try {
-      return new Receiver(kind, this.#received);
+      return new Receiver(kind, this.#problems, this.#user);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const hint = error.code === "EADDRINUSE" ? "; another BFD daemon on this node has it" : "";

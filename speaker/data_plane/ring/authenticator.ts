@@ -1,14 +1,28 @@
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { datagramBytesMax } from "#core/membership/ring/mod.ts";
 
 /** HMAC-SHA-256 (RFC 2104), whole. */
 export const authenticatorBytes = 32;
+const blockBytes = 64;
 
-/** Proves that the sender of a datagram has the key: the last 32 bytes are the HMAC of the bytes before them. */
+/**
+ * Proves that the sender of a datagram has the key: the last 32 bytes are the HMAC of the bytes before them.
+ *
+ * The HMAC is two calls of the runtime's SHA-256 on buffers that start with the padded key. `createHmac()` makes a native
+ * object for each datagram, and takes five times as long in a thread that has just woken up.
+ */
 export class Authenticator {
-  readonly #key: Uint8Array;
+  readonly #inner = new Uint8Array(blockBytes + datagramBytesMax);
+  readonly #outer = new Uint8Array(blockBytes + authenticatorBytes);
+  readonly #innerHash = this.#outer.subarray(blockBytes);
+  readonly #hash = new Uint8Array(authenticatorBytes);
 
   constructor(key: Uint8Array) {
-    this.#key = key;
+    if (key.length > blockBytes)
+      throw new RangeError(`Cannot use a key of ${key.length} bytes: ${blockBytes} fit`);
+    for (let at = 0; at < blockBytes; at++) {
+      this.#inner[at] = (key[at] ?? 0) ^ 0x36;
+      this.#outer[at] = (key[at] ?? 0) ^ 0x5c;
+    }
   }
 
   /** Writes payload and proof into `into`, and returns their length. */
@@ -21,12 +35,16 @@ export class Authenticator {
   /** Returns the payload; undefined if the proof is missing or made with another key. */
   open(datagram: Uint8Array): Uint8Array | undefined {
     const length = datagram.length - authenticatorBytes;
-    if (length < 0) return undefined;
+    if (length < 0 || length > datagramBytesMax) return undefined;
     const payload = datagram.subarray(0, length);
-    return timingSafeEqual(this.#hmac(payload), datagram.subarray(length)) ? payload : undefined;
+    return crypto.timingSafeEqual(this.#hmac(payload), datagram.subarray(length)) ? payload : undefined;
   }
 
+  /** Valid until the next call. */
   #hmac(payload: Uint8Array): Uint8Array {
-    return createHmac("sha256", this.#key).update(payload).digest();
+    this.#inner.set(payload, blockBytes);
+    Bun.SHA256.hash(this.#inner.subarray(0, blockBytes + payload.length), this.#innerHash);
+    Bun.SHA256.hash(this.#outer, this.#hash);
+    return this.#hash;
   }
 }

@@ -7,9 +7,11 @@ import {
   encodeDatagram,
   Ring,
   type RingAction,
+  receiverBootWordAt,
   type WitnessAnswer,
 } from "#core/membership/ring/mod.ts";
-import { defaultGateways, errnoName, MemoryBlock, UdpSocket } from "#io/mod.ts";
+import { defaultGateways, errnoName, MemoryBlock, UdpSocket, udpFilter } from "#io/mod.ts";
+import { FloodGuard } from "../flood_guard.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { HeartbeatPeer, InterfaceState, Report, WorkerOptions } from "../protocol.ts";
@@ -44,6 +46,7 @@ export class RingDriver implements Source, Timed {
   readonly #ring: Ring;
   readonly #endpoints: Endpoints;
   readonly #witness: GatewayWitness;
+  readonly #guard: FloodGuard;
   readonly #reports: RingReports;
   readonly #messageHandlers: MessageHandler[] = [];
   readonly #verdictHandlers: VerdictHandler[] = [];
@@ -70,6 +73,10 @@ export class RingDriver implements Source, Timed {
     this.#problems = problems;
     this.#ownAddress = heartbeatAddress;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
+    const word = { at: receiverBootWordAt, values: [boot % 2 ** 32] };
+    const attach = (isStrict: boolean) => this.#socket.attach(udpFilter(isStrict ? { word } : {}));
+    attach(false);
+    this.#guard = new FloodGuard(`Heartbeat port ${this.port}`, problems, attach);
     this.#authenticator = new Authenticator(heartbeatKey);
     this.#ring = new Ring({ node, boot, intervalMs, startedAt: clock.now(), random });
     this.#endpoints = new Endpoints(problems);
@@ -163,12 +170,16 @@ export class RingDriver implements Source, Timed {
       if (length === 0) return;
       const payload = this.#authenticator.open(this.#received.bytes.subarray(0, length));
       const datagram = payload && decodeDatagram(payload);
-      if (datagram === undefined)
+      if (datagram === undefined) {
+        this.#guard.rejected(now);
         this.#problems.report(
           "Heartbeats arrive that were made with another key: do all speakers have the same?",
           now,
         );
-      else if (typeof datagram !== "string") this.#carryOut(this.#ring.receive(datagram, now), now);
+      } else if (typeof datagram !== "string") {
+        this.#reports.exchanged(datagram.message, now);
+        this.#carryOutRoutine(this.#ring.receive(datagram, now), now);
+      }
       // An unknown kind comes from a newer speaker and is no problem.
       else if (datagram !== "unknown-kind")
         this.#problems.report(`Heartbeats arrive that cannot be read: ${datagram}`, now);
@@ -177,13 +188,19 @@ export class RingDriver implements Source, Timed {
 
   nextDeadline(): number {
     if (this.#isClosed) return Infinity;
-    return Math.min(this.#ring.nextDeadline(), this.#witness.nextDeadline(), this.#reports.nextDeadline());
+    return Math.min(
+      this.#ring.nextDeadline(),
+      this.#witness.nextDeadline(),
+      this.#guard.nextDeadline(),
+      this.#reports.nextDeadline(),
+    );
   }
 
   expire(now: number): void {
     if (this.#isClosed) return;
+    this.#guard.expire(now);
     if (this.#witness.nextDeadline() <= now) this.#witness.expire(now);
-    if (this.#ring.nextDeadline() <= now) this.#carryOut(this.#ring.expire(now), now);
+    if (this.#ring.nextDeadline() <= now) this.#carryOutRoutine(this.#ring.expire(now), now);
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
   }
 
@@ -203,6 +220,15 @@ export class RingDriver implements Source, Timed {
   #carryOut(actions: readonly RingAction[], now: number): void {
     for (const action of actions) this.#carryOutOne(action, now);
     this.#reports.changed(now);
+  }
+
+  /** For what happens several times a second, and mostly changes nothing that is reported. */
+  #carryOutRoutine(actions: readonly RingAction[], now: number): void {
+    for (const action of actions) {
+      this.#carryOutOne(action, now);
+      if (action.type === "send") this.#reports.exchanged(action.datagram.message, now);
+      else this.#reports.changed(now);
+    }
   }
 
   #carryOutOne(action: RingAction, now: number): void {

@@ -106,6 +106,19 @@ const probe = encodeDatagram({
 });
 
 describe("RingDriver", () => {
+  test("at rest its only deadlines are the heartbeats, and it reports every ten seconds", () => {
+    const [one] = pair();
+    lan.run(3_000);
+    one.reports.length = 0;
+    const deadlines = new Set<number>();
+    for (let step = 0; step < 240; step++) {
+      lan.run(50);
+      deadlines.add(one.driver.nextDeadline());
+    }
+    expect(deadlines.size).toBeLessThanOrEqual(12_000 / 150 + 1);
+    expect(one.reports.map(({ type }) => type)).toEqual(["ring"]);
+  });
+
   test("two speakers find each other over UDP, settle, and show the ring", () => {
     const [one, two] = pair();
     expect([states(one), states(two)]).toEqual([["node2 alive"], ["node1 alive"]]);

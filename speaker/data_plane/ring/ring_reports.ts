@@ -1,5 +1,5 @@
 import type { TimeSource } from "#clock/mod.ts";
-import type { RingState } from "#core/membership/ring/mod.ts";
+import type { RingMessage, RingState } from "#core/membership/ring/mod.ts";
 import type { Report } from "../protocol.ts";
 
 /** Minimum time between two reports. */
@@ -15,6 +15,8 @@ export class RingReports {
   #lookedAt = -Infinity;
   #reportedAt = -Infinity;
   #reported = "";
+  /** Some awareness is above 0; it returns there without a message of its own. */
+  #isRecovering = false;
 
   constructor(clock: TimeSource, report: (report: Report) => void) {
     this.#clock = clock;
@@ -27,12 +29,20 @@ export class RingReports {
 
   /** Something may have changed. */
   changed(now: number): void {
-    if (this.#dueAt === Infinity) this.#dueAt = Math.max(now, this.#lookedAt + gapMs);
+    this.#dueAt = Math.min(this.#dueAt, Math.max(now, this.#lookedAt + gapMs));
+  }
+
+  /** A message was sent or received. Those of a healthy ring only change the values that are refreshed. */
+  exchanged(message: RingMessage, now: number): void {
+    if (!isRoutine(message) || this.#isRecovering || now - this.#reportedAt >= refreshMs) this.changed(now);
   }
 
   look(state: RingState, now: number): void {
     this.#dueAt = Infinity;
     this.#lookedAt = now;
+    this.#isRecovering =
+      state.awareness > 0 ||
+      state.members.some(({ node, awareness }) => awareness > 0 && state.targets.includes(node));
     const text = steadyPart(state);
     if (text === this.#reported && now - this.#reportedAt < refreshMs) return;
     this.#reported = text;
@@ -41,6 +51,11 @@ export class RingReports {
     const verdicts = state.verdicts.map((each) => ({ ...each, at: Math.round(epoch + each.at) }));
     this.#report({ type: "ring", ring: { ...state, verdicts } });
   }
+}
+
+function isRoutine(message: RingMessage): boolean {
+  const { kind } = message;
+  return kind === "beat" ? message.awareness === 0 : kind === "probe" || kind === "ack" || kind === "backups";
 }
 
 function steadyPart({ members, sent: _sent, received: _received, ...rest }: RingState): string {

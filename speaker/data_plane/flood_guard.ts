@@ -1,0 +1,72 @@
+import { SystemError, udpSampleRate } from "#io/mod.ts";
+import type { Timed } from "./loop.ts";
+import type { Problems } from "./problems.ts";
+
+/** This many rejected datagrams within the window are a flood: far more than misconfigured peers send. */
+const floodDatagrams = 512;
+const windowMs = 250;
+/** How often to check whether a flood is over. */
+const reviewMs = 5_000;
+
+/**
+ * Detects a flood on a UDP socket. Rejecting its datagrams is not enough: once the socket is full, the kernel drops the
+ * peers' datagrams too. So during a flood the socket gets a strict filter, which passes datagrams with a random number
+ * that peers have learnt from this node, and a sample of the others.
+ */
+export class FloodGuard implements Timed {
+  readonly #what: string;
+  readonly #problems: Problems;
+  readonly #attach: (isStrict: boolean) => void;
+  #rejected = 0;
+  #countedSince = -Infinity;
+  #reviewAt = Infinity;
+
+  /** `what` names the socket in messages. `attach` replaces its filter. */
+  constructor(what: string, problems: Problems, attach: (isStrict: boolean) => void) {
+    this.#what = what;
+    this.#problems = problems;
+    this.#attach = attach;
+  }
+
+  get #isFlooded(): boolean {
+    return this.#reviewAt !== Infinity;
+  }
+
+  rejected(now: number): void {
+    if (!this.#isFlooded && now - this.#countedSince > windowMs) this.#restartCount(now);
+    if (++this.#rejected >= floodDatagrams && !this.#isFlooded) this.#set(true, now);
+  }
+
+  /** Call it when the strict filter has to pass other numbers. */
+  renew(now: number): void {
+    if (this.#isFlooded) this.#set(true, now);
+  }
+
+  nextDeadline(): number {
+    return this.#reviewAt;
+  }
+
+  expire(now: number): void {
+    if (this.#reviewAt > now) return;
+    const perWindow = (this.#rejected * udpSampleRate * windowMs) / (now - this.#countedSince);
+    this.#set(perWindow >= floodDatagrams / 2, now);
+  }
+
+  #restartCount(now: number): void {
+    this.#rejected = 0;
+    this.#countedSince = now;
+  }
+
+  #set(isFlooded: boolean, now: number): void {
+    this.#restartCount(now);
+    this.#reviewAt = isFlooded ? now + reviewMs : Infinity;
+    try {
+      this.#attach(isFlooded);
+      if (isFlooded)
+        this.#problems.report(`${this.#what} is flooded with invalid datagrams; the kernel drops them`, now);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      this.#problems.report(`${this.#what} keeps its old filter: ${error.message}`, now);
+    }
+  }
+}
