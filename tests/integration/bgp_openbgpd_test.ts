@@ -62,7 +62,9 @@ const firsts: Record<string, string> = {
 };
 
 async function announce(count: number): Promise<void> {
-  await lab.startSpeaker(peers);
+  // Without an empty table first: its End-of-RIB would rightly remove the routes of the last run.
+  await lab.startSpeaker([]);
+  await lab.speaker.send({ do: "peers", peers });
   for (const { name, myASN } of peers) {
     const localPref = myASN === theirs ? { localPref: 150 } : {};
     const route = { first: firsts[name] ?? "", count, communities: ["65100:9", `large:${largeHere}`] };
