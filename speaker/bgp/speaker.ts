@@ -1,12 +1,13 @@
 import { systemClock, type TimeSource } from "#clock/mod.ts";
 import type { JournalEntry, Route } from "#core/bgp/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
+import { RateLimit } from "#io/mod.ts";
 import type { BgpSessionRow } from "#server/ports.ts";
 import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
 import { type InterfaceAddress, interfaceAddresses } from "./next_hops.ts";
 import type { AcceptsPassword } from "./password_rotation.ts";
-import { PeerSession } from "./peer_session.ts";
+import { PeerSession, type SessionWorld } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
 import type { BfdState, BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
@@ -26,6 +27,9 @@ export interface BgpWorld {
 
 /** How soon routes follow a change of the node's addresses. */
 const addressesEveryMs = 1_000;
+
+/** For each peer: one that connects by itself can flap a hundred times a second. */
+const logLinesPerMinute = 60;
 
 /** RFC 4271 §8: the port for incoming connections. */
 const bgpPort = 179;
@@ -195,7 +199,7 @@ export class BgpSpeaker {
   }
 
   #begin(peer: PeerSettings, replaced?: PeerSession): PeerSession {
-    const { nodeName, log } = this.#options;
+    const { nodeName } = this.#options;
     const session = new PeerSession(
       peer,
       {
@@ -203,7 +207,7 @@ export class BgpSpeaker {
         nodeName,
         hasRestarted: replaced === undefined && this.#isStarting(),
         changed: () => this.#changed(),
-        log: (level, message) => log?.(level, peerLabel(peer), message),
+        log: this.#logOf(peer),
       },
       replaced,
     );
@@ -211,6 +215,16 @@ export class BgpSpeaker {
     session.start();
     this.#applyBfdState(session);
     return session;
+  }
+
+  #logOf(peer: PeerSettings): SessionWorld["log"] {
+    const { log } = this.#options;
+    const limit = new RateLimit(logLinesPerMinute, 60_000);
+    return (level, message) => {
+      if (limit.admit(this.#world.clock.steady())) log?.(level, peerLabel(peer), message);
+      else if (limit.isJustExceeded)
+        log?.("warn", peerLabel(peer), "the session changes too often; it is not logged for up to a minute");
+    };
   }
 
   #adapt(session: PeerSession, peer: PeerSettings): PeerSession {

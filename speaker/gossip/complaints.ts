@@ -1,4 +1,5 @@
 import type { Endpoint, FaultCode, MemberlistAction, WireFault } from "#core/membership/memberlist/mod.ts";
+import { RateLimit } from "#io/mod.ts";
 
 /** A problem that keeps a peer, or this node, out of the ring. */
 export type ComplaintCode =
@@ -45,6 +46,8 @@ const meanings: Partial<Record<FaultCode, string>> = {
 /** A bounded list of current problems, each logged once a minute. */
 export class Complaints {
   readonly #byKey = new Map<string, Complaint & { loggedAt: number | undefined }>();
+  /** With more senders than the list holds, each complaint looks new. */
+  readonly #lines = new RateLimit(complaintsMax, logEveryMs);
   readonly #log: (complaint: Complaint) => void;
 
   constructor(log: (complaint: Complaint) => void) {
@@ -81,7 +84,8 @@ export class Complaints {
     const complaint = { peer, code, text, at, count: (before?.count ?? 0) + 1 };
     // A member that is not up yet is no problem until the next try fails too.
     const isNews = code !== "unreachable" || complaint.count > 1;
-    const isDue = isNews && at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs;
+    const isDue =
+      isNews && at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs && this.#lines.admit(at);
     // Inserted again at the end, so that the first entry of the map is the oldest.
     this.#byKey.delete(key);
     this.#byKey.set(key, { ...complaint, loggedAt: isDue ? at : before?.loggedAt });

@@ -1,7 +1,11 @@
 import type { Endpoint } from "#core/membership/memberlist/mod.ts";
+import { muteSocket, RateLimit } from "#io/mod.ts";
 
 /** How often a send is repeated after the error of an earlier one. */
 const repeatsMax = 8;
+/** A member receives some tens of datagrams a second, in a cluster of any size. */
+const windowDatagramsMax = 500;
+const windowMs = 1_000;
 
 /**
  * The ring's UDP socket.
@@ -11,6 +15,8 @@ const repeatsMax = 8;
  */
 export class Datagrams {
   readonly #socket: Bun.udp.Socket<"uint8array">;
+  readonly #limit = new RateLimit(windowDatagramsMax, windowMs);
+  #unmute: Timer | undefined;
   #isClosed = false;
 
   private constructor(socket: Bun.udp.Socket<"uint8array">) {
@@ -21,17 +27,21 @@ export class Datagrams {
     local: Endpoint,
     receive: (bytes: Uint8Array, from: Endpoint) => void,
   ): Promise<Datagrams> {
+    let opened: Datagrams | undefined;
     const socket = await Bun.udpSocket({
       hostname: local.address,
       port: local.port,
       binaryType: "uint8array",
       socket: {
-        data: (_, bytes, port, address) => receive(bytes, { address: unmapped(address), port }),
+        data(_, bytes, port, address) {
+          if (!opened || opened.#admit()) receive(bytes, { address: unmapped(address), port });
+        },
         // Without a handler the same ICMP error would be an uncaught exception.
         error() {},
       },
     });
-    return new Datagrams(socket);
+    opened = new Datagrams(socket);
+    return opened;
   }
 
   get port(): number {
@@ -58,7 +68,25 @@ export class Datagrams {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    clearTimeout(this.#unmute);
     this.#socket.close();
+  }
+
+  /**
+   * Bun reads until the socket is empty, so under a flood no timer of this thread would run. The kernel drops the excess
+   * instead; members whose pings are lost repeat them over TCP.
+   */
+  #admit(): boolean {
+    if (this.#isClosed || this.#unmute) return false;
+    if (this.#limit.admit(performance.now())) return true;
+    // Bun's types do not declare the descriptor.
+    const { fd } = this.#socket as unknown as { fd: number };
+    muteSocket(fd, true);
+    this.#unmute = setTimeout(() => {
+      this.#unmute = undefined;
+      muteSocket(fd, false);
+    }, windowMs);
+    return false;
   }
 }
 

@@ -13,11 +13,14 @@ export interface StreamsOptions {
 /** Incoming streams at a time; memberlist takes 128 full exchanges at once. */
 export const incomingMax = 64;
 export const outgoingMax = 16;
+/** Of all incoming streams together: a message can only be authenticated when it is complete. */
+const incomingBytesMax = 8 * 1024 * 1024;
 
 /** The ring's TCP: one message in each direction per connection, bounded in size, time and number. */
 export class Streams {
   readonly #options: StreamsOptions;
-  readonly #incoming = new Set<Socket>();
+  /** With the bytes that each has sent, oldest first. */
+  readonly #incoming = new Map<Socket, number>();
   readonly #outgoing = new Set<Socket>();
   #server: Server | undefined;
 
@@ -65,22 +68,37 @@ export class Streams {
 
   close(): void {
     this.#server?.close();
-    for (const socket of [...this.#incoming, ...this.#outgoing]) socket.destroy();
+    for (const socket of [...this.#incoming.keys(), ...this.#outgoing]) socket.destroy();
+  }
+
+  #drop(socket: Socket): void {
+    this.#incoming.delete(socket);
+    socket.destroy();
+  }
+
+  /** Counts received bytes, and drops the largest stream if there are too many. */
+  #charge(socket: Socket, bytes: number): void {
+    const before = this.#incoming.get(socket);
+    if (before === undefined) return;
+    const streams = [...this.#incoming.set(socket, before + bytes)];
+    if (streams.reduce((sum, [, sent]) => sum + sent, 0) <= incomingBytesMax) return;
+    const [largest] = streams.reduce((a, b) => (b[1] > a[1] ? b : a));
+    this.#drop(largest);
   }
 
   #accept(socket: Socket): void {
-    if (this.#incoming.size >= incomingMax) {
-      socket.destroy();
-      return;
-    }
-    this.#incoming.add(socket);
+    // A member needs milliseconds. Refusing the newest stream would let idle ones lock members out.
+    const [oldest] = this.#incoming.keys();
+    if (oldest && this.#incoming.size >= incomingMax) this.#drop(oldest);
+    this.#incoming.set(socket, 0);
     const { wire, timeoutMs } = this.#options;
     const from = { address: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
     const decoder = wire.streamDecoder(true);
     const limit = setTimeout(() => socket.destroy(), timeoutMs);
     let isDone = false;
     socket.on("data", (chunk: Buffer) => {
-      const message = isDone ? undefined : decoder.push(chunk);
+      this.#charge(socket, chunk.length);
+      const message = isDone || !this.#incoming.has(socket) ? undefined : decoder.push(chunk);
       if (!message) return;
       isDone = true;
       if (message instanceof WireFault) this.#options.fault(message, from);

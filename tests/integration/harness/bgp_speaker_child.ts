@@ -3,7 +3,7 @@
  * stdin, answers each with one JSON line on stdout.
  */
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
-import { familyBits, type IpAddress, maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
+import { familyBits, type IpAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
 import { BgpSpeaker, type PeerSettings } from "#speaker/bgp/mod.ts";
 import type { ChildCommand, ChildPeer, ChildRoutes } from "./bgp_speaker.ts";
 
@@ -32,9 +32,10 @@ function peer({ address: peerAddress, sourceAddress, routerID, ...rest }: ChildP
 /** `count` prefixes of one address each, starting at `first`. */
 function prefixes({ first, count }: ChildRoutes): Prefix[] {
   const { family, value } = address(first);
-  return Array.from({ length: count }, (_, index) =>
-    maskAddress({ family, value: value + BigInt(index) }, familyBits(family)),
-  );
+  return Array.from({ length: count }, (_, index) => ({
+    address: { family, value: value + BigInt(index) },
+    length: familyBits(family),
+  }));
 }
 
 function routes(given: ChildRoutes): Route[] {
@@ -44,11 +45,9 @@ function routes(given: ChildRoutes): Route[] {
     return community;
   });
   const { localPref } = given;
-  return prefixes(given).map((prefix) => ({
-    prefix,
-    communities,
-    ...(localPref !== undefined && { localPref }),
-  }));
+  return prefixes(given).map((prefix) =>
+    localPref === undefined ? { prefix, communities } : { prefix, communities, localPref },
+  );
 }
 
 async function obey(command: ChildCommand): Promise<unknown> {

@@ -16,17 +16,6 @@ const dataPlane = new DataPlane({
 });
 dataPlane.onReport((report) => process.stdout.write(`${JSON.stringify(report)}\n`));
 
-// Keeps the main thread as busy as a large cluster does; the benchmark measures the worker meanwhile.
-if (process.env.MLBT_BUSY) {
-  const objects = Array.from({ length: 10_000 }, (_, id) => ({
-    id,
-    name: `service-${id}`,
-    ports: [80, 443],
-  }));
-  const text = JSON.stringify(objects);
-  setInterval(() => JSON.parse(text), 200);
-}
-
 let graceMs = 0;
 for await (const line of console) {
   const command = JSON.parse(line);
