@@ -5,10 +5,10 @@
 
 import type { BfdSessionReport, BfdSessionSettings } from "#speaker/data_plane/bfd/types.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
+import { benchWorkerOptions, setBusy } from "./main_thread.ts";
 
 export type BenchCommand =
   | { do: "sessions"; sessions: BfdSessionSettings[] }
-  /** Parses 10,000 objects every 200 ms, as informers do when caches fill. */
   | { do: "busy"; isBusy: boolean }
   | { do: "look" };
 
@@ -21,54 +21,15 @@ export interface BenchState {
 }
 
 const reports = new Map<string, BfdSessionReport>();
-const dataPlane = new DataPlane({
-  node: "speaker",
-  heartbeatAddress: "127.0.0.1",
-  heartbeatPort: 7947,
-  heartbeatKey: new Uint8Array(32),
-  heartbeatIntervalMs: 150,
-  gratuitousRefreshMs: 60_000,
-  excludedInterfaces: [],
-});
+const dataPlane = new DataPlane(benchWorkerOptions);
 dataPlane.onReport((report) => {
   if (report.type === "bfd") for (const each of report.sessions) reports.set(each.key, each);
   else if (report.type === "problem") console.error(report.message);
 });
 
-/** About 11 MB, of Kubernetes' many small fields. */
-const text = JSON.stringify(
-  Array.from({ length: 10_000 }, (_, id) => ({
-    metadata: {
-      name: `service-${id}`,
-      uid: crypto.randomUUID(),
-      labels: fields("label", 12),
-      annotations: fields("note", 12),
-    },
-    spec: {
-      ports: Array.from({ length: 4 }, (_, port) => ({ port, protocol: "TCP", name: `port-${port}` })),
-    },
-  })),
-);
-let timer: Timer | undefined;
-let sink = 0;
-
-function fields(name: string, count: number): Record<string, string> {
-  return Object.fromEntries(
-    Array.from({ length: count }, (_, at) => [`example.org/${name}-${at}`, `value-${at}`]),
-  );
-}
-
-function work(): void {
-  const parsed = JSON.parse(text) as { metadata: { name: string } }[];
-  sink += new Map(parsed.map((each) => [each.metadata.name, each])).size;
-}
-
 function obey(command: BenchCommand): BenchState {
   if (command.do === "sessions") dataPlane.bfd(command.sessions);
-  else if (command.do === "busy") {
-    clearInterval(timer);
-    if (command.isBusy) timer = setInterval(work, 200);
-  }
+  else if (command.do === "busy") setBusy(command.isBusy);
   const all = [...reports.values()];
   return {
     up: all.filter(({ state, remoteState }) => state === "Up" && remoteState === "Up").length,
@@ -79,5 +40,4 @@ function obey(command: BenchCommand): BenchState {
 
 for await (const line of console) {
   process.stdout.write(`${JSON.stringify(obey(JSON.parse(line) as BenchCommand))}\n`);
-  if (sink < 0) break;
 }

@@ -55,9 +55,9 @@ const benches: readonly Bench[] = [
   },
   {
     name: "l2",
-    description: "ARP and NDP: from question to answer",
+    description: "ARP and NDP: from request to answer, beside a responder in C",
     limitSeconds: 120,
-    lacks: () => cannotRun(),
+    lacks: () => cannotRun("cc"),
   },
   {
     name: "bgp",
@@ -73,6 +73,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft", "tcpdump"),
   },
   {
+    name: "flood",
+    description: "KEEPALIVEs, BFD, ARP and memory of a speaker while its LAN floods it",
+    limitSeconds: 150,
+    lacks: () => cannotRun("bird", "tcpdump", "kubectl"),
+  },
+  {
     name: "container",
     description: "the image: how large, how soon its parts are ready under crun, and what they hold",
     limitSeconds: 90,
@@ -80,15 +86,14 @@ const benches: readonly Bench[] = [
   },
   {
     name: "bfd",
-    description: "BFD at 50 ms with BIRD: gaps between packets while the main thread is busy, and detection",
+    description:
+      "BFD at 50 ms beside BIRD: CPU, gaps between packets while the main thread is busy, and detection",
     limitSeconds: 90,
     lacks: () => cannotRun("bird", "tcpdump"),
   },
 ];
 
 const signals = ["SIGINT", "SIGTERM"] as const;
-/** For all of them together; an idle machine needs a third of it. */
-const budgetMs = 290_000;
 /** For a benchmark with options, which may take long. */
 const longestMs = 24 * 3_600_000;
 /** Time for cleanup after the limit. */
@@ -134,12 +139,7 @@ async function run(
     return true;
   }
   const startedAt = performance.now();
-  // performance.now() counts from the start of this process.
-  const allowedMs = options.length > 0 ? longestMs : Math.min(limitSeconds * 1e3, budgetMs - startedAt);
-  if (allowedMs <= 0) {
-    console.log(`   left out: the ${budgetMs / 1e3} s for all benches are over; name it to run it alone`);
-    return false;
-  }
+  const allowedMs = options.length > 0 ? longestMs : limitSeconds * 1e3;
   const child = Bun.spawn([process.execPath, `${import.meta.dir}/${name}.ts`, ...options], {
     stdin: "ignore",
     stdout: "inherit",

@@ -11,6 +11,8 @@ import { nthAddress } from "../examples.ts";
 import { type Ending, firstRoute, ourAddress, ourAS, theirAddress, theirAS } from "./link.ts";
 
 export interface Announcer extends Ending {
+  /** Absent if several processes do the work. */
+  readonly pid?: number;
   announce(count: number): Promise<unknown>;
   withdraw(count: number): Promise<unknown>;
 }
@@ -27,7 +29,7 @@ export const router: ChildPeer = { name: "tor", address: theirAddress, myASN: ou
 async function ours(namespace: string): Promise<Announcer> {
   const speaker = new SpeakerProcess(namespace);
   await speaker.send({ do: "peers", peers: [router] });
-  return { ...tellingRoutes(speaker, router.name), end: () => speaker.end() };
+  return { ...tellingRoutes(speaker, router.name), pid: speaker.pid, end: () => speaker.end() };
 }
 
 function tellingRoutes(speaker: SpeakerProcess, peer: string): Omit<Announcer, "end"> {
@@ -55,6 +57,7 @@ async function bird(namespace: string): Promise<Announcer> {
   };
   const bird = await Bird.start(namespace, configuration(0));
   return {
+    pid: bird.pid,
     announce: (count) => bird.configure(configuration(count)),
     withdraw: () => bird.configure(configuration(0)),
     end: () => bird.end(),

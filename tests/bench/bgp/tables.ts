@@ -3,7 +3,7 @@
  * starts.
  */
 import { eventually } from "../../integration/harness/eventually.ts";
-import { median, table } from "../measure.ts";
+import { cpuMsOf, median, table } from "../measure.ts";
 import { announcers } from "./announcers.ts";
 import type { Link } from "./link.ts";
 import { type Receiver, receivers } from "./receivers.ts";
@@ -25,6 +25,8 @@ export async function measureTables(link: Link, pairings: readonly Pairing[]): P
     const announcer = link.kept(await announcers[from](link.pair.speaker));
     await eventually("a session", async () => (await receiver.routes()) === 0, limitMs);
     for (const count of counts) {
+      const cpuMs = async () => (announcer.pid ? await cpuMsOf(announcer.pid) : Number.NaN);
+      const cpuBefore = await cpuMs();
       const before = sent(link, receiver);
       const inMs = [await until(receiver, count, () => announcer.announce(count))];
       const full = sent(link, receiver);
@@ -42,13 +44,23 @@ export async function measureTables(link: Link, pairings: readonly Pairing[]): P
         count,
         median(inMs),
         median(outMs),
+        ((await cpuMs()) - cpuBefore) / turns,
         ...messages,
         ...bytes.map((each) => each / count),
       ]);
     }
     await link.endAll();
   }
-  const headings = ["to", "from", "routes", "all there ms", "all gone ms", "UPDATEs", "to withdraw"];
+  const headings = [
+    "to",
+    "from",
+    "routes",
+    "all there ms",
+    "all gone ms",
+    "sender CPU ms",
+    "UPDATEs",
+    "to withdraw",
+  ];
   table("IPv4 /32 over eBGP", [...headings, "bytes a route", "to withdraw"], rows);
 }
 
