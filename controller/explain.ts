@@ -70,23 +70,27 @@ function advertisementSteps(decision: Decision, world: World): TraceStep[] {
 
 function layer2Steps(decision: Decision, world: World): TraceStep[] {
   if (!world.config.l2Advertisements.some(({ pools }) => pools.has(decision.pool ?? ""))) return [];
-  const elections = Map.groupBy(decision.addresses, (address) => world.election(address));
-  const steps = [...elections].flatMap(([election, [address = ""]]): TraceStep[] => {
-    if (!election) return [];
-    const announcer = world.announcerOf(address);
-    const ranked = election.ranking.map((candidate) => layer2Step(candidate, announcer));
-    if (election.winner !== undefined || !election.blocked) return ranked;
-    return [...ranked, { stage: "announcer", subject: address, verdict: "blocked", why: election.blocked }];
+  const parts = [...Map.groupBy(decision.addresses, (address) => world.election(address)).values()];
+  if (parts.length < 2) return electionSteps(decision.addresses[0] ?? "", world);
+  // Several announcers: a step for each, and one for each node that is no candidate.
+  const announcers = parts.flatMap((addresses): TraceStep[] => {
+    const [first = ""] = addresses;
+    const node = world.announcerOf(first);
+    if (node === undefined) return electionSteps(first, world).filter(({ stage }) => stage === "announcer");
+    const why = reason("announce.won-own-address", { node, address: addresses.join(", ") });
+    return [{ stage: "announcer", subject: node, verdict: "chosen", why }];
   });
-  if (elections.size < 2) return steps;
-  // With several announcers, a node that has no address is listed once.
-  const announcers = new Set(
-    steps.filter(({ stage }) => stage === "announcer").map(({ subject }) => subject),
-  );
-  const others = new Map(
-    steps.filter(({ subject }) => !announcers.has(subject)).map((step) => [step.subject, step]),
-  );
-  return [...steps.filter(({ stage }) => stage === "announcer"), ...others.values()];
+  const steps = electionSteps(decision.addresses[0] ?? "", world);
+  return [...announcers, ...steps.filter(({ stage, verdict }) => stage === "node" && verdict === "blocked")];
+}
+
+function electionSteps(address: string, world: World): TraceStep[] {
+  const election = world.election(address);
+  if (!election) return [];
+  const announcer = world.announcerOf(address);
+  const steps = election.ranking.map((candidate) => layer2Step(candidate, announcer));
+  if (election.winner !== undefined || !election.blocked) return steps;
+  return [...steps, { stage: "announcer", subject: address, verdict: "blocked", why: election.blocked }];
 }
 
 /** The election determines who should announce; the speakers report who does. */

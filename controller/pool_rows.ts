@@ -65,6 +65,7 @@ function summary(use: PoolUse, { world, declared }: Sources): PoolSummary {
   return {
     name: pool.name,
     ranges: [...((isLearnt ? undefined : declared(pool.name)) ?? pool.ranges.map(formatRange))],
+    ...(pool.dhcp && { dhcpInterface: pool.dhcp.interface }),
     autoAssign: pool.autoAssign,
     avoidBuggyIPs: pool.avoidBuggyIPs,
     ipv4: counts(use, "ipv4"),

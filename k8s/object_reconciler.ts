@@ -13,6 +13,8 @@ export interface WantedObject {
   readonly status?: object;
   /** Null: the annotation is removed. Annotations that are not listed stay. */
   readonly annotations?: Readonly<Record<string, string | null>>;
+  /** With generated names: whether an object of another writer with the same key is outdated. Default: all are. */
+  readonly replaces?: (other: StoredObject) => boolean;
 }
 
 /** The part of a stored object that is compared. */
@@ -272,13 +274,17 @@ export class ObjectReconciler {
       const isGone = generated && this.#isComplete;
       return isGone ? allowed(toDelete(stored.filter((object) => this.#isOwn(object)))) : [];
     }
-    const [kept] = stored.filter((object) => this.#isUsable(object)).toSorted(olderFirst);
+    // An object with a generated name is replaced instead of patched, which needs no further right.
+    const [kept] = stored
+      .filter((object) => this.#isUsable(object) && (!generated || hasAnnotations(object, wanted)))
+      .toSorted(olderFirst);
     if (!kept) return this.#options.creates ? allowed([{ verb: "create" }]) : [];
     const steps: Step[] = [];
     if (!this.#hasStatus(key, kept, wanted)) steps.push({ verb: "patch status", object: kept });
     if (!hasAnnotations(kept, wanted)) steps.push({ verb: "patch", object: kept });
     if (steps.length > 0 || !generated) return allowed(steps);
-    return allowed(toDelete(stored.filter((object) => object !== kept)));
+    const isOutdated = (object: StoredObject) => this.#isOwn(object) || (wanted.replaces?.(object) ?? true);
+    return allowed(toDelete(stored.filter((object) => object !== kept && isOutdated(object))));
   }
 
   #isOwn({ metadata }: StoredObject): boolean {

@@ -216,7 +216,7 @@ export class AnnouncementDriver {
         services.add(each);
     }
     for (const change of changes) this.#changed(change);
-    for (const service of services) this.#serviceChanged(service);
+    for (const service of services) this.writeStatus(service);
     if (updates.length > 0) this.#parts.changed();
     this.#awaitDeadline();
     return areOrdersChanged;
@@ -232,7 +232,7 @@ export class AnnouncementDriver {
   }
 
   /** Updates the ServiceL2Status and writes MetalLB's event. */
-  #serviceChanged(service: string): void {
+  writeStatus(service: string): void {
     const { node, record, statuses, events } = this.#parts;
     const addresses = record.layer2.ofService(service);
     const isAnnounced = addresses.some(({ state }) => state === "announced");

@@ -1,3 +1,4 @@
+import { serviceAnnotations } from "#core/config/mod.ts";
 import { announcedAgainAnnotation } from "#core/election/mod.ts";
 import { type ServiceView, serviceKey } from "#core/service/mod.ts";
 import { EndpointIndex, onAnyChange, type SpeakerCaches } from "#k8s/mod.ts";
@@ -11,7 +12,7 @@ interface Parts {
   readonly options: Pick<SpeakerOptions, "loadBalancerClass">;
   readonly cluster: SpeakerCaches;
   readonly decisions: Pick<Decisions, "setService" | "setEndpoints" | "mark">;
-  readonly announcements: Pick<AnnouncementDriver, "announceAgain">;
+  readonly announcements: Pick<AnnouncementDriver, "announceAgain" | "writeStatus">;
 }
 
 /** Passes on changes in the cluster; `followSpeakers` is called when the speakers' Pods change. */
@@ -25,6 +26,9 @@ export function followCluster(
   cluster.services.subscribe({
     changed(after, before) {
       decisions.setService(serviceKey(after), isOurs(after) ? after : undefined);
+      const { addresses } = serviceAnnotations;
+      if (before && before.annotations[addresses] !== after.annotations[addresses])
+        announcements.writeStatus(serviceKey(after));
       const [was, is] = [before, after].map((view) => view?.annotations[announcedAgainAnnotation]);
       if (before && is !== undefined && is !== was)
         announcements.announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);

@@ -1,3 +1,4 @@
+import { addressCount } from "#core/config/mod.ts";
 import { createLogger, type Logger, neighbourMacs } from "#io/mod.ts";
 import {
   ApiContact,
@@ -163,6 +164,7 @@ function openDecisions(connected: Connected, { routes, bfd }: Sessions, view: No
   const statuses = new L2Statuses({
     ...connected,
     informer: cluster.l2Statuses,
+    isSplit: (service) => addressCount(cluster.services.get(service)?.annotations ?? {}) !== 1,
     pod: ownPod(client, namespace, podName),
     isRecordOnly: options.recordOnly,
   });

@@ -110,9 +110,9 @@ function poolLines(pools: readonly PoolSummary[], translate: Translate): string[
   );
   const lines = pools
     .slice(0, shownMax)
-    .map(({ name, ranges, ipv4, ipv6, l2Advertisements, bgpAdvertisements }) => [
+    .map(({ name, ranges, dhcpInterface, ipv4, ipv6, l2Advertisements, bgpAdvertisements }) => [
       `  ${name}`,
-      rangesText(ranges, translate),
+      dhcpInterface === undefined ? rangesText(ranges, translate) : `DHCP (${dhcpInterface})`,
       [ipv4, ipv6]
         .filter(({ total }) => total !== "0")
         .map(({ used, total }) => `${used}/${total}`)

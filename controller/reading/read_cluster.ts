@@ -119,7 +119,10 @@ function openCopy(
       return Response.json((await written.promise).stateOf(pod));
     },
   });
-  const addressesOf = (service: string) => caches.services.get(service)?.ingress ?? [];
+  const addressesOf = (service: string) => [
+    ...(caches.services.get(service)?.ingress ?? []),
+    ...(model.allocation.book.decision(service)?.external?.addresses ?? []),
+  ];
   const isFor = (service: string, peer: string) => model.world.isFor(service, peer);
 
   /** Resolves when everything is listed and decided, and each ready speaker was read once. */

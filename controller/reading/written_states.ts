@@ -1,4 +1,11 @@
-import { type KubeClient, type KubeObject, type PodView, type ResourceType, resources } from "#k8s/mod.ts";
+import {
+  announcedAddresses,
+  type KubeClient,
+  type KubeObject,
+  type PodView,
+  type ResourceType,
+  resources,
+} from "#k8s/mod.ts";
 import type { SpeakerState } from "#server/ports.ts";
 
 interface Sources {
@@ -88,7 +95,7 @@ export class WrittenStates {
     const { node, serviceName, serviceNamespace, interfaces } = fields(object);
     const names = Array.isArray(interfaces) ? interfaces.map(({ name }) => String(name)) : [];
     const service = `${serviceNamespace}/${serviceName}`;
-    for (const address of addressesOf(service)) {
+    for (const address of announcedAddresses(object) ?? addressesOf(service)) {
       this.#of(node).announcements.push({
         address,
         services: [service],

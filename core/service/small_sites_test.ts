@@ -1,5 +1,7 @@
 /** The stories of docs/small_sites.md, from the pool as it is written to the decisions. */
+
 import { describe, expect, test } from "bun:test";
+import fc from "fast-check";
 import { none } from "#core/config/fixtures.ts";
 import { type DhcpRecords, formatDhcpRecords, type Pool, parseConfig } from "#core/config/mod.ts";
 import { reason } from "#core/reason/mod.ts";
@@ -315,4 +317,40 @@ describe("a DHCP pool", () => {
     expect(book.decision("default/a1")?.addresses).toEqual([]);
     expect(store(book, {}).records["default/a1"]).not.toHaveProperty("decline");
   });
+});
+
+test("in any order of these changes no address has two owners, none is lost by a request, and a restart changes nothing", () => {
+  const address = fc.integer({ min: 1, max: 5 }).map((host) => `10.0.0.${host}`);
+  const change = fc.oneof<fc.Arbitrary<Partial<ServiceView> | "delete">[]>(
+    address.map((loadBalancerIP) => ({ loadBalancerIP })),
+    fc.array(address, { maxLength: 2 }).map((externalIPs) => ({ externalIPs })),
+    fc.constantFrom("1", "2", "3", "x").map((addresses) => asks({ addresses })),
+    fc.constantFrom("p", "q", "").map((name) => asks({ "address-pool": name })),
+    fc.constantFrom({ loadBalancerIP: "" }, "delete" as const),
+  );
+  const pools = [lan({ "external-ips": "announce" }), pool("q", ["10.0.0.5-10.0.0.6"])];
+  const announced = (book: ServiceBook) =>
+    Object.fromEntries(
+      [...book.decisions()].map(({ service }) => [service, book.announced(service)?.addresses]),
+    );
+  fc.assert(
+    fc.property(
+      fc.array(fc.tuple(fc.constantFrom("a1", "b2", "c3", "d4"), change), { size: "medium" }),
+      (steps) => {
+        const book = running(pools);
+        for (const [name, step] of steps) {
+          const served = [...book.decisions()].filter(({ addresses }) => addresses.length > 0);
+          if (step === "delete") remove(book, name);
+          else if (book.view(`default/${name}`)) edit(book, name, step);
+          else apply(book, view(name, step));
+          for (const { service } of served) expect(book.decision(service)?.addresses).not.toEqual([]);
+          const held = [...book.decisions()].flatMap(({ addresses }) => addresses);
+          const external = new Set([...book.decisions()].flatMap((each) => each.external?.addresses ?? []));
+          expect(new Set([...held, ...external]).size).toBe(held.length + external.size);
+          expect(announced(restart(pools, objects(book)))).toEqual(announced(book));
+        }
+      },
+    ),
+    { numRuns: 30, seed: 1 },
+  );
 });

@@ -18,5 +18,11 @@ export {
   serviceView,
   type VersionedService,
 } from "./kubernetes.ts";
-export { l2StatusLabels, type ServiceL2StatusView, serviceL2StatusView } from "./service_l2_status.ts";
+export {
+  announcedAddresses,
+  announcedAddressesAnnotation,
+  l2StatusLabels,
+  type ServiceL2StatusView,
+  serviceL2StatusView,
+} from "./service_l2_status.ts";
 export { ShapeError } from "./shape.ts";

@@ -12,6 +12,14 @@ export const l2StatusLabels = {
   serviceNamespace: "metallb.io/service-namespace",
 } as const;
 
+/** On the ServiceL2Status of a Service with several announcers: the addresses of this node, separated by commas. */
+export const announcedAddressesAnnotation = "metallb.io/announced-addresses";
+
+/** Undefined if the node announces all addresses of the Service. */
+export function announcedAddresses({ metadata }: StoredObject): string[] | undefined {
+  return metadata.annotations?.[announcedAddressesAnnotation]?.split(",");
+}
+
 /** A ServiceL2Status, kept small because there may be ten thousand. */
 export interface ServiceL2StatusView {
   readonly name: string;
@@ -35,6 +43,7 @@ const statusSchema = v.object({
     creationTimestamp: text,
     deletionTimestamp: text,
     labels: textMap,
+    annotations: textMap,
     ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), uid: v.string() })), []),
   }),
   status: v.nullish(
@@ -74,6 +83,7 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     interfaces: (status.interfaces ?? []).map(({ name }) => name).sort(),
     ownerReferences: metadata.ownerReferences,
     deletionTimestamp: metadata.deletionTimestamp,
+    addresses: metadata.annotations[announcedAddressesAnnotation],
     isOwnService,
     status: isOwnService ? rest : object.status,
   });
@@ -85,6 +95,7 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
 interface Common extends Pick<ServiceL2StatusView, "owner" | "node" | "isStuck" | "interfaces"> {
   readonly ownerReferences: readonly { readonly kind: string; readonly uid: string }[];
   readonly deletionTimestamp: string | null | undefined;
+  readonly addresses: string | undefined;
   /** The status names the Service of the labels. Then `status` lacks these two fields. */
   readonly isOwnService: boolean;
   readonly status: unknown;
@@ -116,7 +127,7 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
   }
 
   get metadata(): StoredObject["metadata"] {
-    const { owner, ownerReferences, deletionTimestamp } = this.common;
+    const { owner, ownerReferences, deletionTimestamp, addresses } = this.common;
     const slash = this.service.indexOf("/");
     const labels = {
       [l2StatusLabels.node]: owner,
@@ -130,6 +141,7 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
       ownerReferences,
       creationTimestamp,
       ...(deletionTimestamp && { deletionTimestamp }),
+      ...(addresses !== undefined && { annotations: { [announcedAddressesAnnotation]: addresses } }),
     };
   }
 

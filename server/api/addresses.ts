@@ -41,7 +41,8 @@ const allocation = about(
 
 export const pool = v.object({
   name: text,
-  ranges: about("As declared: `192.0.2.1-192.0.2.9`", texts),
+  ranges: about("As declared: `192.0.2.1-192.0.2.9`. Host parts are in the current prefix", texts),
+  dhcpInterface: optional(about("Where the pool takes DHCP leases; they are its ranges", text)),
   autoAssign: flag,
   avoidBuggyIPs: flag,
   ipv4: poolCounts,

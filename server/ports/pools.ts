@@ -20,6 +20,8 @@ export interface PoolSummary {
   name: string;
   /** As declared: `192.168.1.240-192.168.1.250`. */
   ranges: string[];
+  /** metallb.io/dhcp. Then `ranges` are the leases. */
+  dhcpInterface?: string;
   autoAssign: boolean;
   avoidBuggyIPs: boolean;
   ipv4: PoolCounts;

@@ -77,6 +77,17 @@ export function PoolRegion(props: PoolProps) {
       {pool.policies === undefined ? null : (
         <Policies now={props.now} policies={pool.policies} words={words} />
       )}
+      {pool.dhcpInterface === undefined ? <OwnRanges {...props} /> : null}
+      <HeldBack {...props} />
+      <Holders {...props} />
+    </div>
+  );
+}
+
+/** The map and the free addresses, which for DHCP only the server knows. */
+function OwnRanges({ pool, canAct = false, words }: PoolProps) {
+  return (
+    <>
       <section aria-labelledby="map-title">
         <div class="title">
           <h2 id="map-title">{words.t("map.title")}</h2>
@@ -89,10 +100,8 @@ export function PoolRegion(props: PoolProps) {
           <p class="muted">{words.t("map.blocks", { size: words.count(pool.cellSize) })}</p>
         )}
       </section>
-      <FreeAddresses pool={pool} canAct={props.canAct ?? false} words={words} />
-      <HeldBack {...props} />
-      <Holders {...props} />
-    </div>
+      <FreeAddresses pool={pool} canAct={canAct} words={words} />
+    </>
   );
 }
 
@@ -132,7 +141,7 @@ function PoolFacts({ pool, now, words }: { pool: PoolDetail; now: Instant; words
       <div class="wide">
         <dt>{t("pools.ranges")}</dt>
         <dd class="address">
-          <Ranges ranges={pool.ranges} words={words} all />
+          <Ranges pool={pool} words={words} all />
         </dd>
       </div>
       <div>

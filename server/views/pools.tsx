@@ -91,7 +91,7 @@ function PoolTable({ pools, query, now, words }: PoolsProps) {
             <PoolMeters pool={pool} now={now} words={words} />
           </td>
           <td class="address" data-label={t("pools.ranges")}>
-            <Ranges ranges={pool.ranges} words={words} />
+            <Ranges pool={pool} words={words} />
           </td>
           <td data-label={t("pools.advertised")}>
             <Advertisements pool={pool} words={words} />
@@ -111,7 +111,9 @@ function PoolTable({ pools, query, now, words }: PoolsProps) {
 const rangesShownMax = 3;
 
 /** The ranges as declared; a long list is cut, and complete on the pool's own page. */
-export function Ranges({ ranges, words, all = false }: { ranges: string[]; words: Words; all?: boolean }) {
+export function Ranges({ pool, words, all = false }: { pool: PoolSummary; words: Words; all?: boolean }) {
+  const { ranges, dhcpInterface } = pool;
+  if (dhcpInterface !== undefined) return <div>DHCP ({dhcpInterface})</div>;
   const shown = all ? ranges : ranges.slice(0, rangesShownMax);
   return (
     <>

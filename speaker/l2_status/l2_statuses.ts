@@ -1,5 +1,7 @@
 import type { Layer2Address } from "#core/announcement/mod.ts";
 import {
+  announcedAddresses,
+  announcedAddressesAnnotation,
   type Clock,
   type Informer,
   type KubeClient,
@@ -23,6 +25,8 @@ interface Options {
   readonly informer: Informer<ServiceL2StatusView & StoredObject>;
   /** This speaker's Pod, which owns the objects. */
   pod(): Promise<PodReference | undefined>;
+  /** Whether the Service asks for several addresses, so that other nodes announce it too. */
+  isSplit?(service: string): boolean;
   /** Announcements are only recorded, so no objects are written. */
   readonly isRecordOnly: boolean;
   readonly log: Logger;
@@ -33,11 +37,13 @@ interface Options {
 /** Keeps a ServiceL2Status for each Service that this node announces, and knows the last announcer of each Service. */
 export class L2Statuses {
   readonly #node: string;
+  readonly #isSplit: Options["isSplit"];
   readonly #incumbents: Incumbents;
   readonly #written: ObjectReconciler | undefined;
 
-  constructor({ node, informer, pod, isRecordOnly, ...options }: Options) {
+  constructor({ node, informer, pod, isRecordOnly, isSplit, ...options }: Options) {
     this.#node = node;
+    this.#isSplit = isSplit;
     this.#incumbents = new Incumbents(informer);
     if (isRecordOnly) return;
     this.#written = new ObjectReconciler({
@@ -63,7 +69,7 @@ export class L2Statuses {
 
   /** Sets the Service's addresses that concern this node. */
   set(service: string, addresses: readonly Layer2Address[]): void {
-    this.#written?.set(service, wantedStatus(service, this.#node, addresses));
+    this.#written?.set(service, wantedStatus(service, this.#node, addresses, this.#isSplit?.(service)));
   }
 
   /** The last announcer of the Service, as all speakers see it; undefined if no object names it. */
@@ -82,6 +88,8 @@ export class L2Statuses {
   }
 }
 
+const allAddresses = { [announcedAddressesAnnotation]: null };
+
 /**
  * The existing object stays while this node starts to announce, or while another takes over. So the other speakers
  * always know the last announcer.
@@ -90,6 +98,7 @@ export function wantedStatus(
   service: string,
   node: string,
   addresses: readonly Layer2Address[],
+  isSplit = false,
 ): WantedObject | "keep" | undefined {
   const announced = addresses.filter(({ state }) => state === "announced");
   if (announced.length > 0) {
@@ -98,7 +107,14 @@ export function wantedStatus(
     const isLimited = announced.every(({ allowed }) => allowed.length > 0);
     const names = new Set(isLimited ? announced.flatMap(({ sentOn }) => sentOn.map(({ name }) => name)) : []);
     const interfaces = [...names].sort().map((name) => ({ name }));
-    return { status: { node, serviceName, serviceNamespace, ...(names.size > 0 && { interfaces }) } };
+    const status = { node, serviceName, serviceNamespace, ...(names.size > 0 && { interfaces }) };
+    if (!isSplit) return { status, annotations: allAddresses };
+    const own = announced.map(({ address }) => address).sort();
+    return {
+      status,
+      annotations: { [announcedAddressesAnnotation]: own.join() },
+      replaces: (other) => announcedAddresses(other)?.some((address) => own.includes(address)) ?? true,
+    };
   }
   const isChanging = addresses.some(
     ({ state, to }) => state !== "blocked" && (state !== "withdrawn" || to !== undefined),

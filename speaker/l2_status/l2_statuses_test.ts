@@ -144,7 +144,7 @@ describe("wantedStatus()", () => {
   ])("%s", (_, addresses, expected) => {
     const wanted = wantedStatus("shop/web", "a", addresses);
     const names = { node: "a", serviceNamespace: "shop", serviceName: "web" };
-    expect(wanted).toEqual(
+    expect(typeof wanted === "object" ? { status: wanted.status } : wanted).toEqual(
       typeof expected === "object" ? { status: { ...names, ...expected } } : (expected as never),
     );
   });

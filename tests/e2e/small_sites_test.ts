@@ -105,7 +105,9 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     );
     expect(await eventOf("web", "LoadBalancerFailed")).toContain("spec.externalIPs of default/gateway");
     expect(await addressesOf("web")).toBe("192.168.1.240");
-    expect(await explain("gateway")).toContain("192.168.1.241 in spec.externalIPs is announced");
+    await until("explain names the announcer", async () =>
+      /announced by node.*192.168.1.241 in spec.externalIPs is announced/.test(await explain("gateway")),
+    );
   });
 
   test("an IPv6 address follows the prefix of the nodes, and the old one is answered for the grace period", async () => {
@@ -155,11 +157,17 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
   test("three addresses are on three nodes, and a dead node takes only its own away", async () => {
     const addresses = ["192.168.1.242", "192.168.1.243", "192.168.1.244"];
     const answerers = () => Promise.all(addresses.map((address) => lan.answerer(address)));
+    await apply(service("three", { "address-pool": "lan" }));
+    await serves("192.168.1.242");
     await apply(service("three", { "address-pool": "lan", addresses: "3" }));
     await has("three", addresses.join(" "));
     const before = await until("each node answers one", async () => {
       const found = await answerers();
       return found.toSorted().join() === nodes.join() && found;
+    });
+    await until("explain says the same", async () => {
+      const text = await explain("three");
+      return addresses.every((address, at) => text.includes(`node ${before[at]} announces ${address};`));
     });
     await cluster.sandbox("kill", "speaker", "node2");
     const expected = before.map((node) => (node === "node2" ? expect.stringMatching(/node[13]/) : node));

@@ -5,7 +5,7 @@ import type { Stage } from "./stage.ts";
 const limitMs = 6 * 60_000;
 /** Tests that measure times on a network, such as a failover's, would disturb each other in parallel. */
 const timed =
-  /^tests\/(e2e\/(?!configuration|console|first_boot|prometheus|rights|troubleshooting)|integration\/(agent|bfd|gossip|l2|ring|two_controllers)_)/;
+  /^tests\/(e2e\/(?!configuration|console|first_boot|prometheus|rights|troubleshooting)|released\/rolling|integration\/(agent|bfd|gossip|l2|ring|two_controllers)_)/;
 
 /** The parts of `bun run check`, then every other test, a file each, end-to-end last. */
 export function allStages(): Stage[] {

@@ -22,7 +22,9 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
     annotations,
   });
   const others = pools.filter((pool) => pool !== service.pool);
-  const held = addresses.join(",");
+  // Only the first address of each family can be requested.
+  const families = Map.groupBy(addresses, (address) => address.includes(":"));
+  const held = [...families.values()].map(([first]) => first).join(",");
   return (
     <section aria-labelledby="actions-title">
       <h2 id="actions-title">{t("actions.title")}</h2>
