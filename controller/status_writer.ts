@@ -15,6 +15,7 @@ import {
   resources,
   type VersionedService,
 } from "#k8s/mod.ts";
+import { Releases } from "./releases.ts";
 
 interface Parts {
   client: KubeClient;
@@ -45,9 +46,11 @@ export class StatusWriter {
   readonly #failures = new Map<string, { count: number; cancel: () => void }>();
   /** resourceVersion of our last write until the watch delivers it: older copies must not be the base of a write. */
   readonly #written = new Map<string, string>();
+  readonly #releases: Releases;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#releases = new Releases(parts);
   }
 
   /** Services with a write that is due, under way or waiting for a retry. */
@@ -61,6 +64,7 @@ export class StatusWriter {
   }
 
   enqueue(service: string): void {
+    this.#releases.claim(service, this.#parts.services.get(service)?.ingress ?? []);
     if (this.#busy.has(service)) {
       this.#again.add(service);
       return;
@@ -92,7 +96,9 @@ export class StatusWriter {
   }
 
   async #write(service: string): Promise<void> {
-    const { services, decision: decide, client, log } = this.#parts;
+    const { services, decision: decide } = this.#parts;
+    // Lets the other decisions of this turn be queued: one of them may release the address.
+    await Promise.resolve();
     const decision = decide(service);
     const seen = services.get(service);
     if (!decision?.needsWrite || !seen) return this.#settle(service);
@@ -100,7 +106,19 @@ export class StatusWriter {
     // The watch delivers our own write, and queues the Service again if more is needed.
     if (written !== undefined && isOlderVersion(seen.resourceVersion, written)) return this.#settle(service);
     this.#written.delete(service);
+    if (!this.#releases.mustWait(decision, seen)) return this.#patch(decision, seen);
+    // Two Services that swap their addresses would wait for each other, so after one pause it releases its own.
+    const kept = seen.ingress.filter((address) => decision.addresses.includes(address));
+    if (this.#failures.has(service) && kept.length < seen.ingress.length)
+      await this.#patch({ ...decision, addresses: kept }, seen);
+    this.#retry(service, (count) => backoffMs(count, 1));
+  }
+
+  async #patch(decision: Decision, seen: VersionedService): Promise<void> {
+    const { services, client, log } = this.#parts;
+    const { service } = decision;
     const { namespace, name } = seen;
+    this.#releases.claim(service, decision.addresses);
     try {
       const answer = await client.patch(
         resources.services,
@@ -137,8 +155,14 @@ export class StatusWriter {
       log.warn("cannot update service", { service, attempt: count, error: String(error) });
     }
     const retryAfterMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0;
-    const delayMs = Math.max(backoffMs(count, clock.random()), retryAfterMs);
-    const cancel = clock.after(delayMs, () => {
+    this.#retry(service, () => Math.max(backoffMs(count, clock.random()), retryAfterMs));
+  }
+
+  #retry(service: string, delayMs: (count: number) => number): void {
+    const before = this.#failures.get(service);
+    before?.cancel();
+    const count = (before?.count ?? 0) + 1;
+    const cancel = this.#parts.clock.after(delayMs(count), () => {
       this.#due.add(service);
       this.#pump();
     });

@@ -32,6 +32,56 @@ function start(options: { needsWrite?: boolean; addresses?: string[]; pool?: str
   return { client, clock, log, abort, seen, decided, writer, add, failures: () => failed };
 }
 
+describe("an address that moves to another Service", () => {
+  const [first, second] = ["192.0.2.1", "192.0.2.2"];
+
+  function startMoves() {
+    const started = start();
+    const decide = (name: string, version: string, ingress: string[], addresses: string[]) => {
+      const service = started.add(name, version, { ingress });
+      const needsWrite = ingress.join() !== addresses.join();
+      started.decided.set(service, { service, addresses, pool: "pool", needsWrite, events: [], trace: [] });
+      if (needsWrite) started.writer.enqueue(service);
+    };
+    const writtenAfter = async (ms: number) => {
+      await started.clock.advance(ms);
+      return started.client.patched
+        .splice(0)
+        .map(({ name, body }) => `${name} ${/192[.\d]+/.exec(JSON.stringify(body)) ?? "none"}`);
+    };
+    return { decide, writtenAfter };
+  }
+
+  test("is written only when the watch shows its release", async () => {
+    const { decide, writtenAfter } = startMoves();
+    decide("next", "1", [], [first]);
+    decide("last", "1", [first], [second]);
+    expect(await writtenAfter(60_000)).toEqual([`last ${second}`]);
+    decide("last", "9000", [second], [second]);
+    expect(await writtenAfter(8_000)).toEqual([`next ${first}`]);
+  });
+
+  test("waits 30 s for a write to the last Service that the watch has not shown", async () => {
+    const { decide, writtenAfter } = startMoves();
+    decide("last", "1", [], [first]);
+    expect(await writtenAfter(0)).toEqual([`last ${first}`]);
+    decide("last", "1", [], []);
+    decide("next", "1", [], [first]);
+    expect(await writtenAfter(29_000)).toEqual([]);
+    expect(await writtenAfter(9_000)).toEqual([`next ${first}`]);
+  });
+
+  test("is released first when two Services swap", async () => {
+    const { decide, writtenAfter } = startMoves();
+    decide("a", "1", [first], [second]);
+    decide("b", "1", [second], [first]);
+    expect(await writtenAfter(200)).toEqual(["a none", "b none"]);
+    decide("a", "9000", [], [second]);
+    decide("b", "9001", [], [first]);
+    expect(await writtenAfter(0)).toEqual([`a ${second}`, `b ${first}`]);
+  });
+});
+
 describe("StatusWriter", () => {
   test("writes addresses and annotation with one patch, based on the version that the decision used", async () => {
     const { client, writer, add } = start();
@@ -133,7 +183,7 @@ describe("StatusWriter", () => {
       underWay++;
       return gate.promise;
     };
-    for (let n = 0; n < 20; n++) writer.enqueue(add(`web-${n}`));
+    for (let n = 0; n < 20; n++) writer.enqueue(add(`web-${n}`, "7", { ingress: ["192.0.2.1"] }));
     await settle();
     expect(underWay).toBe(8);
     const first = decided.get("default/web-0");

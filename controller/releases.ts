@@ -1,0 +1,71 @@
+import type { Decision } from "#core/service/mod.ts";
+import type { Clock, Informer, VersionedService } from "#k8s/mod.ts";
+
+interface Parts {
+  services: Pick<Informer<VersionedService>, "get">;
+  decision(service: string): Decision | undefined;
+  clock: Pick<Clock, "steady">;
+}
+
+/** A Service whose status has an address, or may get it by a write that is based on `resourceVersion`. */
+interface Claim {
+  readonly service: string;
+  readonly resourceVersion: string;
+  readonly untilMs: number;
+}
+
+/** A write that the watch has not shown after this time counts as failed. */
+const unconfirmedMaxMs = 30_000;
+
+/**
+ * An address is free as soon as that is decided, but it stays in the status of its last Service until a write removes
+ * it. Written to the next Service before that, it would lead to both.
+ */
+export class Releases {
+  readonly #parts: Parts;
+  /** By address. */
+  readonly #claims = new Map<string, Claim[]>();
+  #sweepAtMs = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** The Service's status has these addresses, or they are being written to it. */
+  claim(service: string, addresses: readonly string[]): void {
+    const { services, clock } = this.#parts;
+    const now = clock.steady();
+    const { resourceVersion = "" } = services.get(service) ?? {};
+    const claim = { service, resourceVersion, untilMs: now + unconfirmedMaxMs };
+    for (const address of addresses) {
+      const others = this.#claims.get(address)?.filter((each) => each.service !== service) ?? [];
+      this.#claims.set(address, [...others, claim]);
+    }
+    if (now >= this.#sweepAtMs) this.#sweep(now);
+  }
+
+  /** Whether another Service has to release an address before this one can get it. */
+  mustWait({ addresses }: Decision, { ingress }: VersionedService): boolean {
+    return addresses.some(
+      (address) =>
+        !ingress.includes(address) && this.#claims.get(address)?.some((claim) => this.#isDue(address, claim)),
+    );
+  }
+
+  #isDue(address: string, { service, resourceVersion, untilMs }: Claim): boolean {
+    const { services, decision, clock } = this.#parts;
+    const [seen, decided] = [services.get(service), decision(service)];
+    if (!seen || !decided || decided.addresses.includes(address)) return false;
+    if (seen.ingress.includes(address)) return decided.needsWrite;
+    return seen.resourceVersion === resourceVersion && clock.steady() < untilMs;
+  }
+
+  #sweep(now: number): void {
+    this.#sweepAtMs = now + unconfirmedMaxMs;
+    for (const [address, claims] of this.#claims) {
+      const kept = claims.filter((claim) => now < claim.untilMs || this.#isDue(address, claim));
+      if (kept.length > 0) this.#claims.set(address, kept);
+      else this.#claims.delete(address);
+    }
+  }
+}
