@@ -15,7 +15,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock } from "#k8s/mod.ts";
-import type { DataPlane, InterfaceState, Report } from "./data_plane/mod.ts";
+import type { DataPlane, InterfaceState, Report, StandbyAddress } from "./data_plane/mod.ts";
 import type { SpeakerEvents } from "./events.ts";
 import type { L2Statuses } from "./l2_status/mod.ts";
 import type { Members } from "./members.ts";
@@ -51,7 +51,9 @@ export interface AnnouncementParts {
 export class AnnouncementDriver {
   readonly #parts: AnnouncementParts;
   /** Addresses for which this node is the backup, as last sent to the data plane. */
-  #standby: ReadonlyMap<string, Layer2Entry> = new Map();
+  #standby: readonly Layer2Entry[] = [];
+  /** Built at the first takeover, because the list changes with many new Services. */
+  #standbyByAddress: ReadonlyMap<string, Layer2Entry> | undefined;
   /** Failures of other speakers: those reported, and those that the election has taken into account. */
   #lossesReported = 0;
   #lossesDecided = 0;
@@ -104,10 +106,11 @@ export class AnnouncementDriver {
 
   /** Sets the addresses for which this node is the backup. */
   setStandby(entries: Iterable<Layer2Entry>): void {
-    this.#standby = new Map([...entries].map((entry) => [entry.address, entry]));
-    const addresses = [...this.#standby.values()].flatMap(({ address, interfaces, winner }) =>
-      winner === undefined ? [] : [{ address, interfaces: [...interfaces], behind: winner }],
-    );
+    this.#standby = [...entries];
+    this.#standbyByAddress = undefined;
+    const addresses: StandbyAddress[] = [];
+    for (const { address, interfaces, winner } of this.#standby)
+      if (winner !== undefined) addresses.push({ address, interfaces: interfaces.slice(), behind: winner });
     this.#parts.dataPlane?.standby(addresses);
   }
 
@@ -142,7 +145,8 @@ export class AnnouncementDriver {
   }
 
   taken({ address, loss }: ReportOf<"taken">): void {
-    const { services = [], interfaces: allowed = [] } = this.#standby.get(address) ?? {};
+    this.#standbyByAddress ??= new Map(this.#standby.map((entry) => [entry.address, entry]));
+    const { services = [], interfaces: allowed = [] } = this.#standbyByAddress.get(address) ?? {};
     this.#event(address, { type: "taken", services, allowed, loss });
   }
 
@@ -150,8 +154,9 @@ export class AnnouncementDriver {
     this.#event(address, { type: "sent", on: interfaces, at });
   }
 
+  /** The handover may have got another target while the report was under way; no second report would follow. */
   released({ address, to }: ReportOf<"released">): void {
-    this.#event(address, { type: "released", to });
+    this.#event(address, { type: "released", to: this.#parts.record.layer2.get(address)?.to ?? to });
   }
 
   conflict({ address, mac, ownMac, interface: on, phase, at }: ReportOf<"conflict">): void {

@@ -35,7 +35,7 @@ export function electionEvent(change: Layer2Change, circumstances: Circumstances
     return { type: "elected", services, allowed, isProbed, ...(arrival && { arrival }) };
   }
   if (!is) return undefined;
-  // The election names the next announcer once, to the node that gives the address up.
+  // The election names the next announcer only for a while after this node gave the address up.
   const to = after?.blocked ? undefined : (after?.winner ?? (after && is.to));
   return {
     type: "deposed",

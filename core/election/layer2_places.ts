@@ -26,6 +26,8 @@ import type {
 } from "./types.ts";
 
 const backupsMax = 32;
+/** A handover takes 10 s at most, and starts again when the announcer changes. */
+const followedMs = 30_000;
 const noFacts: GroupFacts = {};
 const noSpread: ReadonlyMap<string, SpreadPlace> = new Map();
 /** Most entries have none, and share this list. */
@@ -58,6 +60,8 @@ export class Layer2Places {
   readonly #incumbents = new Map<string, string>();
   /** Addresses that this node has announced, kept as long as a Service uses them. */
   readonly #known = new Set<string>();
+  /** When this node lost an address, epoch ms. It follows the announcer for a while, to hand over to the right one. */
+  readonly #givenUpAtMs = new Map<string, number>();
   /** By {@link Election.adsKey}. */
   readonly #eligible = new Map<string, EligibleNodes>();
   readonly #deadlines = new NodeDeadlines();
@@ -158,6 +162,11 @@ export class Layer2Places {
       if (name === this.#options.node) isEverything = true;
       else for (const service of this.#touchedBy(name)) touched.add(service);
     }
+    for (const [address, atMs] of this.#givenUpAtMs) {
+      if (nowMs - atMs > followedMs) this.#givenUpAtMs.delete(address);
+      else if (this.#changed.size === 0) break;
+      else for (const service of this.#options.groups.holdersOf(address)) touched.add(service);
+    }
     return { isEverything, touched };
   }
 
@@ -255,6 +264,8 @@ export class Layer2Places {
     const changes: Layer2Change[] = [];
     for (const address of group.addresses) {
       const before = this.#entries.get(address);
+      if (place.is === "first") this.#givenUpAtMs.delete(address);
+      else if (before?.place === "first") this.#givenUpAtMs.set(address, this.#snapshot.nowMs);
       const after = this.#entryOf(address, { group, election }, place, before);
       if (before && sameEntry(before, after)) continue;
       this.#entries.set(address, after);
@@ -284,13 +295,14 @@ export class Layer2Places {
     place: Place,
     before: Layer2Entry | undefined,
   ): Layer2Entry {
-    const { node } = this.#options;
-    const common = { address, services: group.services, place: place.is, hashed: group.firstAddress };
+    const { node, groups } = this.#options;
+    const services = group.services.length === 1 ? group.services : [...groups.holdersOf(address)].sort();
+    const common = { address, services, place: place.is, hashed: group.firstAddress };
     if (!(election instanceof Election))
       return { ...common, interfaces: noInterfaces, blocked: election, barrier: election };
     if (place.is === "later" || place.is === "none") {
       // The announcer matters only to the node that announced before, and to one that waits to do so.
-      const isNeeded = before?.place === "first" || group.services.some(this.#options.isUnproven);
+      const isNeeded = this.#givenUpAtMs.has(address) || group.services.some(this.#options.isUnproven);
       const winner = isNeeded
         ? winnerOf(election, this.#nodesOf(election), this.#snapshot, place.is === "none" ? node : undefined)
         : undefined;
@@ -410,13 +422,12 @@ function partsOf(
   }));
 }
 
-/** A change of the announcer makes no difference if this node neither announces nor is the backup. */
+/** A change of the announcer makes no difference if this node does not need to know it. */
 function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
-  const isNear = b.place === "first" || b.place === "second";
   const isSameText = (one: string, other: string) => one === other;
   return (
     a.place === b.place &&
-    (!isNear || a.winner === b.winner) &&
+    (b.winner === undefined || a.winner === b.winner) &&
     a.hashed === b.hashed &&
     a.blocked?.code === b.blocked?.code &&
     a.barrier?.code === b.barrier?.code &&
