@@ -11,6 +11,8 @@ interface Reported {
   awaitedSince?: number;
   /** Its failures including the last one, which it learns of only when it is back. */
   flaps?: number;
+  /** As it reported before its last failure. */
+  stableSince?: number | undefined;
 }
 
 export interface SpeakerStanding {
@@ -41,9 +43,11 @@ export class ReportedFacts {
   receive(node: string, bytes: Uint8Array): boolean | SpeakerFactsFault {
     const facts = decodeSpeakerFacts(bytes);
     if (typeof facts === "string") return facts;
-    const { awaitedSince, flaps = 0, ...before } = this.#reported.get(node) ?? {};
-    const isAwaited = awaitedSince !== undefined && facts.flaps < flaps;
-    this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps } : { facts });
+    const { awaitedSince, flaps = 0, stableSince, ...before } = this.#reported.get(node) ?? {};
+    // Its own count may be lower than expected here, when earlier failures have expired.
+    const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);
+    const isAwaited = awaitedSince !== undefined && facts.flaps < flaps && !isCounted;
+    this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps, stableSince } : { facts });
     return awaitedSince !== undefined || !sameFacts(before.facts, facts);
   }
 
@@ -60,7 +64,10 @@ export class ReportedFacts {
     if (!isAlive) {
       // Its facts are no longer valid when it is back, until it sends them again.
       if (node !== this.#node) known.awaitedSince = Number.POSITIVE_INFINITY;
-      if (hasFailed && known.facts) known.flaps ??= known.facts.flaps + 1;
+      if (hasFailed && known.facts) {
+        known.flaps ??= known.facts.flaps + 1;
+        known.stableSince ??= known.facts.stableSince;
+      }
       return known.facts;
     }
     if (node === this.#node) return known.facts;

@@ -59,6 +59,16 @@ describe("ReportedFacts", () => {
     expect(reported.of("node2", alive, 200_002)).toEqual(facts(3));
   });
 
+  test("a lower count of failures is accepted once it includes the last one", () => {
+    const reported = ring();
+    reported.receive("node2", bytes(2));
+    reported.of("node2", { ...dead, hasFailed: true }, 1_000);
+    reported.receive("node2", encodeSpeakerFacts({ ...facts(0), stableSince: 200 }));
+    expect(reported.of("node2", alive, 200_000)?.flaps).toBe(3);
+    reported.receive("node2", encodeSpeakerFacts({ ...facts(1), stableSince: 200 }));
+    expect(reported.of("node2", alive, 200_001)?.flaps).toBe(1);
+  });
+
   test("if a returning speaker has no new facts, its last ones are valid again", () => {
     const reported = ring();
     reported.receive("node2", bytes(1));

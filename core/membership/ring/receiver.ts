@@ -13,6 +13,7 @@ const greeted: ReadonlySet<RingMessage["kind"]> = new Set(["beat", "probe", "dat
 export class Receiver {
   readonly #parts: RingParts;
   readonly #losses: Losses;
+  #welcomedIncarnation: number | undefined;
   count = 0;
 
   constructor(parts: RingParts, losses: Losses) {
@@ -146,6 +147,14 @@ export class Receiver {
       sync.pump(now);
     },
     "ask-facts": (from, message) => this.#parts.sync.answerFacts(from, message),
-    welcome: (_, { flaps }, now) => this.#losses.reported(flaps, now),
+    welcome: (_, { flaps }, now) => this.#welcomed(flaps, now),
   };
+
+  /** Each return has its own incarnation, and counts even if the watchers restarted and forgot the earlier ones. */
+  #welcomed(flaps: number, now: number): void {
+    const { incarnation } = this.#parts.self;
+    const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;
+    this.#welcomedIncarnation = incarnation;
+    this.#losses.reported(isNew ? Math.max(flaps, this.#losses.count + 1) : flaps, now);
+  }
 }
