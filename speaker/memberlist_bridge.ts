@@ -28,8 +28,12 @@ export class MemberlistBridge {
     });
   }
 
-  /** Joins the speakers that are not members yet; called whenever their Pods change. */
+  /**
+   * Joins the speakers that are not members yet; called whenever their Pods change. It listens only from the first call
+   * on: others elect a member, so it must not be one while it still waits for the API server.
+   */
   follow(): void {
+    void this.#gossip.start();
     this.#gossip.setSeeds(this.#members.list().map(({ address }) => address));
   }
 
@@ -72,7 +76,5 @@ export async function openMemberlist(
     log,
     ...(secret ? { secret } : {}),
   });
-  const layer = new MemberlistBridge(gossip, members, changed);
-  await gossip.start();
-  return layer;
+  return new MemberlistBridge(gossip, members, changed);
 }
