@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { lanSettings } from "#core/membership/memberlist/mod.ts";
-import { chance } from "./memberlist/chance.ts";
 import { SimulatedRing } from "./memberlist/ring.ts";
+import { randomFrom } from "./random.ts";
 
 /**
  * A seed gives a whole history: the number of members, the quality of the network, the events.
@@ -17,7 +17,7 @@ function each(name: string, share: number, run: (seed: number, random: () => num
     const count = Math.max(1, Math.round(seeds * share));
     for (const seed of [...Array.from({ length: count }, (_, index) => index + 1), ...onceBroken]) {
       try {
-        run(seed, chance(seed));
+        run(seed, randomFrom(seed));
       } catch (error) {
         throw new Error(`seed ${seed}`, { cause: error });
       }

@@ -53,8 +53,8 @@ test("story 21: an hour of endpoint churn without a real change writes nothing a
  * appears and disappears. The candidates stay the same.
  */
 async function rewrite(name: string, time: number): Promise<void> {
-  const { endpoints: always } = sliceOf(name, "node1", true);
-  const { endpoints: sometimes } = sliceOf(name, "node2", time % 2 === 1);
+  const { endpoints: always } = sliceOf(name, ["node1"], true);
+  const { endpoints: sometimes } = sliceOf(name, ["node2"], time % 2 === 1);
   const endpoints = [...(always as unknown[]), ...(sometimes as unknown[])];
   const metadata = { annotations: { "example.com/reconciled-at": String(time) } };
   const target = { name, namespace: "default" };

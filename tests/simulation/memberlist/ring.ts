@@ -11,8 +11,8 @@ import {
   Wire,
   WireFault,
 } from "#core/membership/memberlist/mod.ts";
-import { Agenda } from "./agenda.ts";
-import { chance } from "./chance.ts";
+import { Agenda } from "../agenda.ts";
+import { randomFrom } from "../random.ts";
 
 export interface RingOptions {
   members: number;
@@ -53,7 +53,7 @@ export class SimulatedRing {
   readonly members: SimulatedMember[];
   readonly traffic: Traffic = { datagrams: 0, datagramBytes: 0, streams: 0, streamBytes: 0 };
   readonly #options: RingOptions;
-  readonly #agenda = new Agenda();
+  readonly #agenda = new Agenda<() => void>();
   readonly #random: () => number;
   readonly #byAddress = new Map<string, SimulatedMember>();
   /** Called for every change of every member's view, as it happens. */
@@ -66,7 +66,7 @@ export class SimulatedRing {
 
   constructor(options: RingOptions) {
     this.#options = options;
-    this.#random = chance(options.seed);
+    this.#random = randomFrom(options.seed);
     this.loss = options.loss;
     this.members = Array.from({ length: options.members }, (_, at) => this.#newMember(at));
     if (options.isJoined ?? true) {
@@ -107,10 +107,10 @@ export class SimulatedRing {
   runUntil(isDone: () => boolean, until: number): boolean {
     for (;;) {
       if (isDone()) return true;
-      const next = this.#agenda.take(until);
-      if (!next) return isDone();
-      this.now = next.at;
-      next.run();
+      const at = this.#agenda.nextAt();
+      if (at > until) return isDone();
+      this.now = at;
+      this.#agenda.take()?.();
     }
   }
 

@@ -1,8 +1,8 @@
-import { parseAllDocuments } from "yaml";
 import type { ApiServer } from "#api_server/mod.ts";
-import type { Connection, ConnectOptions, KubeObject, ResourceType } from "#k8s/mod.ts";
+import type { Connection, ConnectOptions, KubeObject } from "#k8s/mod.ts";
 import { KubeError } from "#k8s/mod.ts";
 import { RestClient } from "../../../k8s/client.ts";
+import { readManifest, resourceOf } from "../objects.ts";
 
 export interface Right {
   readonly part: "controller" | "speaker";
@@ -21,18 +21,6 @@ interface Rule {
 
 type Role = KubeObject & { rules: Rule[] };
 
-const rbacFile = new URL("../../../k8s/manifests/base/rbac.yaml", import.meta.url);
-const group = "rbac.authorization.k8s.io";
-const kinds: Readonly<Record<string, ResourceType>> = {
-  ClusterRole: { group, version: "v1", plural: "clusterroles", kind: "ClusterRole", namespaced: false },
-  Role: { group, version: "v1", plural: "roles", kind: "Role", namespaced: true },
-  ClusterRoleBinding: {
-    ...{ group, version: "v1", plural: "clusterrolebindings" },
-    ...{ kind: "ClusterRoleBinding", namespaced: false },
-  },
-  RoleBinding: { group, version: "v1", plural: "rolebindings", kind: "RoleBinding", namespaced: true },
-};
-
 /**
  * Controller and speaker as the ServiceAccounts of k8s/manifests/base/rbac.yaml, whose rights can be removed
  * and restored.
@@ -47,11 +35,8 @@ export class Accounts {
 
   static async create(api: ApiServer): Promise<Accounts> {
     const accounts = new Accounts(api);
-    for (const document of parseAllDocuments(await Bun.file(rbacFile).text())) {
-      const object = document.toJS() as KubeObject;
-      const kind = kinds[object.kind ?? ""];
-      if (!kind) continue;
-      await api.client.create(kind, object);
+    for (const object of readManifest("manifests/base/rbac.yaml")) {
+      await api.client.create(resourceOf(object), object);
       if ("rules" in object) accounts.#roles.set(`${object.kind}/${object.metadata.name}`, object as Role);
     }
     for (const part of ["controller", "speaker"]) {
@@ -92,10 +77,8 @@ export class Accounts {
     return () => this.#write(known, known.rules);
   }
 
-  async #write({ kind = "", metadata: { name, namespace } }: Role, rules: Rule[]): Promise<void> {
-    const resource = kinds[kind];
-    if (!resource) throw new Error(`There is no kind ${kind}`);
-    await this.api.client.patch(resource, { name, ...(namespace && { namespace }) }, "merge", { rules });
+  async #write(role: Role, rules: Rule[]): Promise<void> {
+    await this.api.client.patch(resourceOf(role), role.metadata, "merge", { rules });
   }
 
   /** Every watch breaks; the next one of the given resource has expired, so that it is listed again. */

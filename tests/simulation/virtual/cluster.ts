@@ -3,19 +3,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ApiServer, createApiServer } from "#api_server/mod.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
-import type { Connection, ConnectOptions, KubeClient, KubeError, KubeObject } from "#k8s/mod.ts";
+import type { Connection, ConnectOptions, KubeClient, KubeError } from "#k8s/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { ManualClock, settle } from "#k8s/testing/mod.ts";
 import type { AttentionItem, Overview } from "#server/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
 import { installDefinitions } from "../../integration/controller_support.ts";
+import { configObject, ownNamespace, sliceOf } from "../objects.ts";
 import { randomFrom } from "../random.ts";
 import type { Accounts } from "./accounts.ts";
 import { CountingClient, type Write } from "./counting_client.ts";
 import { SilentDataPlane } from "./silent_data_plane.ts";
 
 const token = "virtual-cluster-token";
-export const ownNamespace = "metallb-system";
 const level = (process.env.MLBT_LOG as "debug" | undefined) ?? "none";
 
 /** Random numbers that differ between calls and are the same in every run. */
@@ -73,23 +73,18 @@ export class VirtualCluster {
       await this.client.create(resources.nodes, { apiVersion: "v1", kind: "Node", metadata: { name } });
   }
 
-  config(kind: string, name: string, spec: object): KubeObject {
-    const version = kind === "BGPPeer" ? "v1beta2" : "v1beta1";
-    return { apiVersion: `metallb.io/${version}`, kind, metadata: { name, namespace: ownNamespace }, spec };
-  }
-
   async pool(name: string, ...addresses: string[]): Promise<void> {
-    await this.client.create(resources.ipAddressPools, this.config("IPAddressPool", name, { addresses }));
+    await this.client.create(resources.ipAddressPools, configObject("IPAddressPool", name, { addresses }));
   }
 
   async advertise(name = "l2"): Promise<void> {
-    await this.client.create(resources.l2Advertisements, this.config("L2Advertisement", name, {}));
+    await this.client.create(resources.l2Advertisements, configObject("L2Advertisement", name, {}));
   }
 
   /** A Service with one endpoint on the node. */
   async serve(name: string, spec: object = {}, node = "node1"): Promise<void> {
     const metadata = { name, namespace: "default" };
-    await this.client.create(resources.endpointSlices, sliceOf(name, node, true));
+    await this.client.create(resources.endpointSlices, sliceOf(name, [node], true));
     await this.client.create(resources.services, {
       apiVersion: "v1",
       kind: "Service",
@@ -100,7 +95,7 @@ export class VirtualCluster {
 
   /** Makes the Service's endpoint ready or not ready. */
   async endpoint(name: string, ready: boolean, node = "node1"): Promise<void> {
-    const { endpoints } = sliceOf(name, node, ready);
+    const { endpoints } = sliceOf(name, [node], ready);
     await this.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", { endpoints });
   }
 
@@ -226,19 +221,4 @@ export class VirtualCluster {
       podLog: async () => "",
     });
   }
-}
-
-export function sliceOf(service: string, node: string, ready: boolean): KubeObject {
-  return {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: {
-      name: service,
-      namespace: "default",
-      labels: { "kubernetes.io/service-name": service },
-    },
-    addressType: "IPv4",
-    endpoints: [{ addresses: ["10.1.0.1"], nodeName: node, conditions: { ready } }],
-    ports: [{ name: "", port: 80, protocol: "TCP" }],
-  };
 }

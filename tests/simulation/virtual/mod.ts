@@ -10,5 +10,7 @@
  * await cluster.pass(3_600);
  * ```
  */
+
+export { ownNamespace, sliceOf } from "../objects.ts";
 export { Accounts, type Right } from "./accounts.ts";
-export { ownNamespace, sliceOf, VirtualCluster } from "./cluster.ts";
+export { VirtualCluster } from "./cluster.ts";

@@ -1,0 +1,128 @@
+import type { SpeakerState } from "#server/ports.ts";
+import type { Fail } from "../os/scheduler.ts";
+import { adminToken } from "../world/api.ts";
+import type { World } from "../world/world.ts";
+import { Addresses } from "./addresses.ts";
+import { Announcers } from "./announcers.ts";
+import { difference } from "./difference.ts";
+import { checkGrowth } from "./growth.ts";
+import { watchLeader } from "./leader.ts";
+import { Metrics, Reports } from "./reports.ts";
+import { checkRoutes, watchSessions } from "./routes.ts";
+
+/** Status objects follow the network by this time. */
+const settleMs = 7_000;
+/** The data plane passes its counters on twice a second. */
+const countersMs = 600;
+/** A node is damped from its third failure on (docs/layer2.md). */
+const dampedFromFlaps = 3;
+
+/** All invariants. Those that must always hold watch the world from the start; {@link rest} checks the others. */
+export class Invariants {
+  readonly addresses: Addresses;
+  readonly announcers: Announcers;
+  readonly #reports: Reports;
+  #isAtRest = false;
+  /** When damping ends, addresses move without an action. */
+  #isDamping = false;
+
+  constructor(private readonly world: World) {
+    this.addresses = new Addresses(world);
+    this.announcers = new Announcers(world, this.addresses);
+    this.#reports = new Reports(world, this.addresses, this.announcers.client);
+    watchLeader(world);
+    watchSessions(world);
+    world.api.writeListeners.push(({ pod, method, path }) => {
+      const isMove =
+        this.#isDamping && pod.startsWith("speaker") && /\/(servicel2statuses|events)/.test(path);
+      if (!isMove && !path.includes("/leases/")) this.#stirred(`${pod} sent ${method} ${path}`);
+    });
+    for (const router of world.routers)
+      router.onUpdate = ({ name }) => this.#stirred(`${name} sent an UPDATE`);
+  }
+
+  /** Waits until the cluster is correct, and fails if that takes longer than the actions so far allow. */
+  async recover(): Promise<void> {
+    const { scheduler, disturbances } = this.world;
+    await Bun.sleep(disturbances.calmAtMs(["objects", "members"]) - scheduler.nowMs);
+    for (let isWrong = true; isWrong; ) {
+      await Bun.sleep(1_000);
+      isWrong = false;
+      const failAfter =
+        (graceMs: number): Fail =>
+        (invariant, message) => {
+          isWrong = true;
+          if (scheduler.nowMs > disturbances.calmAtMs() + graceMs) scheduler.fail(invariant, message);
+        };
+      this.#checkNetwork(failAfter(0));
+      if (!isWrong) await this.#reports.checkStatuses(failAfter(settleMs));
+    }
+    this.#checkFlaps();
+  }
+
+  /** Waits out the time that recovery may take, and then expects a correct cluster in which nothing happens. */
+  async rest(durationMs: number): Promise<void> {
+    const { world, announcers } = this;
+    const { scheduler, disturbances } = world;
+    await Bun.sleep(disturbances.calmAtMs() - scheduler.nowMs);
+    const isDamping = await this.#isAnyNodeDamped();
+    await Bun.sleep(settleMs);
+    this.#checkFlaps();
+    this.#isDamping = isDamping;
+    this.forgetPast();
+    this.#checkNetwork(scheduler.fail);
+    scheduler.trace("operator", "rests");
+    this.#isAtRest = true;
+    const offsets = await this.#checkReports();
+    await Bun.sleep(durationMs);
+    const wrong = difference(await this.#checkReports(), offsets);
+    if (wrong) scheduler.fail("true-reports", `the distance of counters from the client's count ${wrong}`);
+    if (!isDamping) announcers.checkMoves(0);
+    this.forgetPast();
+    this.#isAtRest = false;
+  }
+
+  /** Earlier actions excuse nothing from now on. */
+  forgetPast(): void {
+    this.addresses.forgetPast();
+    this.announcers.forgetPast();
+  }
+
+  #checkNetwork(fail: Fail): void {
+    this.addresses.checkRecovered(fail);
+    this.announcers.checkRecovered(fail);
+    checkRoutes(this.world, this.addresses, fail);
+  }
+
+  /** An address moves away from the node that failed, and back. */
+  #checkFlaps(): void {
+    if (this.announcers.failingNode && !this.#isDamping) this.announcers.checkMoves(2);
+  }
+
+  #stirred(what: string): void {
+    if (this.#isAtRest) this.world.scheduler.fail("quiet", `${what} at rest`);
+  }
+
+  /** Returns the counters' offsets. */
+  async #checkReports(): Promise<string[]> {
+    this.announcers.isPaused = true;
+    await Bun.sleep(countersMs);
+    const scraped = await Promise.all(this.world.pods.map(Metrics.scrape));
+    this.announcers.isPaused = false;
+    for (const metrics of scraped) checkGrowth(this.world, this.addresses, metrics);
+    if (this.#isDamping) return [];
+    this.#reports.checkGauges(scraped);
+    await this.#reports.checkStatuses(this.world.scheduler.fail);
+    return this.#reports.counterOffsets(scraped);
+  }
+
+  async #isAnyNodeDamped(): Promise<boolean> {
+    const headers = { Authorization: `Bearer ${adminToken}` };
+    for (const { component, url } of this.world.pods) {
+      if (component !== "speaker") continue;
+      const { facts } = (await (await fetch(`${url}/api/v1/state`, { headers })).json()) as SpeakerState;
+      if ((facts?.flaps ?? 0) >= dampedFromFlaps) return true;
+    }
+    return false;
+  }
+}

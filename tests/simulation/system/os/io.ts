@@ -1,0 +1,236 @@
+/** What the product gets in place of `#io/mod.ts`: the same, except for what calls the kernel. */
+import { constants } from "node:os";
+import type { LinkEvent } from "#core/l2/mod.ts";
+import { formatAddress, macToBytes } from "#core/net/mod.ts";
+import * as real from "#io/mod.ts";
+import { gatewayAddress, type UdpPacket } from "./lan.ts";
+import { type Like, Readable } from "./poll.ts";
+import { currentProcess } from "./process.ts";
+import { TcpSocket } from "./tcp.ts";
+
+export * from "#io/mod.ts";
+export { EventFd, PollSet } from "./poll.ts";
+
+const eth0 = 2;
+/** SKF_AD_PKTTYPE and SKF_AD_IFINDEX. */
+const ancillary = { unicast: { 4: 0, 8: eth0 }, broadcast: { 4: 1, 8: eth0 } };
+
+export const interfaceIndex: typeof real.interfaceIndex = () => eth0;
+export const muteSocket: typeof real.muteSocket = () => {};
+export const preferShortSlices = (): void => {};
+export const defaultGateways: typeof real.defaultGateways = () => [gatewayAddress];
+export const groupsOf: typeof real.groupsOf = () => new Set(currentProcess().host.groups.keys());
+
+export const createLogger: typeof real.createLogger = (options) => {
+  const { name, scheduler } = currentProcess();
+  const write = (line: string) => {
+    scheduler.trace(name, line.slice(line.indexOf('"msg":') + '"msg":'.length, -2));
+    // A stack in the log is an exception that the program caught only to stay alive.
+    if (line.includes("\\n    at ")) scheduler.fail("no-crash", `${name} logged ${line}`);
+  };
+  return real.createLogger({ ...options, write });
+};
+
+export class PacketSocket extends Readable<Uint8Array> implements Like<real.PacketSocket> {
+  constructor(
+    _name: string,
+    _index: number,
+    private readonly etherType: number,
+    private filter: Uint8Array,
+  ) {
+    super();
+    this.process.host.packetSockets.add(this.#arrive);
+  }
+
+  readonly #arrive = (frame: Uint8Array): void => {
+    if ((((frame[12] ?? 0) << 8) | (frame[13] ?? 0)) !== this.etherType) return;
+    const kind = (frame[0] ?? 0) & 1 ? "broadcast" : "unicast";
+    if (real.runBpf(this.filter, frame, ancillary[kind]) > 0) this.push(frame);
+  };
+
+  attach(filter: Uint8Array): void {
+    this.filter = filter;
+  }
+
+  receive(into: real.Region): number {
+    return copy(this.queue.shift(), into);
+  }
+
+  send(frame: real.Region, length: number): number {
+    const { host } = this.process;
+    host.lan.sendFrame(host, frame.bytes.slice(0, length));
+    return 0;
+  }
+
+  look(): ReturnType<real.PacketSocket["look"]> {
+    const filterSteps = this.filter.length / real.bpfInstructionBytes;
+    return { interfaceIndex: eth0, mac: macToBytes(this.process.host.mac), filterSteps };
+  }
+
+  override close(): void {
+    this.process.host.packetSockets.delete(this.#arrive);
+    super.close();
+  }
+}
+
+function copy(bytes: Uint8Array | undefined, into: real.Region): number {
+  if (bytes) into.bytes.set(bytes);
+  return bytes?.length ?? 0;
+}
+
+export class BoundUdp extends Readable<UdpPacket> {
+  constructor(readonly port: number) {
+    super();
+    this.process.host.udpPorts.set(port, (packet) => this.push(packet));
+  }
+
+  /** Filters of UDP sockets only matter in a flood. */
+  attach(): void {}
+
+  sendTo(payload: Uint8Array, address: string, port: number, ttl = 64): number {
+    const { host } = this.process;
+    host.lan.sendUdp({ payload, from: host, sourcePort: this.port, ttl }, address, port);
+    return 0;
+  }
+
+  override close(): void {
+    this.process.host.udpPorts.delete(this.port);
+    super.close();
+  }
+}
+
+export class UdpSocket extends BoundUdp implements Like<real.UdpSocket> {
+  constructor(_address: string, port: number) {
+    super(port);
+  }
+
+  receive(into: real.Region): number {
+    return copy(this.queue.shift()?.payload, into);
+  }
+
+  send(datagram: real.Region, length: number, { sockaddr: { bytes, view } }: real.UdpDestination): number {
+    const address = `${bytes[4]}.${bytes[5]}.${bytes[6]}.${bytes[7]}`;
+    return this.sendTo(datagram.bytes.slice(0, length), address, view.getUint16(2));
+  }
+}
+
+export class DatagramSocket extends BoundUdp implements Like<real.DatagramSocket> {
+  readonly #ttl: number;
+
+  constructor({ port, ttl }: real.DatagramOptions) {
+    super(typeof port === "number" ? port : port.first + Math.floor(port.random * (port.last - port.first)));
+    this.#ttl = ttl;
+  }
+
+  receive(): real.Datagram | undefined {
+    const packet = this.queue.shift();
+    if (!packet) return undefined;
+    return {
+      ...packet,
+      source: packet.from.octets,
+      destination: this.process.host.octets,
+      interfaceIndex: eth0,
+    };
+  }
+
+  send({ bytes }: real.Region, length: number, to: real.Endpoint): number {
+    return this.sendTo(bytes.slice(0, length), formatAddress(to.address), to.port, this.#ttl);
+  }
+}
+
+export class LinkMonitor extends Readable<LinkEvent> implements Like<real.LinkMonitor> {
+  #ipv6 = this.process.host.ipv6;
+
+  static open(): { monitor: LinkMonitor; events: LinkEvent[] } {
+    const monitor = new LinkMonitor();
+    monitor.process.host.linkMonitors.add(monitor.#changed);
+    return { monitor, events: monitor.list() };
+  }
+
+  readonly #changed = (): void => {
+    const { ipv6 } = this.process.host;
+    if (ipv6 !== this.#ipv6) this.push({ type: "address-gone", index: eth0, address: this.#ipv6 });
+    this.#ipv6 = ipv6;
+    for (const event of this.list()) this.push(event);
+  };
+
+  list(): LinkEvent[] {
+    const { mac, hasCarrier, address, ipv6, linkLocal } = this.process.host;
+    const link = {
+      index: eth0,
+      name: "eth0",
+      mac,
+      isUp: true,
+      hasCarrier,
+      canBroadcast: true,
+      isArpOff: false,
+    };
+    return [
+      { type: "link", link },
+      { type: "address", index: eth0, address, prefixLength: 16 },
+      { type: "address", index: eth0, address: ipv6, prefixLength: 64 },
+      { type: "address", index: eth0, address: linkLocal, prefixLength: 64 },
+    ];
+  }
+
+  read(): LinkEvent[] {
+    return this.queue.splice(0);
+  }
+
+  override close(): void {
+    this.process.host.linkMonitors.delete(this.#changed);
+    super.close();
+  }
+}
+
+export class Ipv6Groups extends Readable<never> implements Like<real.Ipv6Groups> {
+  readonly isPending = false;
+  readonly #users = this.process.host.groups;
+
+  add(group: Uint8Array): void {
+    this.#users.set(group.toHex(), (this.#users.get(group.toHex()) ?? 0) + 1);
+  }
+
+  drop(group: Uint8Array): void {
+    const users = (this.#users.get(group.toHex()) ?? 0) - 1;
+    if (users > 0) this.#users.set(group.toHex(), users);
+    else this.#users.delete(group.toHex());
+  }
+
+  joined(): IterableIterator<string> {
+    return this.#users.keys();
+  }
+
+  retry(): void {}
+  advance(): void {}
+
+  override close(): void {
+    this.#users.clear();
+    super.close();
+  }
+}
+
+export const dialTcp: typeof real.dialTcp = async ({ address, port, timeoutMs, signal }) => {
+  signal?.throwIfAborted();
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const fail = (errno: number) => reject(new real.SystemError(`connect to ${address}`, "connect", errno));
+  const abort = () => reject(signal?.reason);
+  const socket = TcpSocket.connect(address, port);
+  socket.onOpen = resolve;
+  socket.onEnd = () => fail(constants.errno.ECONNREFUSED);
+  const limit = setTimeout(() => fail(constants.errno.ETIMEDOUT), timeoutMs);
+  signal?.addEventListener("abort", abort);
+  try {
+    await promise;
+    return { fd: socket.fd, localAddress: currentProcess().host.address, localPort: 40_000 };
+  } catch (error) {
+    socket.close();
+    throw error;
+  } finally {
+    clearTimeout(limit);
+    signal?.removeEventListener("abort", abort);
+  }
+};
+
+export const tcpUnacknowledged: typeof real.tcpUnacknowledged = (fd) =>
+  (currentProcess().descriptors.get(fd) as TcpSocket | undefined)?.unacknowledged ?? 0;

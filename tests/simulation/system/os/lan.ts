@@ -1,0 +1,123 @@
+import { type Mac, macFromBytes } from "#core/net/mod.ts";
+import { Process, type Thread } from "./process.ts";
+import type { Scheduler } from "./scheduler.ts";
+import type { Listener } from "./tcp.ts";
+
+export const gatewayAddress = "192.168.0.1";
+
+export interface UdpPacket {
+  readonly payload: Uint8Array;
+  readonly from: Host;
+  readonly sourcePort: number;
+  readonly ttl: number;
+}
+
+export interface Noise {
+  /** Probabilities for each packet. */
+  readonly loss: number;
+  readonly duplication: number;
+  /** Each packet takes up to this much longer, so packets also overtake each other. */
+  readonly delayMs: number;
+}
+
+/** True if packets from one host to the other are dropped. */
+export type Cut = (from: Host, to: Host) => boolean;
+
+/** A machine with one interface, eth0, in 192.168.0.0/16 and fd00::/64. */
+export class Host {
+  readonly octets: Uint8Array;
+  readonly mac: Mac;
+  readonly linkLocal: string;
+  ipv6: string;
+  hasPower = true;
+  hasCarrier = true;
+  /** The number of processes that were started here. */
+  starts = 0;
+  readonly udpPorts = new Map<number, (packet: UdpPacket) => void>();
+  readonly tcpPorts = new Map<number, Listener>();
+  readonly packetSockets = new Set<(frame: Uint8Array) => void>();
+  /** IPv6 multicast groups as hexadecimal text, with the number of their users. */
+  readonly groups = new Map<string, number>();
+  readonly linkMonitors = new Set<() => void>();
+
+  constructor(
+    readonly lan: Lan,
+    readonly name: string,
+    readonly address: string,
+  ) {
+    this.octets = Uint8Array.from(address.split("."), Number);
+    this.mac = macFromBytes(Uint8Array.from([2, 0, ...this.octets]));
+    const suffix = lan.hosts.size + 1;
+    this.linkLocal = `fe80::${suffix}`;
+    this.ipv6 = `fd00::${suffix}`;
+    lan.hosts.set(address, this);
+  }
+
+  changeLink(changes: Partial<Pick<Host, "hasCarrier" | "ipv6">>): void {
+    Object.assign(this, changes);
+    for (const notify of this.linkMonitors) notify();
+  }
+
+  receiveFrame(frame: Uint8Array): void {
+    for (const receive of this.packetSockets) receive(frame);
+  }
+}
+
+/** One switch with all hosts. */
+export class Lan {
+  /** By IPv4 address. */
+  readonly hosts = new Map<string, Host>();
+  readonly cuts = new Set<Cut>();
+  readonly noises = new Set<Noise>();
+  /** Sees every ARP and NDP frame that a host sends. */
+  tap: (from: Host, frame: Uint8Array) => void = () => {};
+  /** Runs what goes on whatever a process does: packets under way, and the simulator's own work. */
+  readonly kernel: Thread;
+  readonly #random: () => number;
+
+  constructor(readonly scheduler: Scheduler) {
+    this.#random = scheduler.randomFor("lan");
+    this.kernel = new Process("simulator", new Host(this, "control-plane", "192.168.0.10")).main;
+  }
+
+  reaches(from: Host, to: Host): boolean {
+    if (!from.hasPower || !to.hasPower) return false;
+    if (from === to) return true;
+    for (const isCut of this.cuts) if (isCut(from, to)) return false;
+    return from.hasCarrier && to.hasCarrier;
+  }
+
+  /** The time that the next packet takes; undefined if it is lost. */
+  transitMs(from: Host, to: Host): number | undefined {
+    if (!this.reaches(from, to)) return undefined;
+    let transitMs = 0.1 + 0.2 * this.#random();
+    for (const { loss, delayMs } of this.noises) {
+      if (this.#random() < loss) return undefined;
+      transitMs += delayMs * this.#random();
+    }
+    return transitMs;
+  }
+
+  sendUdp(packet: UdpPacket, address: string, port: number): void {
+    const to = this.hosts.get(address);
+    if (to) this.#send(packet.from, to, () => to.udpPorts.get(port)?.(packet));
+  }
+
+  sendFrame(from: Host, frame: Uint8Array): void {
+    if (!from.hasCarrier) return;
+    this.tap(from, frame);
+    const isMulticast = ((frame[0] ?? 0) & 1) === 1;
+    // A host's MAC ends with its IPv4 address.
+    const receivers = isMulticast ? this.hosts.values() : [this.hosts.get(frame.subarray(2, 6).join("."))];
+    for (const to of receivers)
+      if (to && to !== from && to.packetSockets.size > 0) this.#send(from, to, () => to.receiveFrame(frame));
+  }
+
+  #send(from: Host, to: Host, arrive: () => void): void {
+    const transitMs = this.transitMs(from, to);
+    if (transitMs === undefined) return;
+    this.kernel.after(transitMs, arrive);
+    for (const { duplication } of this.noises)
+      if (this.#random() < duplication) this.kernel.after(2 * transitMs, arrive);
+  }
+}

@@ -1,0 +1,52 @@
+import type { Edit } from "./os/loader.ts";
+
+export interface PlantedFault extends Edit {
+  /** The invariant that has to find it. */
+  readonly breaks: string;
+  /** One of the seeds that do. After a change of scenario.ts, find another with `--seeds 600 --keep-going`. */
+  readonly seed: number;
+}
+
+/** Mistakes that `--plant` puts into the product while it is loaded, to show that the simulator finds them. */
+export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
+  /** After lost watch events the informer lists again, and takes the Services that it knew for deleted. */
+  "lost-watch-event": {
+    breaks: "one-owner",
+    seed: 98,
+    file: "k8s/informer.ts",
+    find: "this.#listedKeys?.add(keyOf(object));",
+    replace: `if (object.kind !== "Service" || !this.#entries.has(keyOf(object))) $&`,
+  },
+  /** A speaker that was found dead stays dead. */
+  "unhealed-partition": {
+    breaks: "one-announcer",
+    seed: 123,
+    file: "speaker/members.ts",
+    find: "this.#verdicts.set(node,",
+    replace: `if (this.#verdicts.get(node)?.state !== "dead") $&`,
+  },
+  /** A session ignores that the node's addresses changed. */
+  "stale-next-hop": {
+    breaks: "routes",
+    seed: 577,
+    file: "speaker/bgp/peer_session.ts",
+    find: /followAddresses\(.*\{/,
+    replace: "$& return;",
+  },
+  /** A standby waits for half of the Lease. */
+  "early-lease": {
+    breaks: "one-leader",
+    seed: 260,
+    file: "k8s/lease/election.ts",
+    find: "atMs + durationMs",
+    replace: "$& / 2",
+  },
+  /** A change of endpoints blocks the speaker's event loop for two seconds. */
+  "stalled-loop": {
+    breaks: "on-time",
+    seed: 298,
+    file: "speaker/decisions.ts",
+    find: "this.#election.setEndpoints(",
+    replace: `if (this.#phase === "running") Bun.sleepSync(2_000); $&`,
+  },
+};

@@ -1,0 +1,67 @@
+import { Invariants } from "./invariants/mod.ts";
+import { Lan } from "./os/lan.ts";
+import { type Failure, Scheduler } from "./os/scheduler.ts";
+import type { Action, Scenario } from "./scenario.ts";
+import { inject } from "./world/faults.ts";
+import { World } from "./world/world.ts";
+
+export interface Outcome {
+  readonly failure: Failure | undefined;
+  readonly steps: number;
+  readonly virtualMs: number;
+}
+
+/** Pods start at random within this time. */
+const startWithinMs = 2_000;
+
+/** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
+export function play(scenario: Scenario, trace?: (line: string) => void): Outcome {
+  const scheduler = new Scheduler(scenario.seed, trace);
+  const lan = new Lan(scheduler);
+  let isOver = false;
+  lan.kernel.after(0, async () => {
+    await direct(lan, scenario).catch((error) => scheduler.crash(error));
+    isOver = true;
+  });
+  while (!isOver && !scheduler.failure) scheduler.pass(100);
+  return { failure: scheduler.failure, steps: scheduler.step, virtualMs: scheduler.nowMs };
+}
+
+async function direct(lan: Lan, scenario: Scenario): Promise<void> {
+  const world = new World(lan, scenario);
+  await world.install();
+  const invariants = new Invariants(world);
+  for (const change of scenario.setup) await world.operator.apply(change);
+  invariants.addresses.changed();
+  world.disturbances.add(["objects", "members", "links"], 2 * startWithinMs);
+  await Promise.all(
+    world.pods.map((pod) =>
+      Bun.sleep(lan.scheduler.randomFor(pod.url)() * startWithinMs).then(() => pod.start()),
+    ),
+  );
+  await invariants.recover();
+  invariants.forgetPast();
+  for (const actions of scenario.episodes) {
+    const [first] = actions;
+    if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;
+    await Promise.all(actions.map((action) => act(world, invariants, action)));
+    await invariants.recover();
+    if (scenario.restMs > 0 || actions !== scenario.episodes.at(-1)) await invariants.rest(scenario.restMs);
+  }
+}
+
+async function act(world: World, { addresses, announcers }: Invariants, action: Action): Promise<void> {
+  const { scheduler, operator, disturbances } = world;
+  await Bun.sleep(action.atMs);
+  scheduler.trace("operator", JSON.stringify(action));
+  if ("fault" in action) {
+    if (action.fault === "crash" || action.fault === "replace" || action.fault === "reboot")
+      announcers.restarted.add(action.node);
+    await inject(world, action);
+    return scheduler.trace("operator", `ends ${JSON.stringify(action)}`);
+  }
+  if (!(await operator.apply(action))) return scheduler.trace("operator", "changed nothing");
+  addresses.changed();
+  announcers.areObjectsChanged = true;
+  disturbances.add(action.set === "peer" || action.set === "node" ? ["objects", "peers"] : ["objects"]);
+}

@@ -1,0 +1,24 @@
+# Restarted watchers had forgotten two failures of node3. The others took it for damped, and it did not.
+seed: 1
+nodes: 3
+controllers: 1
+restMs: 0
+setup:
+  - { set: pool, name: lan, to: { first: 1, last: 5 } }
+  - { set: l2, name: l2, to: { pools: [lan] } }
+  - { set: endpoints, name: web, to: { nodes: [node1] } }
+  - { set: service, name: web, to: { families: [IPv4], port: 80 } }
+  - { set: endpoints, name: dns, to: { nodes: [node1] } }
+  - { set: service, name: dns, to: { families: [IPv4], port: 80 } }
+  - { set: endpoints, name: mail, to: { nodes: [node1] } }
+  - { set: service, name: mail, to: { families: [IPv4], port: 80 } }
+  - { set: endpoints, name: git, to: { nodes: [node1] } }
+  - { set: service, name: git, to: { families: [IPv4], port: 80 } }
+  - { set: endpoints, name: db, to: { nodes: [node1] } }
+  - { set: service, name: db, to: { families: [IPv4], port: 80 } }
+episodes:
+  - - { atMs: 0, fault: freeze, node: node3, forMs: 1500 }
+    - { atMs: 3000, fault: freeze, node: node3, forMs: 1500 }
+    - { atMs: 6000, fault: replace, component: speaker, node: node1, forMs: 500 }
+    - { atMs: 10000, fault: replace, component: speaker, node: node2, forMs: 500 }
+    - { atMs: 15000, fault: partition, nodes: [node3], keepsUplinks: true, forMs: 3000 }

@@ -1,0 +1,231 @@
+import { Dice, randomFrom } from "../random.ts";
+import { apiFaultKinds } from "./world/api.ts";
+import { type Change, invalidObjects, poolStems, routers, type Settings } from "./world/changes.ts";
+import type { Fault } from "./world/faults.ts";
+
+/** `atMs` counts from the start of the episode. Any action can be left out, and the others still make sense. */
+export type Action = (Change | Fault) & { atMs: number };
+
+/** Everything that decides a run. */
+export interface Scenario {
+  /** For delays, losses, and the product's own random numbers. */
+  readonly seed: number;
+  readonly nodes: number;
+  readonly controllers: number;
+  /** Applied before the product starts. */
+  readonly setup: readonly Change[];
+  /** After each episode the cluster has to recover, and rests. */
+  readonly episodes: readonly (readonly Action[])[];
+  /** 0: the run ends as soon as the cluster has recovered from the last episode. */
+  readonly restMs: number;
+}
+
+export interface Size {
+  readonly nodes?: number;
+  readonly episodes?: number;
+}
+
+export function scenarioOf(seed: number, size: Size = {}): Scenario {
+  const dice = new Dice(randomFrom(seed));
+  const usual = dice.pick([3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, dice.between(5, 8)]);
+  const { nodes = usual, episodes = 1 } = size;
+  const controllers = dice.between(1, 2);
+  const restMs = dice.chance(0.25) ? dice.pick([5_000, 15_000, 15_000, 70_000]) : 0;
+  const author = new Author(dice, nodes, controllers);
+  const setup = author.setup();
+  return {
+    seed,
+    nodes,
+    controllers,
+    restMs,
+    setup,
+    episodes: Array.from({ length: episodes }, () => author.episode()),
+  };
+}
+
+const zones = ["a", "b"];
+const pools = Object.keys(poolStems);
+
+/** Draws actions. Pools are small and names are few, so that actions meet each other. */
+class Author {
+  readonly #nodes: string[];
+  readonly #services = ["web", "dns", "mail", "git", "db", "vpn"];
+
+  constructor(
+    private readonly dice: Dice,
+    nodes: number,
+    private readonly controllers: number,
+  ) {
+    this.#nodes = Array.from({ length: nodes }, (_, index) => `node${index + 1}`);
+  }
+
+  setup(): Change[] {
+    const { dice } = this;
+    return [
+      ...pools.map((name) => this.#pool(name)),
+      this.#l2(),
+      this.#bgp(),
+      ...dice.some(Object.keys(routers)).map((name) => this.#peer(name)),
+      ...this.#services.map((name) => this.#endpoints(name)),
+      ...dice.some(this.#services, 0.7).map((name) => this.#service(name)),
+    ];
+  }
+
+  /** One failure of a node, or a mix of some kinds of actions. Leaving kinds out keeps more invariants in force. */
+  episode(): Action[] {
+    const { dice } = this;
+    if (dice.chance(0.15)) return [{ atMs: 0, ...this.#nodeFault() }];
+    const faults = [this.#apiFault, this.#lanFault, this.#nodeFault, this.#otherFault];
+    const changes = dice.chance(0.75)
+      ? [this.#serviceChange, this.#serviceChange, ...dice.some([this.#configChange])]
+      : [];
+    const kinds: (() => Change | Fault)[] = [dice.pick(faults), ...dice.some(faults, 0.3), ...changes];
+    let atMs = 0;
+    return Array.from({ length: dice.between(4, 12 * kinds.length) }, () => {
+      atMs += dice.between(0, dice.pick([2, 50, 300, 1_000, 3_000]));
+      return { atMs, ...dice.pick(kinds).call(this) };
+    });
+  }
+
+  #serviceChange(): Change {
+    const name = this.dice.pick(this.#services);
+    return this.#orDelete(this.dice.chance(0.7) ? this.#service(name) : this.#endpoints(name));
+  }
+
+  #configChange(): Change {
+    const { dice } = this;
+    if (dice.chance(0.25)) {
+      const to = { zone: dice.pick(zones), ...this.#sometimes({ isDrained: true, isExcluded: true }) };
+      return { set: "node", name: dice.pick(this.#nodes), to };
+    }
+    const invalid: Change = { set: "invalid", name: dice.pick(Object.keys(invalidObjects)), to: {} };
+    const peer = this.#peer(dice.pick(Object.keys(routers)));
+    return this.#orDelete(dice.pick([this.#pool(dice.pick(pools)), this.#l2(), this.#bgp(), peer, invalid]));
+  }
+
+  #service(name: string): Change {
+    const { dice } = this;
+    // The first family of a Service cannot change.
+    const families: Settings["service"]["families"] =
+      name === "vpn" ? ["IPv6"] : ["IPv4", ...dice.some(["IPv6"], 0.3)];
+    const address = `${poolStems.lan[0]}${dice.between(1, 5)}`;
+    const to = {
+      ...{ families, port: dice.pick([53, 80, 443]) },
+      ...this.#sometimes({ isLocal: true, sharingKey: "shared" }, 0.3),
+      ...this.#sometimes({ address, pool: dice.pick([...pools, "missing"]) }, 0.15),
+      ...this.#sometimes({ isClusterIP: true, address: "not an address" }, 0.04),
+    };
+    return { set: "service", name, to };
+  }
+
+  #endpoints(name: string): Change {
+    return { set: "endpoints", name, to: { nodes: this.dice.some(this.#nodes, 2 / this.#nodes.length) } };
+  }
+
+  #pool(name: string): Change {
+    return { set: "pool", name, to: { first: this.dice.between(1, 2), last: this.dice.between(2, 5) } };
+  }
+
+  #l2(): Change {
+    const { dice } = this;
+    const more = this.#sometimes({
+      zone: dice.pick(zones),
+      failback: dice.pick(["never", "5s"]),
+      isSpread: true,
+    });
+    return { set: "l2", name: "l2", to: { pools: dice.pick([pools, ["lan"]]), ...more } };
+  }
+
+  #bgp(): Change {
+    const { dice } = this;
+    const more = this.#sometimes({
+      zone: dice.pick(zones),
+      community: `64512:${dice.between(1, 3)}`,
+      localPref: 200,
+    });
+    return { set: "bgp", name: "bgp", to: { pools: dice.pick([pools, ["routed"]]), ...more } };
+  }
+
+  #peer(name: string): Change {
+    const { dice } = this;
+    const more = this.#sometimes(
+      { zone: dice.pick(zones), ...dice.pick([{ hasBfd: true }, { isGraceful: true }]) },
+      0.4,
+    );
+    return { set: "peer", name, to: { holdSeconds: dice.pick([3, 9, 90]), ...more } };
+  }
+
+  #apiFault(): Fault {
+    const { dice } = this;
+    const pods = dice.pick([
+      "",
+      "controller",
+      `controller-${this.#controller()}-`,
+      `speaker-${dice.pick(this.#nodes)}-`,
+    ]);
+    return { fault: "api", kind: dice.pick(apiFaultKinds), pods, forMs: this.#durationMs() };
+  }
+
+  #lanFault(): Fault {
+    const { dice } = this;
+    const forMs = this.#durationMs();
+    const group = () => [...new Set([dice.pick(this.#nodes), ...dice.some(this.#nodes, 0.25)])];
+    return dice.pick<Fault>([
+      { fault: "partition", nodes: group(), keepsUplinks: true, forMs },
+      { fault: "partition", nodes: group(), keepsUplinks: false, forMs },
+      { fault: "one-way", from: group(), to: group(), forMs },
+      {
+        fault: "noise",
+        loss: dice.pick([0, 0.05, 0.3]),
+        duplication: dice.pick([0, 0.2]),
+        delayMs: dice.pick([1, 50, 400]),
+        forMs,
+      },
+    ]);
+  }
+
+  #nodeFault(): Fault {
+    const { dice } = this;
+    const common = { node: dice.pick(this.#nodes), forMs: this.#durationMs() };
+    if (dice.chance(0.4)) return { fault: dice.pick(["crash", "replace"]), component: "speaker", ...common };
+    return { fault: dice.pick(["unplug", "freeze", "reboot"]), ...common };
+  }
+
+  #otherFault(): Fault {
+    const { dice } = this;
+    const [node, forMs] = [dice.pick(this.#nodes), this.#durationMs()];
+    if (dice.chance(0.5))
+      return {
+        fault: dice.pick(["crash", "replace", "stall"]),
+        component: "controller",
+        node: this.#controller(),
+        forMs,
+      };
+    return dice.pick<Fault>([
+      { fault: "stall", component: "speaker", node, forMs },
+      { fault: "renumber", node, forMs: 0 },
+      { fault: "router-restart", router: dice.pick(Object.keys(routers)), forMs },
+      { fault: "typo", pool: dice.pick(pools), forMs },
+    ]);
+  }
+
+  #controller(): string {
+    return `node${this.dice.between(1, this.controllers)}`;
+  }
+
+  /** Around the times at which the ring, memberlist and the Lease give up. */
+  #durationMs(): number {
+    return this.dice.between(
+      100,
+      this.dice.pick([1_000, 1_000, 4_000, 4_000, 4_000, 12_000, 12_000, 45_000]),
+    );
+  }
+
+  #orDelete(change: Change): Change {
+    return this.dice.chance(0.2) ? { set: change.set, name: change.name } : change;
+  }
+
+  #sometimes<Fields extends object>(fields: Fields, probability = 0.25): Partial<Fields> {
+    return Object.fromEntries(this.dice.some(Object.entries(fields), probability)) as Partial<Fields>;
+  }
+}

@@ -1,0 +1,128 @@
+/** What the operator can change, as plain data, and the objects that say it. */
+import type { KubeObject } from "#k8s/mod.ts";
+import { configObject, sliceOf } from "../../objects.ts";
+
+export const clusterAsn = 64512;
+export const routers = {
+  external: { address: "192.168.0.1", asn: 64513 },
+  internal: { address: "192.168.0.2", asn: clusterAsn },
+};
+/** An address of a pool is one of these with a digit added. */
+export const poolStems = { lan: ["192.168.200.", "fd00::200:"], routed: ["203.0.113.", "2001:db8::"] };
+export type PoolName = keyof typeof poolStems;
+
+const zoneLabel = "topology.kubernetes.io/zone";
+
+/** The settings of each kind of object. `zone` selects nodes. */
+export interface Settings {
+  service: {
+    families: ("IPv4" | "IPv6")[];
+    port: number;
+    isClusterIP?: boolean;
+    isLocal?: boolean;
+    sharingKey?: string;
+    pool?: string;
+    address?: string;
+  };
+  endpoints: { nodes: string[] };
+  node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
+  pool: { first: number; last: number };
+  l2: { pools: string[]; zone?: string; failback?: string; isSpread?: boolean };
+  bgp: { pools: string[]; zone?: string; community?: string; localPref?: number };
+  peer: { holdSeconds: number; zone?: string; hasBfd?: boolean; isGraceful?: boolean };
+  invalid: Record<string, never>;
+}
+
+export type Kind = keyof Settings;
+
+/** Creates or replaces an object; without `to`, deletes it. */
+export type Change<Of extends Kind = Kind> = { [K in Of]: { set: K; name: string; to?: Settings[K] } }[Of];
+
+/** They pass the schema, and must have no effect. */
+export const invalidObjects: Readonly<Record<string, readonly [kind: string, spec: object]>> = {
+  "no-address": ["IPAddressPool", { addresses: ["192.168.300.0/24"] }],
+  backwards: ["IPAddressPool", { addresses: ["10.9.0.9-10.9.0.1"] }],
+  "no-peer-address": ["BGPPeer", { myASN: clusterAsn, peerASN: 1, peerAddress: "router" }],
+  "unknown-community": ["BGPAdvertisement", { communities: ["unknown"] }],
+  "bad-selector": [
+    "L2Advertisement",
+    { nodeSelectors: [{ matchExpressions: [{ key: "a", operator: "Near" }] }] },
+  ],
+};
+
+export function poolAddresses(name: string, { first, last }: Settings["pool"]): string[][] {
+  const digits = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  return poolStems[name as PoolName].map((stem) => digits.map((digit) => `${stem}${digit}`));
+}
+
+export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings[K]) => KubeObject } = {
+  service: (name, { families, port, isClusterIP, isLocal, sharingKey, pool, address }) => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: {
+      ...{ name, namespace: "default" },
+      annotations: annotations({
+        "allow-shared-ip": sharingKey,
+        "address-pool": pool,
+        loadBalancerIPs: address,
+      }),
+    },
+    spec: {
+      ...{ selector: { app: name }, ports: [{ port, protocol: "TCP" }], ipFamilies: families },
+      ipFamilyPolicy: families.length === 2 ? "RequireDualStack" : "SingleStack",
+      type: isClusterIP ? "ClusterIP" : "LoadBalancer",
+      ...(!isClusterIP && { externalTrafficPolicy: isLocal ? "Local" : "Cluster" }),
+    },
+  }),
+  endpoints: (name, { nodes }) => sliceOf(name, nodes, true),
+  node: (name, { zone, isDrained, isExcluded }) => ({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: {
+      name,
+      labels: {
+        [zoneLabel]: zone,
+        ...(isExcluded && { "node.kubernetes.io/exclude-from-external-load-balancers": "" }),
+      },
+      annotations: annotations({ drain: isDrained && "true" }),
+    },
+  }),
+  pool: (name, range) =>
+    configObject("IPAddressPool", name, {
+      addresses: poolAddresses(name, range).map((all) => `${all[0]}-${all.at(-1)}`),
+    }),
+  l2: (name, { pools, zone, failback, isSpread }) =>
+    configObject(
+      "L2Advertisement",
+      name,
+      { ipAddressPools: pools, ...nodeSelectors(zone) },
+      annotations({ failback, spread: isSpread && "bounded" }),
+    ),
+  bgp: (name, { pools, zone, community, localPref }) =>
+    configObject("BGPAdvertisement", name, {
+      ...{ ipAddressPools: pools, ...(localPref && { localPref }), ...nodeSelectors(zone) },
+      ...(community && { communities: [community] }),
+    }),
+  peer(name, { holdSeconds, zone, hasBfd, isGraceful }) {
+    const { address, asn } = routers[name as keyof typeof routers];
+    return configObject("BGPPeer", name, {
+      ...{ myASN: clusterAsn, peerASN: asn, peerAddress: address, dualStackAddressFamily: true },
+      ...{ holdTime: `${holdSeconds}s`, enableGracefulRestart: isGraceful ?? false, ...nodeSelectors(zone) },
+      ...(hasBfd && { bfdProfile: "bfd" }),
+    });
+  },
+  invalid(name) {
+    const [kind = "", spec = {}] = invalidObjects[name] ?? [];
+    return configObject(kind, name, spec);
+  },
+};
+
+function annotations(values: Record<string, string | false | undefined>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(values).flatMap(([name, value]) => (value ? [[`metallb.io/${name}`, value]] : [])),
+  );
+}
+
+function nodeSelectors(zone: string | undefined): object {
+  return zone === undefined ? {} : { nodeSelectors: [{ matchLabels: { [zoneLabel]: zone } }] };
+}

@@ -1,0 +1,161 @@
+import { resources } from "#k8s/mod.ts";
+import { ownNamespace } from "../../objects.ts";
+import type { Cut, Host, Noise } from "../os/lan.ts";
+import type { ApiFault } from "./api.ts";
+import { objectOf } from "./changes.ts";
+import type { Aspect } from "./disturbances.ts";
+import type { Pod } from "./pod.ts";
+import type { World } from "./world.ts";
+
+interface OfNode {
+  node: string;
+}
+
+interface OfPod extends OfNode {
+  component: Pod["component"];
+}
+
+interface Parameters {
+  api: ApiFault;
+  noise: Noise;
+  /** The nodes reach only each other, and with `keepsUplinks` the routers and the API server. */
+  partition: { nodes: string[]; keepsUplinks: boolean };
+  "one-way": { from: string[]; to: string[] };
+  unplug: OfNode;
+  freeze: OfNode;
+  reboot: OfNode;
+  /** The node gets another IPv6 address, which is the next hop of its IPv6 routes. */
+  renumber: OfNode;
+  /** SIGKILL; the container starts again in the same Pod. */
+  crash: OfPod;
+  /** SIGTERM; a new Pod follows, as in a rolling update. */
+  replace: OfPod;
+  /** Only the main thread stops. */
+  stall: OfPod;
+  "router-restart": { router: string };
+  /** An invalid edit of a pool, which the operator takes back. */
+  typo: { pool: string };
+}
+
+type Name = keyof Parameters;
+export type Fault<Of extends Name = Name> = { [N in Of]: { fault: N; forMs: number } & Parameters[N] }[Of];
+
+/** Says what the fault disturbs, and resolves when its time is over. */
+type Last = (...disturbed: Aspect[]) => Promise<void>;
+
+const everything: readonly Aspect[] = ["members", "sessions", "copies"];
+
+const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last) => Promise<void> } = {
+  async api({ api }, fault, last) {
+    const end = api.inject(fault);
+    await last("copies", fault.pods.startsWith("speaker") ? "copies" : "leader");
+    end();
+  },
+  async noise({ lan }, noise, last) {
+    lan.noises.add(noise);
+    await last(...everything, "links");
+    lan.noises.delete(noise);
+  },
+  partition(world, { nodes, keepsUplinks }, last) {
+    const isCut: Cut = (from, to) =>
+      nodes.includes(from.name) !== nodes.includes(to.name) &&
+      (!keepsUplinks || (isNode(from) && isNode(to)));
+    return cut(world, isCut, keepsUplinks ? last("members") : last(...everything, "leader"));
+  },
+  "one-way": (world, { from, to }, last) =>
+    cut(world, (a, b) => from.includes(a.name) && to.includes(b.name), last("members", "links")),
+  unplug: onPods(async (pods, last) => {
+    pods[0]?.host.changeLink({ hasCarrier: false });
+    await last("copies");
+    pods[0]?.host.changeLink({ hasCarrier: true });
+  }),
+  freeze: onPods((pods, last, forMs) => {
+    for (const thread of pods.flatMap(({ process }) => process?.threads ?? [])) thread.pause(forMs);
+    return last();
+  }),
+  reboot: onPods(async (pods, last) => {
+    for (const { host } of pods) host.hasPower = false;
+    for (const { process } of pods) process?.kill();
+    await last();
+    for (const { host } of pods) host.hasPower = true;
+    for (const pod of pods) await pod.start();
+  }),
+  async renumber({ nodes, disturbances }, { node }) {
+    const host = nodes.find(({ name }) => name === node);
+    host?.changeLink({ ipv6: host.ipv6.replace(/::(1:)?/, (_, one) => (one ? "::" : "::1:")) });
+    disturbances.add(["objects"]);
+  },
+  crash: onPods(async ([pod], last) => {
+    pod?.process?.kill();
+    await Promise.all([pod?.setReady(false), last()]);
+    await pod?.start();
+  }),
+  replace: onPods(async ([pod], last) => {
+    await Promise.all([pod?.terminate().then(() => pod.remove()), last()]);
+    await pod?.start();
+  }),
+  stall: onPods(([pod], last, forMs) => {
+    pod?.process?.main.pause(forMs);
+    return last("copies", "links");
+  }),
+  async "router-restart"({ routers }, fault, last) {
+    const router = routers.find(({ host }) => host.name === fault.router);
+    router?.stop();
+    await last("sessions");
+    router?.stop();
+    router?.start();
+  },
+  async typo({ api, operator }, { pool: name }, last) {
+    const write = async (mistake?: object) => {
+      const range = operator.wanted.pool.get(name);
+      if (!range) return;
+      const spec = mistake ?? objectOf.pool(name, range).spec;
+      await api.server.client.patch(resources.ipAddressPools, { name, namespace: ownNamespace }, "merge", {
+        spec,
+      });
+    };
+    await Promise.all([write({ addresses: ["192.168.200.1-"] }), last("copies", "objects")]);
+    await write();
+  },
+};
+
+/** Resolves when the fault is over. */
+export function inject<N extends Name>(world: World, fault: Fault<N>): Promise<void> {
+  return faults[fault.fault](world, fault, (...disturbed) => {
+    world.disturbances.add(disturbed, fault.forMs);
+    return Bun.sleep(fault.forMs);
+  });
+}
+
+const struck = new WeakSet<Pod>();
+
+/** A fault of one Pod, or of all Pods of a node. It is left out if one of them has another such fault. */
+function onPods(strike: (pods: Pod[], last: Last, forMs: number) => Promise<void>) {
+  return async (
+    world: World,
+    fault: OfNode & Partial<OfPod> & { forMs: number },
+    last: Last,
+  ): Promise<void> => {
+    const pods = world.pods.filter(
+      ({ host, component }) => host.name === fault.node && component === (fault.component ?? component),
+    );
+    if (pods.length === 0 || pods.some((pod) => struck.has(pod))) return;
+    const disturbed = pods.flatMap(({ component }): Aspect[] =>
+      component === "speaker" ? ["members", "sessions"] : ["leader"],
+    );
+    for (const pod of pods) struck.add(pod);
+    await strike(pods, (...more) => last(...disturbed, ...more), fault.forMs);
+    for (const pod of pods) struck.delete(pod);
+    world.disturbances.add(disturbed);
+  };
+}
+
+async function cut({ lan }: World, isCut: Cut, over: Promise<void>): Promise<void> {
+  lan.cuts.add(isCut);
+  await over;
+  lan.cuts.delete(isCut);
+}
+
+function isNode({ name }: Host): boolean {
+  return name.startsWith("node");
+}

@@ -1,0 +1,65 @@
+import { type Json, mergePatch } from "#controller/console/merge_patch.ts";
+import type { KubeClient } from "#k8s/mod.ts";
+import { resourceOf } from "../../objects.ts";
+import { type Change, type Kind, objectOf, poolAddresses, type Settings } from "./changes.ts";
+
+/** Changes the cluster's objects and remembers what they say. The invariants read it here, not from the product. */
+export class Operator {
+  readonly wanted: { readonly [K in Kind]: Map<string, Settings[K]> } = {
+    ...{ service: new Map(), endpoints: new Map(), node: new Map(), pool: new Map() },
+    ...{ l2: new Map(), bgp: new Map(), peer: new Map(), invalid: new Map() },
+  };
+
+  constructor(private readonly client: KubeClient) {}
+
+  /** False if there is nothing to delete, or the API server refuses, as it does for an immutable field. */
+  async apply<K extends Kind>({ set, name, to }: Change<K>): Promise<boolean> {
+    const wanted = this.wanted[set];
+    const [before, after] = [wanted.get(name), to].map(
+      (settings) => settings && objectOf[set](name, settings),
+    );
+    const object = after ?? before;
+    if (!object) return false;
+    const resource = resourceOf(object);
+    try {
+      if (!after) await this.client.remove(resource, name, object.metadata.namespace);
+      else if (!before) await this.client.create(resource, after);
+      else
+        await this.client.patch(
+          resource,
+          object.metadata,
+          "merge",
+          mergePatch(before as Json, after as Json) ?? {},
+        );
+    } catch (error) {
+      if (before && (error as { code?: number }).code === 422) return false;
+      throw error;
+    }
+    if (to) wanted.set(name, to);
+    else wanted.delete(name);
+    return true;
+  }
+
+  poolOf(address: string): string | undefined {
+    for (const [name, range] of this.wanted.pool)
+      if (poolAddresses(name, range).flat().includes(address)) return name;
+    return undefined;
+  }
+
+  /** Whether an advertisement lets the node announce the Service's address (docs/layer2.md, docs/bgp.md). */
+  allows({ pools, zone }: Settings["l2" | "bgp"], node: string, service: string, address: string): boolean {
+    const { wanted } = this;
+    const endpoints = wanted.endpoints.get(service)?.nodes ?? [];
+    const canServe = wanted.service.get(service)?.isLocal ? endpoints.includes(node) : endpoints.length > 0;
+    return (
+      canServe &&
+      this.selects(zone, node) &&
+      !wanted.node.get(node)?.isExcluded &&
+      pools.includes(this.poolOf(address) ?? "")
+    );
+  }
+
+  selects(zone: string | undefined, node: string): boolean {
+    return zone === undefined || this.wanted.node.get(node)?.zone === zone;
+  }
+}

@@ -1,0 +1,72 @@
+import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
+import { configObject, readManifest, resourceOf } from "../../objects.ts";
+import { Host, type Lan } from "../os/lan.ts";
+import type { Scheduler } from "../os/scheduler.ts";
+import { Api, apiPort } from "./api.ts";
+import { routers } from "./changes.ts";
+import { Disturbances } from "./disturbances.ts";
+import { Operator } from "./operator.ts";
+import { Pod } from "./pod.ts";
+import { Router } from "./router.ts";
+
+const definitions = Object.values<ResourceType>(resources).filter(({ group }) => group === "metallb.io");
+const installation = [
+  ...definitions.flatMap(({ plural }) => readManifest(`crds/${plural}.yaml`)),
+  ...readManifest("manifests/base/namespace.yaml"),
+  ...readManifest("manifests/base/rbac.yaml"),
+  configObject("BFDProfile", "bfd", {}),
+];
+
+/** Everything in a run. The controllers are on the first nodes. */
+export class World {
+  readonly scheduler: Scheduler;
+  readonly api: Api;
+  readonly operator: Operator;
+  readonly nodes: readonly Host[];
+  readonly pods: readonly Pod[];
+  readonly routers: readonly Router[];
+  readonly disturbances = new Disturbances();
+
+  constructor(
+    readonly lan: Lan,
+    size: { nodes: number; controllers: number },
+  ) {
+    this.scheduler = lan.scheduler;
+    this.api = new Api(lan.scheduler);
+    this.operator = new Operator(this.api.server.client);
+    this.routers = Object.entries(routers).map(
+      ([name, { address, asn }]) => new Router(new Host(lan, name, address), asn),
+    );
+    this.nodes = Array.from(
+      { length: size.nodes },
+      (_, index) => new Host(lan, `node${index + 1}`, `192.168.1.${index + 1}`),
+    );
+    this.pods = [
+      ...this.nodes.slice(0, size.controllers).map((host) => new Pod("controller", host, this.api)),
+      ...this.nodes.map((host) => new Pod("speaker", host, this.api)),
+    ];
+  }
+
+  get controlPlane(): Host {
+    return this.lan.kernel.process.host;
+  }
+
+  async install(): Promise<void> {
+    process.env.KUBERNETES_SERVICE_HOST = this.controlPlane.address;
+    process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
+    for (const object of installation) await this.api.server.client.create(resourceOf(object), object);
+    for (const [index, { name }] of this.nodes.entries())
+      await this.operator.apply({ set: "node", name, to: { zone: index % 2 === 0 ? "a" : "b" } });
+    for (const router of this.routers) router.start();
+  }
+
+  /** Calls back in the step in which an object is written. */
+  async follow(
+    resource: ResourceType,
+    changed: (object: KubeObject, isDeleted: boolean) => void,
+  ): Promise<void> {
+    const options = { signal: new AbortController().signal, timeoutSeconds: 2_000_000 };
+    for await (const { type, object } of this.api.server.client.watch(resource, "", options))
+      if (type !== "BOOKMARK") changed(object, type === "DELETED");
+  }
+}
