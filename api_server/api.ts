@@ -45,6 +45,8 @@ export interface ApiServerOptions {
   readonly podRuntime?: PodRuntime | undefined;
   /** Called for every request of an authenticated user, allowed or not. */
   readonly audit?: Audit;
+  /** Called when a request fails because of a bug in this server; the client gets a 500. */
+  readonly onInternalError?: (error: unknown) => void;
 }
 
 export interface ApiServer {
@@ -113,7 +115,17 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const reviews = reviewKinds(users, authorize, rulesOf);
   const admission = new Admission(store, resolveService);
   const streams = podRuntime && new PodStreams(podRuntime, now);
-  const http = new HttpServer({ context, users, tokens, reviews, authorize, admission, streams, audit });
+  const http = new HttpServer({
+    onInternalError: options.onInternalError,
+    context,
+    users,
+    tokens,
+    reviews,
+    authorize,
+    admission,
+    streams,
+    audit,
+  });
   let isClosed = false;
   return {
     client: new InProcessClient(context, reviews, sandboxUser),

@@ -41,3 +41,15 @@ export function text(value: unknown, key: string): string {
   const field = isRecord(value) ? value[key] : undefined;
   return typeof field === "string" ? field : "";
 }
+
+/** Replaces a field that a client named. With plain assignment, "__proto__" would reach `Object.prototype`. */
+export function updateField(
+  target: Record<string, unknown>,
+  key: string,
+  update: (old: unknown) => unknown,
+): void {
+  if (Object.hasOwn(target, key)) target[key] = update(target[key]);
+  else Object.defineProperty(target, key, { value: update(undefined), ...ordinary });
+}
+
+const ordinary: PropertyDescriptor = { writable: true, enumerable: true, configurable: true };

@@ -1,8 +1,8 @@
 import { validateRules } from "../cel/mod.ts";
 import { duplicate, type FieldError, forbidden, invalid, required } from "../field_error.ts";
 import { dns1035Label, dnsSubdomain } from "../kinds/mod.ts";
-import type { KubeObject } from "../object.ts";
-import type { Schema } from "../schema/mod.ts";
+import { isRecord, type KubeObject } from "../object.ts";
+import { builtInSchema, pruneUnknown, type Schema, validateValue } from "../schema/mod.ts";
 import { fieldNames, parseJsonPath } from "../table/mod.ts";
 import { withMetadata } from "./kinds_of.ts";
 import { type DefinitionSpec, type DefinitionVersion, definitionSpec } from "./strategy.ts";
@@ -84,7 +84,8 @@ function validateVersion(version: DefinitionVersion, path: string): FieldError[]
   for (const [index, column] of (version.additionalPrinterColumns ?? []).entries()) {
     const columnPath = `${path}.additionalPrinterColumns[${index}]`;
     if (!column.name) errors.push(required(`${columnPath}.name`));
-    if (parseJsonPath(column.jsonPath ?? "") === undefined) {
+    if (!column.jsonPath) errors.push(required(`${columnPath}.jsonPath`));
+    else if (parseJsonPath(column.jsonPath) === undefined) {
       errors.push(
         invalid(`${columnPath}.jsonPath`, column.jsonPath, "must be a simple JSON path starting with ."),
       );
@@ -112,12 +113,10 @@ function validateStructure(schema: Schema, path: string, isRoot = false): FieldE
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     errors.push(...validateStructure(property, `${path}.properties[${name}]`));
   }
-  if (schema.type === "array") {
-    if (schema.items === undefined) errors.push(required(`${path}.items`, "must be specified"));
-    else errors.push(...validateStructure(schema.items, `${path}.items`));
-  }
+  if (schema.items !== undefined) errors.push(...validateUntyped(schema.items, `${path}.items`));
+  else if (schema.type === "array") errors.push(required(`${path}.items`, "must be specified"));
   if (typeof schema.additionalProperties === "object") {
-    errors.push(...validateStructure(schema.additionalProperties, `${path}.additionalProperties`));
+    errors.push(...validateUntyped(schema.additionalProperties, `${path}.additionalProperties`));
   }
   if (schema["x-kubernetes-list-type"] === "map" && !schema["x-kubernetes-list-map-keys"]?.length) {
     errors.push(
@@ -125,4 +124,12 @@ function validateStructure(schema: Schema, path: string, isRoot = false): FieldE
     );
   }
   return errors;
+}
+
+/** `items` and `additionalProperties` have no type in OpenAPI, so nothing has checked their content yet. */
+function validateUntyped(value: unknown, path: string): FieldError[] {
+  const keywords = builtInSchema("V1JSONSchemaProps");
+  if (isRecord(value)) pruneUnknown(value, keywords);
+  const errors = validateValue(value, keywords, path);
+  return errors.length > 0 ? errors : validateStructure(value as Schema, path);
 }

@@ -37,7 +37,8 @@ export async function readObject(request: Request, schema: Schema): Promise<unkn
 }
 
 export async function readPatch(request: Request): Promise<{ kind: PatchKind; patch: unknown }> {
-  const kind = patchTypes[mediaType(request)];
+  const type = mediaType(request);
+  const kind = Object.hasOwn(patchTypes, type) ? patchTypes[type] : undefined;
   if (kind === undefined) throw unsupportedMediaType(Object.keys(patchTypes));
   const text = await readText(request);
   // JSON is valid YAML, and clients mostly send JSON: try the faster parser first.
@@ -70,7 +71,8 @@ function fromJson(text: string): unknown {
 
 function fromYaml(text: string): unknown {
   try {
-    return parseYaml(text);
+    // Aliases can share values or form cycles, and tags give types that JSON lacks.
+    return JSON.parse(JSON.stringify(parseYaml(text, { logLevel: "error" })));
   } catch (error) {
     throw badRequest(`the body of the request is not valid YAML: ${(error as Error).message}`);
   }

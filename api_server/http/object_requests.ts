@@ -1,3 +1,4 @@
+import { valueText } from "#core/schema/mod.ts";
 import { evictPod } from "../eviction/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
 import { isRecord, record, text } from "../object.ts";
@@ -135,7 +136,7 @@ async function readPosted(
   const body = (await readObject(request, schema)) ?? {};
   if (!isRecord(body)) throw badRequest("the body of the request must be a JSON object");
   if (body.kind !== undefined && body.kind !== kind)
-    throw badRequest(`the kind in the data (${body.kind}) is not ${kind}`);
+    throw badRequest(`the kind in the data (${valueText(body.kind)}) is not ${kind}`);
   pruneUnknown(body, schema);
   decodeAsGoType(body, schema, kind);
   applyDefaults(body, schema);

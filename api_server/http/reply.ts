@@ -71,7 +71,10 @@ export function replyError(error: unknown): Response {
 function headersWith(warnings: readonly string[]): Headers | typeof jsonHeaders {
   if (warnings.length === 0) return jsonHeaders;
   const headers = new Headers(jsonHeaders);
-  for (const text of warnings) headers.append("Warning", `299 - ${JSON.stringify(text)}`);
+  for (const text of warnings) {
+    // A header holds bytes, and kubectl reads them as UTF-8.
+    headers.append("Warning", Buffer.from(`299 - ${JSON.stringify(text)}`).toString("latin1"));
+  }
   return headers;
 }
 

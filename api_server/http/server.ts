@@ -3,7 +3,7 @@ import { type Attributes, cannot, EscalationGuard, resourceAttributes } from "..
 import type { Kind, Registry } from "../kinds/mod.ts";
 import { type ApiContext, Pager } from "../operations/mod.ts";
 import type { Authorizer, ReviewKind } from "../reviews.ts";
-import { accessDenied, noSuchPath, type StatusError, unauthorized } from "../status_error.ts";
+import { accessDenied, noSuchPath, StatusError, unauthorized } from "../status_error.ts";
 import { isPodStream, type PodStreams, type Upgrade } from "../streams/mod.ts";
 import type { AccountTokens } from "../tokens/mod.ts";
 import type { User, Users } from "../users.ts";
@@ -42,6 +42,7 @@ export interface HttpServerParts {
   readonly streams: PodStreams | undefined;
   /** Called for every request of an authenticated user. */
   readonly audit: Audit | undefined;
+  readonly onInternalError: ((error: unknown) => void) | undefined;
 }
 
 /** `impersonated` is the user of the `Impersonate-*` headers, if there are any. */
@@ -60,13 +61,16 @@ export class HttpServer {
   readonly #users: Users;
   readonly #authorize: Authorizer;
   readonly #audit: Audit | undefined;
+  readonly #onInternalError: HttpServerParts["onInternalError"];
   readonly #tokens: AccountTokens;
   readonly #documents: Documents;
   readonly #resources: ResourceHandler;
   readonly #context: ApiContext;
   readonly #streams: PodStreams | undefined;
 
-  constructor({ context, users, tokens, reviews, authorize, admission, streams, audit }: HttpServerParts) {
+  constructor(parts: HttpServerParts) {
+    const { context, users, tokens, reviews, authorize, admission, streams, audit } = parts;
+    this.#onInternalError = parts.onInternalError;
     this.#registry = context.registry;
     this.#reviews = reviews;
     this.#users = users;
@@ -91,6 +95,7 @@ export class HttpServer {
       if (user === undefined) throw unauthorized();
       return await this.#authenticated(request, url, this.#caller(request, user), upgrade);
     } catch (error) {
+      if (!(error instanceof StatusError)) this.#onInternalError?.(error);
       return replyError(error);
     }
   }

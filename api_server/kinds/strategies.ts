@@ -15,11 +15,15 @@ export const emptyStatusStrategy: Strategy = {
   },
 };
 
+function labelWithName({ metadata }: KubeObject): void {
+  if (metadata.name) metadata.labels = { ...metadata.labels, "kubernetes.io/metadata.name": metadata.name };
+}
+
 export const namespaceStrategy: Strategy = {
-  complete(draft) {
-    draft.metadata.labels = { ...draft.metadata.labels, "kubernetes.io/metadata.name": draft.metadata.name };
-  },
+  complete: labelWithName,
   prepareForCreate(draft) {
+    // A generated name is known only now.
+    labelWithName(draft);
     draft.spec = { finalizers: ["kubernetes"] };
     draft.status = { phase: "Active" };
   },

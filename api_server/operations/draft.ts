@@ -16,6 +16,9 @@ export function draftOf(body: unknown, kind: Kind, options: WriteOptions): KubeO
   const apiVersion = apiVersionOf(kind);
   body.apiVersion ||= apiVersion;
   body.kind ||= kind.kind;
+  if (typeof body.apiVersion !== "string" || typeof body.kind !== "string") {
+    throw badRequest("apiVersion and kind must be strings");
+  }
   if (body.apiVersion !== apiVersion) {
     throw badRequest(
       `the API version in the data (${body.apiVersion}) does not match the expected API version (${apiVersion})`,

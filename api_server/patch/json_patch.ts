@@ -1,5 +1,5 @@
 import { applyPatch, type Operation, Pointer } from "rfc6902";
-import { isRecord } from "../object.ts";
+import { isRecord, updateField } from "../object.ts";
 import { badRequest, StatusError } from "../status_error.ts";
 
 /** As in a real server. */
@@ -36,6 +36,9 @@ function checked(operation: unknown): Operation {
     if (typeof pointer !== "string" || !/^(\/([^~]|~[01])*)?$/.test(pointer)) {
       throw badRequest(`${JSON.stringify(pointer ?? "")} is not a JSON pointer`);
     }
+    // The library skips these names, and would change another field.
+    const [, skipped] = /\/(__proto__|constructor|prototype)(\/|$)/.exec(pointer) ?? [];
+    if (skipped) throw rejected(`a JSON patch cannot name the field "${skipped}" here; use a merge patch`);
   }
   const within = (pointer: unknown) => `/document${pointer}`;
   // A copy, because the patch can insert the same value twice.
@@ -47,9 +50,9 @@ function checked(operation: unknown): Operation {
 }
 
 function apply(holder: { document: unknown }, operation: Operation): void {
-  // The library accepts the index "01".
-  const isMissing = operation.op === "replace" && Pointer.fromJSON(operation.path).get(holder) === undefined;
-  const [error] = isMissing ? [new Error("path does not exist")] : applyPatch(holder, [operation]);
+  const [error] = hasPaths(holder, operation)
+    ? applyPatch(holder, [operation])
+    : [new Error("path does not exist")];
   if (!error) return;
   const path = operation.path.slice("/document".length);
   throw rejected(
@@ -57,6 +60,28 @@ function apply(holder: { document: unknown }, operation: Operation): void {
       ? `testing value ${path} failed: test failed`
       : `${operation.op} operation does not apply: doc is missing path: "${path}": ${error.message}`,
   );
+}
+
+/** The library accepts the index "01", follows inherited fields, and throws if a parent is not a container. */
+function hasPaths(holder: object, operation: Operation): boolean {
+  const tokensOf = (pointer: string): string[] => Pointer.fromJSON(pointer).tokens.slice(1);
+  const target = tokensOf(operation.path);
+  if (operation.op === "test") return true;
+  if (operation.op === "replace" || operation.op === "remove") return valueAt(holder, target) !== undefined;
+  if (operation.op !== "add" && valueAt(holder, tokensOf(operation.from)) === undefined) return false;
+  // RFC 6902 §4.4: a value cannot move into one of its children.
+  if (operation.op === "move" && operation.path.startsWith(`${operation.from}/`)) return false;
+  const parent = valueAt(holder, target.slice(0, -1));
+  return isRecord(parent) || Array.isArray(parent);
+}
+
+function valueAt(root: unknown, tokens: readonly string[]): unknown {
+  const child = (value: unknown, token: string): unknown => {
+    const field =
+      typeof value === "object" && value ? Object.getOwnPropertyDescriptor(value, token) : undefined;
+    return field?.enumerable ? field.value : undefined;
+  };
+  return tokens.reduce(child, root);
 }
 
 /** The real server's answer to a valid patch that does not fit the object. */
@@ -72,7 +97,7 @@ export function applyMergePatch(target: unknown, patch: unknown): unknown {
   const result = isRecord(target) ? target : {};
   for (const [key, value] of Object.entries(patch)) {
     if (value === null) delete result[key];
-    else result[key] = applyMergePatch(result[key], value);
+    else updateField(result, key, (old) => applyMergePatch(old, value));
   }
   return result;
 }

@@ -1,4 +1,4 @@
-import { isRecord } from "../object.ts";
+import { isRecord, updateField } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { type FieldSet, isMember } from "./field_set.ts";
 
@@ -12,7 +12,7 @@ export function merge(live: unknown, applied: unknown, schema: Schema | undefine
     const result = isRecord(live) ? live : {};
     for (const [key, value] of Object.entries(applied)) {
       if (value === null) delete result[key];
-      else result[key] = merge(result[key], value, childSchema(schema, key));
+      else updateField(result, key, (old) => merge(old, value, childSchema(schema, key)));
     }
     return result;
   }
@@ -71,7 +71,7 @@ export function removeDropped(
       const isNamed = isNamedField(schema, key);
       const goes = (isNamed || isMember(below)) && !(holder && (isNamed || isMember(holder)));
       if (goes) delete live[key];
-      else removeDropped(live[key], below, holder, childSchema(schema, key));
+      else if (Object.hasOwn(live, key)) removeDropped(live[key], below, holder, childSchema(schema, key));
     } else if (Array.isArray(live)) {
       const merging = mergingOf(live, schema);
       const index = live.findIndex((item) => itemStep(item, merging, schema) === step);

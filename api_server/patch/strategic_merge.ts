@@ -1,4 +1,4 @@
-import { isEqual, isRecord } from "../object.ts";
+import { isEqual, isRecord, updateField } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { badRequest } from "../status_error.ts";
 
@@ -28,9 +28,9 @@ function mergeFields(target: Fields, patch: Fields, schema: Schema | undefined):
     if (key.startsWith(orderPrefix) || key.startsWith(deletePrefix)) continue;
     const field = fieldSchema(schema, key);
     if (value === null) delete target[key];
-    else if (Array.isArray(value)) target[key] = mergeList(target[key], value, fields, key, field);
-    else if (isRecord(value)) target[key] = applyStrategicMerge(target[key], value, field);
-    else target[key] = value;
+    else if (Array.isArray(value))
+      updateField(target, key, (old) => mergeList(old, value, fields, key, field));
+    else updateField(target, key, (old) => applyStrategicMerge(old, value, field));
   }
   // For a list that is only reordered or only loses values the patch has nothing but directives.
   for (const key of directedKeys(fields)) {

@@ -100,7 +100,11 @@ function timeOf(value: WireValue["value"]): string | undefined {
   const seconds = parts.find((each) => each.number === 1)?.value;
   if (seconds === undefined) return undefined;
   const nanoseconds = numberOf(parts.find((each) => each.number === 2)?.value ?? 0n);
-  const whole = new Date(numberOf(seconds) * 1_000).toISOString().slice(0, 19);
+  const date = new Date(numberOf(seconds) * 1_000);
+  const year = date.getUTCFullYear();
+  if (!(year >= 0 && year <= 9999))
+    throw badRequest("the protobuf body has a time outside the years 0 to 9999");
+  const whole = date.toISOString().slice(0, 19);
   const micros = Math.floor(nanoseconds / 1_000);
   return micros === 0 ? `${whole}Z` : `${whole}.${String(micros).padStart(6, "0")}Z`;
 }

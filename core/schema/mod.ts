@@ -22,3 +22,4 @@ export { pruneUnknown, type UnknownField } from "./prune.ts";
 export { Relevance } from "./relevance.ts";
 export type { Schema, ValidationRule } from "./schema.ts";
 export { type BrokenRule, findProblems, type SchemaProblem, typeName } from "./validate.ts";
+export { valueText } from "./value_text.ts";
