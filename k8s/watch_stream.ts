@@ -45,16 +45,16 @@ export async function* watchEvents(
 }
 
 function parseLine(line: string): WatchEvent {
-  let event: { type?: unknown; object?: unknown };
+  let event: { type?: unknown; object?: { metadata?: unknown } | null } | null;
   try {
-    event = JSON.parse(line) as { type?: unknown; object?: unknown };
+    event = JSON.parse(line);
   } catch (cause) {
     throw new BrokenWatchError(`Cannot parse a line of the watch: "${excerpt(line)}"`, { cause });
   }
-  const { type, object } = event;
+  const { type, object } = event ?? {};
   if (type === "ERROR") throw toKubeError(object);
   const isKnown = type === "ADDED" || type === "MODIFIED" || type === "DELETED" || type === "BOOKMARK";
-  if (!isKnown || typeof object !== "object" || object === null || !("metadata" in object)) {
+  if (!isKnown || typeof object?.metadata !== "object" || object.metadata === null) {
     throw new BrokenWatchError(
       `A line of the watch is not an event of a known type with an object: "${excerpt(line)}"`,
     );

@@ -29,6 +29,7 @@ import { serveMetrics } from "./routes/metrics.ts";
 import { pageRoutes } from "./routes/pages.tsx";
 import { savePreferences } from "./routes/preferences.ts";
 import { InvalidQuery } from "./routes/query.ts";
+import { requireReadableForm } from "./routes/readable_form.ts";
 import { showMessage } from "./routes/show.tsx";
 
 export interface ConsoleOptions {
@@ -80,6 +81,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.get("/assets/:name", serveAsset);
   app.use(identifyRequest(parts));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, parts) }));
+  app.post("*", requireReadableForm(parts));
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(parts));
   app.route("/api/v1", apiRoutes(parts));

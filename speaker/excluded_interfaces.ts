@@ -1,5 +1,4 @@
 import { readFile } from "node:fs/promises";
-import { compileExclusions } from "#core/l2/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
 import { decodeText, readYaml } from "#k8s/yaml/mod.ts";
 
@@ -76,7 +75,8 @@ function problemOf(pattern: string): string | undefined {
   const unknown = /\\[pPQEC]|\[:(?!(?:alpha|digit|alnum|lower|upper|space|word|xdigit):\])/.exec(pattern);
   if (unknown) return `"${unknown[0]}" is not understood here`;
   try {
-    compileExclusions([translate(pattern)]);
+    // Alone, because "a)(b" would compile inside the group that joins it with the others.
+    new RegExp(translate(pattern));
     return undefined;
   } catch (error) {
     return (error instanceof Error ? error.message : String(error)).replace(

@@ -7,6 +7,7 @@ import {
   type Resource,
 } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import { valueText } from "#core/schema/mod.ts";
 import { judgeObject } from "#k8s/schema/mod.ts";
 import { readDocuments, type YamlDocument, type YamlFault } from "#k8s/yaml/mod.ts";
 import { words } from "#server/mod.ts";
@@ -136,7 +137,7 @@ class Check {
       return [];
     }
     const { items } = value;
-    if (String(value.kind).endsWith("List") && Array.isArray(items)) {
+    if (valueText(value.kind).endsWith("List") && Array.isArray(items)) {
       return items.flatMap((item, index) =>
         this.#objectsOf(item, [...path, "items", index], document, source),
       );
@@ -184,7 +185,7 @@ class Check {
     const texts = Object.fromEntries(
       Object.entries(annotations).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
     );
-    const object = { kind: String(kind), metadata: { name: "", annotations: texts } };
+    const object = { kind: valueText(kind), metadata: { name: "", annotations: texts } };
     for (const { path, why } of annotationFindings(object)) {
       this.#report("warning", found, path, this.#reason(why));
     }
@@ -228,7 +229,7 @@ class Check {
     }
     const line = document.lineOf([...found.path, ...stepsOf(path)]);
     const name = isRecord(value.metadata) ? value.metadata.name : undefined;
-    const object = [value.kind ?? this.#translate("document"), name].filter((part) => part).join(" ");
+    const object = [value.kind ?? this.#translate("document"), name].filter(Boolean).map(valueText).join(" ");
     this.#add(file, line, { severity, object, path, message });
   }
 
@@ -287,7 +288,7 @@ function namespaceOf(found: readonly Found[]): string {
 }
 
 function isOurs({ apiVersion }: Readonly<Record<string, unknown>>): boolean {
-  return String(apiVersion).startsWith("metallb.io/");
+  return valueText(apiVersion).startsWith("metallb.io/");
 }
 
 function isLoadBalancer({ kind, spec }: Readonly<Record<string, unknown>>): boolean {
@@ -296,7 +297,7 @@ function isLoadBalancer({ kind, spec }: Readonly<Record<string, unknown>>): bool
 
 /** MetalLB's ConfigMap from before 0.13. */
 function isOldConfiguration({ kind, data }: Readonly<Record<string, unknown>>): boolean {
-  return kind === "ConfigMap" && isRecord(data) && /^(address-pools|peers):/m.test(String(data.config));
+  return kind === "ConfigMap" && isRecord(data) && /^(address-pools|peers):/m.test(valueText(data.config));
 }
 
 /** Splits `spec.addresses[0]` and `metadata.annotations["a.b/c"]` into steps. */

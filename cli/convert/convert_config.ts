@@ -1,3 +1,4 @@
+import { valueText } from "#core/schema/mod.ts";
 import {
   advertisementFields,
   type ConversionNote,
@@ -157,7 +158,7 @@ function announcements(source: OldObject, path: string, report: Report) {
   }
   if (protocol !== "layer2") {
     if (isAbsent(protocol)) report(`${path}.protocol`, "protocol-missing");
-    else report(`${path}.protocol`, "protocol-unknown", { found: String(protocol) });
+    else report(`${path}.protocol`, "protocol-unknown", { found: valueText(protocol) });
   }
   if (advertisements.length > 0) report(at, "advertisements-of-layer2");
   return { isLayer2: protocol === "layer2", bgp: [] };

@@ -70,7 +70,7 @@ export function convertFields(
 ): Record<string, unknown> {
   const carried: Record<string, unknown> = {};
   for (const [name, raw] of Object.entries(source)) {
-    const row = table[name];
+    const row = Object.hasOwn(table, name) ? table[name] : undefined;
     const at = path === "" ? name : `${path}.${name}`;
     if (!row) {
       report(at, "field-unknown", { known: Object.keys(table).join(", ") });

@@ -1,3 +1,4 @@
+import { valueText } from "#core/schema/mod.ts";
 import { readDocuments } from "#k8s/yaml/mod.ts";
 import { isObject, type OldObject, sectionNames } from "./fields.ts";
 import type { TextKey } from "./texts.ts";
@@ -50,7 +51,7 @@ interface Found {
 function configOf(object: OldObject): Found | undefined {
   const { kind, data, metadata } = object;
   if (isObject(data) && data.config !== undefined) {
-    const name = isObject(metadata) ? String(metadata.name) : "?";
+    const name = isObject(metadata) ? valueText(metadata.name) : "?";
     return { name, config: data.config, namespace: namespaceOf(object) };
   }
   if (kind !== undefined) return undefined;
@@ -62,7 +63,7 @@ function configOf(object: OldObject): Found | undefined {
 
 function readConfig(config: unknown): OldObject | InputTrouble {
   if (isObject(config)) return config;
-  const inner = parseTexts(String(config));
+  const inner = parseTexts(valueText(config));
   if (!Array.isArray(inner)) return inner;
   return inner[0] ?? { code: "input.empty", values: {} };
 }
@@ -97,7 +98,7 @@ function nothingIn(objects: readonly OldObject[]): InputTrouble {
   if (objects.length === 0) return { code: "input.empty", values: {} };
   if (objects.some(({ kind }) => kind === "ConfigMap")) return { code: "input.no-config-key", values: {} };
   const kind = objects.find((each) => each.kind !== undefined)?.kind;
-  if (kind !== undefined) return { code: "input.objects", values: { kind: String(kind) } };
+  if (kind !== undefined) return { code: "input.objects", values: { kind: valueText(kind) } };
   return { code: "input.other", values: { known: sectionNames.join(", ") } };
 }
 
@@ -113,7 +114,7 @@ function parseTexts(text: string): OldObject[] | InputTrouble {
 }
 
 function itemsOf(object: OldObject): OldObject[] {
-  if (!String(object.kind).endsWith("List")) return [object];
+  if (!valueText(object.kind).endsWith("List")) return [object];
   return Array.isArray(object.items) ? object.items.filter(isObject) : [];
 }
 

@@ -13,10 +13,11 @@ export function readObject(text: string, { kind, group, version }: ResourceType)
   if (typeof object !== "object" || object === null || Array.isArray(object)) {
     throw invalid("the text is no object: apiVersion, kind, metadata and spec are wanted");
   }
-  if (object.kind !== kind) throw invalid(`kind is "${object.kind}"; here it is "${kind}"`);
+  if (object.kind !== kind)
+    throw invalid(`kind is ${JSON.stringify(object.kind ?? "")}; here it is "${kind}"`);
   const apiVersion = group === "" ? version : `${group}/${version}`;
   if (object.apiVersion !== apiVersion) {
-    throw invalid(`apiVersion is "${object.apiVersion}"; here it is "${apiVersion}"`);
+    throw invalid(`apiVersion is ${JSON.stringify(object.apiVersion ?? "")}; here it is "${apiVersion}"`);
   }
   if (typeof object.metadata?.name !== "string" || object.metadata.name === "") {
     throw invalid("metadata.name is missing");

@@ -92,7 +92,7 @@ export function unknownAnnotations(
   kind: string,
   written: Readonly<Record<string, string>> | undefined,
 ): UnknownAnnotation[] {
-  const known = annotations[kind];
+  const known = Object.hasOwn(annotations, kind) ? annotations[kind] : undefined;
   if (!known || !written) return [];
   const misspelt = Object.keys(written)
     .filter((name) => name.startsWith(prefix) || name.startsWith(formerPrefix))

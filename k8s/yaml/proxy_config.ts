@@ -1,4 +1,4 @@
-import { isMap, parseDocument } from "yaml";
+import { isMap, isNode, parseDocument } from "yaml";
 import { readYaml } from "./read_documents.ts";
 
 /** How kube-proxy handles ARP for addresses that layer 2 announces. */
@@ -16,7 +16,7 @@ export interface ProxyVerdict {
 /** Reads `config.conf` of the ConfigMap kube-proxy: a KubeProxyConfiguration of kubeproxy.config.k8s.io/v1alpha1. */
 export function readProxyConfig(text: string): ProxyVerdict {
   const config = parse(text);
-  const mode = String(config.mode ?? "");
+  const mode = typeof config.mode === "string" ? config.mode : "";
   const strictArp = config.ipvs?.strictARP === true;
   return { mode, strictArp, mustAct: mode === "ipvs" && !strictArp };
 }
@@ -25,6 +25,11 @@ export function readProxyConfig(text: string): ProxyVerdict {
 export function withStrictArp(text: string): string {
   parse(text);
   const document = parseDocument(text);
+  const [error] = document.errors;
+  if (error) throw new Error(`The configuration of kube-proxy cannot be edited: ${error.message}`);
+  const old = document.getIn(["ipvs", "strictARP"], true);
+  // A tag such as !!str would change the new value's type.
+  if (isNode(old)) delete old.tag;
   // An empty section ("ipvs:") has no mapping to set a field in.
   if (isMap(document.get("ipvs"))) document.setIn(["ipvs", "strictARP"], true);
   else document.set("ipvs", document.createNode({ strictARP: true }));
@@ -40,5 +45,7 @@ function parse(text: string): { kind: string; mode?: unknown; ipvs?: { strictARP
   }
   const { kind } = (config ?? {}) as { kind?: unknown };
   if (kind === "KubeProxyConfiguration") return config as ReturnType<typeof parse>;
-  throw new Error(`The configuration of kube-proxy is of kind ${kind ?? "none"}, not KubeProxyConfiguration`);
+  throw new Error(
+    `The configuration of kube-proxy is of kind ${typeof kind === "string" ? kind : "none"}, not KubeProxyConfiguration`,
+  );
 }

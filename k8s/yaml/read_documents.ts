@@ -1,6 +1,6 @@
 import { type Document, isNode, LineCounter, parseAllDocuments, visit, type YAMLError } from "yaml";
 import { withPlainLines } from "./decode_text.ts";
-import { kubernetesTags } from "./scalars.ts";
+import { binaryTag, kubernetesTags } from "./scalars.ts";
 
 export interface YamlDocument {
   /** The content as JSON; undefined if there is a `fault`. */
@@ -47,9 +47,12 @@ export function readDocuments(source: string, options: ReadOptions = {}): YamlDo
     const lineAt = (offset: number) => firstLine + lines.linePos(offset).line - 1;
     const documents = parseAllDocuments(text.slice(start, end), {
       schema: "failsafe",
-      ...(options.asWritten !== true && { customTags: kubernetesTags }),
+      customTags: [binaryTag, ...(options.asWritten === true ? [] : kubernetesTags)],
+      // They would give sets, dates and buffers, which JSON lacks.
+      resolveKnownTags: false,
       merge: true,
       prettyErrors: false,
+      logLevel: "error",
       lineCounter: lines,
     });
     const keyAt = (offset: number) => /^["']?([^\s:"']*)/.exec(text.slice(start + offset))?.[1] ?? "";
@@ -96,15 +99,27 @@ function readDocument(
     return { ...common, value: undefined, fault: { line: lineAt(error.pos[0]), message: error.message } };
   }
   try {
+    refuseCycles(document);
     const value: unknown = document.toJS({ maxAliasCount: aliasesMax });
     return value === null || value === "" ? undefined : { ...common, value };
   } catch (cause) {
-    if (!(cause instanceof ReferenceError)) throw cause;
+    if (!(cause instanceof Error)) throw cause;
     const message = /alias count/.test(cause.message)
       ? `anchors are used more than ${aliasesMax} times`
       : cause.message;
     return { ...common, value: undefined, fault: { line, message } };
   }
+}
+
+function refuseCycles(document: Document): void {
+  visit(document, {
+    Alias(_, alias, parents) {
+      const isCycle = parents.some(
+        (each) => isNode(each) && each.anchor === alias.source && each === alias.resolve(document),
+      );
+      if (isCycle) throw new Error(`the anchor "${alias.source}" contains itself`);
+    },
+  });
 }
 
 function octalsIn(document: Document, lineAt: (offset: number) => number): YamlDocument["octalNumbers"] {

@@ -46,3 +46,9 @@ export const kubernetesTags: ScalarTag[] = [
   ),
   tag("float", /^[-+]?\.?[0-9]/, (value) => typeof value === "number"),
 ];
+
+/** `!!binary` is a string in base64. */
+export const binaryTag: ScalarTag = {
+  tag: "tag:yaml.org,2002:binary",
+  resolve: (text) => Buffer.from(text, "base64").toString(),
+};

@@ -1,4 +1,5 @@
-import { type Document, isMap, parseDocument } from "yaml";
+import { type Document, isMap, parseDocument, visit } from "yaml";
+import { valueText } from "#core/schema/mod.ts";
 import { type EditorKind, type Field, fields } from "./fields.ts";
 
 /** Form values by field path, as texts from the browser. */
@@ -16,6 +17,12 @@ export function parseError(text: string): string | undefined {
   const document = parseDocument(text, { prettyErrors: false });
   const [error] = document.errors;
   if (error) return error.message;
+  try {
+    // Unknown anchors and cycles show only now.
+    JSON.stringify(document.toJS());
+  } catch (cause) {
+    return (cause as Error).message;
+  }
   return isMap(document.contents) ? undefined : "apiVersion, kind, metadata, spec";
 }
 
@@ -39,9 +46,9 @@ function shown(document: Document, { path, type }: Field): string[] {
   const value = path.reduce(child, document.toJS() as unknown);
   if (type === "pairs") {
     const pairs = Array.isArray(value) ? value : [];
-    return pairs.map(({ name, value: text }: { name?: unknown; value?: unknown }) => `${name}=${text}`);
+    return pairs.map((pair) => `${valueText(child(pair, "name"))}=${valueText(child(pair, "value"))}`);
   }
-  return (Array.isArray(value) ? value : [value]).map(String);
+  return (Array.isArray(value) ? value : [value]).map(valueText);
 }
 
 function child(value: unknown, name: string): unknown {
@@ -52,9 +59,13 @@ function child(value: unknown, name: string): unknown {
 export function writeFields(text: string, kind: EditorKind, values: FormValues): string {
   const document = parseDocument(text);
   const before = readFields(text, kind);
+  // An edit may remove an anchor, so aliases become copies.
+  visit(document, {
+    Alias: (_, alias) => document.createNode(alias.toJS(document), { aliasDuplicateObjects: false }),
+  });
   const [name] = values[fieldName(namePath)] ?? [];
   if (name !== undefined && name.trim() !== before[fieldName(namePath)]?.[0]) {
-    document.setIn(namePath, document.createNode(name.trim()));
+    set(document, namePath, name.trim());
   }
   for (const field of fields[kind]) {
     const key = fieldName(field.path);
@@ -63,7 +74,7 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
     // An unchanged value keeps the author's formatting.
     if (Bun.deepEquals(given, before[key] ?? [])) continue;
     if (given.length === 0) remove(document, field.path);
-    else document.setIn(field.path, document.createNode(stored(given, field)));
+    else set(document, field.path, stored(given, field));
     const parent = document.getIn(field.path.slice(0, -1));
     if (isMap(parent)) parent.flow = false;
   }
@@ -75,6 +86,15 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
     document.setIn(["spec", "addresses"], document.createNode([]));
   }
   return document.toString({ lineWidth: 0 });
+}
+
+/** Replaces a parent that is not a mapping, such as an empty `spec:`. */
+function set(document: Document, path: readonly string[], value: unknown): void {
+  for (let length = 1; length < path.length; length++) {
+    const parent = path.slice(0, length);
+    if (!isMap(document.getIn(parent))) document.setIn(parent, document.createNode({}));
+  }
+  document.setIn(path, document.createNode(value));
 }
 
 function stored(given: readonly string[], { type }: Field): unknown {

@@ -1,3 +1,4 @@
+import { valueText } from "#core/schema/mod.ts";
 import { convertPeerSpec, keptAnnotation, type PeerVersion } from "./bgp_peer.ts";
 import { isJsonObject, type JsonObject } from "./json.ts";
 
@@ -16,7 +17,7 @@ export function convertObject(
   if (!to) return { failed: `"${desiredAPIVersion}" is not a version of BGPPeer; ${known}` };
   const { kind, apiVersion } = object;
   const metadata = isJsonObject(object.metadata) ? object.metadata : {};
-  const name = `${String(kind)} "${String(metadata.name)}"`;
+  const name = `${valueText(kind)} "${valueText(metadata.name)}"`;
   if (kind !== "BGPPeer") {
     return { failed: `${name} cannot be converted: only BGPPeer has more than one version` };
   }
@@ -25,7 +26,7 @@ export function convertObject(
   if (from === to) return { converted: object };
 
   const annotations: Record<string, string> = isJsonObject(metadata.annotations)
-    ? Object.fromEntries(Object.entries(metadata.annotations).map(([key, value]) => [key, String(value)]))
+    ? Object.fromEntries(Object.entries(metadata.annotations).map(([key, value]) => [key, valueText(value)]))
     : {};
   const before = readKept(annotations[keptAnnotation(to)]);
   delete annotations[keptAnnotation(to)];
