@@ -40,6 +40,8 @@ export class Losses {
 }
 
 const lossesMax = 32;
+/** Incarnations and versions start at epoch ms. Near the end of their 48 bits a refutation would wrap to 0. */
+const plausibleMax = 2 ** 47;
 
 /** How a standing reached this node. */
 type Channel =
@@ -98,12 +100,12 @@ export class Standings {
 
   /** Stores a standing without further checks, and publishes the change. */
   set(member: Member, standing: Standing, now: number, silentMs = 0): void {
-    const before = member.standing?.state;
+    const { state: before, boot } = member.standing ?? {};
     this.#roster.setStanding(member, standing);
     const { state } = standing;
+    // The member that reports a return or a restart received something from it lately.
+    if (state === "alive" && (before !== state || boot !== standing.boot)) member.vouchedAt = now;
     if (before === state) return;
-    // The member that reports it received something from it lately.
-    if (state === "alive") member.vouchedAt = now;
     if (before === "alive" && state === "dead") member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
     if (before === "dead" && state === "alive") this.#welcome(member, now);
     const { node, facts } = member;
@@ -115,6 +117,7 @@ export class Standings {
 
   /** Handles a report about a member. True if it was new and accepted. */
   learn(report: StandingReport, from: Member, channel: Channel, now: number): boolean {
+    if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
     if (report.id === this.#self.id) {
       this.#learnAboutSelf(report, from);
       return false;
