@@ -127,6 +127,7 @@ export class AddressBlock {
     // Addresses that can be allocated again may be anywhere, so the next search starts from the beginning, once.
     this.#frontier = first.value;
     this.#givenBack = new MinHeap();
+    for (const record of before) this.#offerToSharers(record);
     return held.filter((record) => before.has(record) !== this.excludes(record.address.value));
   }
 
@@ -184,7 +185,11 @@ export class AddressBlock {
     record.reservedFor = services;
     if (services) this.#records.set(record.address.value, record);
     else this.#forgetFree(record);
-    // Other Services may share the address now, so searches that passed it check it again.
+    this.#offerToSharers(record);
+  }
+
+  /** Other Services may share the address now, so searches that passed it check it again. */
+  #offerToSharers(record: AddressUse): void {
     for (const { sharing } of record.holdings) {
       if (sharing.key !== "") this.openShared(record.address.value, sharing);
     }
