@@ -1,26 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
+import { ascii, attribute, fields, link, message } from "#tests/fuzz/generators/netlink.ts";
 import { LinkMonitor } from "./netlink.ts";
 import { decodeNetlink, encodeDumpRequest, netlink } from "./netlink_codec.ts";
 
-/** Little-endian fields of the given widths, one after another. */
-function fields(...parts: [bytes: 1 | 2 | 4, value: number][]): number[] {
-  return parts.flatMap(([bytes, value]) =>
-    Array.from({ length: bytes }, (_, i) => (value >>> (8 * i)) & 0xff),
-  );
-}
-const padded = (bytes: number[]) => [...bytes, ...new Array<number>((4 - (bytes.length % 4)) % 4).fill(0)];
-const attribute = (type: number, value: number[]) =>
-  padded([...fields([2, value.length + 4], [2, type]), ...value]);
-function message(type: number, body: number[], { flags = 0, sequence = 0 } = {}): number[] {
-  const header = fields([4, body.length + 16], [2, type], [2, flags], [4, sequence], [4, 0]);
-  return padded([...header, ...body]);
-}
-const link = (index: number, flags: number, attributes: number[], family = 0, hardware = 1) => [
-  ...fields([1, family], [1, 0], [2, hardware], [4, index], [4, flags], [4, 0]),
-  ...attributes,
-];
-const ascii = (text: string) => [...Buffer.from(`${text}\0`)];
 const decode = (...messages: number[][]) => decodeNetlink(Uint8Array.from(messages.flat()));
 
 const mac = attribute(1, [2, 0, 0, 0, 0, 1]);

@@ -1,51 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { body, type Part } from "#tests/fuzz/generators/protobuf.ts";
 import { builtInSchema } from "../schema/mod.ts";
 import { type TestApi, testApi } from "../testing.ts";
 import { wireFields } from "./field_numbers.ts";
 import { decodeProtobuf } from "./mod.ts";
-
-type Part = [number: number, value: number | string | Part[] | Uint8Array];
-
-/** A simple encoder for messages, which the tests decode again. */
-function message(parts: readonly Part[]): number[] {
-  return parts.flatMap(([number, value]) => {
-    if (typeof value === "number") return [...varint(number << 3), ...varint(value)];
-    const bytes =
-      typeof value === "string"
-        ? [...new TextEncoder().encode(value)]
-        : isParts(value)
-          ? message(value)
-          : [...value];
-    return [...varint((number << 3) | 2), ...varint(bytes.length), ...bytes];
-  });
-}
-
-function isParts(value: Part[] | Uint8Array): value is Part[] {
-  return Array.isArray(value);
-}
-
-function varint(value: number): number[] {
-  let rest = BigInt.asUintN(64, BigInt(value));
-  const bytes: number[] = [];
-  for (; rest > 127n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
-  return [...bytes, Number(rest)];
-}
-
-function body(apiVersion: string, kind: string, parts: Part[]): Uint8Array<ArrayBuffer> {
-  const unknown: Part[] = [
-    [
-      1,
-      [
-        [1, apiVersion],
-        [2, kind],
-      ],
-    ],
-    [2, parts],
-    [3, ""],
-    [4, ""],
-  ];
-  return new Uint8Array([0x6b, 0x38, 0x73, 0, ...message(unknown)]);
-}
 
 describe("decodeProtobuf()", () => {
   test("a Service is decoded without unset fields and with zeros that were set", () => {

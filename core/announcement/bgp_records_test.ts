@@ -66,3 +66,61 @@ describe("BgpRecords", () => {
     expect(records.list()).toMatchObject([{ state: "announced", services: ["shop/c"] }]);
   });
 });
+
+describe("the record of a route", () => {
+  const over = (...peers: PeerDelivery[]) => [{ prefix, peers }];
+
+  test("names its Services and peers, and keeps the start of its state", () => {
+    const records = new BgpRecords("node1");
+    records.setService("shop/web", over(peer("sent")), { now: 1 });
+    records.setService("shop/db", over(peer("sent"), peer("sent", "b")), { now: 2 });
+    expect(records.list()).toEqual([
+      {
+        address: prefix,
+        protocol: "bgp",
+        services: ["shop/db", "shop/web"],
+        state: "announced",
+        since: 1,
+        peers: ["tor", "b"],
+        why: reason("state.route-sent", { node: "node1", peers: "tor, b" }),
+      },
+    ]);
+  });
+
+  test("a Service is announced once any of its routes was sent", () => {
+    const records = new BgpRecords("node1");
+    const seen = (["queued", "sent"] as const).map((state) => {
+      records.setService("shop/web", [...over(peer(state)), { prefix: "fd00::1/128", peers: [] }], {
+        now: 1,
+      });
+      return records.isAnnounced("shop/web");
+    });
+    expect([...seen, records.isAnnounced("shop/db")]).toEqual([false, true, false]);
+  });
+
+  test("a route that was never sent is withdrawn without an entry in the history", () => {
+    const records = new BgpRecords("node1");
+    records.setService("shop/web", over(peer("down")), { now: 1 });
+    expect(records.setService("shop/web", [], { now: 2 })).toEqual([]);
+    expect(records.list()).toMatchObject([{ state: "withdrawn", why: reason("move.withdrawn") }]);
+    expect(records.list()[0]?.missingPeers).toBeUndefined();
+  });
+
+  test.each([3, 20_000])("a withdrawn route starts anew for another Service at %d ms", (now) => {
+    const records = new BgpRecords("node1");
+    records.setService("shop/web", over(peer("sent")), { now: 1 });
+    records.setService("shop/web", [], { now: 2 });
+    records.advance(now);
+    expect(records.setService("shop/db", over(peer("sent")), { now })).toMatchObject([{ kind: "started" }]);
+    expect(records.list()).toMatchObject([{ services: ["shop/db"] }]);
+    expect([records.nextDeadline(), records.isAnnounced("shop/web")]).toEqual([Infinity, false]);
+  });
+
+  test("a speaker that only records needs no peer", () => {
+    const records = new BgpRecords("node1", { isRecordOnly: true });
+    records.setService("shop/web", over(), { now: 1 });
+    expect(records.list()).toMatchObject([
+      { state: "announced", why: reason("state.recorded", { node: "node1" }) },
+    ]);
+  });
+});

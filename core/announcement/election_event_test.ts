@@ -84,3 +84,19 @@ describe("electionEvent()", () => {
     expect(electionEvent(change, circumstances)).toBeUndefined();
   });
 });
+
+test("a restarted speaker returns to a shared address if it announced any of its Services", () => {
+  const after = entry("first", "node1", { services: ["shop/new", "shop/web"] });
+  const incumbentOf = (service: string) => (service === "shop/web" ? "node1" : undefined);
+  const event = electionEvent({ address, after }, { ...circumstances, isStarting: true, incumbentOf });
+  expect(event).toHaveProperty("arrival.kind", "returned");
+});
+
+test("an address does not move from this node to itself", () => {
+  const own = entry("first", "node1");
+  const event = electionEvent(
+    { address, before: own, after: own },
+    { ...circumstances, member: () => undefined },
+  );
+  expect(event).not.toHaveProperty("arrival");
+});

@@ -67,3 +67,40 @@ describe("History", () => {
     expect(history.changes(3).map(({ at }) => at)).toEqual([1_020, 1_009, 1_008]);
   });
 });
+
+describe("the entries of a history", () => {
+  function historyOf(changes: readonly AddressChange[]): History {
+    const history = new History();
+    for (const change of changes) history.add(change);
+    return history;
+  }
+
+  test.each<Partial<AddressChange>>([{ kind: "lost" }, { protocol: "bgp" }, { to: "node2" }, { at: 3_001 }])(
+    "a change with %j gets its own",
+    (difference) => {
+      expect(
+        historyOf([moved(0), moved(1, difference)])
+          .list()
+          .map(({ id }) => id),
+      ).toEqual([2, 1]);
+    },
+  );
+
+  test("one covers 30 s at most", () => {
+    const history = historyOf(
+      Array.from({ length: 17 }, (_, index) => moved(index, { at: 1_000 + index * 2_000 })),
+    );
+    expect(history.list().map(({ count }) => count)).toEqual([1, 16]);
+  });
+
+  test("a planned move has no duration", () => {
+    const { tookMs: _, ...planned } = moved(0);
+    expect(historyOf([planned]).list()[0]).not.toHaveProperty("tookMs");
+  });
+
+  test("changes() is newest first across them, up to the limit", () => {
+    const history = historyOf([moved(0), moved(1, { to: "node2" }), moved(2)]);
+    expect(history.changes(9).map(({ at }) => at)).toEqual([1_002, 1_001, 1_000]);
+    expect([1, 2].map((max) => history.changes(max).length)).toEqual([1, 2]);
+  });
+});

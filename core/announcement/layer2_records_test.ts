@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { reason } from "#core/reason/mod.ts";
 import type { Layer2Event, NodeInterface } from "./layer2.ts";
 import { Layer2Records } from "./layer2_records.ts";
 
@@ -87,5 +88,82 @@ describe("Layer2Records", () => {
     expect(records.get(at(1))?.state).toBe("withdrawn");
     expect(records.advance(16_000).updates).toMatchObject([{ address: at(1) }]);
     expect([records.get(at(1)), records.nextDeadline()]).toEqual([undefined, Infinity]);
+  });
+});
+
+describe("the outcome of an event", () => {
+  const nothing = { areOrdersChanged: false, changes: [], updates: [] };
+  const why = reason("move.withdrawn");
+  const deposed = (canTake: boolean): Layer2Event => ({
+    type: "deposed",
+    why,
+    to: "node2",
+    canTake,
+    isUnwanted: false,
+  });
+
+  test("is empty if nothing changed", () => {
+    const records = announcing();
+    expect(records.setInterfaces([eth(0), eth(1)], 2)).toEqual(nothing);
+    for (const index of [1, 3, 9]) expect(records.apply([[at(index), { type: "look" }]], 2)).toEqual(nothing);
+    expect(records.apply([["no address", elected(["shop/web"])]], 2)).toEqual(nothing);
+  });
+
+  test("has the record before and after", () => {
+    const records = announcing();
+    expect(records.apply([[at(1), elected(["shop/new"])]], 2).updates).toMatchObject([
+      { address: at(1), before: { services: ["shop/web"] }, after: { services: ["shop/new"] } },
+    ]);
+    expect(records.ofService("shop/none")).toEqual([]);
+  });
+
+  test.each<Partial<NodeInterface>>([
+    { name: "lan0" },
+    { mac: "02:00:00:00:00:77" },
+    { families: ["ipv4"] },
+    { faults: { ipv6: "no answer" } },
+  ])("has an IPv6 address whose interface changes to %j", (change) => {
+    const dual = eth(0, { families: ["ipv4", "ipv6"] });
+    const records = new Layer2Records("node1");
+    records.setInterfaces([dual], 0);
+    for (const event of [elected(["shop/web"]), sent(dual)]) records.apply([["fd00::1", event]], 1);
+    expect(records.setInterfaces([{ ...dual, ...change }], 2).updates).toHaveLength(1);
+    expect(states(records)).not.toContain("announced");
+  });
+
+  test("has a conflict, which ends when the other host turns out to be a speaker", () => {
+    const records = announcing();
+    const conflict = { mac: eth(9).mac, ownMac: eth(0).mac, interface: "eth0", phase: "owned" } as const;
+    expect(records.apply([[at(1), { type: "conflict", conflict, at: 2 }]], 2)).toMatchObject({
+      areOrdersChanged: false,
+      changes: [{ kind: "conflict", to: "node1" }],
+      updates: [{ address: at(1) }],
+    });
+    expect(records.conflicts()).toMatchObject([conflict]);
+    records.setSpeakerMacs(new Set([conflict.mac]), 3);
+    expect(records.conflicts()).toEqual([]);
+  });
+
+  test("shows in the list: interfaces while the address is answered, and the next announcer", () => {
+    const records = announcing();
+    records.apply([[at(2), deposed(true)]], 2);
+    expect(records.list().map(({ protocol, interfaces, to }) => [protocol, interfaces, to])).toEqual([
+      ["layer2", ["eth0", "eth1"], undefined],
+      ["layer2", ["eth1"], "node2"],
+      ["layer2", undefined, undefined],
+    ]);
+  });
+
+  test("shows in the orders: a new address is probed for", () => {
+    const records = new Layer2Records("node1");
+    records.apply([[at(1), { type: "elected", services: [], allowed: [], isProbed: true }]], 1);
+    expect(records.orders()).toStrictEqual([{ address: at(1), interfaces: [], isProbed: true }]);
+  });
+
+  test("withdrawn addresses are forgotten one after the other", () => {
+    const records = announcing();
+    for (const index of [1, 2, 3]) records.apply([[at(index), deposed(false)]], index);
+    records.advance(15_001);
+    expect([[...records.values()].length, records.nextDeadline()]).toEqual([2, 15_002]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { reason } from "#core/reason/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
 import {
   type AddressArrival,
   type Layer2Action,
@@ -277,4 +277,80 @@ describe("an address at layer 2", () => {
     const { state, is } = play([elected], { isRecordOnly: true });
     expect([state, is?.why.code]).toEqual(["announced", "state.recorded"]);
   });
+});
+
+describe("what the record tells an admin", () => {
+  const first: AddressArrival = { kind: "started", why: reason("move.first") };
+  const broken = { interfaces: [{ ...eth0, faults: { ipv4: "no answer" } }] };
+  const look = { type: "look" } as const;
+
+  test.each([{}, { interfaces: [] }, broken, { isRecordOnly: true }])(
+    "each reason has all its values: %j",
+    (at) => {
+      for (const events of Object.values(states)) {
+        const { is, changes } = play(events, at);
+        for (const { why } of [...changes, ...(is ? [is] : [])])
+          expect(reasonText(why)).not.toMatch(/\{\w+\}/);
+        for (const { protocol } of changes) expect(protocol).toBe("layer2");
+      }
+    },
+  );
+
+  test("`since` is the start of the state", () => {
+    const { is } = play(states.pending);
+    expect([look, sent].map((event) => play([event], { now: 5_000 }, is).is?.since)).toEqual([1_000, 5_000]);
+  });
+
+  test("a move without a handover names the next announcer, and leaves nothing behind", () => {
+    const { is, changes } = play([elected, sent, rival("owned"), { ...deposed, canTake: false }]);
+    expect(is).toMatchObject({ state: "withdrawn", to: "node2", sentOn: [], conflicts: [], isProbed: false });
+    expect(changes.at(-1)).toMatchObject({ kind: "moved", to: "node2" });
+    expect(play([{ type: "released", to: "node2" }], {}, is).actions).toEqual([]);
+  });
+
+  test("an arrival is reported once, and without a duration if its start is unknown", () => {
+    const arriving = { ...elected, arrival: first };
+    expect(play([arriving, sent, arriving], { now: 1_500 }).changes).toStrictEqual([
+      { ...first, protocol: "layer2", address, to: "node1", at: sent.at },
+    ]);
+  });
+
+  test("an address that the self-check lost is not lost twice, and returns without a new frame", () => {
+    const { is } = play([look], { ...broken, now: 3_000 }, play(states.announced, broken).is);
+    expect(play([nobody], broken, is).changes).toEqual([]);
+    expect(play([{ ...nobody, isUnwanted: true }], broken, is).changes).toMatchObject([
+      { kind: "withdrawn" },
+    ]);
+    expect(play([look], { now: 9_000 }, is).changes).toMatchObject([
+      { kind: "returned", at: 9_000, tookMs: 8_000, why: reason("move.back", { to: "node1" }) },
+    ]);
+  });
+
+  test("the first frame ends a conflict of the probes, but not a later one", () => {
+    const left = (phase: "probe" | "owned") => play([elected, rival(phase), sent]).is?.conflicts.length;
+    expect([left("probe"), left("owned")]).toEqual([0, 1]);
+  });
+
+  test("16 hosts in conflict are remembered and reported, and no more", () => {
+    const event = rival("owned");
+    const hosts = Array.from({ length: 17 }, (_, index) => ({
+      ...event,
+      conflict: { ...event.conflict, mac: `02:00:00:00:09:${10 + index}` },
+    }));
+    const { is, changes } = play([elected, sent, ...hosts]);
+    expect([is?.conflicts.length, changes.length]).toEqual([16, 16]);
+  });
+
+  test("an address is probed for again when the data plane starts over", () => {
+    expect(play([elected, sent, { ...sent, on: [] }]).state).toBe("probing");
+  });
+});
+
+test.each([
+  [["eth0", "eth1"], []],
+  [["eth0", "eth2"], ["answer"]],
+  [["eth0", "eth1", "eth2"], ["answer"]],
+])("changing the interfaces from eth0 and eth1 to %j gives the orders %j", (allowed, expected) => {
+  const { is } = play([{ ...elected, allowed: ["eth0", "eth1"] }, sent]);
+  expect<string[]>(play([{ ...elected, allowed }], {}, is).orders).toEqual([...expected]);
 });

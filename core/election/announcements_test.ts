@@ -434,3 +434,105 @@ describe("story 18: with metallb.io/endpoint-delay", () => {
     ]);
   });
 });
+
+describe("what a decision reports", () => {
+  const [own, other] = ["192.168.1.240", "192.168.1.241"];
+  function add(at: Announcements, name: string, ...ingress: string[]) {
+    at.setService(name, view(name, ingress));
+    at.setEndpoints(name, on(...names));
+    return at.decide(0);
+  }
+  function alone(): Announcements {
+    const at = start();
+    at.setNodes(nodes("node1"));
+    return at;
+  }
+
+  test.each(names)("nothing on %s if nothing changed", (node) => {
+    const at = start(node);
+    add(at, "web", own);
+    at.setNodes(nodes(...names));
+    at.setIncumbent("web", "node2");
+    expect(at.decide(1)).toEqual({
+      layer2: [],
+      routes: [],
+      isStandbyChanged: false,
+      areBackupsChanged: false,
+    });
+    expect(add(at, "web", own)).toMatchObject({ layer2: [], routes: [], isStandbyChanged: false });
+  });
+
+  test.each([{ aggregationLength: 28 }, { localPref: 200 }, { peers: ["b"] }, { communities: ["1:2"] }])(
+    "a route whose advertisement changes to %j",
+    (change) => {
+      const at = alone();
+      const advertise = (more: object): void =>
+        at.setConfig({
+          ...config,
+          bgpAdvertisements: config.bgpAdvertisements.map((ad) => ({ ...ad, peers: ["a"], ...more })),
+        });
+      advertise({});
+      add(at, "web", own);
+      expect(add(at, "web", own).routes).toEqual([]);
+      advertise(change);
+      expect(at.decide(0).routes).toHaveLength(1);
+    },
+  );
+
+  test("a route to another address, and why a route is withdrawn", () => {
+    const at = alone();
+    add(at, "web", own);
+    expect(add(at, "web", other).routes).toHaveLength(1);
+    at.setNodes(nodes("node1").map((node) => ({ ...node, networkUnavailable: true })));
+    expect(at.decide(0).routes).toMatchObject([{ after: [], blocked: { params: { node: "node1" } } }]);
+    expect(at.announcerOf("web")).toMatchObject({ blocked: { code: "announce.no-candidate" } });
+  });
+
+  test("other interfaces for the same announcer", () => {
+    const at = alone();
+    add(at, "web", own);
+    for (const interfaces of [["eth0"], ["eth1"]]) {
+      at.setConfig({
+        ...config,
+        l2Advertisements: config.l2Advertisements.map((ad) => ({ ...ad, interfaces })),
+      });
+      expect(at.decide(0).layer2).toMatchObject([{ after: { interfaces } }]);
+    }
+  });
+
+  test.each([
+    ["no announcer is known", [], undefined],
+    ["it has an announcer", ["web"], undefined],
+    ["only other addresses have one", ["db"], true],
+  ] as const)("a probe after a start only if the address is surely new: %s", (_, services, isProbed) => {
+    const at = alone();
+    for (const service of services) at.setIncumbent(service, "node2");
+    expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([isProbed]);
+  });
+
+  test("a probe for a reused address, but not for one whose endpoints return", () => {
+    const at = alone();
+    add(at, "web", own);
+    at.setEndpoints("web", []);
+    at.decide(0);
+    expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([undefined]);
+    add(at, "web");
+    expect(add(at, "db", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
+    expect(add(at, "dns", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
+  });
+
+  test("backups by the number of addresses that they would take", () => {
+    const speakers = new Map(names.map((name) => [name, start(name)]));
+    for (const at of speakers.values())
+      for (let last = 240; last <= 250; last++) add(at, `s${last}`, `192.168.1.${last}`);
+    for (const [name, at] of speakers) {
+      const counts = at
+        .backups()
+        .map(
+          (backup) =>
+            [...(speakers.get(backup)?.standby() ?? [])].filter(({ winner }) => winner === name).length,
+        );
+      expect(counts).toEqual(counts.toSorted((a, b) => b - a));
+    }
+  });
+});

@@ -12,7 +12,7 @@ import {
   parseDrain,
   type SpeakerFacts,
 } from "./mod.ts";
-import { dampedUntilMs } from "./nodes.ts";
+import { dampedUntilMs, nodeChange } from "./nodes.ts";
 import { utcText } from "./utc.ts";
 
 const nowMs = Date.UTC(2026, 0, 31, 12);
@@ -289,4 +289,83 @@ test("utcText() names any second as the platform's calendar does", () => {
   for (let at = 0; at < 4_102_444_800; at += 40_001_017) {
     expect(utcText(at * 1_000 + 999)).toBe(new Date(at * 1_000).toISOString().replace(".000", ""));
   }
+});
+
+describe("the reasons of winner and backup", () => {
+  const preferring = ad({
+    preferredNodeSelectors: [{ weight: 5, preference: { matchLabels: { rack: "a" }, matchExpressions: [] } }],
+  });
+
+  test.each<[string, string, L2Advertisement, GroupFacts]>([
+    ["won", "lost", ad(), {}],
+    ["won-preference", "lost-preference", preferring, {}],
+    [
+      "won-incumbent",
+      "incumbent-stays",
+      ad({ policy: policy({ failbackAfterMs: Infinity }) }),
+      { incumbent: third },
+    ],
+    [
+      "won-spread",
+      "spread-elsewhere",
+      ad({ policy: policy({ isSpread: true }) }),
+      { spread: { first: third, second } },
+    ],
+  ])("%s and %s", (won, lost, advertisement, group) => {
+    const { ranking } = elect(nodes({ labels: { rack: "a" } }), advertisement, group);
+    expect<string[]>(ranking.slice(0, 2).map(({ why }) => why.code)).toEqual([
+      `announce.${won}`,
+      `announce.${lost}`,
+    ]);
+    expect(ranking[1]?.node).toBe(group.incumbent ? first : second);
+    for (const { why } of ranking) expect(reasonText(why)).not.toMatch(/\{\w+\}/);
+  });
+
+  test.each([
+    ["nothing", {}, ad(), false],
+    ["a drain", { isDraining: true }, ad(), true],
+    ["interfaces", {}, ad({ interfaces: ["eth0"] }), true],
+    ["a policy", {}, ad({ policy: policy({}) }), true],
+  ])(
+    "with MetalLB's speakers, a note says that extras are off if one is set: %s",
+    (_, node, advertisement, hasNote) => {
+      const withoutFacts = nodes(node).map(({ facts: _, ...rest }) => rest);
+      expect(elect(withoutFacts, advertisement).note?.params).toEqual(
+        hasNote ? { node: "iris1", count: 3 } : undefined,
+      );
+    },
+  );
+});
+
+describe("nodeChange()", () => {
+  const labels = { zone: "a", rack: "1" };
+  const on = (name: string, network: string) =>
+    facts({ interfaces: [{ name, connected: [prefix(network)] }] });
+
+  test.each<[string, Partial<NodeFacts>]>([
+    ["condition", { networkUnavailable: true }],
+    ["drain", { isDraining: true }],
+    ["truncation", { facts: facts({ isTruncated: true }) }],
+    ["start", { facts: facts({ stableSince: 1 }) }],
+    ["self-check", { facts: facts({ isAnswering: false }) }],
+    ["release", { facts: facts({ ranksReadiness: true }) }],
+    ["interface", { facts: on("eth1", "192.168.1.0/24") }],
+    ["network", { facts: on("eth0", "192.168.2.0/24") }],
+    ["prefix length", { facts: on("eth0", "192.168.1.0/25") }],
+  ])("names only the node whose %s changed", (_, change) => {
+    expect(nodeChange(nodes({ labels }), nodes({ labels: { ...labels }, ...change }))).toMatchObject([
+      { name: first },
+    ]);
+  });
+
+  test("a removed, renamed or relabelled node may change any election", () => {
+    const changes = [
+      { labels, name: "iris9" },
+      { labels: { ...labels, rack: "2" } },
+      { labels: { ...labels, gpu: "" } },
+    ];
+    for (const after of [nodes({ labels }).slice(0, 2), ...changes.map((change) => nodes(change))]) {
+      expect(nodeChange(nodes({ labels }), after)).toBe("any");
+    }
+  });
 });

@@ -48,3 +48,15 @@ test("AddressGroups.groupOf() contains everything connected by shared addresses,
     return { addresses: all, services: members.sort(), firstAddress: firstAddress as string };
   }
 });
+
+test("a group sorts addresses by value, and hashes the lowest first address of its Services", () => {
+  const groups = new AddressGroups();
+  groups.set("a", ["fd00::1", "10.0.0.2"]);
+  groups.set("b", ["10.0.0.10", "fd00::1"]);
+  groups.set("c", ["10.0.0.9", "fd00::1"]);
+  expect(groups.groupOf("b")).toEqual({
+    addresses: ["10.0.0.2", "10.0.0.9", "10.0.0.10", "fd00::1"],
+    services: ["a", "b", "c"],
+    firstAddress: "10.0.0.9",
+  });
+});

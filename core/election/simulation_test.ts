@@ -1,8 +1,10 @@
 /** Random events at several speakers with the same facts; each is compared with the whole election. */
+
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import type { Config, L2Advertisement } from "#core/config/mod.ts";
 import { type Prefix, parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { reasonText } from "#core/reason/mod.ts";
 import type { EndpointView, ServiceView } from "#core/service/mod.ts";
 import {
   AddressGroups,
@@ -254,7 +256,12 @@ class Ring {
       this.since.set(service, (this.since.get(service) ?? new Map()).set(node, this.nowMs));
     }
     this.#decidedMs = this.nowMs;
-    for (const speaker of this.speakers.values()) speaker.decide(this.nowMs);
+    for (const speaker of this.speakers.values()) {
+      const [standby, backups] = [[...speaker.standby()], speaker.backups()];
+      const { isStandbyChanged, areBackupsChanged } = speaker.decide(this.nowMs);
+      if (!isStandbyChanged) expect([...speaker.standby()]).toEqual(standby);
+      if (!areBackupsChanged) expect(speaker.backups()).toEqual(backups);
+    }
   }
 
   /** The complete election for each group, by its first address. */
@@ -304,6 +311,7 @@ function expectAgreement(ring: Ring): void {
   const expected = new Map<string, Layer2Election>();
   for (const { addresses, election } of ring.elections().values()) {
     for (const address of addresses) expected.set(address, election);
+    expect(election.ranking.map(({ why }) => reasonText(why)).join()).not.toMatch(/\{\w+\}/);
   }
   for (const [name, speaker] of ring.speakers) {
     const isAlive = ring.nodes.some((node) => node.name === name && node.hasSpeaker);
@@ -366,6 +374,44 @@ describe("every speaker by itself", () => {
       ),
       { numRuns: 150 },
     );
+  });
+
+  // Random events rarely change a single fact, or wait for exactly one deadline.
+  test.each([
+    { isSpread: false, failbackAfterMs: 0 },
+    { isSpread: true, failbackAfterMs: 0 },
+    { isSpread: false, failbackAfterMs: 60_000 },
+  ])("follows single changes and its own deadlines: %j", (policy) => {
+    const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
+    const capable = (name: string): NodeFacts => ({ ...plain(name), facts });
+    const ring = new Ring(names.map(capable), {
+      policy: { ...policy, requiresConnectedRoute: false, endpointDelayMs: 0 },
+    });
+    const unstable = (name: string, stableSince: number): void =>
+      ring.setNode({ ...plain(name), facts: { ...facts, flaps: 3, stableSince } });
+    const toDeadline = (): void => {
+      ring.nowMs = ring.speakers.get("iris5")?.nextDeadline() ?? expect.unreachable();
+    };
+    for (const address of addresses) {
+      ring.setService(address, [address]);
+      ring.setEndpoints(address, names);
+    }
+    for (const change of [
+      () => ring.setNode(plain("iris3")),
+      () => ring.setNode(capable("iris3")),
+      () => unstable("iris1", 1_000),
+      () => unstable("iris2", 999),
+      () => addresses.map((address) => ring.setIncumbent(address, "iris1")),
+      toDeadline,
+      toDeadline,
+      () => ring.take({ kind: "clock", seconds: -20 }),
+      () => addresses.slice(3).map((address) => ring.setService(address, [])),
+      () => ring.setNode({ ...capable("iris4"), hasSpeaker: false }),
+    ]) {
+      change();
+      ring.decide();
+      expectAgreement(ring);
+    }
   });
 
   test("a clock that was set back to 1969 damps no node that did not fail", () => {

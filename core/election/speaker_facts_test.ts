@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { macFromBytes, type Prefix, parsePrefix } from "#core/net/mod.ts";
+import { factsOf, macsOf } from "#tests/fuzz/generators/speaker_facts.ts";
 import { decodeSpeakerFacts, encodeSpeakerFacts, type SpeakerFacts } from "./mod.ts";
 
 const prefix = (text: string) => parsePrefix(text) as Prefix;
@@ -15,36 +16,6 @@ const facts: SpeakerFacts = {
   isAnswering: true,
   ranksReadiness: true,
 };
-
-const prefixOf = fc.oneof(
-  fc
-    .tuple(fc.nat(0xffff_ffff), fc.integer({ min: 0, max: 32 }))
-    .map(([value, length]) =>
-      prefix(`${[24, 16, 8, 0].map((shift) => (value >>> shift) & 255).join(".")}/${length}`),
-    ),
-  fc
-    .tuple(fc.array(fc.nat(0xffff), { minLength: 8, maxLength: 8 }), fc.integer({ min: 0, max: 128 }))
-    .map(([groups, length]) => prefix(`${groups.map((group) => group.toString(16)).join(":")}/${length}`)),
-);
-const factsOf = (interfaces: { minLength?: number; maxLength: number }): fc.Arbitrary<SpeakerFacts> =>
-  fc.record({
-    interfaces: fc.array(
-      fc.record({
-        name: fc.stringMatching(/^[a-z0-9.@-]{1,15}$/),
-        connected: fc.array(prefixOf, { maxLength: 6 }),
-      }),
-      interfaces,
-    ),
-    isTruncated: fc.boolean(),
-    stableSince: fc.nat(0xffff_ffff),
-    flaps: fc.nat(0xffff),
-    isAnswering: fc.boolean(),
-    ranksReadiness: fc.constant<true>(true),
-  });
-const macsOf = fc.array(
-  fc.uint8Array({ minLength: 6, maxLength: 6 }).map((bytes) => macFromBytes(bytes)),
-  { minLength: 1, maxLength: 8 },
-);
 
 describe("SpeakerFacts as bytes", () => {
   test("are encoded as the format describes", () => {
@@ -133,5 +104,34 @@ describe("SpeakerFacts as bytes", () => {
     const known = { ...facts, macs: ["02:00:00:00:00:01"] };
     const longer = new Uint8Array([...encodeSpeakerFacts(known), 7, 7, 7]);
     expect(decodeSpeakerFacts(longer)).toEqual(known);
+  });
+});
+
+test.each([
+  // 9 bytes of head, 6 for eth0, and 5 for each prefix.
+  [195, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
+  [197, { isTruncated: false }],
+  [198, { isTruncated: true }],
+])("of 1,000 bytes, %d prefixes leave %j", (count, expected) => {
+  const eth0 = (length: number) => [
+    { name: "eth0", connected: Array<Prefix>(length).fill(prefix("10.0.0.0/24")) },
+  ];
+  const bytes = encodeSpeakerFacts({
+    ...facts,
+    interfaces: eth0(count),
+    macs: ["02:00:00:00:00:01", "02:00:00:00:00:02"],
+  });
+  expect(decodeSpeakerFacts(bytes)).toEqual({
+    ...facts,
+    interfaces: eth0(Math.min(count, 197)),
+    ...expected,
+  } as SpeakerFacts);
+});
+
+test("an interface with a longer name than Linux allows is left out", () => {
+  const interfaces = [15, 16].map((length) => ({ name: "e".repeat(length), connected: [] }));
+  expect(decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, interfaces }))).toMatchObject({
+    interfaces: interfaces.slice(0, 1),
+    isTruncated: true,
   });
 });

@@ -137,3 +137,9 @@ describe("bounded spread", () => {
     expect(spreadOf(groupsOf(5), [ad, plain], cluster, 0).size).toBe(0);
   });
 });
+
+test("groups that only one node can announce count against its bound", () => {
+  const pinned = Array.from({ length: 10 }, (_, index) => groupOf(100 + index, "node0"));
+  const places = plan([...pinned, ...groupsOf(14)], nodesOf(3));
+  expect([places.size, capacityOf(24, 3), loads(places).get("node0")]).toEqual([24, 10, 10]);
+});

@@ -50,7 +50,6 @@ function encode(message: MemberlistMessage, medium: "datagram" | "stream"): Uint
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 const rows = corpus.messages.map((row) => ({ ...row, bytes: Uint8Array.from(Buffer.from(row.hex, "hex")) }));
-const seen = new Set<string>();
 
 describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own bytes, %s", (scenario) => {
   const of = (kind: string) => rows.filter((row) => row.scenario === scenario && row.kind === kind);
@@ -61,7 +60,6 @@ describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own byt
       const { messages, faults } = wire.openPacket(bytes);
       expect(faults).toEqual([]);
       expect(messages.length).toBeGreaterThan(0);
-      for (const { type } of messages) seen.add(type);
       const body = encodeCompound(messages.map((message) => encode(message, "datagram")));
       const again = [false, true].map((hasChecksum) => hex(wire.sealPacket(body, hasChecksum)));
       expect(again).toContain(hex(bytes));
@@ -83,7 +81,6 @@ describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own byt
           }
           if (!message || message instanceof WireFault)
             throw new Error(`not read: ${JSON.stringify(message)}`);
-          seen.add(`stream ${message.type}`);
           expect(hex(wire.sealStream(encode(message, "stream"), isOpener))).toBe(hex(bytes));
         }
       }
@@ -92,7 +89,13 @@ describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own byt
 });
 
 test("the corpus holds every message that a MetalLB speaker sends", () => {
-  expect([...seen].sort()).toEqual(
+  const types = rows.flatMap(({ scenario, kind, bytes }): string[] => {
+    const wire = wireOf(scenario as Scenario);
+    if (kind === "datagram") return wire.openPacket(bytes).messages.map(({ type }) => type);
+    const message = wire.streamDecoder(kind === "request").push(bytes);
+    return message && "type" in message ? [`stream ${message.type}`] : [];
+  });
+  expect([...new Set(types)].sort()).toEqual(
     [
       ...["ping", "indirect-ping", "ack", "nack", "suspect", "alive", "dead", "user"],
       ...["stream ping", "stream ack", "stream push-pull", "stream user", "stream error"],

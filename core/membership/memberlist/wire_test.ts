@@ -1,127 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
+import { encode, packetMessage, pushPull, transparent, wires } from "#tests/fuzz/generators/memberlist.ts";
 import { encodeCompound } from "./compound.ts";
-import { encodeMessage, encodePushPull, encodeUserMessage } from "./message.ts";
-import type { MemberlistMessage, PacketMessage } from "./messages.ts";
-import { type Cipher, faultCodes, Wire, WireFault } from "./mod.ts";
+import { encodePushPull } from "./message.ts";
+import { Wire, type WireFault } from "./mod.ts";
 import { MsgpackWriter } from "./msgpack_writer.ts";
-
-/** A cipher without the cost of encryption: these tests are about the framing only. */
-const transparent: Cipher = {
-  seal: (plain) => Uint8Array.from([...new Uint8Array(12), ...plain, ...new Uint8Array(16)]),
-  open: (sealed) => (sealed.at(-1) === 0 ? sealed.slice(12, -16) : undefined),
-};
-
-const name = fc.string({ minLength: 1, maxLength: 40, unit: "grapheme" });
-const number = fc.oneof(fc.constantFrom(0, 1, 127, 128, 255, 256, 65_535, 65_536, 0xffffffff), fc.nat());
-const port = fc.integer({ min: 0, max: 65_535 });
-const address = fc.oneof(
-  fc.constant(""),
-  fc.ipV4(),
-  fc.constantFrom("::1", "fe80::1", "2001:db8::5:1", "fd00:1:2:3:4:5:6:7"),
-);
-const bytes = fc.uint8Array({ maxLength: 512 });
-const vsn = fc.array(fc.integer({ min: 0, max: 255 }), { minLength: 6, maxLength: 6 });
-const sources = { sourceAddr: address, sourcePort: port, sourceNode: name };
-const accusation = { incarnation: number, node: name, from: name };
-
-const packetMessage: fc.Arbitrary<PacketMessage> = fc.oneof(
-  fc.record({ type: fc.constant("ping" as const), seqNo: number, node: name, ...sources }),
-  fc.record({
-    type: fc.constant("indirect-ping" as const),
-    seqNo: number,
-    target: address,
-    port,
-    node: name,
-    nack: fc.boolean(),
-    ...sources,
-  }),
-  fc.record({ type: fc.constant("ack" as const), seqNo: number, payload: bytes }),
-  fc.record({ type: fc.constant("nack" as const), seqNo: number }),
-  fc.record({ type: fc.constant("suspect" as const), ...accusation }),
-  fc.record({ type: fc.constant("dead" as const), ...accusation }),
-  fc.record({
-    type: fc.constant("alive" as const),
-    incarnation: number,
-    node: name,
-    addr: address,
-    port,
-    meta: bytes,
-    vsn,
-  }),
-);
-const pushPull = fc.record({
-  type: fc.constant("push-pull" as const),
-  isJoin: fc.boolean(),
-  nodes: fc.array(
-    fc.record({
-      name,
-      addr: address,
-      port,
-      meta: bytes,
-      incarnation: number,
-      state: fc.constantFrom("alive" as const, "suspect" as const, "dead" as const, "left" as const),
-      vsn,
-    }),
-    { maxLength: 150 },
-  ),
-  userState: bytes,
-});
-const wires = fc
-  .record({
-    isEncrypted: fc.boolean(),
-    label: fc.constantFrom("", "blue"),
-    isCompressing: fc.boolean(),
-    encryptionVersion: fc.constantFrom(0 as const, 1 as const),
-  })
-  .map(
-    ({ isEncrypted, ...options }) =>
-      new Wire({
-        ...(isEncrypted ? { cipher: transparent } : {}),
-        ...options,
-        verifiesIncoming: true,
-        verifiesOutgoing: true,
-      }),
-  );
-
-function encode(message: MemberlistMessage): Uint8Array {
-  if (message.type === "push-pull") return encodePushPull(message);
-  return message.type === "user" ? encodeUserMessage(message, "datagram") : encodeMessage(message);
-}
-
-type Edit = { kind: "flip" | "insert" | "remove" | "cut" | "repeat"; at: number; value: number };
-const edits: fc.Arbitrary<Edit[]> = fc.array(
-  fc.record({
-    kind: fc.constantFrom(
-      "flip" as const,
-      "insert" as const,
-      "remove" as const,
-      "cut" as const,
-      "repeat" as const,
-    ),
-    at: fc.nat(4000),
-    value: fc.oneof(fc.constantFrom(0xc1, 0xdb, 0xdd, 0xdf, 0xff, 0x80, 0x07, 0x09, 0x0c), fc.nat(255)),
-  }),
-  { minLength: 1, maxLength: 6 },
-);
-
-function edited(original: Uint8Array, list: readonly Edit[]): Uint8Array {
-  let result = [...original];
-  for (const { kind, at, value } of list) {
-    const place = result.length === 0 ? 0 : at % result.length;
-    if (kind === "flip") result[place] = value;
-    else if (kind === "insert") result.splice(place, 0, value);
-    else if (kind === "remove") result.splice(place, 1 + (value % 8));
-    else if (kind === "cut") result.length = place;
-    else result = [...result.slice(0, place), ...result.slice(Math.max(0, place - value))];
-  }
-  return Uint8Array.from(result);
-}
-
-function expectFault(fault: unknown): void {
-  expect(fault).toBeInstanceOf(WireFault);
-  expect(faultCodes).toContain((fault as WireFault).code);
-}
 
 function readStream(wire: Wire, stream: Uint8Array, pieceBytes: number, isLabelled: boolean) {
   const decoder = wire.streamDecoder(isLabelled);
@@ -166,62 +49,6 @@ describe("every message is read back as it was written", () => {
   });
 });
 
-describe("damaged bytes give messages or typed faults, and never throw", () => {
-  test("datagrams damaged before compression, checksum and encryption", () => {
-    fc.assert(
-      fc.property(
-        wires,
-        fc.array(packetMessage, { minLength: 1, maxLength: 6 }),
-        edits,
-        (wire, messages, list) => {
-          const body = edited(encodeCompound(messages.map(encode)), list);
-          for (const fault of wire.openPacket(wire.sealPacket(body, true)).faults) expectFault(fault);
-        },
-      ),
-      { numRuns: 400 },
-    );
-  });
-
-  test("datagrams damaged on the way", () => {
-    fc.assert(
-      fc.property(wires, packetMessage, fc.boolean(), edits, (wire, message, crc, list) => {
-        for (const fault of wire.openPacket(edited(wire.sealPacket(encode(message), crc), list)).faults)
-          expectFault(fault);
-      }),
-      { numRuns: 400 },
-    );
-  });
-
-  test("random datagrams", () => {
-    fc.assert(
-      fc.property(wires, fc.uint8Array({ maxLength: 1500 }), (wire, datagram) => {
-        for (const fault of wire.openPacket(datagram).faults) expectFault(fault);
-      }),
-      { numRuns: 400 },
-    );
-  });
-
-  test("streams damaged before or after wrapping, in any pieces", () => {
-    fc.assert(
-      fc.property(
-        wires,
-        pushPull,
-        edits,
-        fc.boolean(),
-        fc.integer({ min: 1, max: 500 }),
-        (wire, message, list, isInside, piece) => {
-          const stream = isInside
-            ? wire.sealStream(edited(encode(message), list), true)
-            : edited(wire.sealStream(encode(message), true), list);
-          const read = readStream(wire, stream, piece, true);
-          if (read instanceof WireFault) expectFault(read);
-        },
-      ),
-      { numRuns: 200 },
-    );
-  });
-});
-
 const plain = new Wire({ isCompressing: false, verifiesIncoming: true, verifiesOutgoing: true });
 const keyed = new Wire({
   cipher: transparent,
@@ -231,7 +58,7 @@ const keyed = new Wire({
 });
 const hex = (text: string) => Uint8Array.from(Buffer.from(text.replaceAll(" ", ""), "hex"));
 
-/** Cases found by review or by the properties above. */
+/** Cases found by review or by fuzzing. */
 describe("known malicious messages", () => {
   test.each([
     ["nothing at all", plain, "", "short"],

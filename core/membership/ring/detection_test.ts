@@ -1,0 +1,223 @@
+/** How one watcher finds a member dead, step by step. Whole rings run in tests/simulation. */
+import { describe, expect, test } from "bun:test";
+import { nodeId } from "./mod.ts";
+import { reportOf, TestRing, verdictOf } from "./testing.ts";
+
+const node2 = { target: nodeId("node2"), boot: 2 };
+const accusation = { kind: "accuse", ...node2, silentMs: 400 } as const;
+
+/** node2 fails at 1,000 ms. */
+function afterSilence(forMs: number, size = 5, gateway: TestRing["gateway"] = "confirms"): TestRing {
+  const own = TestRing.among(size);
+  own.gateway = gateway;
+  own.run(forMs, own.without("node2"));
+  return own;
+}
+
+describe("a silent member", () => {
+  test("is probed after two intervals, and accused in each from the fourth on", () => {
+    const own = afterSilence(500);
+    expect(own.times("probe", "node2")).toEqual([1_200, 1_300, 1_400, 1_500]);
+    expect(own.times("probe", "node3")).toEqual([]);
+    expect(own.sent("accuse", "node3")).toMatchObject([{ ...accusation, at: 1_400 }, { silentMs: 500 }]);
+    expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 1 });
+  });
+
+  test("is dead 50 ms after a second watcher agrees, if two helpers get no answer either", () => {
+    const own = afterSilence(410);
+    own.receive("node3", accusation);
+    own.run(80);
+    expect(own.sent("probe-for")).toMatchObject([node2, node2]);
+    expect(own.times("probe", "node2").at(-1)).toBe(1_410);
+    expect(own.actionsOf("member")).toMatchObject([{ state: "dead", at: 1_460, lastHeardAt: 1_000 }]);
+    expect(own.actionsOf("ask-witness")).toEqual([]);
+    expect(own.ring.state(own.now).verdicts).toEqual([
+      { at: 1_460, node: "node2", by: "node1", accusers: ["node3"], hasWitness: false, silentMs: 460 },
+    ]);
+    expect(own.receivers("verdict")).toEqual(["node3", "node4", "node5"]);
+    expect(own.sent("verdict")[0]?.standings).toEqual([reportOf("node2", { state: "dead", silentMs: 460 })]);
+  });
+
+  test.each(["confirms", "absent"] as const)(
+    "is dead two intervals later for a lone accuser: gateway %s",
+    (gateway) => {
+      const own = afterSilence(690, 5, gateway);
+      expect(own.changes()).toEqual(["node2 dead at 1650"]);
+      expect(own.actionsOf("ask-witness")).toMatchObject([{ at: 1_500 }]);
+      expect(own.receivers("probe-for")).toEqual(["node3", "node4", "node5"]);
+      // The regular probe, the direct one, and two for the helpers that are missing.
+      expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(4);
+      expect(own.ring.state(own.now).verdicts).toMatchObject([
+        { accusers: [], hasWitness: gateway === "confirms" },
+      ]);
+    },
+  );
+
+  test("stays alive for a lone accuser whose gateway does not answer", () => {
+    const own = afterSilence(1_000, 5, "silent");
+    expect(own.changes()).toEqual([]);
+    expect(own.actionsOf("ask-witness").map(({ at }) => at)).toEqual([1_500, 1_700, 1_900]);
+  });
+
+  test("needs no second accuser in a ring of two", () => {
+    expect(afterSilence(600, 2).changes()).toEqual(["node2 dead at 1450"]);
+  });
+
+  test.each([
+    ["its run", {}, "alive"],
+    ["another run", { boot: 9 }, "dead"],
+    ["another member", { target: nodeId("node4") }, "dead"],
+    ["another probe", { token: 9_999 }, "dead"],
+  ] as const)("is saved by a helper's answer only if that fits: %s", (_, change, state) => {
+    const own = afterSilence(610);
+    const { to, token } = own.sent("probe-for")[0] ?? expect.unreachable();
+    own.receive(to, { kind: "ack", token, ...node2, digest: own.digest, ...change });
+    own.run(80);
+    expect(own.member("node2")?.state).toBe(state);
+  });
+
+  test("starts anew after a heartbeat: earlier accusations no longer count", () => {
+    const own = afterSilence(410);
+    own.receive("node3", accusation);
+    own.run(20);
+    own.beat("node2");
+    own.run(700, own.without("node2"));
+    expect(own.changes()).toEqual(["node2 dead at 2080"]);
+    expect(own.member("node2")?.accusations).toBe(2);
+  });
+
+  test("is reported to its living backups before this node acts", () => {
+    const own = TestRing.among(6);
+    own.receive("node5", { kind: "leave", incarnation: 10, arc: undefined });
+    own.receive("node2", {
+      kind: "backups",
+      backups: ["node4", "node9", "node5", "node6", "node3"].map(nodeId),
+    });
+    own.run(650, own.without("node2", "node6"));
+    expect(own.actions.filter(({ at }) => at === 1_650).slice(0, 3)).toMatchObject([
+      { to: "node4", datagram: { message: { kind: "verdict", standings: [{ state: "dead" }] } } },
+      { to: "node3" },
+      { type: "member" },
+    ]);
+  });
+
+  test("hands its own targets to this node, which gives them two intervals to answer", () => {
+    const own = TestRing.among(12);
+    const [sixth = "", fifth = "", ...nearer] = own.others.slice(-6);
+    own.run(600, nearer);
+    expect(own.times("probe", sixth)[0]).toBe(1_400);
+    expect(own.sent("accuse").find(({ target }) => target === nodeId(sixth))?.at).toBe(1_600);
+    own.run(20, []);
+    for (const node of [fifth, sixth]) own.beat(node);
+    own.run(0);
+    expect(own.ring.state(own.now).targets.toSorted()).toEqual([fifth, ...nearer].sort());
+  });
+});
+
+describe("an accusation by another watcher", () => {
+  test("is vetoed to all watchers if this node heard the member within four intervals", () => {
+    const own = afterSilence(399);
+    own.receive("node3", accusation);
+    own.run(1, []);
+    own.receive("node3", accusation);
+    expect(own.receivers("veto")).toEqual(["node3", "node4", "node5"]);
+    expect(own.sent("veto")[0]).toMatchObject({ ...node2, ageMs: 399 });
+  });
+
+  test("of a dead member is answered with the verdict", () => {
+    const own = afterSilence(700);
+    own.forget();
+    own.receive("node3", accusation);
+    expect(own.sent("verdict")).toMatchObject([{ to: "node3", standings: [{ state: "dead" }] }]);
+  });
+
+  test.each([{ boot: 9 }, { target: 1 }, { target: nodeId("node9") }])(
+    "is ignored for an unknown run: %j",
+    (change) => {
+      const own = TestRing.among(3);
+      own.list([...own.others, "node9"]);
+      own.receive("node3", { ...accusation, ...change });
+      own.receive("node3", { kind: "veto", ...node2, ageMs: 0, ...change });
+      own.receive("node3", { kind: "probe-for", ...node2, token: 1, ...change });
+      expect([own.actions, own.member("node2")?.vetoes]).toEqual([[], 0]);
+    },
+  );
+});
+
+describe("a watcher that may be at fault itself", () => {
+  test.each([
+    [200, 0, 1_600],
+    [199, 1, 1_626],
+  ])("after a veto of age %d ms has awareness %d, and accuses again at %d", (ageMs, awareness, at) => {
+    const own = afterSilence(400);
+    own.forget();
+    own.receive("node3", { kind: "veto", ...node2, ageMs });
+    own.run(250, own.without("node2"));
+    expect(own.times("accuse", "node3")).toEqual([at]);
+    expect([own.ring.state(own.now).awareness, own.member("node2")?.vetoes]).toEqual([awareness, 1]);
+  });
+
+  test("accuses nobody while half of its targets and the gateway are silent", () => {
+    const own = TestRing.among(5);
+    own.gateway = "silent";
+    own.run(810, ["node4", "node5"]);
+    expect(own.actionsOf("ask-witness")[0]?.at).toBe(1_300);
+    expect(own.sent("accuse")).toEqual([]);
+    own.do(own.ring.witness("confirms", own.now));
+    own.receive("node4", accusation);
+    own.run(50);
+    expect(own.ring.state(own.now).verdicts).toMatchObject([
+      { at: 1_860, accusers: ["node4"], hasWitness: true },
+    ]);
+  });
+
+  test("does not rely on an answer of the gateway that is four intervals old", () => {
+    const own = afterSilence(0, 2);
+    own.do(own.ring.witness("confirms", own.now));
+    for (let now = 1_050; now < 2_000; now += 50) own.ring.expire(now);
+    expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 0 });
+  });
+
+  test("drops its suspicions without a carrier, and starts anew with one", () => {
+    const own = afterSilence(610);
+    for (const hasCarrier of [false, true]) {
+      own.do(own.ring.setCarrier(hasCarrier, own.now));
+      own.run(1_000, own.without("node2"));
+    }
+    expect(own.changes()).toEqual(["node2 dead at 2860"]);
+  });
+
+  test("does not count its own pause as silence, and recovers after a second", () => {
+    const own = TestRing.among(5);
+    expect([1_399, 1_400].map((now) => own.ring.isOverdue(now))).toEqual([false, true]);
+    own.now = 3_000;
+    own.run(2_100, own.without("node2"));
+    expect(own.times("accuse")[0]).toBe(3_325);
+    const beats = own.sent("beat", "node3");
+    expect(beats[0]).toMatchObject({ lateMs: 1_900, number: 2 });
+    expect(beats.map(({ awareness }) => awareness).join("")).toBe("1111111111000000000000");
+  });
+
+  test("has an awareness of 8 at worst, which falls by one each second", () => {
+    const own = TestRing.among(2);
+    for (own.now = 1_200; own.now < 4_000; own.now += 200) {
+      own.beat("node2");
+      own.run(0);
+    }
+    own.run(3_000);
+    expect(own.ring.state(own.now).awareness).toBe(5);
+  });
+
+  test("expects to count as failed once all living members are silent", () => {
+    const own = afterSilence(100, 3);
+    expect([1_499, 1_500].map((now) => own.ring.mayCountAsFailed(now))).toEqual([false, true]);
+  });
+
+  test("expects that after its start too, until a member confirms it or 10 s have passed", () => {
+    const own = new TestRing(2);
+    expect([10_999, 11_000].map((now) => own.ring.mayCountAsFailed(now))).toEqual([true, false]);
+    own.receive("node2", verdictOf(reportOf("node1")));
+    expect(own.ring.mayCountAsFailed(own.now)).toBe(false);
+    expect(new TestRing(1).ring.mayCountAsFailed(own.now)).toBe(false);
+  });
+});
