@@ -72,6 +72,24 @@ describe.skipIf(reason !== undefined)(group, () => {
     for (const address of addresses) await speaker.up(address);
   });
 
+  test("a session goes on while so many are configured that the socket is read at each tick, and afterwards", async () => {
+    await start('neighbor 10.99.0.8 dev "eth0";');
+    const one = bfdSettings({ address: "10.99.0.3" });
+    const silent = Array.from({ length: 64 }, (_, at) =>
+      bfdSettings({ address: `10.99.0.${100 + at}`, passiveMode: true }),
+    );
+    for (const others of [silent, []]) {
+      await speaker.set(one, ...others);
+      const { controlIn } = (await speaker.up(one.key)).counters;
+      const { counters } = await speaker.until(
+        one.key,
+        "receiving",
+        (now) => now.counters.controlIn > controlIn + 8,
+      );
+      expect(counters).toMatchObject({ up: 1, discarded: 0 });
+    }
+  });
+
   /** BIRD sends multihop packets with the system's default TTL, 64; FRR uses 255. */
   test("multihop works, with either side passive", async () => {
     await start("neighbor 10.99.0.8 local 10.99.0.3 multihop on;");
