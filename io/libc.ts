@@ -31,6 +31,7 @@ export interface Libc {
   eventfd(initial: number, flags: number): number;
   read(fd: number, buffer: Pointer, length: number): number;
   write(fd: number, buffer: Pointer, length: number): number;
+  syscall(call: number, first: number, second: Pointer, third: number, fourth: number): number;
   /** The error of the last call of this thread that returned -1. */
   errno(): number;
 }
@@ -63,6 +64,7 @@ function load(): Libc {
     eventfd: { args: ["u32", "i32"], returns: "i32" },
     read: { args: ["i32", "ptr", "u64"], returns: "i32" },
     write: { args: ["i32", "ptr", "u64"], returns: "i32" },
+    syscall: { args: ["i64", "i64", "ptr", "i64", "i64"], returns: "i32" },
     __errno_location: { args: [], returns: "ptr" },
   });
   // The address is constant for a thread, and this module's state is per thread.

@@ -35,6 +35,7 @@ export { PacketSocket } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { RateLimit } from "./rate_limit.ts";
 export { routerFilter } from "./router_filter.ts";
+export { preferShortSlices } from "./scheduling.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { interfaceIndex } from "./socket.ts";
 export { type DialedTcp, type DialOptions, dialTcp } from "./tcp.ts";

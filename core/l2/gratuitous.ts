@@ -47,6 +47,13 @@ export const defaultGratuitousTiming: GratuitousTiming = {
   refreshIntervalMs: 60_000,
 };
 
+/**
+ * Repetitions pause after this many addresses; first announcements never do. A thread that sends thousands in a row uses
+ * up its share of the CPU, and requests then wait for its next one.
+ */
+const repeatsAtOnce = 16;
+const repeatPauseMs = 1;
+
 interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
   dueAt: number;
@@ -65,6 +72,7 @@ export class GratuitousSchedule<Address> {
   readonly #refresh = new Queue<Entry<Address>>();
   /** Cached, because it is read after each answered frame. */
   #nextDeadline = Infinity;
+  #pausedUntil = -Infinity;
 
   constructor(timing: GratuitousTiming = defaultGratuitousTiming) {
     this.#timing = timing;
@@ -106,18 +114,25 @@ export class GratuitousSchedule<Address> {
   /** Takes at most `max` due addresses, takeovers first, and schedules the next frames of each. */
   takeDue(now: number, max: number): Address[] {
     const due: Address[] = [];
-    for (const queue of [this.#fresh, this.#burst, this.#refresh]) {
-      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < max; entry = queue.first) {
+    const take = (queue: Queue<Entry<Address>>, upTo: number) => {
+      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < upTo; entry = queue.first) {
         due.push(entry.address);
         this.#again(entry, now);
       }
-    }
+    };
+    take(this.#fresh, max);
+    const pauseAt = due.length + repeatsAtOnce;
+    if (now >= this.#pausedUntil)
+      for (const queue of [this.#burst, this.#refresh]) take(queue, Math.min(max, pauseAt));
+    if (due.length === pauseAt) this.#pausedUntil = now + repeatPauseMs;
     this.#nextDeadline = this.#earliest();
     return due;
   }
 
   #again(entry: Entry<Address>, now: number): void {
     const { burstIntervalMs, refreshIntervalMs } = this.#timing;
+    // Time that it waited for other addresses does not shorten its burst.
+    if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;
     entry.dueAt = now + (isInBurst ? burstIntervalMs : refreshIntervalMs);
     (isInBurst ? this.#burst : this.#refresh).push(entry);
@@ -130,7 +145,8 @@ export class GratuitousSchedule<Address> {
   }
 
   #earliest(): number {
-    return Math.min(firstDue(this.#fresh), firstDue(this.#burst), firstDue(this.#refresh));
+    const repeatAt = Math.min(firstDue(this.#burst), firstDue(this.#refresh));
+    return Math.min(firstDue(this.#fresh), Math.max(repeatAt, this.#pausedUntil));
   }
 }
 

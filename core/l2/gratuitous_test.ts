@@ -121,3 +121,12 @@ describe("GratuitousSchedule", () => {
     );
   });
 });
+
+test("10,000 addresses are announced at once, and repeated four times at 16 a millisecond", () => {
+  const schedule = new GratuitousSchedule<number>();
+  for (let address = 0; address < 10_000; address++) schedule.start(address, 0);
+  const counts = new Map<number, number>();
+  for (let now = 0; now < 10_000; now = schedule.nextDeadline())
+    counts.set(now, (counts.get(now) ?? 0) + schedule.takeDue(now, 64).length);
+  expect([...counts.values()]).toEqual([10_000, ...Array(40_000 / 16).fill(16)]);
+});

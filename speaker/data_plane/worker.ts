@@ -5,10 +5,11 @@
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
-import { EventFd } from "#io/mod.ts";
+import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { Ending } from "./ending.ts";
 import { Facts } from "./facts.ts";
+import { GarbageTimer } from "./garbage.ts";
 import { InterfaceWatch } from "./interface_watch.ts";
 import { Layer2 } from "./layer2.ts";
 import { Loop } from "./loop.ts";
@@ -79,10 +80,14 @@ const ending = new Ending(
   () => layer2.isSilent && bfd.isSilent,
   () => loop.stop(),
 );
-const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, ending], (now) => {
+const garbage = new GarbageTimer(clock.steady());
+const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, garbage, ending], (now) => {
   if (ring.isOverdue(now)) layer2.probeAgain(now);
 });
 
+preferShortSlices();
+// The garbage of loading the code; nothing waits for this thread yet.
+Bun.gc(true);
 watch();
 report({ type: "ready" });
 loop.run();

@@ -1,7 +1,7 @@
 /**
  * How long an ARP request or a Neighbor Solicitation waits for its answer. The client asks the data plane and a reference
  * on the same node in turn: for ARP the C program of l2/responder.c, for NDP the kernel. The reference has one address
- * and announces nothing. Times include the client's own wake-up.
+ * and announces nothing. Times include the client's own wake-up. `--arp` leaves out NDP.
  */
 import { rmSync } from "node:fs";
 import { L2Client } from "../integration/harness/l2_client.ts";
@@ -33,7 +33,8 @@ try {
   run("cc", "-O2", "-o", `${directory}/responder`, `${import.meta.dir}/l2/responder.c`);
   responder = Bun.spawn(lan.command("node", `${directory}/responder`, "eth0", addressOfC));
   await measure("ARP", "10.88.0.0", { name: "C", address: addressOfC });
-  await measure("NDP", "fd77::8:1", { name: "kernel", address: lan.address6("node") });
+  if (!process.argv.includes("--arp"))
+    await measure("NDP", "fd77::8:1", { name: "kernel", address: lan.address6("node") });
 } finally {
   await cleanUp();
 }

@@ -2,7 +2,7 @@
  * A host that asks for addresses by ARP or NDP and times the answers; one JSON command and result per line. It asks for
  * the targets in turn, so that their responders meet the same disturbances.
  */
-import { interfaceIndex, MemoryBlock, PacketSocket, PollSet } from "#io/mod.ts";
+import { interfaceIndex, MemoryBlock, PacketSocket, PollSet, preferShortSlices } from "#io/mod.ts";
 import { questionFor } from "#speaker/data_plane/ring/gateway_witness.ts";
 
 export interface ClientCommand {
@@ -57,6 +57,8 @@ class Asker {
   }
 }
 
+// Keeps its own wait for the CPU out of the times.
+preferShortSlices();
 for await (const line of console) {
   if (line === "") break;
   const command: ClientCommand = JSON.parse(line);

@@ -1,0 +1,30 @@
+import { libc } from "./libc.ts";
+import { MemoryBlock } from "./memory.ts";
+
+/** sched_setattr(2) and sched_getattr(2) by number: glibc has them only from 2.41. */
+const calls: Partial<Record<string, { set: number; get: number }>> = {
+  x64: { set: 314, get: 315 },
+  arm64: { set: 274, get: 275 },
+};
+const SCHED_OTHER = 0;
+const SCHED_FLAG_RESET_ON_FORK = 1;
+const attributesBytes = 48;
+const sliceNs = 300_000;
+
+/**
+ * Asks for short time slices for this thread. Since Linux 6.12 it then preempts a busy thread when it wakes up, instead
+ * of waiting for milliseconds. Its share of the CPU stays the same, so this needs no privilege. Older kernels ignore it,
+ * and a refusal does no harm.
+ *
+ * sched_attr (48): size u32 | policy u32 | flags u64 | nice i32 | priority u32 | runtime u64 | deadline u64 | period u64
+ */
+export function preferShortSlices(): void {
+  const call = calls[process.arch];
+  const { pointer, view } = new MemoryBlock(0).carve(attributesBytes);
+  if (!call || libc().syscall(call.get, 0, pointer, attributesBytes, 0) !== 0) return;
+  if (view.getUint32(4, true) !== SCHED_OTHER) return;
+  // Not for the compiler's threads, which this one starts.
+  view.setUint32(8, SCHED_FLAG_RESET_ON_FORK, true);
+  view.setUint32(24, sliceNs, true);
+  libc().syscall(call.set, 0, pointer, 0, 0);
+}
