@@ -1,4 +1,4 @@
-import type { AddressRecord } from "#core/announcement/mod.ts";
+import { type AddressRecord, withoutCommonEnds } from "#core/announcement/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { AddressConflict, MissingAnnouncement, SpeakerState } from "#server/ports.ts";
 
@@ -36,10 +36,10 @@ export class AnnouncerIndex {
 
   #setLayer2(node: string, before: SpeakerState | undefined, state: SpeakerState | undefined): Set<string> {
     const touched = new Set<string>();
-    if (before?.announcements === state?.announcements) return touched;
     // Rows that a speaker did not send again are the same objects.
-    const gone = new Set(before?.announcements);
-    for (const announcement of state?.announcements ?? []) {
+    const part = withoutCommonEnds(before?.announcements ?? [], state?.announcements ?? [], Object.is);
+    const gone = new Set(part.before);
+    for (const announcement of part.after) {
       if (gone.delete(announcement)) continue;
       const { address } = announcement;
       const known = this.layer2Of(address).get(node);

@@ -29,7 +29,7 @@ const graceMs = 1_000;
 /** Between two readings. Both sides compare all rows for each, so a large state is read less often. */
 const pauseMinMs = 100;
 const pauseMaxMs = 1_000;
-const pausePerAddressMs = 0.3;
+const pausePerAddressMs = 1;
 const retryMaxMs = 2_000;
 
 /** Follows one speaker by long polling of its state, until the signal aborts. */

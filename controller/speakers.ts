@@ -249,7 +249,7 @@ export class Speakers {
     }
     const touched = { ...this.announcers.set(state.node, state), hasOtherNodes };
     const topics: Topic[] = ["speakers"];
-    const hasMoved = this.#moves.add(state.moves);
+    const hasMoved = this.#moves.add([...new Set(state.moves).difference(new Set(before?.moves))]);
     if (hasMoved || touched.addresses.size > 0) topics.push("layer2");
     if (!Bun.deepEquals(before?.sessions, state.sessions) || touched.services.size > 0) topics.push("bgp");
     const isJudgedAnew =

@@ -11,12 +11,16 @@ import type { AddressCounters } from "./data_plane/mod.ts";
 /** The latest changes are listed one by one; the history has all of them. */
 const movesMax = 200;
 
+type Announcement = SpeakerState["announcements"][number];
+
 /** The state of this node's addresses and their history. Metrics, events, statuses and the API read it here. */
 export class AnnouncementRecord {
   readonly layer2: Layer2Records;
   readonly bgp: BgpRecords;
   readonly history = new History();
   readonly #counters = new Map<string, AddressCounters>();
+  /** Rows that are still true, so that reading the state builds only the changed ones. */
+  readonly #announcements = new WeakMap<Layer2Address, Announcement>();
 
   constructor(node: string, options: { isRecordOnly: boolean }) {
     this.layer2 = new Layer2Records(node, options);
@@ -25,7 +29,12 @@ export class AnnouncementRecord {
 
   /** Stores counters that changed. */
   count(counters: readonly AddressCounters[]): void {
-    for (const each of counters) if (this.layer2.get(each.address)) this.#counters.set(each.address, each);
+    for (const each of counters) {
+      const is = this.layer2.get(each.address);
+      if (!is) continue;
+      this.#counters.set(is.address, each);
+      this.#announcements.delete(is);
+    }
   }
 
   /** The address no longer concerns this node. */
@@ -42,7 +51,9 @@ export class AnnouncementRecord {
     return {
       addresses: [...this.layer2.list(), ...routes],
       history: this.history.list(),
-      announcements: [...this.layer2.values()].flatMap((is) => this.#announcement(is) ?? []),
+      announcements: [...this.layer2.values()].flatMap(
+        (is) => this.#announcements.get(is) ?? this.#announcement(is) ?? [],
+      ),
       routes: routes.flatMap(({ address: prefix, state, services, peers = [], since }) =>
         state === "announced" ? { prefix, services: [...services], peers: [...peers], since } : [],
       ),
@@ -52,13 +63,13 @@ export class AnnouncementRecord {
   }
 
   /** Undefined if the address is neither answered nor probed for. */
-  #announcement(is: Layer2Address): SpeakerState["announcements"][number] | undefined {
+  #announcement(is: Layer2Address): Announcement | undefined {
     const { address, services, state, since, sentOn, sentAt, to } = is;
     const isProbing = state === "probing" || is.conflicts.some(({ phase }) => phase === "probe");
     if (!isAnswered(is) && !isProbing) return undefined;
     const counters = this.#counters.get(address);
     const gratuitousAt = counters?.gratuitousAt ?? sentAt;
-    return {
+    const announcement: Announcement = {
       address,
       services: [...services],
       protocol: "layer2",
@@ -71,6 +82,8 @@ export class AnnouncementRecord {
       ...(isProbing && { phase: "probing" }),
       ...(state === "handing-over" && to !== undefined && { yieldingTo: to }),
     };
+    this.#announcements.set(is, announcement);
+    return announcement;
   }
 
   #moves(): Move[] {

@@ -5,7 +5,7 @@ import type { Decision } from "#core/service/mod.ts";
 import type { Clock, Logger, VersionedService } from "#k8s/mod.ts";
 import type { HistoryKind, HistorySubject, SpeakerState } from "#server/ports.ts";
 import { fullAt } from "./forecast.ts";
-import type { HistoryStore, Recorded } from "./store.ts";
+import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 
 interface Parts {
   store: HistoryStore;
@@ -50,7 +50,7 @@ export class HistoryRecorder {
   /** Addresses of each Service, as text. */
   readonly #held = new Map<string, string>();
   /** By speaker process and entry: how much of it was recorded. */
-  readonly #known = new Map<string, string>();
+  readonly #known = new Map<string, Pick<HistoryEntry, "at" | "count">>();
   /** By `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
@@ -191,10 +191,14 @@ export class HistoryRecorder {
   #readHistory({ node, startedAt, history = [] }: SpeakerState): void {
     for (const entry of history) {
       const key = `${node} ${startedAt} ${entry.id}`;
-      const version = `${entry.at} ${entry.count}`;
-      if (this.#known.get(key) === version) continue;
-      this.#known.set(key, version);
-      this.#add(this.#withOthers(key, this.#announcement(key, node, entry)));
+      const { at, count } = entry;
+      const known = this.#known.get(key);
+      if (known?.at === at && known.count === count) continue;
+      this.#known.set(key, { at, count });
+      // The store keeps the subjects of an entry that grows, so it needs only those that a row shows, and new ones.
+      const firstNew = entry.addresses.length - (count - (known?.count ?? 0));
+      const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
+      this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, addresses })));
     }
     // The speaker keeps only this many; older ones are never sent again.
     const kept = new Set(history.map(({ id }) => `${node} ${startedAt} ${id}`));

@@ -87,6 +87,12 @@ describe("HistoryRecorder", () => {
     expect(total()).toBe(201);
   });
 
+  test("an entry that grows is found by each of its addresses", async () => {
+    for (const count of [30, 40]) await report([speakerState({ history: [moved(1, "node1", count)] })]);
+    for (const search of ["192.0.2.21", "192.0.2.30", "192.0.2.31", "192.0.2.40"])
+      expect(store.query({ search, group: "all", page: 1, pageSize: 5 }).rows).toMatchObject([{ count: 40 }]);
+  });
+
   test("the takeovers of several nodes from a failed one are one entry, also after a restart", async () => {
     const reported = [
       speakerState({ node: "node1", history: [moved(1, "node1", 3)] }),

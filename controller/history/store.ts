@@ -26,10 +26,10 @@ export const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 
 /** Limit without a volume: about 10 MB. */
 export const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
 
-/** Subjects stored with an entry for searching: one cause may move thousands of addresses. */
+/** Subjects stored with each write of an entry for searching: one cause may move thousands of addresses. */
 const subjectsMax = 5_000;
 /** Subjects shown in a row. */
-const subjectsShownMax = 20;
+export const subjectsShownMax = 20;
 /** A forecast uses samples of this period. */
 const useMaxMs = 14 * 86_400_000;
 /** Old entries are removed once in this many insertions. */

@@ -44,6 +44,7 @@ export class Layer2Records {
   readonly #node: string;
   readonly #isRecordOnly: boolean;
   readonly #records = new Map<string, Layer2Address>();
+  readonly #listed = new WeakMap<Layer2Address, AddressRecord>();
   /** Addresses by Service. */
   readonly #byService = new Map<string, Set<string>>();
   /** Epoch ms, for addresses that wait for something. */
@@ -142,31 +143,35 @@ export class Layer2Records {
 
   /** All addresses that the data plane should answer for. */
   orders(): AddressOrder[] {
-    return [...this.#records.values()].flatMap((is) => {
-      if (is.state === "withdrawn") return [];
-      const { address, allowed, isProbed, to } = is;
-      return {
-        address,
-        interfaces: [...allowed],
-        ...(isProbed && { isProbed }),
-        ...(!isElected(is) && to !== undefined && { yieldingTo: to }),
-      };
-    });
+    const orders: AddressOrder[] = [];
+    for (const is of this.#records.values()) {
+      if (is.state === "withdrawn") continue;
+      const { address, isProbed, to } = is;
+      const interfaces = is.allowed.slice();
+      const order = isProbed ? { address, interfaces, isProbed } : { address, interfaces };
+      orders.push(to !== undefined && !isElected(is) ? { ...order, yieldingTo: to } : order);
+    }
+    return orders;
   }
 
   conflicts(): Conflict[] {
     return [...this.#records.values()].flatMap(({ conflicts }) => conflicts);
   }
 
+  /** An address that did not change has the same object as in the last list. */
   list(): AddressRecord[] {
-    return [...this.#records.values()].map((is) => {
-      const { address, services, state, why, since, sentOn, to } = is;
-      return {
-        ...{ address, protocol: "layer2", services, state, why, since },
-        ...(isAnswered(is) && { interfaces: sentOn.map(({ name }) => name) }),
-        ...(to !== undefined && { to }),
-      };
-    });
+    return Array.from(this.#records.values(), (is) => this.#listed.get(is) ?? this.#list(is));
+  }
+
+  #list(is: Layer2Address): AddressRecord {
+    const { address, services, state, why, since, sentOn, to } = is;
+    const record: AddressRecord = {
+      ...{ address, protocol: "layer2", services, state, why, since },
+      ...(isAnswered(is) && { interfaces: sentOn.map(({ name }) => name) }),
+      ...(to !== undefined && { to }),
+    };
+    this.#listed.set(is, record);
+    return record;
   }
 
   #look(addresses: readonly string[], now: number): Layer2Outcome {

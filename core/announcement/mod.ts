@@ -10,6 +10,7 @@
  */
 export type { PeerDelivery } from "./bgp.ts";
 export { BgpRecords } from "./bgp_records.ts";
+export { withoutCommonEnds } from "./common_ends.ts";
 export { electionEvent } from "./election_event.ts";
 export { History } from "./history.ts";
 export {

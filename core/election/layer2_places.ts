@@ -122,11 +122,7 @@ export class Layer2Places {
 
   /** The backups for the addresses that this node announces, those with the most addresses first. */
   backups(): string[] {
-    const counts = new Map<string, number>();
-    for (const { group, place } of [...this.#decided.near(), ...this.#decided.parts()]) {
-      if (place.is !== "first" || place.backup === undefined) continue;
-      counts.set(place.backup, (counts.get(place.backup) ?? 0) + group.addresses.length);
-    }
+    const counts = this.#decided.addressesByBackup;
     const backups = [...counts].sort(([a, most], [b, least]) => least - most || (a < b ? -1 : 1));
     return backups.slice(0, backupsMax).map(([node]) => node);
   }
@@ -458,6 +454,8 @@ class DecidedGroups {
   readonly #split = new Set<DecidedGroup>();
   /** Incremented with every change of a group that this node announces. */
   ledVersion = 0;
+  /** How many of the addresses that this node announces each backup would take. */
+  readonly addressesByBackup = new Map<string, number>();
 
   all(): IterableIterator<DecidedGroup> {
     return this.#byKey.values();
@@ -472,6 +470,7 @@ class DecidedGroups {
       this.#keyOf.set(service, group.firstAddress);
     }
     this.#byKey.set(group.firstAddress, decided);
+    this.#countBackups(decided, 1);
     if (decided.parts) {
       this.#split.add(decided);
       this.ledVersion++;
@@ -508,10 +507,20 @@ class DecidedGroups {
     for (const { parts = [] } of this.#split) yield* parts;
   }
 
+  #countBackups(decided: DecidedGroup, sign: 1 | -1): void {
+    for (const { group, place } of decided.parts ?? [decided]) {
+      if (place.is !== "first" || place.backup === undefined) continue;
+      const count = (this.addressesByBackup.get(place.backup) ?? 0) + sign * group.addresses.length;
+      if (count > 0) this.addressesByBackup.set(place.backup, count);
+      else this.addressesByBackup.delete(place.backup);
+    }
+  }
+
   #remove(firstAddress: string): void {
     const decided = this.#byKey.get(firstAddress);
     if (!decided) return;
     this.#byKey.delete(firstAddress);
+    this.#countBackups(decided, -1);
     this.#near.delete(firstAddress);
     if (this.#split.delete(decided) || decided.place.is === "first") this.ledVersion++;
     for (const node of dependenciesOf(decided.place)) {

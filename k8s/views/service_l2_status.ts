@@ -3,7 +3,7 @@ import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
 import { readShape, text, textMap } from "./shape.ts";
-import { sharedValue } from "./shared.ts";
+import { sharedText, sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
 export const l2StatusLabels = {
@@ -87,8 +87,8 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     isOwnService,
     status: isOwnService ? rest : object.status,
   });
-  const createdAt = Date.parse(metadata.creationTimestamp ?? "") || 0;
-  return new CompactStatus(metadata.name, `${serviceNamespace}/${serviceName}`, createdAt, common);
+  const created = sharedText(metadata.creationTimestamp ?? "");
+  return new CompactStatus(metadata.name, `${serviceNamespace}/${serviceName}`, created, common);
 }
 
 /** Equal for nearly all objects of one speaker. */
@@ -106,9 +106,13 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
   constructor(
     readonly name: string,
     readonly service: string,
-    readonly createdAt: number,
+    private readonly creationTimestamp: string,
     private readonly common: Common,
   ) {}
+
+  get createdAt(): number {
+    return Date.parse(this.creationTimestamp) || 0;
+  }
 
   get owner(): string {
     return this.common.owner;
@@ -134,7 +138,7 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
       [l2StatusLabels.serviceNamespace]: this.service.slice(0, slash),
       [l2StatusLabels.serviceName]: this.service.slice(slash + 1),
     };
-    const creationTimestamp = `${new Date(this.createdAt).toISOString().slice(0, 19)}Z`;
+    const { creationTimestamp } = this;
     return {
       name: this.name,
       labels,

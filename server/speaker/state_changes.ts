@@ -4,6 +4,7 @@
  * older readers do not send it: both cases lead to the whole state.
  */
 import * as v from "valibot";
+import { withoutCommonEnds } from "#core/announcement/mod.ts";
 import type { SpeakerState } from "../ports.ts";
 
 /** Its value is the `snapshot` of the last answer, or any other text at first. */
@@ -60,10 +61,12 @@ interface Comparison {
 }
 
 function compare<Name extends List>(list: Name, before: Rows, after: Rows): Comparison {
+  const earlier = rowsOf(list, before);
+  const part = withoutCommonEnds(earlier, rowsOf(list, after), (a, b) => a === b || Bun.deepEquals(a, b));
   const left = new Map<string, object>();
-  for (const row of rowsOf(list, before)) left.set(keyOf[list](row), row);
+  for (const row of part.before) left.set(keyOf[list](row), row);
   const changed: object[] = [];
-  const all = rowsOf(list, after).map((row) => {
+  const middle = part.after.map((row) => {
     const key = keyOf[list](row);
     const known = left.get(key);
     left.delete(key);
@@ -71,6 +74,7 @@ function compare<Name extends List>(list: Name, before: Rows, after: Rows): Comp
     changed.push(row);
     return row;
   });
+  const all = [...earlier.slice(0, part.start), ...middle, ...earlier.slice(part.start + part.before.length)];
   return { all, changed, removed: [...left.keys()] };
 }
 

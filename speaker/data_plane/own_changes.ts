@@ -1,21 +1,20 @@
 import type { OwnedAddress, WireCommand } from "./protocol.ts";
+import { SentAddresses } from "./sent_addresses.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
 const pieceMax = 64;
 
 /** Keeps the last set that was sent, and splits the difference to a new one into messages. */
 export class OwnChanges {
-  #sent = new Map<string, OwnedAddress>();
+  /** `isProbed` counts for new addresses only. */
+  readonly #sent = new SentAddresses<OwnedAddress>("yieldingTo");
 
   /**
    * Returns at least one message, even without a difference: it makes the worker drop addresses that it took over by
    * itself.
    */
   take(addresses: readonly OwnedAddress[], verdicts: number): Extract<WireCommand, { type: "own" }>[] {
-    const present = new Map(addresses.map((each) => [each.address, each] as const));
-    const wanted = addresses.filter((each) => !isSame(this.#sent.get(each.address), each));
-    const unwanted = [...this.#sent.keys()].filter((address) => !present.has(address));
-    this.#sent = present;
+    const { wanted, unwanted } = this.#sent.replace(addresses);
     const pieces = Math.max(1, Math.ceil(Math.max(wanted.length, unwanted.length) / pieceMax));
     return Array.from({ length: pieces }, (_, index) => ({
       type: "own",
@@ -25,14 +24,4 @@ export class OwnChanges {
       verdicts,
     }));
   }
-}
-
-/** `isProbed` counts for new addresses only. */
-function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean {
-  return (
-    before !== undefined &&
-    before.yieldingTo === after.yieldingTo &&
-    before.interfaces.length === after.interfaces.length &&
-    before.interfaces.every((name, index) => name === after.interfaces[index])
-  );
 }

@@ -1,15 +1,12 @@
 import type { StandbyAddress, StandbyChange } from "./protocol.ts";
+import { SentAddresses } from "./sent_addresses.ts";
 
-/** Keeps the last standby addresses that were sent, so that one new Service does not copy thousands to the worker. */
+/** Turns each list of standby addresses into its difference to the last one. */
 export class StandbyChanges {
-  #sent = new Map<string, StandbyAddress>();
+  readonly #sent = new SentAddresses<StandbyAddress>("behind");
 
   take(addresses: readonly StandbyAddress[]): StandbyChange {
-    const before = this.#sent;
-    this.#sent = new Map(addresses.map((each) => [each.address, each]));
-    return {
-      addresses: addresses.filter((each) => !Bun.deepEquals(before.get(each.address), each)),
-      unwanted: [...before.keys()].filter((address) => !this.#sent.has(address)),
-    };
+    const { wanted, unwanted } = this.#sent.replace(addresses);
+    return { addresses: wanted, unwanted };
   }
 }

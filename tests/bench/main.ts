@@ -37,9 +37,16 @@ const benches: readonly Bench[] = [
     limitSeconds: 90,
   },
   {
-    name: "speaker_memory",
-    description: "what a speaker holds with 10,000 Services, and how soon",
-    limitSeconds: 90,
+    name: "rest",
+    description: "CPU, memory and API requests of 3 nodes at rest, beside an empty Bun process",
+    limitSeconds: 240,
+    lacks: () => cannotRun("nft"),
+  },
+  {
+    name: "scale",
+    description: "10,000 Services on 3 nodes: while they are created, and at rest",
+    limitSeconds: 600,
+    lacks: () => cannotRun("nft"),
   },
   {
     name: "churn",
