@@ -1,4 +1,4 @@
-import { type Mac, macFromBytes } from "#core/net/mod.ts";
+import type { Mac } from "#core/net/mod.ts";
 import { arpOffsets, arpOperation } from "./arp.ts";
 import { macBytes, readU16, readU32, sameMacBytes } from "./ethernet.ts";
 import { isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
@@ -38,9 +38,14 @@ export function foreignProbe(
   return entry;
 }
 
-/** The sender MAC of an ARP packet. */
+const octetTexts = Array.from({ length: 256 }, (_, octet) => octet.toString(16).padStart(2, "0"));
+
+/** The sender MAC of an ARP packet. It runs for each frame of a flood of claims. */
 export function senderMac(frame: Uint8Array): Mac {
-  return macFromBytes(frame.subarray(arpOffsets.senderMac, arpOffsets.senderMac + macBytes));
+  let text = "";
+  for (let i = 0; i < macBytes; i++)
+    text += `${i > 0 ? ":" : ""}${octetTexts[frame[arpOffsets.senderMac + i] as number]}`;
+  return text;
 }
 
 /** Minimum time between two reports of the same host for the same address. */

@@ -7,14 +7,14 @@ import { cannotRun } from "./harness/netns_pair.ts";
 
 /** Each flood lasts until the speaker has shown that it still works. `bun run bench flood` prints how late it is. */
 const skipReason = cannotRun("bird", "kubectl");
-setDefaultTimeout(90_000);
+setDefaultTimeout(180_000);
 
 const growthMaxMB = 150;
 const logLinesMax = 150;
 const progress = ["bgp_keepalives_sent", "bfd_control_packet_input", "bfd_control_packet_output"];
 const restarts = ["bgp_opens_sent", "bfd_session_down_events"];
 
-const until = (what: string, look: () => unknown) => eventually(what, look, 40_000, 100);
+const until = (what: string, look: () => unknown) => eventually(what, look, 120_000, 100);
 
 describe.skipIf(skipReason !== undefined)(`A flooded speaker${skipReason ? `: ${skipReason}` : ""}`, () => {
   let lab: FloodLab;

@@ -74,13 +74,21 @@ async function talk(run: Run, step: number, next: (sent: number) => Uint8Array):
   }
 }
 
+async function lieInEachSession(run: Run): Promise<void> {
+  for (; !run.signal.aborted; run.sent++) {
+    const socket = dial(run, 179).resume();
+    socket.write(Buffer.concat([greeting, lie(run.sent)]));
+    await new Promise((resolve) => socket.once("close", resolve));
+  }
+}
+
 export const bgpFloods = {
   "a BGP peer that sends byte by byte": {
     unit: "bytes",
     least: 2_000,
     send: (run) => talk(run, 1, (sent) => Uint8Array.of(update.readUInt8(sent % update.length))),
   },
-  "a BGP peer that lies about lengths": { unit: "messages", least: 500, send: (run) => talk(run, 1, lie) },
+  "a BGP peer that lies about lengths": { unit: "sessions", least: 100, send: lieInEachSession },
   "a BGP peer that repeats ROUTE-REFRESH": {
     unit: "messages",
     least: 100_000,

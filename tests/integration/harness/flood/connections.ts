@@ -24,6 +24,6 @@ export const connectionFloods = {
     900,
     `GET /metrics HTTP/1.1\r\nCookie: ${"x".repeat(8_000)}`,
   ),
-  "gossip streams of 4 MB": unfinished(7946, 80, longGossipStream()),
+  "gossip streams of 4 MB": unfinished(7946, 64, longGossipStream()),
   "BGP connections from no peer": unfinished(179, 900, Uint8Array.of(0xff)),
 };

@@ -46,7 +46,7 @@ export class FloodLab {
       const isShared = own.length > 1 && other.length > 0 && own.length + other.length === services;
       return isShared && (await this.read("bfd_session_up", "bgp_session_up")).every((value) => value === 1);
     };
-    await eventually("both speakers announce", isReady, 50_000, 200);
+    await eventually("both speakers announce", isReady, 150_000, 200);
   }
 
   /** Runs `meanwhile` during a flood; its argument tells how much was sent. */

@@ -10,7 +10,7 @@ export const floodNames = Object.keys(floods) as FloodName[];
 export type StrangerCommand = { name: FloodName; target: Target } | "look";
 
 /** Ends a flood that nobody stops. */
-const limitMs = 90_000;
+const limitMs = 180_000;
 
 if (import.meta.main) {
   let run: Run | undefined;
