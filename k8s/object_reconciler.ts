@@ -53,7 +53,10 @@ export interface ReconcilerOptions {
    * An informer of this kind, if the caller has one. Otherwise the reconciler watches the objects with
    * `creates.labels`.
    */
-  readonly stored?: Pick<Informer<StoredObject>, "subscribe" | "synced" | "whenAnswered">;
+  readonly stored?: Pick<
+    Informer<StoredObject>,
+    "subscribe" | "synced" | "whenAnswered" | "connected" | "get"
+  >;
   /** Reduces the answer to a write, if `stored` has a smaller form than {@link StoredObject}. */
   readonly project?: (object: KubeObject) => StoredObject;
   /** How a status is written: as a merge patch, or by server-side apply. */
@@ -70,6 +73,8 @@ export interface ReconcilerOptions {
 const limits = { workersMax: 4, burst: 50, refillMs: 20 };
 /** Until the kind is listed nothing is written, because the object may exist already. */
 const unlistedPauseMs = 5_000;
+/** Time for the watch to show a write. */
+const confirmMs = 10_000;
 /**
  * A missing right is not granted within seconds, but the first refusal may come from an API server that just started.
  */
@@ -117,7 +122,7 @@ export class ObjectReconciler {
   readonly #options: ReconcilerOptions;
   readonly #clock: Clock;
   readonly #queue: KeyedQueue;
-  readonly #informer: Pick<Informer<StoredObject>, "synced" | "whenAnswered">;
+  readonly #informer: Pick<Informer<StoredObject>, "synced" | "whenAnswered" | "connected" | "get">;
   readonly #wanted = new Map<string, WantedObject | "keep">();
   /** By key: objects from the watch, and from the answers to our own writes. */
   readonly #stored = new Map<string, readonly StoredObject[]>();
@@ -129,6 +134,9 @@ export class ObjectReconciler {
   readonly #failures = new Map<string, number>();
   /** How often the same content was written in a row, ordered by the last write. */
   readonly #writes = new Map<string, { wanted: WantedObject; count: number; at: number }>();
+  /** By name: answers to own writes that no event of the watch has followed, oldest first. */
+  readonly #unconfirmed = new Map<string, { answer: StoredObject; dueAt: number }>();
+  #isConfirming = false;
   #owner: { pod: PodReference | undefined } | undefined;
   #isComplete = false;
 
@@ -229,13 +237,35 @@ export class ObjectReconciler {
   }
 
   #learnAnswer(object: KubeObject): void {
-    this.#learn((this.#options.project ?? storedPart)(object));
+    const answer = (this.#options.project ?? storedPart)(object);
+    this.#learn(answer);
+    if (!this.#informer.synced) return;
+    this.#unconfirmed.set(answer.metadata.name, { answer, dueAt: this.#clock.steady() + confirmMs });
+    if (!this.#isConfirming) void this.#confirm();
+  }
+
+  /**
+   * An answer may arrive after the watch has shown a later change or the deletion, so the watch has the last word. An
+   * object that it does not know gets its status again, which fails if it is gone.
+   */
+  async #confirm(): Promise<void> {
+    const { namespace, signal } = this.#options;
+    this.#isConfirming = true;
+    while (this.#unconfirmed.size > 0 && !signal.aborted) {
+      await sleep(this.#clock, confirmMs, signal);
+      for (const [name, { answer, dueAt }] of this.#unconfirmed) {
+        if (dueAt > this.#clock.steady() || !this.#informer.connected || signal.aborted) break;
+        this.#learn(this.#informer.get(`${namespace}/${name}`) ?? { metadata: answer.metadata });
+      }
+    }
+    this.#isConfirming = false;
   }
 
   #learn(object: StoredObject): void {
     const key = this.#keyOf(object);
     const others = this.#othersOf(key, object);
     this.#stored.set(key, others.length === 0 ? [object] : [...others, object]);
+    this.#unconfirmed.delete(object.metadata.name);
     this.#touch(key);
   }
 
@@ -245,6 +275,7 @@ export class ObjectReconciler {
     if (others.length > 0) this.#stored.set(key, others);
     else this.#stored.delete(key);
     this.#unusable.delete(object.metadata.name);
+    this.#unconfirmed.delete(object.metadata.name);
     this.#touch(key);
   }
 

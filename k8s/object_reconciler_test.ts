@@ -64,6 +64,25 @@ describe("ObjectReconciler", () => {
     ]);
   });
 
+  test.each(["deleted", "edited"])(
+    "restores an object that was %s before the answer to its write arrived",
+    async (what) => {
+      const { api, clock, objects } = await open([object("bgp-1", { peers: [] })]);
+      const patch = api.patch.bind(api);
+      api.patch = async (...request) => {
+        api.patch = patch;
+        const answer = await patch(...request);
+        if (what === "deleted") api.drop(resource, "bgp-1", namespace);
+        else api.put(resource, { ...answer, status: { peers: ["other"] } });
+        await new Promise<void>((resolve) => clock.after(1_000, resolve));
+        return answer;
+      };
+      objects.set("shop/web", { status: { peers: ["tor"] } });
+      await clock.advance(30_000);
+      expect(api.all(resource)).toMatchObject([{ status: { peers: ["tor"] } }]);
+    },
+  );
+
   test("several quick changes are one write, and steady state writes nothing", async () => {
     const { api, clock, objects, stateOf } = await open([object("bgp-1", { peers: ["tor"], old: true })]);
     for (const peer of ["a", "b", "c"]) objects.set("shop/web", { status: { peers: [peer] } });
@@ -126,7 +145,13 @@ describe("ObjectReconciler", () => {
 
   test("other nodes' objects are deleted once the own one exists, and stay while none is wanted", async () => {
     const other = object("bgp-other", { peers: [] }, "pod-other", "node2");
-    const stored = { synced: true, whenAnswered: async () => {}, subscribe: () => {} };
+    const stored = {
+      synced: true,
+      connected: false,
+      get: () => undefined,
+      whenAnswered: async () => {},
+      subscribe: () => {},
+    };
     let changed: (object: KubeObject) => void = () => {};
     stored.subscribe = ((handler: { changed: (object: KubeObject) => void }) => {
       changed = (one) => handler.changed(one);

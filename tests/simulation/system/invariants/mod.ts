@@ -12,6 +12,8 @@ import { checkRoutes, watchSessions } from "./routes.ts";
 
 /** Status objects follow the network by this time. */
 const settleMs = 7_000;
+/** Speakers that replaced each other's status objects during a partition pause for up to a minute. */
+const contestedMs = 60_000;
 /** The data plane passes its counters on twice a second. */
 const countersMs = 600;
 /** A node is damped from its third failure on (docs/layer2.md). */
@@ -55,7 +57,7 @@ export class Invariants {
           if (scheduler.nowMs > disturbances.calmAtMs() + graceMs) scheduler.fail(invariant, message);
         };
       this.#checkNetwork(failAfter(0));
-      if (!isWrong) await this.#reports.checkStatuses(failAfter(settleMs));
+      if (!isWrong) await this.#reports.checkStatuses(failAfter(contestedMs));
     }
     this.#checkFlaps();
   }

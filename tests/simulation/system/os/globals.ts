@@ -22,6 +22,7 @@ export function replaceGlobals(): void {
     // All simulated processes share one heap.
     gc() {},
   });
+  AbortSignal.any = anySignal;
   Date.now = () => epochMs + Math.floor(performance.now());
   performance.now = () => currentProcess().scheduler.nowMs;
   Object.defineProperty(performance, "timeOrigin", { value: epochMs });
@@ -58,6 +59,23 @@ class Timer {
   unref(): this {
     return this;
   }
+}
+
+const dependents = new WeakMap<AbortSignal, AbortController[]>();
+
+/** Bun's own keeps a signal with a listener alive, and with it every run that ended with an open watch. */
+function anySignal(sources: AbortSignal[]): AbortSignal {
+  const controller = new AbortController();
+  for (const source of sources) {
+    if (source.aborted) controller.abort(source.reason);
+    const controllers = dependents.get(source) ?? [];
+    if (controllers.push(controller) > 1) continue;
+    dependents.set(source, controllers);
+    source.addEventListener("abort", () => {
+      for (const each of controllers) each.abort(source.reason);
+    });
+  }
+  return controller.signal;
 }
 
 function getRandomValues<Array extends Uint8Array | Uint32Array>(array: Array): Array {
