@@ -109,7 +109,8 @@ function commandLine({ argv, namespace }: ChildOptions): string[] {
 /** For any program that the sandbox starts. */
 export function environment(): Record<string, string> {
   const kept: Record<string, string> = { PATH: searchPath };
-  for (const name of ["HOME", "LANG", "LC_ALL", "TZ", "TMPDIR", "BUN_JSC_forceRAMSize"]) {
+  const runtimeSettings = Object.keys(process.env).filter((name) => /^(BUN_JSC|MIMALLOC)_/.test(name));
+  for (const name of ["HOME", "LANG", "LC_ALL", "TZ", "TMPDIR", ...runtimeSettings]) {
     const value = process.env[name];
     if (value !== undefined) kept[name] = value;
   }

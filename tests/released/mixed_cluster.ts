@@ -44,6 +44,18 @@ export class MixedCluster {
     );
   }
 
+  /** What all speakers logged within three seconds of that time. */
+  logAround(atMs: number): string {
+    const files = new Bun.Glob("logs/speaker-*.log").scanSync({
+      cwd: this.cluster.stateDirectory,
+      absolute: true,
+    });
+    const lines = [...files].flatMap((file) => readFileSync(file, "utf8").split("\n"));
+    const isNear = (line: string): boolean =>
+      Math.abs(Date.parse(/"ts":"(.*?)"/.exec(line)?.[1] ?? "") - atMs) < 3_000;
+    return lines.filter(isNear).sort().join("\n");
+  }
+
   async replaceSpeaker(node: string, version: Version): Promise<void> {
     const selectors = { labelSelector: "component=speaker", fieldSelector: `spec.nodeName=${node}` };
     const { items } = await this.client.list(resources.pods, selectors);
@@ -69,6 +81,7 @@ export class MixedCluster {
 function writeMain(tree: string, version: Version): void {
   const program = version === "today" ? join(todaysTree, "main.ts") : join(tree, "released_main.ts");
   const lines = [
+    `if (process.argv[2] === "speaker") await import(${JSON.stringify(join(import.meta.dir, "raise_priority.ts"))});`,
     `await Bun.write(import.meta.dir + "/" + process.pid + ".version", "${version}");`,
     `await import(${JSON.stringify(program)});`,
   ];

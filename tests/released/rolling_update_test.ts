@@ -48,7 +48,7 @@ describe.skipIf(lacking !== undefined)(`two versions${lacking ? ` (needs ${lacki
         }
       });
       expect(sent).toBeGreaterThan(0);
-      expect(lost).toEqual([]);
+      expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
     });
 
     test("controllers pass the Lease on, change no address and give none twice", async () => {

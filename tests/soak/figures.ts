@@ -1,6 +1,8 @@
 import { median } from "../bench/measure.ts";
+import { patienceMs } from "../e2e/support/probe_ledger.ts";
 import { faults } from "./faults.ts";
 import type { Entry, ProcessSample } from "./journal.ts";
+import { probeEveryMs } from "./soak.ts";
 
 export interface ProbeFigures {
   /** A fault's name, or {@link noFault}. */
@@ -9,6 +11,8 @@ export interface ProbeFigures {
   lost: number;
   lostInARow: number;
   doubled: number;
+  /** The longest time for which one address had two answers. */
+  overlapMs: number;
 }
 
 export interface ProcessFigures {
@@ -29,6 +33,8 @@ export const lastingProcesses: readonly string[] = ["controller", "speaker node1
 export const warmUpMinutes = 10;
 /** Events live for an hour; a few minutes later their number is steady. */
 export const steadyMinutes = 65;
+/** A takeover or handover should need less than a second. Handovers also happen between faults, when flap damping ends. */
+const moveMaxMs = 2_000;
 /** A probe sent just before a fault can still be on its way. */
 const inFlightMs = 100;
 
@@ -53,7 +59,7 @@ export function probeFigures(entries: readonly Entry[]): ProbeFigures[] {
   }));
   const rows = new Map<string, ProbeFigures>();
   const row = (during: string): ProbeFigures => {
-    const found = rows.get(during) ?? { during, times: 0, lost: 0, lostInARow: 0, doubled: 0 };
+    const found = rows.get(during) ?? { during, times: 0, lost: 0, lostInARow: 0, doubled: 0, overlapMs: 0 };
     rows.set(during, found);
     return found;
   };
@@ -61,8 +67,12 @@ export function probeFigures(entries: readonly Entry[]): ProbeFigures[] {
     row(played.find(({ fromMs, toMs }) => fromMs <= sentMs && sentMs <= toMs)?.name ?? noFault);
   row(noFault);
   for (const { name } of played) row(name).times++;
-  for (const { lost, doubled } of entriesOf(entries, "probes")) {
-    for (const { atMs } of doubled) rowAt(atMs).doubled++;
+  for (const { atMs, sinceMs } of doubleAnswers(entries)) {
+    const found = rowAt(atMs);
+    found.doubled++;
+    found.overlapMs = Math.max(found.overlapMs, atMs - sinceMs + probeEveryMs);
+  }
+  for (const { lost } of entriesOf(entries, "probes")) {
     for (const { atMs, inARow } of lost) {
       const found = rowAt(atMs);
       found.lost++;
@@ -70,6 +80,17 @@ export function probeFigures(entries: readonly Entry[]): ProbeFigures[] {
     }
   }
   return [...rows.values()];
+}
+
+/** Each with the time since when its address has been answered twice. */
+function* doubleAnswers(entries: readonly Entry[]): Generator<{ atMs: number; sinceMs: number }> {
+  const latest = new Map<string, { atMs: number; sinceMs: number }>();
+  for (const { address, atMs } of entriesOf(entries, "probes").flatMap(({ doubled }) => doubled)) {
+    const before = latest.get(address);
+    const answer = { atMs, sinceMs: before && atMs - before.atMs <= patienceMs ? before.sinceMs : atMs };
+    latest.set(address, answer);
+    yield answer;
+  }
 }
 
 type TimedSample = ProcessSample & { readonly minute: number };
@@ -120,10 +141,11 @@ export function findings(entries: readonly Entry[]): string[] {
   const found: string[] = [];
   const at = (atMs: number): string => `minute ${minuteOf(entries, atMs).toFixed(1)}`;
   if (entriesOf(entries, "probes").length === 0) found.push("no probe was answered");
-  for (const { during, lost, doubled } of probeFigures(entries)) {
+  for (const { during, lost, lostInARow, overlapMs } of probeFigures(entries)) {
     const mayLose = faults.some(({ name, losesProbes }) => name === during && losesProbes);
     if (lost > 0 && !mayLose) found.push(`${during}: ${lost} probes lost`);
-    if (doubled > 0 && during === noFault) found.push(`${during}: ${doubled} probes answered twice`);
+    if (lostInARow * probeEveryMs > moveMaxMs) found.push(`${during}: ${lostInARow} probes lost in a row`);
+    if (overlapMs > moveMaxMs) found.push(`${during}: two nodes answered for ${overlapMs} ms`);
   }
   for (const name of lastingProcesses)
     if (processFigures(entries, name)?.restarts) found.push(`${name} restarted`);

@@ -39,14 +39,23 @@ test("probes count from an address's first answer on", () => {
 test("lost probes and double answers belong to the fault during which they were sent", () => {
   const entries = [probed(1, 0, 0, 2, 0, 2), ...fault("speaker killed")];
   expect(probeFigures(entries)).toEqual([
-    { during: "no fault", times: 0, lost: 1, lostInARow: 1, doubled: 1 },
-    { during: "speaker killed", times: 1, lost: 2, lostInARow: 2, doubled: 1 },
+    { during: "no fault", times: 0, lost: 1, lostInARow: 1, doubled: 1, overlapMs: 100 },
+    { during: "speaker killed", times: 1, lost: 2, lostInARow: 2, doubled: 1, overlapMs: 100 },
   ]);
-  expect(findings(entries)).toEqual(["no fault: 1 probes lost", "no fault: 1 probes answered twice"]);
+  expect(findings(entries)).toEqual(["no fault: 1 probes lost"]);
 });
 
 test("a planned move must lose nothing", () => {
   expect(findings([probed(1, 0, 1), ...fault("node drained")])).toEqual(["node drained: 1 probes lost"]);
+});
+
+test("a takeover that does not come is a finding", () => {
+  const entries = [probed(1, ...Array(21).fill(0)), ...fault("link down").slice(0, 1)];
+  expect(findings(entries)).toEqual(["link down: 21 probes lost in a row"]);
+});
+
+test("two announcers for longer than a handover are a finding", () => {
+  expect(findings([probed(1, 2, 2, 2, 1)])).toEqual(["no fault: two nodes answered for 2100 ms"]);
 });
 
 test("memory that stops growing when events expire is told from a leak", () => {

@@ -26,13 +26,14 @@ export function printReport(entries: readonly Entry[]): boolean {
   );
   table(
     `ARP probes, one for each address every ${probeEveryMs} ms`,
-    ["during", "times", "lost", "longest gap ms", "answered twice"],
+    ["during", "times", "lost", "longest gap ms", "answered twice", "longest overlap ms"],
     probeFigures(entries).map((row) => [
       row.during,
       row.times,
       row.lost,
       row.lostInARow * probeEveryMs,
       row.doubled,
+      row.overlapMs,
     ]),
   );
   printPeriods(entries, minutes);
