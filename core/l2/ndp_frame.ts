@@ -55,6 +55,7 @@ export const ndpFaults = {
   option: "an option has length 0 or goes beyond the message",
   checksum: "the ICMPv6 checksum is wrong",
   "multicast-target": "the target is a multicast address",
+  "multicast-source": "the source is a multicast address",
   "unspecified-source":
     "the source is unspecified, but the destination is not a solicited-node group, or a source link-layer option is there",
   "solicited-multicast": "an advertisement to a group says that it was solicited",
@@ -82,6 +83,7 @@ export function ndpFault(frame: Uint8Array, length: number): NdpFault | undefine
   }
   if (ndpChecksum(frame) !== 0xffff) return "checksum";
   if (isMulticast(frame, ndpOffsets.target)) return "multicast-target";
+  if (isMulticast(frame, ndpOffsets.sourceAddress)) return "multicast-source";
   if (type === ndpType.advertisement) {
     const isSolicited = ((frame[ndpOffsets.flags] as number) & ndpFlag.solicited) !== 0;
     return isSolicited && isMulticast(frame, ndpOffsets.destinationAddress)

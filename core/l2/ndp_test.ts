@@ -84,6 +84,7 @@ describe("decodeNdp()", () => {
     ["a wrong checksum", solicitation.with(checksum, 0), "checksum"],
     ["a bit that flipped", solicitation.with(target + 15, 0x41), "checksum"],
     ["a group as the target", changed(target, 0xff), "multicast-target"],
+    ["a group as the source", changed(ndpOffsets.sourceAddress, 0xff), "multicast-source"],
     ["a probe that is not sent to a solicited-node group", probe(vip, 3), "unspecified-source"],
     ["a probe that names its link-layer address", probe(group, 1), "unspecified-source"],
     ["a solicited advertisement to a group", changed(flags, 0x40, changed(type, 136)), "solicited-multicast"],
