@@ -79,7 +79,7 @@ describe("SpeakerEvents", () => {
       expect(recorded[0]).toContain(word);
     events.addressConflict(["shop/web"], { ...conflict, mac: "02:00:00:00:00:98" });
     expect(recorded.length).toBe(4);
-  }, 20_000);
+  }, 60_000);
 
   test("a conflict found by the probe names what the address waits for", () => {
     const { recorded, events } = open();

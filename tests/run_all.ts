@@ -14,15 +14,23 @@ const missing = preparePackages();
 const stages = allStages().filter(({ name }) => name.includes(wanted));
 const results: StageResult[] = [];
 const start = performance.now();
+const started = new Set<Stage>();
+const beside = stages.filter(({ runsBeside }) => runsBeside);
 await Promise.all([
-  runLane(stages.filter(({ runsBeside }) => runsBeside)),
-  runLane(stages.filter(({ runsBeside }) => !runsBeside)),
+  runLane(beside),
+  // Afterwards this lane takes end-to-end tests off the other; each has a sandbox of its own.
+  runLane([
+    ...stages.filter(({ runsBeside }) => !runsBeside),
+    ...beside.filter(({ name }) => name.startsWith("tests/e2e/")).reverse(),
+  ]),
 ]);
 console.log(summary());
 process.exit(results.length === 0 || results.some(({ failures }) => failures.length > 0) ? 1 : 0);
 
 async function runLane(lane: readonly Stage[]): Promise<void> {
   for (const stage of lane) {
+    if (started.has(stage)) continue;
+    started.add(stage);
     const result = await runStage(stage);
     results.push(result);
     const { failures, output, name, tookMs } = result;

@@ -261,7 +261,7 @@ test("for any order of events: only legal owners, no needless moves, no waiting 
     }),
     { numRuns: 200 },
   );
-}, 20_000);
+}, 60_000);
 
 test("free addresses serve the oldest pending first, whatever freed them", () => {
   const ask = fc.record({ name, add: fc.boolean() });

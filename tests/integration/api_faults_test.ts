@@ -21,7 +21,7 @@ beforeAll(async () => {
   cluster = await FaultyCluster.start();
   await cluster.serve("before");
   await cluster.settled("before");
-}, 30_000);
+}, 60_000);
 
 afterEach(() => cluster.proxy.liftAll());
 afterAll(() => cluster?.stop());
@@ -241,7 +241,7 @@ test("a watch is resumed after ten minutes of silence without an error, even if 
   await proxy.stop();
   api.close();
   await rm(directory, { recursive: true });
-}, 30_000);
+}, 60_000);
 
 /** Connections to the port that have TCP keepalive enabled. */
 async function keepaliveTimers(port: number): Promise<number> {

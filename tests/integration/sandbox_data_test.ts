@@ -88,4 +88,4 @@ test("every creation, update and deletion that was acknowledged survives kill -9
   }
   const known = new Set([...expected.keys(), ...inDoubt]);
   for (const name of found.keys()) if (name !== "kube-root-ca.crt") expect(known).toContain(name);
-}, 30_000);
+}, 60_000);

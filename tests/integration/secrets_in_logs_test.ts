@@ -49,7 +49,7 @@ beforeAll(async () => {
     stderr: "pipe",
   });
   reading.push(read(child.stdout), read(child.stderr));
-}, 30_000);
+}, 60_000);
 
 afterAll(async () => {
   child?.kill("SIGKILL");

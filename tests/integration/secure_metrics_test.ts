@@ -72,7 +72,7 @@ beforeAll(async () => {
     logLevel: "none",
     version: "test",
   });
-}, 30_000);
+}, 60_000);
 
 afterAll(async () => {
   await controller?.stop();

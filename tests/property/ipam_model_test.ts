@@ -66,7 +66,7 @@ function run(which: { seed: number; numRuns: number; path?: string }): { steps: 
 test(
   "the rules for addresses hold under any sequence of events",
   () => {
-    const seed = Number(process.env.MLBT_SEED ?? Date.now() % 2 ** 31);
+    const seed = Number(process.env.MLBT_SEED ?? fc.readConfigureGlobal().seed ?? Date.now() % 2 ** 31);
     // On average half as long as the maximum.
     const { steps, runs } = run({ seed, numRuns: Math.ceil((2 * stepsWanted) / commandsMax) });
     console.log(`${steps} steps in ${runs} runs, seed ${seed}`);

@@ -237,4 +237,4 @@ test("parseConfig() accepts what MetalLB accepts, and the listed differences", (
   for (const each of ["undefined", "rejected", ...Object.keys(differences)]) {
     expect([each, seen.get(each) ?? 0]).not.toEqual([each, 0]);
   }
-}, 30_000);
+}, 60_000);

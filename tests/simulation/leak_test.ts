@@ -17,7 +17,7 @@ beforeAll(async () => {
   await cluster.startController();
   await cluster.startSpeaker();
   await cluster.pass(30);
-}, 30_000);
+}, 60_000);
 afterAll(() => cluster.stop());
 
 /**

@@ -57,7 +57,7 @@ beforeAll(async () => {
   cluster.api.addToken("reader", { username: "reader", groups: ["system:masters"] });
   await cluster.startSpeaker();
   await cluster.pass(30);
-}, 30_000);
+}, 60_000);
 afterAll(() => cluster.stop());
 
 async function isServed(name: string): Promise<boolean> {

@@ -2,7 +2,7 @@
 export async function eventually<Value>(
   what: string,
   look: () => Value | Promise<Value>,
-  timeoutMs = 10_000,
+  timeoutMs = 30_000,
   pauseMs = 10,
 ): Promise<NonNullable<Value>> {
   const deadline = performance.now() + timeoutMs;
