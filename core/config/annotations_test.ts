@@ -29,7 +29,7 @@ describe("unknownAnnotations()", () => {
 
   test("names the right kind for an annotation, or lists all if none is similar", () => {
     expect(findings("Service", "metallb.io/drain")).toEqual([
-      "metallb.io/drain has no effect on a Service; it belongs on a Node",
+      "metallb.io/drain has no effect on the kind Service; it belongs on the kind Node",
     ]);
     expect(findings("IPAddressPool", "metallb.io/colour")[0]).toContain("metallb.io/exclude-addresses, ");
   });

@@ -29,8 +29,9 @@ export const configurationTexts = {
   "lint.local-without-selector":
     "externalTrafficPolicy is Local and spec.selector is empty, so MetalLB lets it share {address} with Service {other}, whose policy is Cluster: a node without a local endpoint may attract and drop its traffic",
   "annotation.misspelt": "there is no annotation {name}, so it has no effect; did you mean {nearest}?",
-  "annotation.other-kind": "{name} has no effect on a {kind}; it belongs on a {other}",
-  "annotation.unknown": "there is no annotation {name}, so it has no effect; a {kind} can have: {known}",
+  "annotation.other-kind": "{name} has no effect on the kind {kind}; it belongs on the kind {other}",
+  "annotation.unknown":
+    "there is no annotation {name}, so it has no effect; the kind {kind} can have: {known}",
   "annotation.foreign": "{name} is read by another load balancer, not by this one; write {own}",
   "annotation.flag": '{name} is "{value}", which is neither true nor false, so it has no effect',
   "lint.interface-name":
