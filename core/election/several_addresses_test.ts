@@ -15,7 +15,8 @@ function cluster(nodeCount: number, ingress: string[], policy: Record<string, st
     pools,
     l2Advertisements: [annotated("L2Advertisement", policy, {})],
   });
-  const service = view("web", { ingress, ...asks({ addresses: `${ingress.length}` }) });
+  const addresses = `${ingress.filter((address) => !address.includes(":")).length}`;
+  const service = view("web", { ingress, ...asks({ addresses, "ip-allocated-from-pool": "v4" }) });
   const speakers = Array.from({ length: nodeCount }, (_, index) => {
     const name = `node${index}`;
     const election = new Announcements({ node: name, ignoreExcludeLabel: false });
@@ -90,4 +91,11 @@ test("addresses are on different nodes, and a failure moves only those of the fa
 test("beside MetalLB's speakers all addresses have the announcer of the first", () => {
   const [announcer = ""] = cluster(3, ["10.0.0.1"], {}, false)().announcers;
   expect(cluster(3, ["10.0.0.1", "10.0.0.2"], {}, false)().announcers).toEqual([announcer, announcer]);
+});
+
+test("the nth addresses of both families have one announcer, also in a former prefix", () => {
+  const { announcers } = cluster(6, ["10.0.0.1", "10.0.0.2", "fd0b::1", "fd0b::2", "fd0a::1", "fd0a::2"])();
+  const [one = "", other = ""] = announcers;
+  expect(one).not.toBe(other);
+  expect(announcers).toEqual([one, other, one, other, one, other]);
 });
