@@ -40,7 +40,8 @@ function decodeMessage(bytes: Uint8Array, schema: Schema): Record<string, unknow
     const field = fields.get(number);
     const fieldSchema = field && schema.properties?.[field.name];
     if (field === undefined || fieldSchema === undefined) throw unsupported(`field ${number} of ${typeName}`);
-    const decoded = decodeField(value, fieldSchema, result[field.name]);
+    const decoded =
+      field.name === "fieldsV1" ? embeddedJson(value) : decodeField(value, fieldSchema, result[field.name]);
     const isUnset = decoded === "" || decoded === 0 || decoded === false || decoded === undefined;
     if (!isUnset || (field.isPointer && decoded !== undefined)) result[field.name] = decoded;
   }
@@ -83,6 +84,16 @@ function decodeValue(value: WireValue["value"], schema: Schema): unknown {
       return schema.format === "byte" ? Buffer.from(bytesOf(value)).toString("base64") : textOf(value);
     default:
       throw unsupported(`a field of type ${schema.type ?? "any"}`);
+  }
+}
+
+/** `{1: JSON text}`. */
+function embeddedJson(value: WireValue["value"]): unknown {
+  const json = partsOf(value).map((part) => textOf(part.value))[0] ?? "{}";
+  try {
+    return JSON.parse(json);
+  } catch {
+    throw badRequest("the protobuf body has a fieldsV1 that is not JSON");
   }
 }
 

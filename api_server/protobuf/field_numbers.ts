@@ -6,6 +6,7 @@
  */
 const table = `
 V1ObjectMeta 1 name 2 generateName 3 namespace 4 selfLink 5 uid 6 resourceVersion 7 generation 8 creationTimestamp 9 deletionTimestamp 10 deletionGracePeriodSeconds* 11 labels 12 annotations 13 ownerReferences 14 finalizers 17 managedFields
+V1ManagedFieldsEntry 1 manager 2 operation 3 apiVersion 4 time 6 fieldsType 7 fieldsV1 8 subresource
 V1OwnerReference 5 apiVersion 1 kind 3 name 4 uid 6 controller* 7 blockOwnerDeletion*
 V1LabelSelector 1 matchLabels 2 matchExpressions
 V1LabelSelectorRequirement 1 key 2 operator 3 values

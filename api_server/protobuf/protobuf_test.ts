@@ -6,6 +6,24 @@ import { wireFields } from "./field_numbers.ts";
 import { decodeProtobuf } from "./mod.ts";
 
 describe("decodeProtobuf()", () => {
+  test("reads the managedFields that client-go sends back with an update", () => {
+    const decode = (json: string) => {
+      const entry: Part[] = [
+        [1, "kubectl"],
+        [2, "Update"],
+        [7, [[1, json]]],
+        [8, "status"],
+      ];
+      return decodeProtobuf(body("v1", "Service", [[1, [[17, entry]]]]), builtInSchema("V1Service"));
+    };
+    expect(decode('{"f:spec":{}}').metadata).toEqual({
+      managedFields: [
+        { manager: "kubectl", operation: "Update", fieldsV1: { "f:spec": {} }, subresource: "status" },
+      ],
+    });
+    expect(() => decode("{")).toThrow("has a fieldsV1 that is not JSON");
+  });
+
   test("a Service is decoded without unset fields and with zeros that were set", () => {
     const ports: Part[] = [
       [1, "http"],
@@ -239,13 +257,13 @@ describe("decodeProtobuf()", () => {
       body("v1", "Service", [[1, [[99, "x"]]]]),
       "field 99 of V1ObjectMeta",
     ],
-    [
-      "a type that is not in the table",
-      body("v1", "Service", [[1, [[17, [[1, "kubectl"]]]]]]),
-      "the type V1ManagedFieldsEntry",
-    ],
   ])("refuses %s", (_, bytes, why) => {
     expect(() => decodeProtobuf(bytes, service)).toThrow(why);
+  });
+
+  test("refuses a type that is not in the table", () => {
+    const bytes = body("v1", "Node", [[1, [[1, "node1"]]]]);
+    expect(() => decodeProtobuf(bytes, builtInSchema("V1Node"))).toThrow("the type V1Node");
   });
 
   test("the table of numbers has only fields of the schemas", () => {
