@@ -136,7 +136,7 @@ type EventOf<Type extends Layer2Event["type"]> = Extract<Layer2Event, { type: Ty
  * not concern this node.
  *
  *     (nothing) ── elected, taken ──► pending, probing or blocked ── sent ──► announced
- *     announced ── deposed ──► handing-over ── released ──► withdrawn ── 15 s ──► (nothing)
+ *     pending, probing or announced ── deposed ──► handing-over ── released ──► withdrawn ── 15 s ──► (nothing)
  *
  * While this node is elected, only {@link judge} decides which of the first four states applies.
  */
@@ -213,7 +213,9 @@ function taken(
 function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSituation): Step {
   if (is.state === "withdrawn") return [is, []];
   const { why, to, canTake, isUnwanted } = event;
-  if (to === undefined || !canTake || is.sentOn.length === 0)
+  // The data plane may answer already while its report is under way, so only it knows whether there is something to hand over.
+  const mayAnswer = is.sentOn.length > 0 || (is.state !== "blocked" && !situation.isRecordOnly);
+  if (to === undefined || !canTake || !mayAnswer)
     return withdraw(is, { why, isUnwanted, ...(to !== undefined && { to }) }, situation);
   if (is.to === to) return [is, []];
   const { node, now } = situation;

@@ -97,14 +97,14 @@ describe("an address at layer 2: every state and every event", () => {
   const expected: Readonly<Record<State, Row>> = {
     nothing: { elected: "pending answer", "taken over": "pending" },
     pending: {
-      "deposed, the next one can take it": "withdrawn stop",
+      "deposed, the next one can take it": "handing-over hand-over",
       "deposed, the next one cannot": "withdrawn stop",
       "deposed, there is nobody": "withdrawn stop",
       sent: "announced",
       "conflict while probing": "blocked",
     },
     probing: {
-      "deposed, the next one can take it": "withdrawn stop",
+      "deposed, the next one can take it": "handing-over hand-over",
       "deposed, the next one cannot": "withdrawn stop",
       "deposed, there is nobody": "withdrawn stop",
       sent: "announced",
