@@ -32,18 +32,32 @@ function byAddress(addresses: readonly number[]): BpfStep[] {
   return [
     { load: 2, at: arpOffsets.operation },
     { ifEqual: arpOperation.request, matched: "request" },
+    ...ifGratuitous({ matched: "request" }),
     { goto: "claim" },
     { label: "request" },
     ...memberSteps(addresses, arpOffsets.targetAddress, targetStepsMax, {
       hit: "hit",
-      miss: "claim",
+      miss: "other target",
       name: "target",
     }),
+    { label: "other target" },
+    ...ifGratuitous({ otherwise: "claim" }),
+    { keep: 0 },
     { label: "claim" },
     ...memberSteps(addresses, arpOffsets.senderAddress, senderStepsMax, { ...end, name: "sender" }),
     { label: "hit" },
     { keep: wholePacket },
     { label: "none" },
     { keep: 0 },
+  ];
+}
+
+/** Other speakers announce thousands of addresses. Their frames are judged by the target, whose table is the more exact. */
+function ifGratuitous(labels: { matched: string } | { otherwise: string }): BpfStep[] {
+  return [
+    { load: 4, at: arpOffsets.senderAddress },
+    { copyToX: true },
+    { load: 4, at: arpOffsets.targetAddress },
+    { ifEqual: "x", ...labels },
   ];
 }

@@ -12,8 +12,8 @@ export type BpfStep =
   | { shiftRight: number | "x" }
   /** Copies the accumulator into X. */
   | { copyToX: true }
-  /** Compares the accumulator; without a label, the next step follows. */
-  | { ifEqual: number; matched?: string; otherwise?: string }
+  /** Compares the accumulator with a constant or with X; without a label, the next step follows. */
+  | { ifEqual: number | "x"; matched?: string; otherwise?: string }
   | { ifAtLeast: number; matched?: string; otherwise?: string }
   | { goto: string }
   /** Ends: how many bytes of the packet to keep, 0 to drop it. */
@@ -34,6 +34,7 @@ export const bpfInstructionBytes = 8;
 const loadCodes = { 1: 0x30, 2: 0x28, 4: 0x20 } as const;
 const codes = {
   ifEqual: 0x15,
+  ifEqualToX: 0x1d,
   ifAtLeast: 0x35,
   goto: 0x05,
   keep: 0x06,
@@ -73,7 +74,12 @@ export function assemble(steps: readonly BpfStep[]): Uint8Array {
   for (const step of steps) {
     if ("load" in step) emit(loadCodes[step.load], step.at);
     else if ("ifEqual" in step)
-      emit(codes.ifEqual, step.ifEqual, distance(step.matched, 255), distance(step.otherwise, 255));
+      emit(
+        step.ifEqual === "x" ? codes.ifEqualToX : codes.ifEqual,
+        step.ifEqual === "x" ? 0 : step.ifEqual,
+        distance(step.matched, 255),
+        distance(step.otherwise, 255),
+      );
     else if ("ifAtLeast" in step)
       emit(codes.ifAtLeast, step.ifAtLeast, distance(step.matched, 255), distance(step.otherwise, 255));
     else if ("value" in step) emit(codes.value, step.value);

@@ -21,6 +21,7 @@ export function runBpf(program: Uint8Array, packet: Uint8Array, ancillary: BpfAn
     if (opcode === 0x06) return k;
     if (opcode === 0x05) at += k;
     else if (opcode === 0x15) at += jump(accumulator === k);
+    else if (opcode === 0x1d) at += jump(accumulator === x);
     else if (opcode === 0x35) at += jump(accumulator >= k);
     else if (opcode === 0x00) accumulator = k;
     else if (opcode === 0x54) accumulator = (accumulator & k) >>> 0;

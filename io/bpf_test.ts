@@ -73,7 +73,7 @@ describe("arpFilter()", () => {
     expect(passes(program, request.subarray(0, 40))).toBeFalse();
   });
 
-  test("10,000 addresses of a pool of 30,000 are matched exactly, as target and as sender", () => {
+  test("10,000 addresses of a pool of 30,000 are matched exactly, in requests and in gratuitous frames", () => {
     // About every third address, as in an election over three nodes.
     const isOwned = (index: number) => (index * 2_654_435_761) % 4_294_967_296 < 4_294_967_296 / 3;
     const pool = Array.from({ length: 30_000 }, (_, index) => 0x0a000000 + index);
@@ -86,6 +86,7 @@ describe("arpFilter()", () => {
     for (const [index, address] of pool.entries()) {
       if (index % 7 > 0) continue;
       expect(isWoken(1, 0x0b000001, address)).toBe(isOwned(index));
+      for (const operation of [1, 2]) expect(isWoken(operation, address, address)).toBe(isOwned(index));
       if (isOwned(index)) expect(isWoken(2, address, 0x0b000001)).toBeTrue();
     }
     expect(isWoken(1, 0x0b000001, 0x09ffffff)).toBeFalse();

@@ -53,6 +53,8 @@ export const defaultGratuitousTiming: GratuitousTiming = {
  */
 const repeatsAtOnce = 16;
 const repeatPauseMs = 1;
+/** A refresh takes along those that are due within this share of the interval, which saves a wake-up for each. */
+const refreshEarlyShare = 1 / 12;
 
 interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
@@ -73,6 +75,8 @@ export class GratuitousSchedule<Address> {
   /** Cached, because it is read after each answered frame. */
   #nextDeadline = Infinity;
   #pausedUntil = -Infinity;
+  /** The last round of refreshes: when it began, and the latest due time that it covers. */
+  #round = { at: -Infinity, until: -Infinity };
 
   constructor(timing: GratuitousTiming = defaultGratuitousTiming) {
     this.#timing = timing;
@@ -114,16 +118,20 @@ export class GratuitousSchedule<Address> {
   /** Takes at most `max` due addresses, takeovers first, and schedules the next frames of each. */
   takeDue(now: number, max: number): Address[] {
     const due: Address[] = [];
-    const take = (queue: Queue<Entry<Address>>, upTo: number) => {
-      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < upTo; entry = queue.first) {
+    const take = (queue: Queue<Entry<Address>>, upTo: number, dueBy = now) => {
+      for (let entry = queue.first; entry && entry.dueAt <= dueBy && due.length < upTo; entry = queue.first) {
         due.push(entry.address);
         this.#again(entry, now);
       }
     };
     take(this.#fresh, max);
     const pauseAt = due.length + repeatsAtOnce;
-    if (now >= this.#pausedUntil)
-      for (const queue of [this.#burst, this.#refresh]) take(queue, Math.min(max, pauseAt));
+    if (firstDue(this.#refresh) <= now)
+      this.#round = { at: now, until: now + this.#timing.refreshIntervalMs * refreshEarlyShare };
+    if (now >= this.#pausedUntil) {
+      take(this.#burst, Math.min(max, pauseAt));
+      take(this.#refresh, Math.min(max, pauseAt), this.#round.until);
+    }
     if (due.length === pauseAt) this.#pausedUntil = now + repeatPauseMs;
     this.#nextDeadline = this.#earliest();
     return due;
@@ -145,7 +153,11 @@ export class GratuitousSchedule<Address> {
   }
 
   #earliest(): number {
-    const repeatAt = Math.min(firstDue(this.#burst), firstDue(this.#refresh));
+    const refreshAt = firstDue(this.#refresh);
+    const repeatAt = Math.min(
+      firstDue(this.#burst),
+      refreshAt <= this.#round.until ? this.#round.at : refreshAt,
+    );
     return Math.min(firstDue(this.#fresh), Math.max(repeatAt, this.#pausedUntil));
   }
 }

@@ -44,6 +44,17 @@ describe("GratuitousSchedule", () => {
     expect(run(schedule, 130_000).get(1)).toEqual([1_000, 2_100, 3_200, 4_300, 5_400, 65_400, 125_400]);
   });
 
+  test("addresses that came one by one are refreshed together", () => {
+    const schedule = new GratuitousSchedule<number>();
+    for (let address = 0; address < 100; address++) {
+      schedule.start(address, address * 500);
+      run(schedule, address * 500 + 499);
+    }
+    run(schedule, 60_000);
+    const refreshes = [...run(schedule, 120_000).values()].flat();
+    expect([refreshes.length, new Set(refreshes).size]).toEqual([100, 10]);
+  });
+
   test("sends nothing after the burst without a refresh interval", () => {
     const schedule = new GratuitousSchedule<number>({
       ...defaultGratuitousTiming,
