@@ -22,6 +22,7 @@ export class MemberlistBridge {
       const before = members.get(member.node)?.state;
       const isBack = members.updateFromMemberlist(member);
       const merged = members.get(member.node);
+      gossip.probeRarely(members.areAllInRing);
       changed({ isBack, isDecisive: merged?.state !== before });
       if (member.state === "suspect" && merged?.by === "ring" && merged.state === "alive")
         gossip.confirmAlive(member.node);
@@ -35,11 +36,13 @@ export class MemberlistBridge {
   follow(): void {
     void this.#gossip.start();
     this.#gossip.setSeeds(this.#members.list().map(({ address }) => address));
+    this.#gossip.probeRarely(this.#members.areAllInRing);
   }
 
   /** Passes on a verdict of the ring of watchers. */
   judged(node: string, state: "alive" | "dead" | "left"): void {
     if (state === "dead") this.#gossip.declareDead(node);
+    this.#gossip.probeRarely(this.#members.areAllInRing);
   }
 
   state(): MemberlistState {

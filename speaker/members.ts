@@ -108,6 +108,15 @@ export class Members {
     );
   }
 
+  /** Whether the ring of watchers knows every other speaker to be alive. */
+  get areAllInRing(): boolean {
+    const isInRing = (node: string): boolean => this.#verdicts.get(node)?.state === "alive";
+    return (
+      this.#pods.keys().every(isInRing) &&
+      this.#gossip.values().every((member) => isInRing(member.node) || !isThere(member))
+    );
+  }
+
   get(node: string): Member | undefined {
     const pod = this.#pods.get(node);
     const gossip = this.#gossip.get(node);

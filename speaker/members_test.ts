@@ -29,6 +29,21 @@ const pod = (nodeName: string, overrides: Partial<PodView> = {}): PodView => ({
 });
 
 describe("Members", () => {
+  test("all are in the ring only if it knows every Pod and every member of memberlist to be alive", () => {
+    const members = new Members("node1");
+    const steps: [() => unknown, boolean][] = [
+      [() => members.setPods([pod("node2")], 0), false],
+      [() => members.updateFromRing("node2", "alive", 0, 0), true],
+      [() => members.updateFromMemberlist(gossip("node3", "alive")), false],
+      [() => members.updateFromMemberlist(gossip("node3", "left")), true],
+      [() => members.updateFromRing("node2", "dead", 0, 0), false],
+    ];
+    for (const [change, expected] of steps) {
+      change();
+      expect(members.areAllInRing).toBe(expected);
+    }
+  });
+
   test("is itself always alive, and lists only the others", () => {
     const members = new Members("node1");
     members.setPods([pod("node1"), pod("node2")], 0);

@@ -114,6 +114,12 @@ export class Gossip {
     if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, this.#now()));
   }
 
+  /** See {@link Memberlist.probeRarely}. */
+  probeRarely(isRare: boolean): void {
+    this.#machine.probeRarely(isRare, this.#now());
+    this.#arm();
+  }
+
   /** All other known members by name, including those that are dead or left. */
   members(): GossipMember[] {
     return this.#machine

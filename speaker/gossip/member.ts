@@ -1,10 +1,14 @@
 import { decodeMetadata, type MemberView } from "#core/membership/memberlist/mod.ts";
 import type { GossipMember } from "./types.ts";
 
+/** Every state that the speaker serves lists all members. */
+const decoded = new WeakMap<Uint8Array, ReturnType<typeof decodeMetadata>>();
+
 /** Converts a member for users and other threads; `wallOffsetMs` is the wall clock minus the monotonic one. */
 export function gossipMember(view: MemberView, wallOffsetMs: number): GossipMember {
   const { name, addr, port, meta, vsn, incarnation, state, since, rttMs, accusers } = view;
-  const described = decodeMetadata(meta);
+  if (!decoded.has(meta)) decoded.set(meta, decodeMetadata(meta));
+  const described = decoded.get(meta);
   return {
     node: name,
     address: addr,

@@ -106,6 +106,11 @@ export class Memberlist {
     return this.#drain();
   }
 
+  /** While the ring of watchers watches every member, probes find nothing new, and nine of ten are left out. */
+  probeRarely(isRare: boolean, now: number): void {
+    this.#prober.setRare(isRare, now);
+  }
+
   /** Call it at {@link nextDeadline}, after passing in the datagrams that wait in the socket. */
   expire(now: number): MemberlistAction[] {
     this.#skipIdleGossip(now);

@@ -40,6 +40,8 @@ interface Relay {
 }
 
 const relaysMax = 1024;
+/** Intervals between two probes while they are rare. */
+const rareIntervals = 10;
 
 /**
  * SWIM's failure detector, one probe at a time: a ping, then pings through others and over TCP, then the verdict.
@@ -51,6 +53,7 @@ export class Prober {
   #probe: Probe | undefined;
   #nextAt = Infinity;
   #seqNo = 0;
+  #isRare = false;
   /** 0 is healthy; below AwarenessMaxMultiplier. */
   health = 0;
 
@@ -67,6 +70,12 @@ export class Prober {
   stop(): void {
     this.#nextAt = Infinity;
     this.#probe = undefined;
+  }
+
+  setRare(isRare: boolean, now: number): void {
+    if (this.#isRare && !isRare && this.#nextAt !== Infinity)
+      this.#nextAt = Math.min(this.#nextAt, now + this.#host.settings.probeIntervalMs);
+    this.#isRare = isRare;
   }
 
   get isProbing(): boolean {
@@ -141,7 +150,9 @@ export class Prober {
   #begin(now: number): void {
     const { settings, self, nodes } = this.#host;
     // Missed ticks are skipped.
-    const ticks = 1 + Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
+    const ticks =
+      (this.#isRare && this.health === 0 ? rareIntervals : 1) +
+      Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
     this.#nextAt += ticks * settings.probeIntervalMs;
     const isCandidate = (node: Node) => node.name !== self.name && !isGone(node);
     const node = nodes.next(isCandidate, now, settings.gossipToTheDeadTimeMs);

@@ -169,6 +169,8 @@ class Outside {
 
 /** Interval of the random probes, which measure the round trip and compare the digests. */
 const randomProbeMs = 1_000;
+/** Where all watch each other, the heartbeats compare all digests. */
+const smallRingProbeMs = 10_000;
 /** A new run counts as joining for this long after its last datagram. */
 const joiningMs = 3_000;
 const backupsRepeatMs = 5_000;
@@ -184,6 +186,7 @@ export class Heartbeat {
   #nextBeatAt = Infinity;
   #nextRandomProbeAt = -Infinity;
   #backups: readonly string[] = [];
+  #hadBackups = false;
   #backupsSentAt = new Map<Member, number>();
 
   constructor(parts: RingParts) {
@@ -218,6 +221,7 @@ export class Heartbeat {
     const backups = nodes.slice(0, backupsMax);
     if (backups.join() !== this.#backups.join()) this.#backupsSentAt.clear();
     this.#backups = backups;
+    this.#hadBackups ||= backups.length > 0;
   }
 
   expire(now: number): void {
@@ -282,7 +286,7 @@ export class Heartbeat {
     const { roster, post } = this.#parts;
     const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
     // A watcher that never received a list of backups needs no empty one.
-    if (now - sentAt < backupsRepeatMs || (this.#backups.length === 0 && sentAt === -Infinity)) return;
+    if (now - sentAt < backupsRepeatMs || !this.#hadBackups) return;
     this.#backupsSentAt.set(watcher, now);
     post.send(watcher, {
       kind: "backups",
@@ -293,7 +297,10 @@ export class Heartbeat {
   /** Comparing digests with neighbours alone would take long to repair the whole ring. */
   #probeRandomMember(now: number): void {
     const { roster, watch, probes, random } = this.#parts;
-    this.#nextRandomProbeAt = now + randomProbeMs;
+    const isRare =
+      roster.size <= watchersPerNode &&
+      roster.members().every(({ isAlive, stats }) => isAlive && stats.roundTripMs !== undefined);
+    this.#nextRandomProbeAt = now + (isRare ? smallRingProbeMs : randomProbeMs);
     const pick = (list: readonly Member[]) => list[Math.floor(random() * list.length)];
     const chosen = new Set([pick(roster.living()), pick(watch.targets())]);
     for (const member of chosen) if (member) probes.ask(member, now);

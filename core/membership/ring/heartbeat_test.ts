@@ -76,10 +76,23 @@ describe("heartbeats", () => {
     }
     expect(own.times("backups", "node2")).toEqual([1_100, 4_100, 9_100]);
     expect(own.sent("backups").at(-1)?.backups).toEqual([nodeId("node3")]);
+    own.do(own.ring.setBackups([], own.now));
+    own.run(200);
+    expect(own.sent("backups").at(-1)?.backups).toEqual([]);
   });
 });
 
 describe("probes", () => {
+  test("become rare in a small ring once every round trip is known", () => {
+    const own = TestRing.among(2);
+    own.run(3_000);
+    const before = own.sent("probe", "node2");
+    expect(before).toHaveLength(3);
+    own.receive("node2", { ...ack, token: before.at(-1)?.token ?? 0 });
+    own.run(20_000);
+    expect(own.sent("probe", "node2")).toHaveLength(5);
+  });
+
   test("are answered, except for a greeting", () => {
     const own = TestRing.among(2);
     for (const token of [0, 7]) own.receive("node2", { kind: "probe", token, digest: own.digest });

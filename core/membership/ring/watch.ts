@@ -26,7 +26,10 @@ export function watchersOf(
     if (next.length === reach) break;
   }
   if (next.length <= watchersPerNode) return next;
-  return spread(next, (each) => (each ? each.zone : ownZone));
+  const zoneOf = (each: Place): string | undefined => (each ? each.zone : ownZone);
+  return next.every((each) => zoneOf(each) === ownZone)
+    ? next.slice(0, watchersPerNode)
+    : spread(next, zoneOf);
 }
 
 /** The members that this node watches: those that have it among their watchers. */
