@@ -1,5 +1,5 @@
 import type { PodView } from "#k8s/mod.ts";
-import { backoffMs, type Clock, sleep } from "#k8s/mod.ts";
+import { backoffMs, type Clock, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState, type SpeakerState } from "#server/mod.ts";
 import { baseHeader, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
@@ -30,6 +30,8 @@ const graceMs = 1_000;
 const pauseMinMs = 100;
 const pauseMaxMs = 1_000;
 const pausePerAddressMs = 1;
+/** Each speaker lists all others, so one failure changes every state. */
+const pausePerMemberMs = 10;
 const retryMaxMs = 2_000;
 
 /** Follows one speaker by long polling of its state, until the signal aborts. */
@@ -49,7 +51,9 @@ export async function followSpeaker(options: LinkOptions): Promise<void> {
       if (next.state.version !== received?.state.version) answered(next.state);
       received = next;
       failures = 0;
-      const pauseMs = (next.state.addresses?.length ?? 0) * pausePerAddressMs;
+      const pauseMs =
+        (next.state.addresses?.length ?? 0) * pausePerAddressMs +
+        next.state.members.length * pausePerMemberMs;
       await sleep(clock, Math.min(pauseMaxMs, Math.max(pauseMinMs, pauseMs)), signal);
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
@@ -86,12 +90,24 @@ async function poll(
     if (response.status === 304 && before) return before;
     if (!response.ok) throw new Error(await refusal(response, Boolean(bearer)));
     const json: unknown = await response.json();
-    return receiveState(json, parseSpeakerState(json), before);
+    return receiveState(json, compact(parseSpeakerState(json)), before);
   } catch (error) {
     throw limit.signal.aborted ? limit.signal.reason : error;
   } finally {
     cancel();
   }
+}
+
+/** Nearly all addresses of a node have the same interfaces and the same reason, which are stored once. */
+function compact(state: SpeakerState): SpeakerState {
+  for (const row of state.announcements) row.interfaces = sharedValue(row.interfaces);
+  for (const row of state.addresses ?? [])
+    Object.assign(
+      row,
+      { why: sharedValue(row.why) },
+      row.interfaces && { interfaces: sharedValue(row.interfaces) },
+    );
+  return state;
 }
 
 class SilentError extends Error {

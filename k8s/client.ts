@@ -10,7 +10,7 @@ import {
   type PatchType,
   type ResourceType,
 } from "./types.ts";
-import { type WatchEvent, watchEvents } from "./watch_stream.ts";
+import { batched, type WatchEvent, watchEvents } from "./watch_stream.ts";
 
 const pageSize = 500;
 const listTimeoutMs = 30_000;
@@ -195,7 +195,7 @@ export class RestClient implements KubeClient {
       });
       if (!response.body) throw new Error(`The watch of ${resource.plural} has no body`);
       options.onOpen?.();
-      yield* watchEvents(response.body, () => {
+      yield* watchEvents(batched(response.body, this.#clock, options.signal), () => {
         silence.heard();
         this.#contact?.answered();
       });

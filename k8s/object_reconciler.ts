@@ -121,6 +121,8 @@ type Step =
 export class ObjectReconciler {
   readonly #options: ReconcilerOptions;
   readonly #clock: Clock;
+  /** Of its own objects. */
+  readonly #labels: readonly (readonly [name: string, value: string])[];
   readonly #queue: KeyedQueue;
   readonly #informer: Pick<Informer<StoredObject>, "synced" | "whenAnswered" | "connected" | "get">;
   readonly #wanted = new Map<string, WantedObject | "keep">();
@@ -144,6 +146,7 @@ export class ObjectReconciler {
     const { client, resource, namespace, creates, log, signal, clock = systemClock } = options;
     this.#options = options;
     this.#clock = clock;
+    this.#labels = Object.entries(creates?.labels ?? {}).map(([name, value]) => [name, labelValue(value)]);
     const { coalesceMs = 500 } = options;
     this.#queue = new KeyedQueue(clock, { ...limits, coalesceMs }, (key) => this.#work(key));
     signal.addEventListener("abort", () => this.#queue.stop(), { once: true });
@@ -151,9 +154,7 @@ export class ObjectReconciler {
       options.stored ??
       createInformer<StoredObject>(client, {
         ...{ resource, namespace, log, signal, clock },
-        labelSelector: Object.entries(creates?.labels ?? {})
-          .map(([name, value]) => `${name}=${labelValue(value)}`)
-          .join(),
+        labelSelector: this.#labels.map(([name, value]) => `${name}=${value}`).join(),
         project: storedPart,
       });
     this.#informer = informer;
@@ -296,7 +297,9 @@ export class ObjectReconciler {
   #steps(key: string): Step[] {
     const wanted = this.#wanted.get(key);
     const generated = this.#options.creates?.generated;
-    const stored = (this.#stored.get(key) ?? []).filter(({ metadata }) => !metadata.deletionTimestamp);
+    const all = this.#stored.get(key) ?? [];
+    if (!wanted && !all.some((object) => this.#isOwn(object))) return [];
+    const stored = all.filter(({ metadata }) => !metadata.deletionTimestamp);
     const toDelete = (objects: readonly StoredObject[]) =>
       objects.map((object): Step => ({ verb: "delete", object }));
     const allowed = (steps: Step[]) => steps.filter(({ verb }) => !this.#refused.get(verb)?.isPaused);
@@ -319,8 +322,7 @@ export class ObjectReconciler {
   }
 
   #isOwn({ metadata }: StoredObject): boolean {
-    const labels = Object.entries(this.#options.creates?.labels ?? {});
-    return labels.every(([name, value]) => metadata.labels?.[name] === labelValue(value));
+    return this.#labels.every(([name, value]) => metadata.labels?.[name] === value);
   }
 
   #isUsable(object: StoredObject): boolean {
@@ -409,7 +411,6 @@ export class ObjectReconciler {
       const value = parts[index];
       return value ? [[label, value]] : [];
     });
-    const labels = Object.entries(creates.labels).map(([label, value]) => [label, labelValue(value)]);
     const wanted = this.#wanted.get(key);
     const all = Object.entries((wanted !== "keep" && wanted?.annotations) || {});
     const annotations = all.flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
@@ -420,7 +421,7 @@ export class ObjectReconciler {
       metadata: {
         name: generated ? `${generated.prefix}${this.#letters()}` : key,
         namespace,
-        labels: Object.fromEntries([...labels, ...keyLabels]),
+        labels: Object.fromEntries([...this.#labels, ...keyLabels]),
         ...(annotations.length > 0 && { annotations: Object.fromEntries(annotations) }),
         ...(pod && { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: pod.name, uid: pod.uid }] }),
       },

@@ -108,7 +108,7 @@ export class Transport {
     const cancel = clock.after(request.timeoutMs, () => limit.abort());
     let code = "error";
     try {
-      const signal = AbortSignal.any([limit.signal, ...(request.signal ? [request.signal] : [])]);
+      const signal = request.signal ? AbortSignal.any([limit.signal, request.signal]) : limit.signal;
       const init = await this.#init(request, signal);
       request.mayGo?.();
       const response = await fetch(`${credentials.server}${request.path}`, init);

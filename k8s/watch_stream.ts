@@ -1,3 +1,5 @@
+import { type Clock, sleep } from "#clock/mod.ts";
+import { TokenBucket } from "./token_bucket.ts";
 import { KubeError, type KubeObject } from "./types.ts";
 
 export interface WatchEvent {
@@ -13,12 +15,35 @@ export class BrokenWatchError extends Error {
   }
 }
 
+/** After so many reads in quick succession, a watch is read only once per pause. */
+const promptReadsMax = 100;
+const readPauseMs = 50;
+/** A chunk of this size is a batch already, and more may wait behind it. */
+const batchBytes = 65_536;
+
+/** Lets the events of a busy watch collect for a moment: handled in a row, they cost less than with a wake-up each. */
+export async function* batched(
+  body: AsyncIterable<Uint8Array>,
+  clock: Clock,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  let readyAt = clock.steady();
+  const reads = new TokenBucket(promptReadsMax, 4 * readPauseMs, readyAt);
+  for await (const chunk of body) {
+    const now = clock.steady();
+    yield chunk;
+    if (now > readyAt && chunk.length < batchBytes && !reads.take(now))
+      await sleep(clock, readPauseMs, signal);
+    readyAt = clock.steady();
+  }
+}
+
 const lineMaxChars = 16 * 1024 * 1024;
 
 /**
  * The events of one watch response: JSON objects, one per line. A line that does not parse, or a stream that ends
  * inside a line, is an error and never skipped: after a lost event the local copy would be wrong. Empty lines are
- * allowed.
+ * allowed. Objects may lack their `managedFields`.
  */
 export async function* watchEvents(
   body: AsyncIterable<Uint8Array>,
@@ -47,7 +72,7 @@ export async function* watchEvents(
 function parseLine(line: string): WatchEvent {
   let event: { type?: unknown; object?: { metadata?: unknown } | null } | null;
   try {
-    event = JSON.parse(line);
+    event = parseWithoutManagedFields(line) as typeof event;
   } catch (cause) {
     throw new BrokenWatchError(`Cannot parse a line of the watch: "${excerpt(line)}"`, { cause });
   }
@@ -60,6 +85,20 @@ function parseLine(line: string): WatchEvent {
     );
   }
   return { type, object: object as KubeObject };
+}
+
+/**
+ * Nobody reads `managedFields`, and they are the larger half of most objects. If the cut ends inside a string, an odd
+ * number of quotes is left, which does not parse.
+ */
+function parseWithoutManagedFields(line: string): unknown {
+  const start = line.indexOf(',"managedFields":[{"');
+  const end = start < 0 ? -1 : line.indexOf("}]", start);
+  try {
+    return JSON.parse(end < 0 ? line : line.slice(0, start) + line.slice(end + 2));
+  } catch {
+    return JSON.parse(line);
+  }
 }
 
 /** An ERROR event contains a Status object. */

@@ -11,6 +11,10 @@ export const runtimeEnvironment: Readonly<Record<string, string>> = {
   BUN_JSC_forceRAMSize: "100000000",
   // By default there is a marking thread for each core. On heaps this small they mostly wait for each other, spinning.
   BUN_JSC_numberOfGCMarkers: "1",
+  // The last tier of the JIT takes more CPU time to compile than its code saves here.
+  BUN_JSC_useFTLJIT: "0",
+  // Milliseconds between collections that no allocation asks for. With the default of 1,000 they are a third of the CPU time at rest.
+  BUN_GC_TIMER_INTERVAL: "10000",
   // Milliseconds between the allocator's searches for free pages. With the default of 100, one follows every wake-up.
   MIMALLOC_PURGE_HOLES_MIN_INTERVAL: "5000",
 };

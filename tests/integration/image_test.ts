@@ -76,6 +76,8 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(settings.Env).toEqual([
       "BUN_JSC_forceRAMSize=100000000",
       "BUN_JSC_numberOfGCMarkers=1",
+      "BUN_JSC_useFTLJIT=0",
+      "BUN_GC_TIMER_INTERVAL=10000",
       "MIMALLOC_PURGE_HOLES_MIN_INTERVAL=5000",
     ]);
   });

@@ -1,0 +1,55 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { ManualClock } from "./testing/mod.ts";
+import { batched, watchEvents } from "./watch_stream.ts";
+
+async function read(object: object): Promise<unknown> {
+  const body = new Blob([`${JSON.stringify({ type: "ADDED", object })}\n`]).stream();
+  const [event] = await Array.fromAsync(watchEvents(body));
+  return event?.object;
+}
+
+test("managedFields are not parsed", async () => {
+  const managedFields = [{ manager: "kubectl", fieldsV1: { 'k:{"port":80}': {} } }, { manager: "helm" }];
+  const spec = { ports: [{ port: 80 }] };
+  expect(await read({ metadata: { name: "web", managedFields }, spec })).toEqual({
+    metadata: { name: "web" },
+    spec,
+  });
+});
+
+test("no text in or around managedFields changes another field", async () => {
+  const text = fc.string({
+    unit: fc.constantFrom("}]", '"', "\\", "}", ",", ":", ',"managedFields":[{"', "a"),
+  });
+  await fc.assert(
+    fc.asyncProperty(text, text, text, async (name, manager, uid) => {
+      const spec = { ports: [{ name }] };
+      const metadata = { name, managedFields: [{ manager, fieldsV1: { [uid]: {} } }], uid };
+      expect(await read({ metadata, spec })).toMatchObject({ metadata: { name, uid }, spec });
+    }),
+  );
+});
+
+test.each([
+  ["a quiet watch is never paused", 200, 1, false],
+  ["a busy watch is paused", 1, 1, true],
+  ["large chunks are not held up", 1, 65_536, false],
+  ["chunks that wait already are not held up", 0, 1, false],
+])("%s", async (_, gapMs, bytes, isPaused) => {
+  const clock = new ManualClock();
+  let pauses = 0;
+  clock.after = (_delayMs, callback) => {
+    pauses++;
+    queueMicrotask(callback);
+    return () => {};
+  };
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let count = 0; count < 150; count++) {
+      await clock.advance(gapMs);
+      yield new Uint8Array(bytes);
+    }
+  }
+  expect(await Array.fromAsync(batched(chunks(), clock, new AbortController().signal))).toHaveLength(150);
+  expect(pauses > 0).toBe(isPaused);
+});
