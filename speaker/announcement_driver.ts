@@ -51,9 +51,7 @@ export interface AnnouncementParts {
 export class AnnouncementDriver {
   readonly #parts: AnnouncementParts;
   /** Addresses for which this node is the backup, as last sent to the data plane. */
-  #standby: readonly Layer2Entry[] = [];
-  /** Built at the first takeover, because the list changes with many new Services. */
-  #standbyByAddress: ReadonlyMap<string, Layer2Entry> | undefined;
+  readonly #standby = new Map<string, Layer2Entry>();
   /** Failures of other speakers: those reported, and those that the election has taken into account. */
   #lossesReported = 0;
   #lossesDecided = 0;
@@ -102,16 +100,19 @@ export class AnnouncementDriver {
         leftover.push([address, { type: "released", to }]);
     }
     if (this.#apply(leftover, now) || isElected || isLossDecided) this.#order();
+    this.#followStandby(changes);
   }
 
-  /** Sets the addresses for which this node is the backup. */
-  setStandby(entries: Iterable<Layer2Entry>): void {
-    this.#standby = [...entries];
-    this.#standbyByAddress = undefined;
+  #followStandby(changes: readonly Layer2Change[]): void {
     const addresses: StandbyAddress[] = [];
-    for (const { address, interfaces, winner } of this.#standby)
-      if (winner !== undefined) addresses.push({ address, interfaces: interfaces.slice(), behind: winner });
-    this.#parts.dataPlane?.standby(addresses);
+    const unwanted: string[] = [];
+    for (const { address, after } of changes) {
+      if (after?.place === "second" && after.winner !== undefined) {
+        this.#standby.set(address, after);
+        addresses.push({ address, interfaces: after.interfaces, behind: after.winner });
+      } else if (this.#standby.delete(address)) unwanted.push(address);
+    }
+    if (addresses.length + unwanted.length > 0) this.#parts.dataPlane?.standby(addresses, unwanted);
   }
 
   /** Sends gratuitous frames for everything that this node announces, or only for these addresses. */
@@ -145,8 +146,7 @@ export class AnnouncementDriver {
   }
 
   taken({ address, loss }: ReportOf<"taken">): void {
-    this.#standbyByAddress ??= new Map(this.#standby.map((entry) => [entry.address, entry]));
-    const { services = [], interfaces: allowed = [] } = this.#standbyByAddress.get(address) ?? {};
+    const { services = [], interfaces: allowed = [] } = this.#standby.get(address) ?? {};
     this.#event(address, { type: "taken", services, allowed, loss });
   }
 

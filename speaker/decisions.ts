@@ -181,7 +181,6 @@ export class Decisions {
     this.#applyMarks(now);
     const decided = this.#election.decide(now);
     announcements.decided(decided.layer2);
-    if (decided.isStandbyChanged) announcements.setStandby(this.#election.standby());
     if (decided.areBackupsChanged) this.#sendBackups();
     // After a partition both sides may have announced.
     if (isAnnouncedAgain) announcements.announceAgain();

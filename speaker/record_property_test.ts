@@ -41,8 +41,8 @@ class Network {
     this.commands.push(...this.#changes.take(wanted, verdicts));
   }
 
-  standby(wanted: StandbyAddress[]): void {
-    this.commands.push({ type: "standby", addresses: wanted });
+  standby(wanted: StandbyAddress[], unwanted: string[] = []): void {
+    this.commands.push({ type: "standby", addresses: wanted, unwanted });
   }
 
   announce(): void {}
@@ -60,7 +60,13 @@ class Network {
   /** Executes one command. */
   execute(): void {
     const command = this.commands.shift();
-    if (command?.type === "standby") this.#standby = command.addresses;
+    if (command?.type === "standby") {
+      const outdated = [...(command.unwanted ?? []), ...command.addresses.map(({ address }) => address)];
+      this.#standby = [
+        ...this.#standby.filter(({ address }) => !outdated.includes(address)),
+        ...command.addresses,
+      ];
+    }
     if (command?.type !== "own") return;
     for (const address of command.unwanted) this.entries.delete(address);
     for (const each of command.wanted) this.#want(each);
@@ -201,7 +207,6 @@ class Speaker {
     if (after) this.#entries.set(address, after);
     else this.#entries.delete(address);
     this.#driver.decided([{ address, ...(before && { before }), ...(after && { after }) }]);
-    this.#driver.setStandby([...this.#entries.values()].filter((each) => each.place === "second"));
   }
 
   /** Handles one report. The addresses of a lost node go to this node or to another one. */

@@ -15,7 +15,7 @@ import type { AddressChange, AddressRecord, Conflict } from "./types.ts";
 export interface AddressOrder {
   readonly address: string;
   /** Empty means every usable one. */
-  readonly interfaces: string[];
+  readonly interfaces: readonly string[];
   readonly isProbed?: boolean;
   /** Answered only until this node answers. */
   readonly yieldingTo?: string;
@@ -46,7 +46,7 @@ export class Layer2Records {
   readonly #records = new Map<string, Layer2Address>();
   readonly #listed = new WeakMap<Layer2Address, AddressRecord>();
   /** Addresses by Service. */
-  readonly #byService = new Map<string, Set<string>>();
+  readonly #byService = new Map<string, readonly string[]>();
   /** Epoch ms, for addresses that wait for something. */
   readonly #deadlines = new Map<string, number>();
   /** At or before the earliest deadline; stored because it is read after each event. */
@@ -69,7 +69,7 @@ export class Layer2Records {
 
   /** The Service's addresses that concern this node. */
   ofService(service: string): Layer2Address[] {
-    return [...(this.#byService.get(service) ?? [])].flatMap((address) => this.#records.get(address) ?? []);
+    return (this.#byService.get(service) ?? []).flatMap((address) => this.#records.get(address) ?? []);
   }
 
   /** Applies events in order. */
@@ -146,8 +146,7 @@ export class Layer2Records {
     const orders: AddressOrder[] = [];
     for (const is of this.#records.values()) {
       if (is.state === "withdrawn") continue;
-      const { address, isProbed, to } = is;
-      const interfaces = is.allowed.slice();
+      const { address, isProbed, to, allowed: interfaces } = is;
       const order = isProbed ? { address, interfaces, isProbed } : { address, interfaces };
       orders.push(to !== undefined && !isElected(is) ? { ...order, yieldingTo: to } : order);
     }
@@ -201,14 +200,12 @@ export class Layer2Records {
     this.#nextDeadline = Math.min(this.#nextDeadline, deadline);
     if (before?.services === after?.services) return;
     for (const service of before?.services ?? []) {
-      const addresses = this.#byService.get(service);
-      addresses?.delete(address);
-      if (addresses?.size === 0) this.#byService.delete(service);
+      const others = this.#byService.get(service)?.filter((each) => each !== address) ?? [];
+      if (others.length > 0) this.#byService.set(service, others);
+      else this.#byService.delete(service);
     }
-    for (const service of after?.services ?? []) {
-      const addresses = this.#byService.get(service) ?? new Set();
-      this.#byService.set(service, addresses.add(address));
-    }
+    for (const service of after?.services ?? [])
+      this.#byService.set(service, [...(this.#byService.get(service) ?? []), address]);
   }
 }
 

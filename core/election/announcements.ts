@@ -41,8 +41,6 @@ export interface AnnouncementsOptions {
 export interface AnnouncementChanges {
   readonly layer2: readonly Layer2Change[];
   readonly routes: readonly RouteChange[];
-  /** {@link Announcements.standby} may have changed. */
-  readonly isStandbyChanged: boolean;
   /** {@link Announcements.backups} may have changed. */
   readonly areBackupsChanged: boolean;
 }
@@ -150,11 +148,6 @@ export class Announcements {
 
   layer2(): IterableIterator<Layer2Entry> {
     return this.#layer2.entries();
-  }
-
-  /** The addresses that this node takes over when their `winner` fails. */
-  standby(): IterableIterator<Layer2Entry> {
-    return this.#layer2.standby();
   }
 
   /** The nodes that take over from this one, those with the most addresses first, at most 32. */
@@ -278,7 +271,7 @@ export class Announcements {
     );
     const pool = holding?.name ?? view.annotations[poolAnnotation];
     if (pool === undefined) return undefined;
-    const endpointsSince = this.#history.of(key);
+    const endpointsSince = view.externalTrafficPolicy === "Local" ? this.#history.of(key) : undefined;
     const endpoints = this.#endpoints.get(key) ?? [];
     return { view, pool, endpoints, ...(endpointsSince && { endpointsSince }) };
   }

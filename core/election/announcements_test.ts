@@ -456,10 +456,9 @@ describe("what a decision reports", () => {
     expect(at.decide(1)).toEqual({
       layer2: [],
       routes: [],
-      isStandbyChanged: false,
       areBackupsChanged: false,
     });
-    expect(add(at, "web", own)).toMatchObject({ layer2: [], routes: [], isStandbyChanged: false });
+    expect(add(at, "web", own)).toMatchObject({ layer2: [], routes: [] });
   });
 
   test.each([{ aggregationLength: 28 }, { localPref: 200 }, { peers: ["b"] }, { communities: ["1:2"] }])(
@@ -530,7 +529,9 @@ describe("what a decision reports", () => {
         .backups()
         .map(
           (backup) =>
-            [...(speakers.get(backup)?.standby() ?? [])].filter(({ winner }) => winner === name).length,
+            [...(speakers.get(backup)?.layer2() ?? [])].filter(
+              ({ place, winner }) => place === "second" && winner === name,
+            ).length,
         );
       expect(counts).toEqual(counts.toSorted((a, b) => b - a));
     }

@@ -15,7 +15,8 @@ const rememberedMs = 60_000;
  * have no times. Endpoints that existed when the speaker started count as old, so that a restart moves no address.
  */
 export class EndpointHistory {
-  readonly #since = new Map<string, Map<string, number>>();
+  /** By Service, one for each node. */
+  readonly #since = new Map<string, readonly Arrival[]>();
   /** Seen since the last decision; the next one sets the time. */
   #unstamped: { service: string; node: string }[] = [];
   /** Oldest first. */
@@ -36,7 +37,8 @@ export class EndpointHistory {
 
   /** By node, epoch ms; without old endpoints. */
   of(service: string): ReadonlyMap<string, number> | undefined {
-    return this.#since.get(service);
+    const arrivals = this.#since.get(service);
+    return arrivals && new Map(arrivals.map(({ node, sinceMs }) => [node, sinceMs]));
   }
 
   /**
@@ -62,7 +64,7 @@ export class EndpointHistory {
       }
     }
     for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs)))
-      if (this.#since.get(old.service)?.get(old.node) === old.sinceMs) this.#forget(old.service, old.node);
+      if (this.#since.get(old.service)?.includes(old)) this.#forget(old.service, old.node);
     this.#nowMs = nowMs;
     return due;
   }
@@ -77,16 +79,16 @@ export class EndpointHistory {
   }
 
   #remember(service: string, node: string, sinceMs: number): void {
-    const nodes = this.#since.get(service) ?? new Map<string, number>();
-    this.#since.set(service, nodes.set(node, sinceMs));
-    this.#arrivals.push({ service, node, sinceMs });
+    const arrival = { service, node, sinceMs };
+    this.#since.set(service, [...(this.#since.get(service) ?? []), arrival]);
+    this.#arrivals.push(arrival);
   }
 
   #forget(service: string, node: string): void {
     this.#unstamped = this.#unstamped.filter((each) => each.service !== service || each.node !== node);
-    const nodes = this.#since.get(service);
-    nodes?.delete(node);
-    if (nodes?.size === 0) this.#since.delete(service);
+    const others = this.#since.get(service)?.filter((each) => each.node !== node) ?? [];
+    if (others.length > 0) this.#since.set(service, others);
+    else this.#since.delete(service);
   }
 
   /** Index of the first arrival after the moment. */

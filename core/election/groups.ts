@@ -1,4 +1,5 @@
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
+import { sameEach } from "./nodes.ts";
 
 /** Addresses and Services connected by a shared address or a dual-stack Service, which therefore have one announcer. */
 export interface AddressGroup {
@@ -25,7 +26,9 @@ export class AddressGroups {
   set(service: string, addresses: readonly string[]): Set<string> {
     const touched = new Set<string>([service]);
     for (const neighbour of this.groupOf(service)?.services ?? []) touched.add(neighbour);
-    for (const address of this.#addressesOf.get(service) ?? []) this.#release(address, service);
+    const before = this.#addressesOf.get(service) ?? [];
+    if (sameEach(before, addresses, Object.is)) return touched;
+    for (const address of before) this.#release(address, service);
     this.#addressesOf.delete(service);
     if (addresses.length > 0) {
       this.#addressesOf.set(service, addresses);

@@ -56,7 +56,6 @@ export class Layer2Places {
   readonly #options: Layer2PlacesOptions;
   readonly #decided = new DecidedGroups();
   readonly #entries = new Map<string, Layer2Entry>();
-  readonly #standby = new Map<string, Layer2Entry>();
   readonly #incumbents = new Map<string, string>();
   /** Addresses that this node has announced, kept as long as a Service uses them. */
   readonly #known = new Set<string>();
@@ -72,7 +71,6 @@ export class Layer2Places {
   #spread = noSpread;
   /** Nodes that changed since the last decision. */
   readonly #changed = new Set<string>();
-  #standbyVersion = 0;
   #isRefreshed = false;
   #hasDecided = false;
 
@@ -113,11 +111,6 @@ export class Layer2Places {
 
   entries(): IterableIterator<Layer2Entry> {
     return this.#entries.values();
-  }
-
-  /** The addresses whose backup this node is. */
-  standby(): IterableIterator<Layer2Entry> {
-    return this.#standby.values();
   }
 
   /** The backups for the addresses that this node announces, those with the most addresses first. */
@@ -170,7 +163,6 @@ export class Layer2Places {
   decide(services: Iterable<string>, leftAddresses: Iterable<string>) {
     const changes: Layer2Change[] = [];
     const { ledVersion } = this.#decided;
-    const standbyVersion = this.#standbyVersion;
     for (const open of this.#openGroups(services).values()) changes.push(...this.#decideGroup(open));
     for (const address of leftAddresses) {
       if (this.#options.groups.holdersOf(address).size > 0) continue;
@@ -178,7 +170,6 @@ export class Layer2Places {
       const before = this.#entries.get(address);
       if (!before) continue;
       this.#entries.delete(address);
-      this.#setStandby(address, undefined);
       changes.push({ address, before });
     }
     this.#changed.clear();
@@ -187,7 +178,6 @@ export class Layer2Places {
     this.#hasDecided = true;
     return {
       layer2: changes,
-      isStandbyChanged: this.#standbyVersion !== standbyVersion,
       areBackupsChanged: this.#decided.ledVersion !== ledVersion,
     };
   }
@@ -265,7 +255,6 @@ export class Layer2Places {
       const after = this.#entryOf(address, { group, election }, place, before);
       if (before && sameEntry(before, after)) continue;
       this.#entries.set(address, after);
-      this.#setStandby(address, after);
       if (place.is === "first") this.#known.add(address);
       const known = this.#withAnnouncer(before, { group, election }, place);
       changes.push({ address, after, ...(known && { before: known }) });
@@ -391,14 +380,6 @@ export class Layer2Places {
       this.#eligible.set(election.adsKey, nodes);
     }
     return nodes;
-  }
-
-  #setStandby(address: string, entry: Layer2Entry | undefined): void {
-    const isSecond = entry?.place === "second";
-    if (!isSecond && !this.#standby.has(address)) return;
-    this.#standbyVersion++;
-    if (isSecond) this.#standby.set(address, entry);
-    else this.#standby.delete(address);
   }
 }
 

@@ -257,9 +257,13 @@ class Ring {
     }
     this.#decidedMs = this.nowMs;
     for (const speaker of this.speakers.values()) {
-      const [standby, backups] = [[...speaker.standby()], speaker.backups()];
-      const { isStandbyChanged, areBackupsChanged } = speaker.decide(this.nowMs);
-      if (!isStandbyChanged) expect([...speaker.standby()]).toEqual(standby);
+      const entries = new Map(Array.from(speaker.layer2(), (entry) => [entry.address, entry]));
+      const backups = speaker.backups();
+      const { layer2, areBackupsChanged } = speaker.decide(this.nowMs);
+      // The changes are complete, and name no address twice.
+      expect(new Set(layer2.map(({ address }) => address)).size).toBe(layer2.length);
+      for (const { address, after } of layer2) after ? entries.set(address, after) : entries.delete(address);
+      expect([...entries.values()]).toEqual([...speaker.layer2()]);
       if (!areBackupsChanged) expect(speaker.backups()).toEqual(backups);
     }
   }
@@ -330,7 +334,10 @@ function expectAgreement(ring: Ring): void {
       ),
     );
     expect(new Set(speaker.backups())).toEqual(backups);
-    const behind = [...speaker.standby()].map(({ address, winner }) => `${address} ${winner}`).sort();
+    const behind = [...speaker.layer2()]
+      .filter(({ place }) => place === "second")
+      .map(({ address, winner }) => `${address} ${winner}`)
+      .sort();
     expect(behind).toEqual(
       [...expected]
         .filter(([, { ranking }]) => ranking.some(({ node, rank }) => node === name && rank === 2))

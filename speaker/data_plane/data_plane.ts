@@ -10,7 +10,6 @@ import type {
   WorkerData,
   WorkerOptions,
 } from "./protocol.ts";
-import { StandbyChanges } from "./standby_changes.ts";
 
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
@@ -23,7 +22,6 @@ export class DataPlane {
   readonly #listeners = new Set<(report: Report) => void>();
   readonly #ended: Promise<void>;
   readonly #ownChanges = new OwnChanges();
-  readonly #standbyChanges = new StandbyChanges();
   #isStopping = false;
   #hasEnded = false;
 
@@ -68,9 +66,9 @@ export class DataPlane {
     this.#bell.ring();
   }
 
-  /** Sets all addresses that this node takes over at once when their announcer fails. */
-  standby(addresses: StandbyAddress[]): void {
-    this.#command({ type: "standby", ...this.#standbyChanges.take(addresses) });
+  /** Adds and removes addresses that this node takes over at once when their announcer fails. */
+  standby(addresses: StandbyAddress[], unwanted: string[] = []): void {
+    this.#command({ type: "standby", addresses, unwanted });
   }
 
   /** Sets the nodes that take over from this one, those with the most addresses first. */

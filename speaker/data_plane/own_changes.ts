@@ -1,20 +1,24 @@
+import { withoutCommonEnds } from "#core/announcement/mod.ts";
 import type { OwnedAddress, WireCommand } from "./protocol.ts";
-import { SentAddresses } from "./sent_addresses.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
 const pieceMax = 64;
 
 /** Keeps the last set that was sent, and splits the difference to a new one into messages. */
 export class OwnChanges {
-  /** `isProbed` counts for new addresses only. */
-  readonly #sent = new SentAddresses<OwnedAddress>("yieldingTo");
+  #sent: readonly OwnedAddress[] = [];
 
   /**
    * Returns at least one message, even without a difference: it makes the worker drop addresses that it took over by
    * itself.
    */
   take(addresses: readonly OwnedAddress[], verdicts: number): Extract<WireCommand, { type: "own" }>[] {
-    const { wanted, unwanted } = this.#sent.replace(addresses);
+    const { before, after } = withoutCommonEnds(this.#sent, addresses, isSame);
+    this.#sent = addresses.slice();
+    const left = new Map(before.map((each) => [each.address, each]));
+    const wanted = after.filter((each) => !isSame(left.get(each.address), each));
+    for (const { address } of after) left.delete(address);
+    const unwanted = [...left.keys()];
     const pieces = Math.max(1, Math.ceil(Math.max(wanted.length, unwanted.length) / pieceMax));
     return Array.from({ length: pieces }, (_, index) => ({
       type: "own",
@@ -24,4 +28,13 @@ export class OwnChanges {
       verdicts,
     }));
   }
+}
+
+/** `isProbed` counts for new addresses only. */
+function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean {
+  return (
+    before?.address === after.address &&
+    before.yieldingTo === after.yieldingTo &&
+    (before.interfaces === after.interfaces || Bun.deepEquals(before.interfaces, after.interfaces))
+  );
 }

@@ -12,7 +12,7 @@ import type { BfdSessionReport, BfdSessionSettings } from "./bfd/types.ts";
 export interface OwnedAddress {
   address: string;
   /** Exact names; empty means every usable interface. */
-  interfaces: string[];
+  interfaces: readonly string[];
   /** Probed for before it is answered, because no speaker had it before (RFC 5227 §2.1.1, RFC 4862 §5.4). */
   isProbed?: boolean;
   /** Handover: this node answers until the given one claims the address, at most 10 s. */
@@ -22,7 +22,7 @@ export interface OwnedAddress {
 /** An address that this node takes over at once when the ring finds that `behind` failed or left. */
 export interface StandbyAddress {
   address: string;
-  interfaces: string[];
+  interfaces: readonly string[];
   behind: string;
 }
 
@@ -42,8 +42,8 @@ export type Command =
    * one stay.
    */
   | { type: "own"; addresses: OwnedAddress[]; verdicts?: number }
-  /** All addresses for which this node is the backup. */
-  | { type: "standby"; addresses: StandbyAddress[] }
+  /** New and changed addresses for which this node is the backup, and those for which it no longer is. */
+  | { type: "standby"; addresses: StandbyAddress[]; unwanted?: string[] }
   /**
    * The nodes that take over from this one, those with the most addresses first. They are informed first of its
    * failure.
@@ -62,19 +62,10 @@ export type Command =
   | { type: "stop"; graceMs: number };
 
 /**
- * Like {@link Command}, but only with the differences of the addresses. Those of owned addresses come in pieces, so
+ * Like {@link Command}, but only with the differences of the owned addresses. They come in pieces, so
  * that requests are answered in between.
  */
-export type WireCommand =
-  | Exclude<Command, { type: "own" | "standby" }>
-  | ({ type: "own" } & OwnChange)
-  | ({ type: "standby" } & StandbyChange);
-
-export interface StandbyChange {
-  /** New or changed. */
-  addresses: StandbyAddress[];
-  unwanted?: string[];
-}
+export type WireCommand = Exclude<Command, { type: "own" }> | ({ type: "own" } & OwnChange);
 
 export interface OwnChange {
   wanted: OwnedAddress[];

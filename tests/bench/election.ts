@@ -90,7 +90,9 @@ function measure(count: number): number[] {
       moved = announcements.decide(0).layer2.length;
     }).cpuMs;
   // The node from which it inherits the most addresses.
-  const behind = [...announcements.standby()].map(({ winner }) => winner ?? "");
+  const behind = [...announcements.layer2()]
+    .filter(({ place }) => place === "second")
+    .map(({ winner }) => winner ?? "");
   const inherited = (name: string) => behind.filter((each) => each === name).length;
   const [neighbour = "node2"] = [...new Set(behind)].toSorted((a, b) => inherited(b) - inherited(a));
   const death = decideAfter(nodes(neighbour));
