@@ -219,9 +219,11 @@ function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSi
     return withdraw(is, { why, isUnwanted, ...(to !== undefined && { to }) }, situation);
   if (is.to === to) return [is, []];
   const { node, now } = situation;
+  // Under bounded spread the election may choose another node than the backup, which then hands over like any announcer.
+  const { takenFor: _, ...held } = is;
   return [
     {
-      ...is,
+      ...held,
       state: "handing-over",
       why: reason("state.handing-over", { node, to }),
       since: now,

@@ -31,6 +31,14 @@ function announcing() {
 const states = (records: Layer2Records) => records.list().map(({ state }) => state);
 
 describe("Layer2Records", () => {
+  test("a new interface leaves announced addresses as they are, and their rows", () => {
+    const records = announcing();
+    const [row] = records.list();
+    records.setInterfaces([eth(0), eth(1), eth(7)], 2);
+    records.setSpeakerMacs(new Set(["02:00:00:00:00:99"]), 2);
+    expect(records.list()[0]).toBe(row);
+  });
+
   test("follow interfaces: only addresses that it concerns are looked at", () => {
     const records = announcing();
     expect(states(records)).toEqual(["announced", "announced", "blocked"]);

@@ -187,6 +187,10 @@ describe("an address at layer 2", () => {
     expect(play([{ ...elected, arrival }], {}, before.is).changes).toMatchObject([{ at: 950, tookMs: 550 }]);
   });
 
+  test("a backup that took over answers until the elected node does", () => {
+    expect(play([taken, sent, deposed, { type: "decided", loss: 3 }]).state).toBe("handing-over");
+  });
+
   test("a planned move is reported by the old announcer when the new one answers", () => {
     const before = play(states["handing-over"]);
     expect(before.changes).toEqual([]);

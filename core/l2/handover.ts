@@ -71,7 +71,8 @@ export class Handover {
     // Every backup gets an offer for every address; the first one represents all.
     const [backup] = this.#backups;
     if (backup === undefined) return;
-    for (const entry of this.#owned.values()) if (entry.isAnswered) this.#yielding.start(entry, backup, now);
+    for (const entry of this.#owned.values())
+      if (entry.isAnswered) this.#yielding.start(entry, this.#yielding.target(entry) ?? backup, now);
   }
 
   /** The node sent its goodbye, and answers until its addresses are claimed. */
@@ -121,7 +122,7 @@ export class Handover {
     const { offers, overdue } = this.#yielding.takeDue(now);
     for (const { address, to } of overdue) this.#user.release(address, to, "limit");
     for (const [node, entries] of offers) {
-      const nodes = this.#isLeaving ? this.#backups : [node];
+      const nodes = this.#isLeaving ? new Set([node, ...this.#backups]) : [node];
       for (const each of nodes) this.#send(each, handoverKind.offer, entries, now);
     }
   }

@@ -47,6 +47,14 @@ describe("Handover", () => {
     expect(released).toEqual(["node1 to node2: claimed"]);
   });
 
+  test("a node that leaves finishes a handover, though it has no backups any more", () => {
+    const { one, turn, released } = pair();
+    one.handover.yieldTo(one.entry, "node2", 0);
+    one.handover.leave(0);
+    for (let now = 0; now < 300; now += 10) turn(now);
+    expect(released).toEqual(["node1 to node2: claimed"]);
+  });
+
   test("two nodes that hand an address to each other both keep answering, so one remains when it keeps the address", () => {
     const { one, two, turn, answering, released } = pair();
     one.handover.yieldTo(one.entry, "node2", 0);

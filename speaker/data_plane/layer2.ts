@@ -28,6 +28,9 @@ const turnBudget = 64;
  */
 const unknownConflictsMax = 3;
 
+/** After a pause, the main thread catches up with addresses that other nodes have taken meanwhile. */
+const catchUpMs = 1_000;
+
 export interface Layer2Options {
   clock: TimeSource;
   report: (report: Report) => void;
@@ -62,6 +65,7 @@ export class Layer2 implements Timed {
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
   #verdicts = 0;
+  #doubtUntil = -Infinity;
   #isLeaving = false;
 
   constructor({
@@ -74,7 +78,7 @@ export class Layer2 implements Timed {
     portsChanged,
     random,
   }: Layer2Options) {
-    this.#mayCountAsFailed = mayCountAsFailed;
+    this.#mayCountAsFailed = (now) => now < this.#doubtUntil || mayCountAsFailed(now);
     this.#problems = problems;
     this.#random = random;
     this.#reports = new Layer2Reports(clock, report);
@@ -157,6 +161,7 @@ export class Layer2 implements Timed {
    * arrived before, until a probe gets no reply or the node that took over hands the address back.
    */
   probeAgain(now: number): void {
+    this.#doubtUntil = now + catchUpMs;
     for (const entry of this.#owned.values()) this.#probeAgain(entry, now);
   }
 

@@ -72,6 +72,19 @@ describe("a node that others may have found dead", () => {
     expect(layer2.owned.find("192.168.1.241")?.isAnswered).toBeTrue();
   });
 
+  test.each([
+    [1_999, false],
+    [2_000, true],
+  ])(
+    "after a pause until 1,000 ms, answers at once for an address that comes at %d ms: %p",
+    (at, isAtOnce) => {
+      const { layer2, own, isAnswered } = worker();
+      layer2.probeAgain(1_000);
+      own([owned()], at);
+      expect(isAnswered()).toBe(isAtOnce);
+    },
+  );
+
   test("continues a handover", () => {
     const { layer2, own, isAnswered } = worker();
     own([owned()], 0);
