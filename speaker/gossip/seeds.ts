@@ -3,6 +3,8 @@ const firstWaitMs = 5000;
 const longestWaitMs = 60_000;
 /** One member lists all others, so more tries at a time would only add load. */
 const atATimeMax = 3;
+/** A new speaker joins by itself. With more speakers than this, the others give it time, and do not all call it at once. */
+const promptMax = 8;
 
 interface Seed {
   failures: number;
@@ -19,9 +21,10 @@ export class Seeds {
     this.#random = random;
   }
 
-  /** A new address is tried at once. */
+  /** A new address is tried at once at the start, and in a small cluster. */
   set(addresses: Iterable<string>, now: number): void {
-    const fresh = (): Seed => ({ failures: 0, nextAt: now, isBeingTried: false });
+    const waitMs = this.#seeds.size > promptMax ? firstWaitMs * (1 + this.#random()) : 0;
+    const fresh = (): Seed => ({ failures: 0, nextAt: now + waitMs, isBeingTried: false });
     this.#seeds = new Map([...addresses].map((address) => [address, this.#seeds.get(address) ?? fresh()]));
   }
 

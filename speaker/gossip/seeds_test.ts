@@ -13,6 +13,14 @@ describe("Seeds", () => {
     expect(seeds.nextDeadline(nobody)).toBe(Infinity);
   });
 
+  test("in a large cluster a new speaker gets time to join by itself", () => {
+    const seeds = new Seeds(() => 0.5);
+    seeds.set("abcdefghi", 0);
+    expect(seeds.nextDeadline(nobody)).toBe(0);
+    seeds.set("abcdefghij", 100);
+    expect(seeds.nextDeadline((address) => address !== "j")).toBe(7_600);
+  });
+
   test("a member is not tried until it is no longer one", () => {
     const seeds = new Seeds(() => 0);
     seeds.set(["a", "b"], 0);
