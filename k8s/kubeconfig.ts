@@ -121,7 +121,7 @@ function pick<Schema extends v.GenericSchema>(
   const found = entries.find(({ entry }) => entry.name === name);
   const where = files.map(({ path }) => path).join(delimiter);
   if (!found) {
-    const known = entries.map(({ entry }) => `"${entry.name}"`).join(", ") || "none";
+    const known = entries.map(({ entry }) => JSON.stringify(entry.name ?? "")).join(", ") || "none";
     throw new Error(`Cannot use kubeconfig "${where}": there is no ${kind} "${name}"; present are ${known}`);
   }
   const parsed = v.safeParse(schema, found.entry[kind] ?? {});

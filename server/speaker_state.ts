@@ -10,9 +10,15 @@ const servicesMax = 10_000;
 const nodesMax = 4_096;
 const movesMax = 10_000;
 const issuesMax = 10_000;
+/** Well within what a Date can hold. */
+const instantMax = 1e15;
 
-const text = v.pipe(v.string(), v.maxLength(4_096));
-const instant = v.pipe(v.number(), v.finite());
+const text = v.pipe(
+  v.string(),
+  v.maxLength(4_096),
+  v.check((each) => each.isWellFormed(), "Invalid text: it is not Unicode"),
+);
+const instant = v.pipe(v.number(), v.minValue(-instantMax), v.maxValue(instantMax));
 const measure = v.pipe(v.number(), v.finite());
 const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 
@@ -216,7 +222,7 @@ const ring = v.object({
   ),
 });
 
-const schema = v.object({
+export const speakerStateSchema = v.object({
   version: count,
   node: text,
   pod: text,
@@ -279,7 +285,7 @@ const schema = v.object({
  * whose reason this version does not know. Throws an Error with the first invalid field.
  */
 export function parseSpeakerState(json: unknown): SpeakerState {
-  const result = v.safeParse(schema, json);
+  const result = v.safeParse(speakerStateSchema, json);
   if (!result.success) {
     const issue = result.issues[0];
     throw new Error(

@@ -183,6 +183,8 @@ describe("parseSpeakerState()", () => {
       "sessions.0.state",
     ],
     ["a name beyond all bounds", { ...state, node: "n".repeat(5_000) }, "node"],
+    ["a time that no page can show", { ...state, startedAt: 2 ** 53 }, "startedAt"],
+    ["a name that no link can hold", { ...state, node: "\ud800" }, "node"],
     ["a field that is missing", { ...state, members: undefined }, "members"],
   ])("refuses %s and names the field", (_, json, place) => {
     expect(() => parseSpeakerState(json)).toThrow(`cannot read the speaker's state: ${place}`);

@@ -96,8 +96,13 @@ async function addService({ client }: ApiServer, index: number): Promise<void> {
   });
 }
 
-/** The controller's console over this API server; its speakers announce the first `announced` Services. */
-export async function openRealConsole(api: ApiServer, size: ClusterSize, announced: number) {
+/** The controller's console over this API server; its speakers announce the first `announced` Services. `reported` replaces fields of their states. */
+export async function openRealConsole(
+  api: ApiServer,
+  size: ClusterSize,
+  announced: number,
+  reported: object = {},
+) {
   const { nodes } = size;
   const ended = new AbortController();
   const { signal } = ended;
@@ -117,7 +122,10 @@ export async function openRealConsole(api: ApiServer, size: ClusterSize, announc
         await Promise.race([Bun.sleep(Number(request.searchParams.get("wait")) * 1_000), promise]);
         return new Response(null, { status: 304 });
       }
-      return Response.json(stateOf(Number(request.hostname.split(".").at(-1)) - 1, size, announced));
+      return Response.json({
+        ...stateOf(Number(request.hostname.split(".").at(-1)) - 1, size, announced),
+        ...reported,
+      });
     },
   });
   await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));

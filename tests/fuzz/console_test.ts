@@ -41,7 +41,7 @@ async function send({ path, headers, form }: Visit): Promise<Response> {
   return await observed.request(origin + path, { headers: { Origin: origin, ...headers }, ...content });
 }
 
-async function isServed(visit: Visit): Promise<boolean> {
+async function isServed(visit: Visit, status = 200): Promise<boolean> {
   // A login would end the session that it replaces.
   const Cookie = visit.path === "/login" ? "" : `${session}${visit.headers.Cookie ?? ""}`;
   const answer = await send({ ...visit, headers: { ...visit.headers, Cookie } });
@@ -49,7 +49,7 @@ async function isServed(visit: Visit): Promise<boolean> {
   if (answer.status >= 500) throw lastError ?? new Error(`Status ${answer.status}`);
   if (answer.headers.get("Content-Type")?.includes("html")) expect(text.includes(markup)).toBe(false);
   expect(new URL(answer.headers.get("Location") ?? "/", origin).origin).toBe(origin);
-  return answer.status === 200;
+  return answer.status === status;
 }
 
 function damaged(choose: Choices, form: Form): Form {
@@ -139,7 +139,7 @@ function changeForm(choose: Choices): Form {
   return { change: JSON.stringify(damageJson(choose, change)) };
 }
 
-/** None of these writes, so each input meets the same cluster. `/apply` reads its form as `/preview` does. */
+/** None of these writes, so each input meets the same cluster. */
 const forms: readonly [path: string, make: (choose: Choices) => Form][] = [
   ["/draft", editorForm],
   ["/preview", editorForm],
@@ -158,4 +158,13 @@ fuzz("console forms", {
     return { path, headers: anyHeaders(choose), form: damaged(choose, make(choose)) };
   },
   check: isServed,
+});
+
+fuzz("console writes", {
+  runs: 100,
+  generate(choose): Visit {
+    const form = { ...changeForm(choose), ...(choose.oneIn(4) && { version: choose.pick(edgeTexts) }) };
+    return { path: "/apply", headers: anyHeaders(choose), form };
+  },
+  check: (visit) => isServed(visit, 303),
 });
