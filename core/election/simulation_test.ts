@@ -10,7 +10,7 @@ import {
   AddressGroups,
   type AnnouncedService,
   Announcements,
-  electLayer2,
+  electEachAddress,
   type Layer2Election,
   type NodeFacts,
   type SpeakerFacts,
@@ -100,7 +100,11 @@ const steps = (areCapable: fc.Arbitrary<boolean>) =>
         service: fc.constantFrom("a", "b", "c", "d", "e", "f"),
         ingress: fc.subarray(addresses, { maxLength: 2 }),
         policy: fc.constantFrom<"Cluster" | "Local">("Cluster", "Cluster", "Local"),
-        sharing: fc.constantFrom<Record<string, string>>({}, { "metallb.io/allow-shared-ip": "key" }),
+        sharing: fc.constantFrom<Record<string, string>>(
+          {},
+          { "metallb.io/allow-shared-ip": "key" },
+          { "metallb.io/addresses": "2" },
+        ),
       }),
       fc.record({
         kind: fc.constant("endpoints" as const),
@@ -268,8 +272,8 @@ class Ring {
     }
   }
 
-  /** The complete election for each group, by its first address. */
-  elections(): Map<string, { addresses: readonly string[]; election: Layer2Election }> {
+  /** The complete election for each address. */
+  elections(): Map<string, Layer2Election> {
     const cluster = { nodes: this.nodes, ignoreExcludeLabel: false };
     const groups = new Map(
       [...this.groups.services()].map((service) => {
@@ -281,11 +285,10 @@ class Ring {
     );
     const spread = spreadOf(groups.values(), this.ads, cluster, this.nowMs);
     return new Map(
-      [...groups].map(([first, { services, addresses, incumbent }]) => {
+      [...groups].flatMap(([first, { services, addresses, incumbent }]) => {
         const place = spread.get(first);
         const facts = { ...(incumbent && { incumbent }), ...(place && { spread: place }) };
-        const election = electLayer2(services, first, this.ads, cluster, facts, this.nowMs);
-        return [first, { addresses, election }];
+        return [...electEachAddress(addresses, services, first, this.ads, cluster, facts, this.nowMs)];
       }),
     );
   }
@@ -312,9 +315,9 @@ class Ring {
 }
 
 function expectAgreement(ring: Ring): void {
-  const expected = new Map<string, Layer2Election>();
-  for (const { addresses, election } of ring.elections().values()) {
-    for (const address of addresses) expected.set(address, election);
+  const expected = ring.elections();
+  for (const election of expected.values()) {
+    expect(election.ranking.map(({ node }) => node).sort()).toEqual(names);
     expect(election.ranking.map(({ why }) => reasonText(why)).join()).not.toMatch(/\{\w+\}/);
   }
   for (const [name, speaker] of ring.speakers) {
@@ -322,11 +325,14 @@ function expectAgreement(ring: Ring): void {
     const entries = [...speaker.layer2()];
     expect(entries.map(({ address }) => address).sort()).toEqual([...expected.keys()].sort());
     for (const entry of entries) {
-      const { winner, ranking } = expected.get(entry.address) as Layer2Election;
-      const rank = ranking.find(({ node }) => node === name)?.rank ?? 0;
+      const { winner, ranking, interfaces } = expected.get(entry.address) as Layer2Election;
+      const { rank, why } = ranking.find(({ node }) => node === name) ?? expect.unreachable();
       const place = !isAlive || rank === 0 ? "none" : (["first", "second"][rank - 1] ?? "later");
       expect(`${name} ${entry.address} ${entry.place}`).toBe(`${name} ${entry.address} ${place}`);
       if (place === "first" || place === "second") expect(entry.winner).toBe(winner as string);
+      if (place === "first") expect(entry.interfaces).toEqual(interfaces);
+      expect(entry.barrier?.code).toBe(place === "none" ? why.code : undefined);
+      expect(entry.services).toEqual([...ring.groups.holdersOf(entry.address)].sort());
     }
     const backups = new Set(
       [...expected.values()].flatMap(({ winner, ranking }) =>
@@ -334,16 +340,6 @@ function expectAgreement(ring: Ring): void {
       ),
     );
     expect(new Set(speaker.backups())).toEqual(backups);
-    const behind = [...speaker.layer2()]
-      .filter(({ place }) => place === "second")
-      .map(({ address, winner }) => `${address} ${winner}`)
-      .sort();
-    expect(behind).toEqual(
-      [...expected]
-        .filter(([, { ranking }]) => ranking.some(({ node, rank }) => node === name && rank === 2))
-        .map(([address, { winner }]) => `${address} ${winner}`)
-        .sort(),
-    );
   }
 }
 
@@ -432,7 +428,7 @@ describe("every speaker by itself", () => {
       ring.take({ kind: "clock", seconds });
       ring.decide();
       expectAgreement(ring);
-      const rankings = [...ring.elections().values()].flatMap(({ election }) => election.ranking);
+      const rankings = [...ring.elections().values()].flatMap(({ ranking }) => ranking);
       const damped = rankings.filter(({ why }) => why.code === "announce.damped").map(({ node }) => node);
       expect(damped).toEqual(seconds === 0 ? [] : ["iris4"]);
     }
