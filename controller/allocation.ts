@@ -141,7 +141,7 @@ export class Allocation {
     this.#wasHolding = isHolding;
     const { log, recorder, namespace } = this.#parts;
     const words = isHolding
-      ? "All IPAddressPools are gone, and so is their CustomResourceDefinition. Services keep the addresses they have, and none is given out, until the pools are restored"
+      ? "All IPAddressPools are gone, with their CustomResourceDefinition or before this controller took over. Services keep the addresses they have, and none is given out, until the pools are restored"
       : "There are IPAddressPools again: Services keep what lies in them";
     log[isHolding ? "error" : "info"](words);
     const about = { apiVersion: "v1", kind: "Namespace", name: namespace };
