@@ -13,10 +13,11 @@ export function runBpf(program: Uint8Array, packet: Uint8Array, ancillary: BpfAn
   const data = new DataView(packet.buffer, packet.byteOffset, packet.byteLength);
   let accumulator = 0;
   let x = 0;
-  for (let at = 0; ; at++) {
+  let at = 0;
+  const jump = (isTaken: boolean): number => code.getUint8(at * 8 + (isTaken ? 2 : 3));
+  for (; ; at++) {
     const opcode = code.getUint16(at * 8, true);
     const k = code.getUint32(at * 8 + 4, true);
-    const jump = (isTaken: boolean) => code.getUint8(at * 8 + (isTaken ? 2 : 3));
     const size = sizes[opcode];
     if (opcode === 0x06) return k;
     if (opcode === 0x05) at += k;

@@ -17,6 +17,7 @@ const start = performance.now();
 const started = new Set<Stage>();
 const beside = stages.filter(({ runsBeside }) => runsBeside);
 await Promise.all([
+  runLane(stages.filter(({ isBackground }) => isBackground)),
   runLane(beside),
   // Afterwards this lane takes end-to-end tests off the other; each has a sandbox of its own.
   runLane([

@@ -9,6 +9,8 @@ export interface Stage {
   readonly limitMs: number;
   /** It measures no times on a network, so it can run in parallel with others. */
   readonly runsBeside?: boolean;
+  /** It only computes, and gets the CPU time that the others leave while they wait. */
+  readonly isBackground?: boolean;
 }
 
 export interface StageResult extends TestReport {
@@ -31,7 +33,7 @@ export async function runStage(stage: Stage): Promise<StageResult> {
   const isTest = stage.argv[0] === "bun" && stage.argv[1] === "test";
   const reporter = isTest ? ["--reporter=junit", `--reporter-outfile=${junitFile}`] : [];
   const start = performance.now();
-  const { exitCode, isLate, output } = await run([...stage.argv, ...reporter], stage.limitMs);
+  const { exitCode, isLate, output } = await run([...stage.argv, ...reporter], stage);
   const tookMs = performance.now() - start;
   await Bun.write(logFile, output);
 
@@ -55,16 +57,20 @@ function troubleOf(output: string): string[] {
 
 const none: TestReport = { passed: 0, failures: [], skipped: 0, skippedNames: [] };
 
-async function run(argv: readonly string[], limitMs: number) {
+async function run(argv: readonly string[], { limitMs, isBackground }: Stage) {
   const [program = "", ...rest] = argv;
   // Tests call the program `metallb`, however this run was started.
   const { METALLB_COMMAND: _ours, ...env } = process.env;
-  const child = Bun.spawn([program === "bun" ? process.execPath : program, ...rest], {
-    stdin: "ignore",
-    stdout: "pipe",
-    stderr: "pipe",
-    env,
-  });
+  const child = Bun.spawn(
+    [...(isBackground ? ["nice", "-n", "19"] : []), program === "bun" ? process.execPath : program, ...rest],
+    {
+      stdin: "ignore",
+      stdout: "pipe",
+      stderr: "pipe",
+      // As in the image. Short runs gain nothing from the last tier of the JIT, or from parallel marking.
+      env: { BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1", ...env },
+    },
+  );
   let isLate = false;
   const term = setTimeout(() => {
     isLate = true;

@@ -6,6 +6,8 @@ const limitMs = 6 * 60_000;
 /** Tests that measure times on a network, such as a failover's, would disturb each other in parallel. */
 const timed =
   /^tests\/(e2e\/(?!configuration|console|first_boot|prometheus|rights|troubleshooting)|released\/rolling|integration\/(agent|bfd|gossip|l2|ring|two_controllers)_)/;
+/** On virtual time, so a short supply of CPU changes nothing but its duration. */
+const background = /^tests\/simulation\/system_/;
 
 /** The parts of `bun run check`, then every other test, a file each, end-to-end last. */
 export function allStages(): Stage[] {
@@ -36,6 +38,7 @@ export function allStages(): Stage[] {
         argv: ["bun", "test", "--timeout", "60000", `./${file}`],
         limitMs,
         runsBeside: !timed.test(file),
+        ...(background.test(file) && { isBackground: true, limitMs: 3 * limitMs }),
       }),
     ),
   ];

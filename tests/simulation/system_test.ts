@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { plantedFaults } from "./system/planted.ts";
 import { readScenario } from "./system/scenario_file.ts";
 
-const seeds = Number(process.env.MLBT_SIM_SEEDS ?? 50);
+const seeds = Number(process.env.MLBT_SIM_SEEDS ?? 200);
 const limitMs = 300_000;
 const folder = mkdtempSync(join(tmpdir(), "mlbt-sim-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -22,11 +22,22 @@ async function sim(...flags: (string | number)[]): Promise<{ output: string; exi
 test(
   `${seeds} seeds keep every invariant`,
   async () => {
-    const { output, exitCode } = await sim("--seeds", seeds, "--no-shrink");
-    expect(output).toStartWith(`${seeds} played, 0 failed`);
-    expect(exitCode).toBe(0);
+    const half = Math.ceil(seeds / 2);
+    const runs = [1, half + 1].map((first) => sim("--seed", first, "--seeds", half, "--no-shrink"));
+    for (const { output, exitCode } of await Promise.all(runs)) {
+      expect(output).toStartWith(`${half} played, 0 failed`);
+      expect(exitCode).toBe(0);
+    }
   },
   limitMs + seeds * 10_000,
+);
+
+test(
+  "30 nodes keep every invariant",
+  async () => {
+    expect((await sim("--nodes", 30, "--no-shrink")).output).toStartWith("1 played, 0 failed");
+  },
+  limitMs,
 );
 
 test(

@@ -12,7 +12,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** After lost watch events the informer lists again, and takes the Services that it knew for deleted. */
   "lost-watch-event": {
     breaks: "one-owner",
-    seed: 98,
+    seed: 107,
     file: "k8s/informer.ts",
     find: "this.#listedKeys?.add(keyOf(object));",
     replace: `if (object.kind !== "Service" || !this.#entries.has(keyOf(object))) $&`,
@@ -20,7 +20,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A speaker that was found dead stays dead. */
   "unhealed-partition": {
     breaks: "one-announcer",
-    seed: 123,
+    seed: 727,
     file: "speaker/members.ts",
     find: "this.#verdicts.set(node,",
     replace: `if (this.#verdicts.get(node)?.state !== "dead") $&`,
@@ -28,7 +28,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A session ignores that the node's addresses changed. */
   "stale-next-hop": {
     breaks: "routes",
-    seed: 577,
+    seed: 379,
     file: "speaker/bgp/peer_session.ts",
     find: /followAddresses\(.*\{/,
     replace: "$& return;",
@@ -36,7 +36,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A standby waits for half of the Lease. */
   "early-lease": {
     breaks: "one-leader",
-    seed: 260,
+    seed: 135,
     file: "k8s/lease/election.ts",
     find: "atMs + durationMs",
     replace: "$& / 2",
@@ -44,7 +44,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {
     breaks: "on-time",
-    seed: 298,
+    seed: 716,
     file: "speaker/decisions.ts",
     find: "this.#election.setEndpoints(",
     replace: `if (this.#phase === "running") Bun.sleepSync(2_000); $&`,

@@ -13,6 +13,8 @@ export interface Outcome {
 
 /** Pods start at random within this time. */
 const startWithinMs = 2_000;
+/** A new leader waits this long for a pool that went before it led (docs/addresses.md). */
+const restoreMs = 60_000;
 
 /** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
 export function play(scenario: Scenario, trace?: (line: string) => void): Outcome {
@@ -61,6 +63,8 @@ async function act(world: World, { addresses, announcers }: Invariants, action: 
     return scheduler.trace("operator", `ends ${JSON.stringify(action)}`);
   }
   if (!(await operator.apply(action))) return scheduler.trace("operator", "changed nothing");
+  if (action.set === "pool" && !action.to && !disturbances.isCalm(["leader"]))
+    disturbances.add(["leader"], disturbances.calmAtMs(["leader"]) - scheduler.nowMs + restoreMs);
   addresses.changed();
   announcers.areObjectsChanged = true;
   disturbances.add(action.set === "peer" || action.set === "node" ? ["objects", "peers"] : ["objects"]);

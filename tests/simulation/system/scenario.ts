@@ -115,7 +115,8 @@ class Author {
       ...this.#sometimes({ address, pool: dice.pick([...pools, "missing"]) }, 0.15),
       ...this.#sometimes({ isClusterIP: true, address: "not an address" }, 0.04),
     };
-    return { set: "service", name, to };
+    const several = to.sharingKey ? {} : this.#sometimes({ count: dice.between(2, 3) }, 0.15);
+    return { set: "service", name, to: { ...to, ...several } };
   }
 
   #endpoints(name: string): Change {
@@ -203,6 +204,7 @@ class Author {
       };
     return dice.pick<Fault>([
       { fault: "stall", component: "speaker", node, forMs },
+      { fault: "clock", node, byMs: dice.pick([-1, 1]) * dice.pick([700, 20_000, 3_600_000]), forMs },
       { fault: "renumber", node, forMs: 0 },
       { fault: "router-restart", router: dice.pick(Object.keys(routers)), forMs },
       { fault: "typo", pool: dice.pick(pools), forMs },

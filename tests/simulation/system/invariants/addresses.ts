@@ -89,9 +89,10 @@ export class Addresses {
     const [first = ""] = addresses;
     const versions = this.#versionsOf(service);
     const isRequested = versions.every(
-      ({ families, isClusterIP, address = first, pool }) =>
+      ({ families, isClusterIP, address = first, pool, count = 1 }) =>
         !isClusterIP &&
-        families.length === addresses.length &&
+        families.length === new Set(addresses.map((each) => each.includes(":"))).size &&
+        families.length * count === addresses.length &&
         address === first &&
         (pool === undefined || pool === this.world.operator.poolOf(first)),
     );

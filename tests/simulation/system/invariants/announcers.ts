@@ -18,7 +18,7 @@ interface History {
   aloneAtMs: number;
 }
 
-/** Asks for every address again and again, and judges who answers. */
+/** Asks for every address after each step that changes what a speaker answers, and at intervals; judges who answers. */
 export class Announcers {
   readonly client: Client;
   /** Set while the failure of this node is all that happens. */
@@ -68,9 +68,13 @@ export class Announcers {
   }
 
   async #run(): Promise<void> {
-    const { disturbances } = this.world;
+    const { disturbances, lan } = this.world;
+    let due = Promise.withResolvers<void>();
+    lan.answersChanged = () => void lan.kernel.after(0, due.resolve);
     for (;;) {
-      await Bun.sleep(disturbances.isCalm(["members"]) ? 1_000 : 250);
+      lan.kernel.after(disturbances.isCalm(["members"]) ? 1_000 : 250, due.resolve);
+      await due.promise;
+      due = Promise.withResolvers();
       if (this.isPaused) continue;
       for (const address of this.addresses.all())
         if (!this.#histories.has(address)) this.#histories.set(address, this.#newHistory([]));
@@ -95,7 +99,7 @@ export class Announcers {
       history.servedAtMs = nowMs;
     else if (nowMs - history.servedAtMs > takeoverMaxMs)
       scheduler.fail("takeover", `${address} has had no answer for ${takeoverMaxMs} ms`);
-    if (disturbances.isCalm(["objects", "members"]) && this.#areCopiesRight(["copies", "leader"]))
+    if (disturbances.isCalm(["objects", "members", "clocks"]) && this.#areCopiesRight(["copies", "leader"]))
       this.#checkAnswer(address, scheduler.fail);
     if (!first && this.addresses.holdersOf(address).length === 0 && disturbances.isCalm())
       this.#histories.delete(address);
@@ -110,7 +114,7 @@ export class Announcers {
 
   #isOverlap(answered: readonly Host[]): boolean {
     const { lan, disturbances } = this.world;
-    if (answered.length < 2 || !disturbances.isCalm(["links"]) || !this.#areCopiesRight(["copies"]))
+    if (answered.length < 2 || !disturbances.isCalm(["links", "clocks"]) || !this.#areCopiesRight(["copies"]))
       return false;
     return answered.some((a) => answered.some((b) => a !== b && lan.reaches(a, b)));
   }

@@ -96,9 +96,10 @@ export class Invariants {
     checkRoutes(this.world, this.addresses, fail);
   }
 
-  /** An address moves away from the node that failed, and back. */
+  /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. */
   #checkFlaps(): void {
-    if (this.announcers.failingNode && !this.#isDamping) this.announcers.checkMoves(2);
+    const isSpread = this.world.operator.wanted.l2.values().some((each) => each.isSpread);
+    if (this.announcers.failingNode && !this.#isDamping) this.announcers.checkMoves(isSpread ? 3 : 2);
   }
 
   #stirred(what: string): void {

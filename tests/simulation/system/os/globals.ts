@@ -23,9 +23,11 @@ export function replaceGlobals(): void {
     gc() {},
   });
   AbortSignal.any = anySignal;
-  Date.now = () => epochMs + Math.floor(performance.now());
+  Date.now = () => epochMs + currentProcess().host.clockErrorMs + Math.floor(performance.now());
   performance.now = () => currentProcess().scheduler.nowMs;
-  Object.defineProperty(performance, "timeOrigin", { value: epochMs });
+  Object.defineProperty(performance, "timeOrigin", {
+    get: () => epochMs + currentProcess().clockErrorAtStartMs,
+  });
   Math.random = () => currentProcess().random();
   Object.assign(crypto, { getRandomValues, randomUUID });
   for (const event of ["unhandledRejection", "uncaughtException"])

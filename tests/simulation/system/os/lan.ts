@@ -31,6 +31,8 @@ export class Host {
   ipv6: string;
   hasPower = true;
   hasCarrier = true;
+  /** How far its wall clock is ahead. */
+  clockErrorMs = 0;
   /** The number of processes that were started here. */
   starts = 0;
   readonly udpPorts = new Map<number, (packet: UdpPacket) => void>();
@@ -71,6 +73,8 @@ export class Lan {
   readonly noises = new Set<Noise>();
   /** Sees every ARP and NDP frame that a host sends. */
   tap: (from: Host, frame: Uint8Array) => void = () => {};
+  /** Called in the step in which a speaker starts or stops answering for an address. */
+  answersChanged: () => void = () => {};
   /** Runs what goes on whatever a process does: packets under way, and the simulator's own work. */
   readonly kernel: Thread;
   readonly #random: () => number;

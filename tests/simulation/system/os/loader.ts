@@ -28,7 +28,7 @@ const adaptations: readonly Edit[] = [
     find: /^(.*from "[^"]+";\n)(.*)$/s,
     replace: "$1export default async (workerData, runLoop) => {$2}",
   },
-  { file: worker, find: "loop.run();", replace: "await runLoop(loop);" },
+  { file: worker, find: "loop.run();", replace: "await runLoop(loop, layer2.owned);" },
   // Nothing may reach the real kernel.
   {
     file: "io/libc.ts",

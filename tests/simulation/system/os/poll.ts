@@ -1,3 +1,4 @@
+import type { OwnedTable } from "#core/l2/mod.ts";
 import type * as real from "#io/mod.ts";
 import type { Loop } from "#speaker/data_plane/loop.ts";
 import { currentProcess, type Descriptor, type Process } from "./process.ts";
@@ -57,6 +58,7 @@ export class PollSet implements Like<real.PollSet> {
   #watched: (Readable<unknown> | undefined)[] = [];
   #continue = () => {};
   #wake: Task | undefined;
+  #wakeAtMs = 0;
 
   watch(fds: readonly number[]): void {
     this.#watched = fds.map(
@@ -76,13 +78,18 @@ export class PollSet implements Like<real.PollSet> {
   }
 
   wakeIn(delayMs: number): void {
+    const atMs = this.#thread.process.scheduler.nowMs + delayMs;
+    if (this.#wake?.run && atMs === this.#wakeAtMs) return;
     if (this.#wake) this.#wake.run = undefined;
+    this.#wakeAtMs = atMs;
     this.#wake = this.#thread.after(delayMs, this.#continue);
   }
 }
 
-/** Replaces `loop.run()` of the data plane: one step for each turn. */
-export function runLoop(loop: Pick<Loop, "wait" | "turn" | "isRunning">): Promise<void> {
+/** Replaces `loop.run()` of the data plane: one step for each turn. A checksum of the answered addresses shows their changes. */
+export function runLoop(loop: Pick<Loop, "wait" | "turn" | "isRunning">, owned: OwnedTable): Promise<void> {
+  const { lan } = currentProcess().host;
+  let answered = 0;
   return new Promise((resolve) => {
     const wait = () => {
       continuation = turn;
@@ -90,6 +97,10 @@ export function runLoop(loop: Pick<Loop, "wait" | "turn" | "isRunning">): Promis
     };
     const turn = () => {
       if (loop.isRunning) loop.turn();
+      const before = answered;
+      answered = 0;
+      for (const { key, isAnswered } of owned.values()) if (isAnswered) answered += Math.sqrt(key);
+      if (answered !== before) lan.answersChanged();
       if (loop.isRunning) wait();
       else resolve();
     };

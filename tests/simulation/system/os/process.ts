@@ -43,6 +43,7 @@ export class Process {
   readonly main: Thread = new Thread(this);
   readonly scheduler: Scheduler;
   readonly random: () => number;
+  readonly clockErrorAtStartMs: number;
   readonly descriptors = new Map<number, Descriptor>();
   /** Files that are mounted into its container, by path. */
   readonly files = new Map<string, string>();
@@ -55,6 +56,7 @@ export class Process {
     readonly name: string,
     readonly host: Host,
   ) {
+    this.clockErrorAtStartMs = host.clockErrorMs;
     this.scheduler = host.lan.scheduler;
     this.random = this.scheduler.randomFor(`${name} ${host.starts++}`);
   }

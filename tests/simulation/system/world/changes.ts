@@ -23,6 +23,8 @@ export interface Settings {
     sharingKey?: string;
     pool?: string;
     address?: string;
+    /** Addresses of each family. */
+    count?: number;
   };
   endpoints: { nodes: string[] };
   node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
@@ -56,7 +58,7 @@ export function poolAddresses(name: string, { first, last }: Settings["pool"]): 
 }
 
 export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings[K]) => KubeObject } = {
-  service: (name, { families, port, isClusterIP, isLocal, sharingKey, pool, address }) => ({
+  service: (name, { families, port, isClusterIP, isLocal, sharingKey, pool, address, count }) => ({
     apiVersion: "v1",
     kind: "Service",
     metadata: {
@@ -65,6 +67,7 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
         "allow-shared-ip": sharingKey,
         "address-pool": pool,
         loadBalancerIPs: address,
+        addresses: count?.toString(),
       }),
     },
     spec: {

@@ -3,7 +3,7 @@ import { addressToBytes, broadcastMac, type IpAddress, parseAddress } from "#cor
 import type { Host, Lan } from "../os/lan.ts";
 
 const mac = "06:00:00:00:00:01";
-const answerWithinMs = 20;
+const answerWithinMs = 1;
 
 interface Target {
   readonly request: Uint8Array;

@@ -26,6 +26,8 @@ interface Parameters {
   reboot: OfNode;
   /** The node gets another IPv6 address, which is the next hop of its IPv6 routes. */
   renumber: OfNode;
+  /** The wall clock is wrong until NTP corrects it. */
+  clock: OfNode & { byMs: number };
   /** SIGKILL; the container starts again in the same Pod. */
   crash: OfPod;
   /** SIGTERM; a new Pod follows, as in a rolling update. */
@@ -84,6 +86,13 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     const host = nodes.find(({ name }) => name === node);
     host?.changeLink({ ipv6: host.ipv6.replace(/::(1:)?/, (_, one) => (one ? "::" : "::1:")) });
     disturbances.add(["objects"]);
+  },
+  async clock({ nodes }, { node, byMs }, last) {
+    const host = nodes.find(({ name }) => name === node);
+    if (!host) return;
+    host.clockErrorMs += byMs;
+    await last("clocks");
+    host.clockErrorMs -= byMs;
   },
   crash: onPods(async ([pod], last) => {
     pod?.process?.kill();

@@ -15,6 +15,8 @@ export class Operator {
   /** False if there is nothing to delete, or the API server refuses, as it does for an immutable field. */
   async apply<K extends Kind>({ set, name, to }: Change<K>): Promise<boolean> {
     const wanted = this.wanted[set];
+    // Without any pool, keeping and releasing addresses can both be right (docs/addresses.md).
+    if (set === "pool" && !to && wanted.size === 1) return false;
     const [before, after] = [wanted.get(name), to].map(
       (settings) => settings && objectOf[set](name, settings),
     );
