@@ -24,6 +24,8 @@ interface Parts {
   settled(): void;
   /** The state that the API serves changed. */
   changed(): void;
+  /** Only its counters and round trips did. */
+  refreshed(): void;
 }
 
 type Handlers = { readonly [Type in Report["type"]]: (report: Extract<Report, { type: Type }>) => void };
@@ -56,9 +58,10 @@ export function reportHandler(parts: Parts): (report: Report) => void {
       decisions.setFacts(node, facts);
       changed();
     },
-    ring({ ring }) {
+    ring({ ring, isRefresh }) {
       parts.metrics.ringVerdicts.inc(view.setRing(ring));
-      changed();
+      if (isRefresh) parts.refreshed();
+      else changed();
     },
     interfaces(report) {
       view.setInterfaces(report.interfaces);

@@ -58,7 +58,13 @@ class Speaker {
     this.#parts = parts;
     this.#version = version;
     this.#startedAt = parts.clock.now();
-    parts.dataPlane?.onReport(reportHandler({ ...parts, settled: () => this.#settled.resolve() }));
+    parts.dataPlane?.onReport(
+      reportHandler({
+        ...parts,
+        settled: () => this.#settled.resolve(),
+        refreshed: () => version.refresh(parts.cluster.services.size),
+      }),
+    );
     followCluster(parts, () => this.#followSpeakers());
   }
 

@@ -1,5 +1,9 @@
-import type { ApiContact } from "#k8s/mod.ts";
+import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
 import type { SpeakerState } from "#server/ports.ts";
+
+/** A controller waits this long for a change, and less while a console is open. */
+const idleWaitMs = 10_000;
+const refreshPerServiceMs = 20;
 
 /**
  * The version of the speaker's state, for long polls. Changes within one turn of the event loop wake readers once,
@@ -8,7 +12,11 @@ import type { SpeakerState } from "#server/ports.ts";
 export class Version {
   #number = 1;
   #isWaking = false;
+  #isWatched = false;
+  #bumpedAt = 0;
   readonly #waiting = new Set<() => void>();
+
+  constructor(private readonly clock: Pick<Clock, "steady"> = systemClock) {}
 
   get number(): number {
     return this.#number;
@@ -16,6 +24,7 @@ export class Version {
 
   bump(): void {
     this.#number++;
+    this.#bumpedAt = this.clock.steady();
     if (this.#isWaking) return;
     this.#isWaking = true;
     setTimeout(() => {
@@ -24,8 +33,16 @@ export class Version {
     }, 0);
   }
 
+  /** Only counters changed. A large state is expensive to read, so while nobody looks it gets a new version less often. */
+  refresh(services: number): void {
+    if (this.#isWatched || this.clock.steady() - this.#bumpedAt >= services * refreshPerServiceMs)
+      this.bump();
+    this.#isWatched = false;
+  }
+
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the signal aborts. */
   wait(after: number, timeoutMs: number, signal: AbortSignal): Promise<void> {
+    this.#isWatched ||= timeoutMs < idleWaitMs;
     return new Promise((resolve) => {
       if (this.#number > after || signal.aborted) return resolve();
       const done = () => {

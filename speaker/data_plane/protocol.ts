@@ -123,8 +123,8 @@ export type Report =
   | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: number }
   /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat, epoch ms. */
   | { type: "member"; node: string; state: "alive" | "dead" | "left"; lastHeardAt: number; at: number }
-  /** The ring as this node sees it, after changes, at most twice a second; times are epoch ms. */
-  | { type: "ring"; ring: RingState }
+  /** The ring as this node sees it, after changes, at most twice a second; times are epoch ms. A refresh has only new measurements. */
+  | { type: "ring"; ring: RingState; isRefresh?: boolean }
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
   | { type: "facts"; node: string; facts: Uint8Array }
   /**

@@ -44,12 +44,13 @@ export class RingReports {
       state.awareness > 0 ||
       state.members.some(({ node, awareness }) => awareness > 0 && state.targets.includes(node));
     const text = steadyPart(state);
-    if (text === this.#reported && now - this.#reportedAt < refreshMs) return;
+    const isRefresh = text === this.#reported;
+    if (isRefresh && now - this.#reportedAt < refreshMs) return;
     this.#reported = text;
     this.#reportedAt = now;
     const epoch = this.#clock.now() - now;
     const verdicts = state.verdicts.map((each) => ({ ...each, at: Math.round(epoch + each.at) }));
-    this.#report({ type: "ring", ring: { ...state, verdicts } });
+    this.#report({ type: "ring", ring: { ...state, verdicts }, isRefresh });
   }
 }
 
