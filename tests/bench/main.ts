@@ -4,7 +4,9 @@
  * no pass mark, because machines differ. Each benchmark is its own process with its own heap, and is ended at
  * its time limit. A benchmark that lacks a program is skipped with its name.
  */
+
 import { cpus, totalmem } from "node:os";
+import { runtimeEnvironment } from "#k8s/image/mod.ts";
 import { cannotStartContainers } from "../integration/harness/container/container_lab.ts";
 import { cannotRun } from "../integration/harness/netns_pair.ts";
 import { load } from "./measure.ts";
@@ -14,6 +16,8 @@ interface Bench {
   readonly name: string;
   readonly description: string;
   readonly limitSeconds: number;
+  /** For one that starts parts of the speaker from source. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Why it cannot run here. */
   readonly lacks?: () => string | undefined;
 }
@@ -62,12 +66,14 @@ const benches: readonly Bench[] = [
   },
   {
     name: "l2",
+    env: runtimeEnvironment,
     description: "ARP and NDP: from request to answer, beside a responder in C",
     limitSeconds: 120,
     lacks: () => cannotRun("cc"),
   },
   {
     name: "bgp",
+    env: runtimeEnvironment,
     description:
       "routes to FRR, BIRD, GoBGP and OpenBGPD, beside BIRD, GoBGP and ExaBGP that announce the same",
     limitSeconds: 120,
@@ -93,6 +99,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: "bfd",
+    env: runtimeEnvironment,
     description:
       "BFD at 50 ms beside BIRD: CPU, gaps between packets while the main thread is busy, and detection",
     limitSeconds: 90,
@@ -136,7 +143,7 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 async function run(
-  { name, description, limitSeconds, lacks }: Bench,
+  { name, description, limitSeconds, lacks, env }: Bench,
   options: readonly string[],
 ): Promise<boolean> {
   const missing = lacks?.();
@@ -148,6 +155,7 @@ async function run(
   const startedAt = performance.now();
   const allowedMs = options.length > 0 ? longestMs : limitSeconds * 1e3;
   const child = Bun.spawn([process.execPath, `${import.meta.dir}/${name}.ts`, ...options], {
+    env: { ...env, ...process.env },
     stdin: "ignore",
     stdout: "inherit",
     stderr: "inherit",

@@ -13,8 +13,8 @@ import type { ApiQuestion } from "./api_child.ts";
 import { type Usage, usageOf } from "./usage.ts";
 
 export const nodes = ["node1", "node2", "node3"] as const;
-/** The two last are references: a Bun process that only answers the probes, and the API server. */
-export type Process = "controller" | (typeof nodes)[number] | "empty" | "api";
+/** The two last are references: a Bun process that only watches, and the API server. */
+export type Process = "controller" | (typeof nodes)[number] | "bare" | "api";
 export type Requests = Readonly<Record<string, number>>;
 
 /** What the processes have used up to one moment. */
@@ -30,7 +30,7 @@ const probeEveryMs = 3_333;
 /** A controller and three speakers as the image runs them, with the manifests' rights and probes, each in a namespace. */
 export class Installation {
   readonly #directory = temporaryDirectory("cost");
-  readonly #lan = new Lan([...nodes, "controller", "empty"], false);
+  readonly #lan = new Lan([...nodes, "controller", "bare"], false);
   readonly #api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
   readonly #children = new Map<Process, Bun.Subprocess>();
   readonly #probes = setInterval(() => void this.#areReady(), probeEveryMs);
@@ -39,7 +39,7 @@ export class Installation {
   async start(program?: string): Promise<void> {
     cleanUpOnSignal(() => this.stop());
     const metallb = program ?? (await compileProgram(this.#directory));
-    await this.#startApi();
+    const { server, caPem } = await this.#startApi();
     this.#spawn("controller", [metallb, ...this.#arguments("controller", "controller")]);
     for (const node of nodes) {
       this.#spawn(node, [
@@ -47,8 +47,8 @@ export class Installation {
         ...["--ml-bindaddr", this.#lan.reached(node), "--ml-secret-key-path", this.#directory],
       ]);
     }
-    const server = `Bun.serve({ unix: "${this.#file("empty.sock")}", fetch: () => new Response("ok") })`;
-    this.#spawn("empty", [process.execPath, "--eval", server]);
+    const watcher = join(import.meta.dir, "watcher_child.ts");
+    this.#spawn("bare", [process.execPath, watcher, this.#file("bare.sock"), server, caPem, ownNamespace]);
     await eventually("all parts are ready", () => this.#areReady(), 60_000, 250);
   }
 
@@ -76,7 +76,7 @@ export class Installation {
     await ended;
   }
 
-  async #startApi(): Promise<void> {
+  async #startApi(): Promise<{ server: string; caPem: string }> {
     const secretKey = crypto.getRandomValues(new Uint8Array(16)).toBase64();
     writeFileSync(this.#file("secretkey"), secretKey);
     const { url: server, ca: caPem } = await this.#ask<{ url: string; ca: string }>({
@@ -87,6 +87,7 @@ export class Installation {
     });
     for (const token of ["controller", "speaker"])
       writeFileSync(this.#file(`${token}.kubeconfig`), writeKubeconfig({ server, caPem, token }));
+    return { server, caPem };
   }
 
   #arguments(part: "controller" | "speaker", station: Process): string[] {

@@ -18,11 +18,7 @@ export function printRest(title: string, from: Reading, to: Reading): void {
   table(
     `${title}, for ${Math.round(seconds)} s`,
     ["", "millicores", "private MiB", "RSS MiB", "peak RSS MiB"],
-    [
-      row("controller", ["controller"]),
-      row("speaker", nodes),
-      row("Bun that only answers probes", ["empty"]),
-    ],
+    [row("controller", ["controller"]), row("speaker", nodes), row("Bun that only watches", ["bare"])],
   );
 }
 
@@ -36,6 +32,7 @@ export function printCreation(services: number, from: Reading, to: Reading): voi
       ["controller", each("controller")],
       ["three speakers", each(...nodes)],
       ["together", each("controller", ...nodes)],
+      ["Bun that only watches", each("bare")],
       ["the API server", each("api")],
     ],
   );
