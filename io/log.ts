@@ -43,7 +43,8 @@ export function createLogger(options: LogOptions): Logger {
       if (logLevels.indexOf(level) < threshold) return;
       const ts = new Date(clock.now()).toISOString();
       const line = { ts, level, caller: options.component, msg: message, ...bound, ...fields };
-      write(`${JSON.stringify(line, plain)}\n`);
+      // With a replacer it takes several times as long.
+      write(`${JSON.stringify(line, Object.values(line).every(isSimple) ? undefined : plain)}\n`);
     };
     return {
       debug: log("debug"),
@@ -54,6 +55,12 @@ export function createLogger(options: LogOptions): Logger {
     };
   }
   return logger({});
+}
+
+function isSimple(value: unknown): boolean {
+  return Array.isArray(value)
+    ? value.every(isSimple)
+    : typeof value !== "object" && typeof value !== "bigint";
 }
 
 function plain(_key: string, value: unknown): unknown {

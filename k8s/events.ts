@@ -50,6 +50,7 @@ const refillPerObjectMs = 300_000;
 const queueMax = 10_000;
 /** The API server deletes events after an hour, so we forget them, too. */
 const forgetAfterMs = 3_600_000;
+const forgetEveryMs = 1_000;
 /** A repeated event that was forgotten becomes a new object instead of a higher count. client-go's limit is the same. */
 const rememberedMax = 4_096;
 const sendersMax = 4;
@@ -66,6 +67,7 @@ export class EventRecorder {
   readonly #recorded = new Map<string, Recorded>();
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #queue: Recorded[] = [];
+  #forgotAt = -Infinity;
   #senders = 0;
   #dropped = 0;
   #idle = Promise.withResolvers<void>();
@@ -113,6 +115,8 @@ export class EventRecorder {
   /** Ordered by last use: the search ends at the first one that is recent enough. */
   #forget(now: number): void {
     trim(this.#recorded, rememberedMax);
+    if (Math.abs(now - this.#forgotAt) < forgetEveryMs) return;
+    this.#forgotAt = now;
     for (const [key, { lastAt, isQueued }] of this.#recorded) {
       if (isQueued || now - lastAt <= forgetAfterMs) break;
       this.#recorded.delete(key);
@@ -228,10 +232,7 @@ function cut(text: string, bytesMax: number): string {
   return bytes.subarray(0, end).toString("utf8");
 }
 
-/** Drops the oldest entries beyond the limit. */
+/** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
 function trim(map: Map<string, unknown>, limit: number): void {
-  for (const key of map.keys()) {
-    if (map.size <= limit) return;
-    map.delete(key);
-  }
+  if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
 }

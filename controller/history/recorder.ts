@@ -30,6 +30,9 @@ const collectMs = 500;
 /** So many allocations are written one by one; further ones within `burstMs` are written together. */
 const singleMax = 20;
 const burstMs = 2_000;
+/** A larger burst waits, because the controller is still writing the statuses of its Services. */
+const promptMax = 2_000;
+const statusesFirstMs = 10_000;
 const sampleMs = 30 * 60_000;
 /** Moves with one cause on several nodes become one entry if they are no further apart than this. */
 const togetherMs = 5_000;
@@ -138,7 +141,8 @@ export class HistoryRecorder {
     this.#parts.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
-      if (waiting.length > 0) this.#add(waiting);
+      if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, () => this.#add(waiting));
+      else if (waiting.length > 0) this.#add(waiting);
     });
   }
 

@@ -87,6 +87,16 @@ describe("HistoryRecorder", () => {
     expect(total()).toBe(201);
   });
 
+  test("thousands of allocations are written after their statuses", async () => {
+    const total = (): number => store.query({ search: "", group: "all", page: 1, pageSize: 1 }).total;
+    for (let index = 0; index < 2_100; index++)
+      decide(`shop/web-${index}`, [`10.0.${index >> 8}.${index & 255}`]);
+    await clock.advance(2_000);
+    expect(total()).toBe(20);
+    await clock.advance(10_000);
+    expect(total()).toBe(2_100);
+  });
+
   test("an entry that grows is found by each of its addresses", async () => {
     for (const count of [30, 40]) await report([speakerState({ history: [moved(1, "node1", count)] })]);
     for (const search of ["192.0.2.21", "192.0.2.30", "192.0.2.31", "192.0.2.40"])
