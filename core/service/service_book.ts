@@ -29,6 +29,8 @@ export class ServiceBook {
   readonly allocator = new Allocator();
   #phase: Phase = "adopting";
   readonly #options: ServiceBookOptions;
+  /** While it does not allocate, by address: Services that could not keep all addresses of their status. */
+  readonly #unadopted = new Map<string, Set<string>>();
   readonly #entries = new Map<string, Entry>();
   readonly #namespaces = new Map<string, Labels>();
   readonly #waiting = new WaitingList();
@@ -117,17 +119,21 @@ export class ServiceBook {
     const isNews = !entry.decision || !sameRequest(entry.view, view);
     if (isNews && (view.externalIPs || entry.view.externalIPs))
       openings.push(...this.#setExternal(key, externalIpsOf(view)));
+    const rivals = this.#takeRivals(known?.view);
     entry.view = view;
     this.#entries.set(key, entry);
-    if (this.#phase !== "allocating") return this.#adopt([key]);
+    if (this.#phase !== "allocating") return this.#adopt([key, ...rivals]);
     if (isNews && !known && this.#pools.meet(view, this.#now)) this.#pools.apply();
     return isNews ? this.#reconsider([key], openings) : this.#refresh(entry);
   }
 
   /** Removes a Service; the returned decisions concern others. */
   remove(service: string): Decision[] {
+    const view = this.view(service);
     const openings = this.#forget(service);
-    return this.#phase === "allocating" ? this.#reconsider([], openings) : [];
+    return this.#phase === "allocating"
+      ? this.#reconsider([], openings)
+      : this.#adopt(this.#takeRivals(view));
   }
 
   /**
@@ -178,6 +184,7 @@ export class ServiceBook {
 
   #beginAnew(phase: Phase): void {
     this.#phase = phase;
+    this.#unadopted.clear();
     for (const [key, entry] of this.#entries) {
       this.#waiting.remove(key);
       this.allocator.release(key, false);
@@ -189,8 +196,21 @@ export class ServiceBook {
     const changes: Changes = new Map();
     for (const key of services) {
       this.#record(key, converge(this.#view(key), this.allocator, this.#context(key)), changes);
+      const { ingress } = this.#view(key);
+      if (this.allocator.holdingOf(key).length === ingress.length) continue;
+      for (const address of ingress)
+        this.#unadopted.set(address, (this.#unadopted.get(address) ?? new Set<string>()).add(key));
     }
     return this.#sorted(changes);
+  }
+
+  /** The Services that may be able to keep an address once this one has changed. */
+  #takeRivals(view: ServiceView | undefined): string[] {
+    return (view?.ingress ?? []).flatMap((address) => {
+      const rivals = [...(this.#unadopted.get(address) ?? [])];
+      this.#unadopted.delete(address);
+      return rivals.filter((key) => this.#entries.has(key));
+    });
   }
 
   /** Decides the Services, and then those that the results concern. */

@@ -59,6 +59,8 @@ async function act(world: World, { addresses, announcers }: Invariants, action: 
   if ("fault" in action) {
     if (action.fault === "crash" || action.fault === "replace" || action.fault === "reboot")
       announcers.restarted.add(action.node);
+    // A speaker that misses the new Pod ignores its heartbeats.
+    if (action.fault === "replace") announcers.areObjectsChanged = true;
     await inject(world, action);
     return scheduler.trace("operator", `ends ${JSON.stringify(action)}`);
   }
