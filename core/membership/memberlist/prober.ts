@@ -149,10 +149,10 @@ export class Prober {
 
   #begin(now: number): void {
     const { settings, self, nodes } = this.#host;
+    // Dead members are forgotten at the end of a round, which must not take longer.
+    const isRare = this.#isRare && this.health === 0 && [...nodes].every(({ state }) => state === "alive");
     // Missed ticks are skipped.
-    const ticks =
-      (this.#isRare && this.health === 0 ? rareIntervals : 1) +
-      Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
+    const ticks = (isRare ? rareIntervals : 1) + Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
     this.#nextAt += ticks * settings.probeIntervalMs;
     const isCandidate = (node: Node) => node.name !== self.name && !isGone(node);
     const node = nodes.next(isCandidate, now, settings.gossipToTheDeadTimeMs);

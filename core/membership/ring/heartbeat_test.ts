@@ -83,6 +83,17 @@ describe("heartbeats", () => {
 });
 
 describe("probes", () => {
+  test("go to a dead member each interval for a minute, and then once a second", () => {
+    const own = TestRing.among(2);
+    const inTenSecondsAfter = (waitMs: number): number => {
+      own.run(waitMs, []);
+      own.forget();
+      own.run(10_000, []);
+      return own.sent("probe").length;
+    };
+    expect([inTenSecondsAfter(5_000), inTenSecondsAfter(50_000)]).toEqual([100, 10]);
+  });
+
   test("become rare in a small ring once every round trip is known", () => {
     const own = TestRing.among(2);
     own.run(3_000);
@@ -198,4 +209,15 @@ test("a node that has left answers nothing, and does not start again for a new p
   own.run(1_000, []);
   expect(own.times("leave")).toEqual([1_000, 1_030, 1_090]);
   expect(own.actions).toHaveLength(3);
+});
+
+test("each return counts as a failure once, also if the watchers have forgotten the earlier ones", () => {
+  const own = TestRing.among(3);
+  for (const flaps of [1, 2, 3]) {
+    const { incarnation } = own.ring.state(own.now);
+    own.receive("node2", verdictOf(reportOf("node1", { state: "dead", incarnation })));
+    for (const watcher of own.others) own.receive(watcher, { kind: "welcome", flaps: 1 });
+    expect(own.ring.flaps).toBe(flaps);
+    own.run(1_000);
+  }
 });
