@@ -28,6 +28,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
 
   test("story 17: a node that comes back takes no address until it was stable for the configured time", async () => {
     await failback("4s");
+    // The speakers have just started. Until all are stable, the address may move by itself.
+    await Bun.sleep(4_000);
     const { address, announcer } = await env.serve("story17");
     await env.cluster.sandbox("kill", "speaker", announcer);
     const deputy = await env.announcer(address, (node) => node !== announcer);
