@@ -26,5 +26,5 @@ export function formatScenario(scenario: Scenario): string {
       map.flow = map !== document.contents;
     },
   });
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return document.toString({ lineWidth: 0 });
 }
