@@ -4,7 +4,7 @@ import { forbidden, invalid, notSupported, tooLong } from "../field_error.ts";
 import type { Kind } from "../kinds/mod.ts";
 import { isRecord, record } from "../object.ts";
 import type { ApiContext, DeleteOptions, WriteOptions } from "../operations/mod.ts";
-import { builtInSchema } from "../schema/mod.ts";
+import { builtInSchema, decodeAsGoType, pruneUnknown } from "../schema/mod.ts";
 import { badRequest, invalidObject, notFound } from "../status_error.ts";
 import type { Stored } from "../store/mod.ts";
 import type { User } from "../users.ts";
@@ -50,8 +50,12 @@ export function findStored(
 
 /** DeleteOptions come in the body, in the query, or in both. */
 export async function deleteOptionsOf(call: Call): Promise<DeleteOptions> {
-  const body = await readObject(call.request, builtInSchema("V1DeleteOptions"));
-  return deletionOptions(call, isRecord(body) ? body : {});
+  const schema = builtInSchema("V1DeleteOptions");
+  const body = await readObject(call.request, schema);
+  const given = isRecord(body) ? body : {};
+  pruneUnknown(given, schema);
+  decodeAsGoType(given, schema, "DeleteOptions");
+  return deletionOptions(call, given);
 }
 
 /** `given` are the DeleteOptions of a body. */

@@ -175,12 +175,12 @@ export async function answerEviction(call: Call, name: string): Promise<Response
   const schema = builtInSchema("V1Eviction");
   const body = await readObject(request, schema);
   if (!isRecord(body)) throw badRequest("the body of the request must be a JSON object");
+  pruneUnknown(body, schema);
+  decodeAsGoType(body, schema, "Eviction");
   const { apiVersion = "policy/v1", kind: kindName = "Eviction" } = body;
   if (apiVersion !== "policy/v1" || kindName !== "Eviction") {
     throw badRequest(`the object in the data (${apiVersion} ${kindName}) is not a policy/v1 Eviction`);
   }
-  pruneUnknown(body, schema);
-  decodeAsGoType(body, schema, "Eviction");
   const named = text(record(body, "metadata"), "name");
   if (named !== "" && named !== name) throw badRequest("name in URL does not match name in Eviction object");
   evictPod(context, kind, namespace, name, deletionOptions(call, record(body, "deleteOptions")));

@@ -10,7 +10,7 @@ export function decodeAsGoType(object: Record<string, unknown>, schema: Schema, 
   const fail: Fail = (value, owner, path, type) => {
     const field = owner === undefined ? "value" : `struct field ${goName(owner)}.${path}`;
     throw badRequest(
-      `${kind} in version "${object.apiVersion}" cannot be handled as a ${kind}: json: cannot unmarshal ${value} into Go ${field} of type ${type}`,
+      `${kind} in version ${JSON.stringify(object.apiVersion ?? "v1")} cannot be handled as a ${kind}: json: cannot unmarshal ${value} into Go ${field} of type ${type}`,
     );
   };
   decodeObject(object, schema, undefined, "", fail);

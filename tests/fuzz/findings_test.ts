@@ -1,6 +1,7 @@
 /** What fuzzing has found, reduced to the input that matters. */
 
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { createApiServer } from "#api_server/mod.ts";
 import { decodeProtobuf } from "#api_server/protobuf/mod.ts";
 import { builtInSchema } from "#api_server/schema/mod.ts";
 import { type TestApi, testApi, widgetDefinition } from "#api_server/testing.ts";
@@ -163,4 +164,18 @@ describe("the console", () => {
       '{"toString":1}',
     ]);
   });
+});
+
+test.each([
+  ["DELETE", "", { dryRun: [{ toString: 1 }] }],
+  ["DELETE", "", { gracePeriodSeconds: { toString: 1 } }],
+  ["POST", "/eviction", { apiVersion: { toString: 1 } }],
+])("the sandbox's API refuses %s pods/web%s with %j", async (method, path, body) => {
+  const api = createApiServer({ now: Date.now });
+  api.addToken("admin", { username: "admin", groups: ["system:masters"] });
+  const headers = { Authorization: "Bearer admin", "Content-Type": "application/json" };
+  const url = `http://api/api/v1/namespaces/default/pods/web${path}`;
+  const answer = await api.fetch(new Request(url, { method, headers, body: JSON.stringify(body) }));
+  api.close();
+  expect(answer.status).toBe(400);
 });
