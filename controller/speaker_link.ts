@@ -98,15 +98,20 @@ async function poll(
   }
 }
 
-/** Nearly all addresses of a node have the same interfaces and the same reason, which are stored once. */
+/** Stores once what rows have in common: an address is in two lists, and nearly all have the same interfaces and reason. */
 function compact(state: SpeakerState): SpeakerState {
-  for (const row of state.announcements) row.interfaces = sharedValue(row.interfaces);
-  for (const row of state.addresses ?? [])
+  const records = new Map(state.addresses?.map((row) => [row.address, row]));
+  for (const row of records.values())
     Object.assign(
       row,
       { why: sharedValue(row.why) },
       row.interfaces && { interfaces: sharedValue(row.interfaces) },
     );
+  for (const row of state.announcements) {
+    row.interfaces = sharedValue(row.interfaces);
+    const { address, services } = records.get(row.address) ?? row;
+    if (Bun.deepEquals(services, row.services)) Object.assign(row, { address, services });
+  }
   return state;
 }
 

@@ -30,6 +30,8 @@ interface Parts {
 
 /** Concurrent writes that a busy API server accepts from one client without queueing. */
 export const writersMax = 8;
+/** After so many writes, those that the watch has delivered are forgotten. */
+const sweepEvery = 256;
 
 /**
  * Writes the decided status and annotations of Services, with one PATCH of services/status each. The PATCH has the
@@ -128,12 +130,19 @@ export class StatusWriter {
         { fieldManager: "metallb-controller" },
       );
       const { resourceVersion } = answer.metadata;
-      if (resourceVersion && services.get(service)) this.#written.set(service, resourceVersion);
+      if (resourceVersion && services.get(service)) this.#remember(service, resourceVersion);
       log.info("service updated", { service, ips: decision.addresses, pool: decision.pool });
       this.#settle(service);
     } catch (error) {
       this.#fail(service, error);
     }
+  }
+
+  #remember(service: string, resourceVersion: string): void {
+    this.#written.set(service, resourceVersion);
+    if (this.#written.size % sweepEvery > 0) return;
+    for (const [key, written] of this.#written)
+      if (this.#parts.services.get(key)?.resourceVersion === written) this.#written.delete(key);
   }
 
   #settle(service: string): void {
