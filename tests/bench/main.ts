@@ -42,7 +42,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: "rest",
-    description: "CPU, memory and API requests of 3 nodes at rest, beside an empty Bun process",
+    description: "CPU, memory and API requests of 3 nodes at rest, beside a Bun process that only watches",
     limitSeconds: 240,
     lacks: () => cannotRun("nft"),
   },
@@ -76,7 +76,7 @@ const benches: readonly Bench[] = [
     env: runtimeEnvironment,
     description:
       "routes to FRR, BIRD, GoBGP and OpenBGPD, beside BIRD, GoBGP and ExaBGP that announce the same",
-    limitSeconds: 120,
+    limitSeconds: 300,
     lacks: () => cannotRun("bird", "bgpd", "zebra", "vtysh", "gobgpd", "exabgp", "bgpctl", "tcpdump"),
   },
   {

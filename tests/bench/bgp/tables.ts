@@ -26,15 +26,21 @@ export async function measureTables(link: Link, pairings: readonly Pairing[]): P
     await eventually("a session", async () => (await receiver.routes()) === 0, limitMs);
     for (const count of counts) {
       const cpuMs = async () => (announcer.pid ? await cpuMsOf(announcer.pid) : Number.NaN);
+      const step = async (verb: "announce" | "withdraw"): Promise<number> => {
+        const tookMs = await until(receiver, verb === "announce" ? count : 0, () => announcer[verb](count));
+        // FRR selects best paths later, which must not count towards the next step.
+        await Bun.sleep(100 + count / 40);
+        return tookMs;
+      };
       const cpuBefore = await cpuMs();
       const before = sent(link, receiver);
-      const inMs = [await until(receiver, count, () => announcer.announce(count))];
+      const inMs = [await step("announce")];
       const full = sent(link, receiver);
-      const outMs = [await until(receiver, 0, () => announcer.withdraw(count))];
+      const outMs = [await step("withdraw")];
       const empty = sent(link, receiver);
       while (inMs.length < turns) {
-        inMs.push(await until(receiver, count, () => announcer.announce(count)));
-        outMs.push(await until(receiver, 0, () => announcer.withdraw(count)));
+        inMs.push(await step("announce"));
+        outMs.push(await step("withdraw"));
       }
       const messages = [full.updates - before.updates, empty.updates - full.updates];
       const bytes = [full.bytes - before.bytes, empty.bytes - full.bytes];
