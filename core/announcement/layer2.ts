@@ -288,8 +288,9 @@ function conflict(
 function look(is: Layer2Address, situation: NodeSituation): Step {
   const { now, node, speakerMacs } = situation;
   if (is.state === "withdrawn") return [now >= is.since + withdrawnMs ? undefined : is, []];
-  if (is.state === "handing-over") return [is, []];
-  const next = judged({ ...is, conflicts: openConflicts(is.conflicts, speakerMacs, now) }, situation);
+  const looked = { ...is, conflicts: openConflicts(is.conflicts, speakerMacs, now) };
+  if (is.state === "handing-over") return [looked, []];
+  const next = judged(looked, situation);
   const [after] = next;
   if (!after || !isUnreplaced(after) || now < after.since + replacedWithinMs) return next;
   const { address, since: startedAt, why } = after;

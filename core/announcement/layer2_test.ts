@@ -191,6 +191,13 @@ describe("an address at layer 2", () => {
     expect(play([taken, sent, deposed, { type: "decided", loss: 3 }]).state).toBe("handing-over");
   });
 
+  test("a host that turns out to be a speaker during a handover is no conflict afterwards", () => {
+    const { is } = play([elected, sent, rival("owned"), deposed]);
+    expect(is?.conflicts).toHaveLength(1);
+    const speakerMacs = new Set([rival("owned").conflict.mac]);
+    expect(play([{ type: "look" }, elected], { speakerMacs }, is).is?.conflicts).toEqual([]);
+  });
+
   test("a planned move is reported by the old announcer when the new one answers", () => {
     const before = play(states["handing-over"]);
     expect(before.changes).toEqual([]);
