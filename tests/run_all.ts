@@ -17,8 +17,10 @@ const start = performance.now();
 const started = new Set<Stage>();
 const beside = stages.filter(({ runsBeside }) => runsBeside);
 await Promise.all([
-  runLane(stages.filter(({ isBackground }) => isBackground)),
-  runLane(beside),
+  // The checks and the browser need all the CPU they get; the integration tests mostly wait.
+  runLane(beside.filter(({ name }) => !name.startsWith("tests/") || name.startsWith("tests/console/"))).then(
+    () => Promise.all([runLane(stages.filter(({ isBackground }) => isBackground)), runLane(beside)]),
+  ),
   // Afterwards this lane takes end-to-end tests off the other; each has a sandbox of its own.
   runLane([
     ...stages.filter(({ runsBeside }) => !runsBeside),
