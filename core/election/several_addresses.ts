@@ -125,9 +125,11 @@ export function electEachAddress(
   const results = new Map(addresses.map((address) => [address, whole]));
   const election = electionOf(services, firstAddress, advertisements, facts);
   if ("code" in election || election.addressCount === 1) return results;
-  for (const part of splitGroup(election, snapshotOf(cluster, nowMs)) ?? []) {
+  const parts = splitGroup(election, snapshotOf(cluster, nowMs)) ?? [];
+  for (const part of parts) {
     const result = electLayer2(services, firstAddress, advertisements, cluster, part.election.facts, nowMs);
-    for (const address of part.addresses) results.set(address, result);
+    // Addresses of Services without endpoints go with the first part, as on the speakers.
+    for (const address of part === parts[0] ? addresses : part.addresses) results.set(address, result);
   }
   return results;
 }

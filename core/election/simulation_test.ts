@@ -417,6 +417,16 @@ describe("every speaker by itself", () => {
     }
   });
 
+  test("an address of a Service without endpoints goes with the first of several addresses", () => {
+    const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
+    const ring = new Ring(names.map((name) => ({ ...plain(name), facts })));
+    ring.setService("a", ["192.168.1.247"], "Cluster", { "metallb.io/addresses": "2" });
+    ring.setEndpoints("a", names);
+    ring.setService("c", ["192.168.1.240", "192.168.1.247"]);
+    ring.decide();
+    expectAgreement(ring);
+  });
+
   test("a clock that was set back to 1969 damps no node that did not fail", () => {
     const ring = start();
     const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
