@@ -16,7 +16,8 @@ const instantMax = 1e15;
 const text = v.pipe(
   v.string(),
   v.maxLength(4_096),
-  v.check((each) => each.isWellFormed(), "Invalid text: it is not Unicode"),
+  // A shortened message may end inside a character, and no link can hold that.
+  v.transform((each) => each.toWellFormed()),
 );
 const instant = v.pipe(v.number(), v.minValue(-instantMax), v.maxValue(instantMax));
 const measure = v.pipe(v.number(), v.finite());

@@ -184,9 +184,12 @@ describe("parseSpeakerState()", () => {
     ],
     ["a name beyond all bounds", { ...state, node: "n".repeat(5_000) }, "node"],
     ["a time that no page can show", { ...state, startedAt: 2 ** 53 }, "startedAt"],
-    ["a name that no link can hold", { ...state, node: "\ud800" }, "node"],
     ["a field that is missing", { ...state, members: undefined }, "members"],
   ])("refuses %s and names the field", (_, json, place) => {
     expect(() => parseSpeakerState(json)).toThrow(`cannot read the speaker's state: ${place}`);
+  });
+
+  test("replaces half a character, and keeps the state", () => {
+    expect(parseSpeakerState({ ...state, node: "a\ud800" }).node).toBe("a\ufffd");
   });
 });
