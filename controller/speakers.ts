@@ -10,6 +10,7 @@ import type {
   SpeakerState,
   Topic,
 } from "#server/ports.ts";
+import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import { AnnouncerIndex } from "./announcers.ts";
 import { MoveHistory } from "./moves.ts";
 import { followSpeaker, type SpeakerFetch } from "./speaker_link.ts";
@@ -50,8 +51,7 @@ interface Followed {
 /** A Pod has its address before its speaker listens: silence counts only after this time. */
 const startMs = 10_000;
 
-/** The poll at rest, and the limit of polls per second for all speakers together while a console is open. */
-const waitMaxSeconds = 10;
+/** The limit of polls per second for all speakers together while a console is open. */
 const pollsPerSecond = 20;
 
 /** The state of every speaker, followed from the start of its Pod to its end. */
@@ -78,8 +78,8 @@ export class Speakers {
   }
 
   #waitSeconds(): number {
-    if (!this.#isWatched) return waitMaxSeconds;
-    return Math.min(waitMaxSeconds, Math.max(1, Math.ceil(this.#followed.size / pollsPerSecond)));
+    if (!this.#isWatched) return idleWaitSeconds;
+    return Math.min(idleWaitSeconds, Math.max(1, Math.ceil(this.#followed.size / pollsPerSecond)));
   }
 
   rows(): SpeakerRow[] {

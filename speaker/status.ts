@@ -1,8 +1,7 @@
 import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
 import type { SpeakerState } from "#server/ports.ts";
+import { idleWaitSeconds } from "#server/speaker/mod.ts";
 
-/** A controller waits this long for a change, and less while a console is open. */
-const idleWaitMs = 10_000;
 const refreshPerServiceMs = 20;
 
 /**
@@ -42,7 +41,7 @@ export class Version {
 
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the signal aborts. */
   wait(after: number, timeoutMs: number, signal: AbortSignal): Promise<void> {
-    this.#isWatched ||= timeoutMs < idleWaitMs;
+    this.#isWatched ||= timeoutMs < idleWaitSeconds * 1_000;
     return new Promise((resolve) => {
       if (this.#number > after || signal.aborted) return resolve();
       const done = () => {

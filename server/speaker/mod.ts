@@ -3,4 +3,4 @@ export { serveHealth } from "../health.ts";
 export { registryMetrics } from "../metrics/mod.ts";
 export { type Served, type ServeOptions, serve } from "../serve.ts";
 export { createSpeakerServer, type SpeakerServerOptions } from "./speaker_server.ts";
-export { baseHeader, type ReceivedState, receiveState } from "./state_changes.ts";
+export { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "./state_changes.ts";

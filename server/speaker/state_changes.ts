@@ -10,6 +10,9 @@ import type { SpeakerState } from "../ports.ts";
 /** Its value is the `snapshot` of the last answer, or any other text at first. */
 export const baseHeader = "Metallb-Base";
 
+/** A controller waits this long for a change, and less while a console is open. */
+export const idleWaitSeconds = 10;
+
 const lists = ["addresses", "announcements", "routes", "history", "moves"] as const;
 type List = (typeof lists)[number];
 type Row<Name extends List> = NonNullable<SpeakerState[Name]>[number];
