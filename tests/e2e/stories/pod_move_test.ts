@@ -13,12 +13,18 @@ describe.skipIf(lacking !== undefined)(`a Pod that moves${lacking ? ` (needs ${l
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
-  /** One Pod that keeps serving for a while after its deletion, as Pods behind a load balancer should. */
+  /**
+   * One Pod that keeps serving after its deletion, for longer than a test takes. A node without a ready Pod uses all its
+   * terminating ones, so one from an earlier update would refuse connections while it exits.
+   */
   async function deploy(app: string, nodeSelector: Record<string, string>): Promise<void> {
     const labels = { app };
-    const lifecycle = { preStop: { sleep: { seconds: 3 } } };
+    const lifecycle = { preStop: { sleep: { seconds: 90 } } };
     const containers = [{ name: "web", image: "nginx", ports: [{ containerPort: 80 }], lifecycle }];
-    const template = { metadata: { labels }, spec: { nodeSelector, containers } };
+    const template = {
+      metadata: { labels },
+      spec: { nodeSelector, containers, terminationGracePeriodSeconds: 100 },
+    };
     await env.applyObject({
       apiVersion: "apps/v1",
       kind: "Deployment",

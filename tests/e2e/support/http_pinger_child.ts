@@ -58,17 +58,25 @@ function fetchFrom(host: string): Promise<Outcome> {
   return new Promise((resolve) => {
     const socket = connect({ host, port: 80 });
     let isConnected = false;
-    const end = (outcome: Outcome) => {
+    let isEnded = false;
+    const end = (outcome: Outcome, cause: string) => {
+      if (!isEnded && outcome === "failed") console.error(`a request to ${host} failed: ${cause}`);
+      isEnded = true;
       socket.destroy();
       resolve(outcome);
     };
-    socket.setTimeout(patienceMs, () => end("failed"));
-    socket.on("error", () => end(isConnected ? "cut" : "failed"));
-    socket.on("close", () => end("failed"));
+    socket.setTimeout(patienceMs, () => end("failed", isConnected ? "no answer" : "no connection"));
+    // A reset may arrive before this process has seen that the connection is open. A refused SYN is ECONNREFUSED.
+    socket.on("error", ({ code, message }: NodeJS.ErrnoException) =>
+      end(isConnected || code === "ECONNRESET" ? "cut" : "failed", message),
+    );
+    socket.on("close", () => end("failed", "closed without an answer"));
     socket.on("connect", () => {
       isConnected = true;
       socket.write("GET / HTTP/1.1\r\nHost: ping\r\nConnection: close\r\n\r\n");
     });
-    socket.on("data", (data) => end(data.toString().includes(" 200 ") ? "answered" : "failed"));
+    socket.on("data", (data) =>
+      end(data.toString().includes(" 200 ") ? "answered" : "failed", "the status is not 200"),
+    );
   });
 }
