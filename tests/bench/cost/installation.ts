@@ -10,12 +10,15 @@ import { ownNamespace } from "../cluster.ts";
 import { cleanUpOnSignal } from "../ending.ts";
 import { Lan } from "../failover/lan.ts";
 import type { ApiQuestion } from "./api_child.ts";
+import type { BareOptions } from "./bare_child.ts";
 import { type Usage, usageOf } from "./usage.ts";
 
 export const nodes = ["node1", "node2", "node3"] as const;
 /** The two last are references: a Bun process that only watches, and the API server. */
 export type Process = "controller" | (typeof nodes)[number] | "bare" | "api";
 export type Requests = Readonly<Record<string, number>>;
+
+type Api = Pick<BareOptions, "server" | "ca">;
 
 /** What the processes have used up to one moment. */
 export interface Reading {
@@ -34,12 +37,12 @@ export class Installation {
   readonly #api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
   readonly #children = new Map<Process, Bun.Subprocess>();
   readonly #probes = setInterval(() => void this.#areReady(), probeEveryMs);
+  readonly #stopListening: () => void = cleanUpOnSignal(() => this.stop());
 
   /** `program`: another build to measure. Without it, these sources are compiled. */
   async start(program?: string): Promise<void> {
-    cleanUpOnSignal(() => this.stop());
     const metallb = program ?? (await compileProgram(this.#directory));
-    const { server, caPem } = await this.#startApi();
+    const api = await this.#startApi();
     this.#spawn("controller", [metallb, ...this.#arguments("controller", "controller")]);
     for (const node of nodes) {
       this.#spawn(node, [
@@ -47,8 +50,24 @@ export class Installation {
         ...["--ml-bindaddr", this.#lan.reached(node), "--ml-secret-key-path", this.#directory],
       ]);
     }
-    const watcher = join(import.meta.dir, "watcher_child.ts");
-    this.#spawn("bare", [process.execPath, watcher, this.#file("bare.sock"), server, caPem, ownNamespace]);
+    await this.#startBare(["bare"], api);
+  }
+
+  /** The reference: bare_child.ts in place of each part. */
+  async startReference(): Promise<void> {
+    await this.#startBare(["controller", ...nodes, "bare"], await this.#startApi());
+  }
+
+  async #startBare(stations: readonly Process[], api: Api): Promise<void> {
+    for (const station of stations) {
+      const unix = this.#file(`${station}.sock`);
+      const options: BareOptions = { ...api, unix, namespace: ownNamespace, nodes, station };
+      this.#spawn(station, [
+        process.execPath,
+        join(import.meta.dir, "bare_child.ts"),
+        JSON.stringify(options),
+      ]);
+    }
     await eventually("all parts are ready", () => this.#areReady(), 60_000, 250);
   }
 
@@ -74,9 +93,10 @@ export class Installation {
     this.#lan.remove();
     rmSync(this.#directory, { recursive: true, force: true });
     await ended;
+    this.#stopListening();
   }
 
-  async #startApi(): Promise<{ server: string; caPem: string }> {
+  async #startApi(): Promise<Api> {
     const secretKey = crypto.getRandomValues(new Uint8Array(16)).toBase64();
     writeFileSync(this.#file("secretkey"), secretKey);
     const { url: server, ca: caPem } = await this.#ask<{ url: string; ca: string }>({
@@ -87,7 +107,7 @@ export class Installation {
     });
     for (const token of ["controller", "speaker"])
       writeFileSync(this.#file(`${token}.kubeconfig`), writeKubeconfig({ server, caPem, token }));
-    return { server, caPem };
+    return { server, ca: caPem };
   }
 
   #arguments(part: "controller" | "speaker", station: Process): string[] {
