@@ -14,7 +14,7 @@ import {
 } from "#core/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Logger } from "#io/mod.ts";
-import type { Clock } from "#k8s/mod.ts";
+import { type Clock, sharedValue } from "#k8s/mod.ts";
 import type { DataPlane, InterfaceState, Report, StandbyAddress } from "./data_plane/mod.ts";
 import type { SpeakerEvents } from "./events.ts";
 import type { L2Statuses } from "./l2_status/mod.ts";
@@ -151,7 +151,7 @@ export class AnnouncementDriver {
   }
 
   announced({ address, interfaces, at }: ReportOf<"announced">): void {
-    this.#event(address, { type: "sent", on: interfaces, at });
+    this.#event(address, { type: "sent", on: sharedValue(interfaces), at });
   }
 
   /** The handover may have got another target while the report was under way; no second report would follow. */

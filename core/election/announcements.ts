@@ -126,8 +126,11 @@ export class Announcements {
     else this.#withExternalIps.delete(key);
     const view = stored?.externalIPs ? withExternalIps(stored, this.#allowedExternalIps.get(key)) : stored;
     for (const address of this.#services.get(key)?.ingress ?? []) this.#leftAddresses.add(address);
+    const isNew = !this.#services.has(key);
     if (view) this.#services.set(key, view);
     else this.#services.delete(key);
+    // Its endpoints may have arrived first.
+    if (isNew && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
     for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);
   }

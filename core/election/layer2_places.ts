@@ -240,9 +240,8 @@ export class Layer2Places {
       return parts.flatMap((part) => this.#decideAddresses(part, part.place));
     }
     const place = this.#placeIn(election, group);
-    const isNear = place.is === "first" || place.is === "second";
-    const isKept = election instanceof Election && (isNear || election.policy.spreadBy !== undefined);
-    this.#decided.set({ group, place, ...(isKept && { election }) });
+    const isSpread = election instanceof Election && election.policy.spreadBy !== undefined;
+    this.#decided.set(isSpread ? { group, place, election } : { group, place });
     return this.#decideAddresses({ group, election }, place);
   }
 
@@ -358,8 +357,10 @@ export class Layer2Places {
   *#touchedBy(name: string): Generator<string> {
     for (const { group } of this.#decided.dependingOn(name)) yield* group.services;
     for (const { group } of this.#decided.parts()) yield* group.services;
-    for (const { group, place, election } of this.#decided.near())
-      if (election && this.#comesBetween(name, place, election)) yield* group.services;
+    // A failed node overtakes nobody, and a takeover must not wait for the search.
+    if (!this.#snapshot.nodes.some((node) => node.name === name && node.hasSpeaker)) return;
+    for (const { group, place, election = this.#open(group).election } of this.#decided.near())
+      if (election instanceof Election && this.#comesBetween(name, place, election)) yield* group.services;
   }
 
   /** Whether the node now comes before this one, or before its backup. */
@@ -417,7 +418,7 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
 interface DecidedGroup {
   readonly group: AddressGroup;
   readonly place: Place;
-  /** Kept if it is needed again: this node is first or second, or the group is spread. */
+  /** Kept only for a spread group, which every change of another one concerns. */
   readonly election?: Election;
   /** The result for each part, if the addresses have several announcers. */
   readonly parts?: readonly DecidedGroup[];
@@ -428,29 +429,27 @@ interface DecidedGroup {
  * of these two can improve its place, so a node that fails or returns affects few groups.
  */
 class DecidedGroups {
-  readonly #byKey = new Map<string, DecidedGroup>();
-  readonly #keyOf = new Map<string, string>();
-  readonly #byNode = new Map<string, Set<string>>();
-  readonly #near = new Set<string>();
+  readonly #byService = new Map<string, DecidedGroup>();
+  readonly #byNode = new Map<string, Set<DecidedGroup>>();
+  readonly #near = new Set<DecidedGroup>();
   readonly #split = new Set<DecidedGroup>();
   /** Incremented with every change of a group that this node announces. */
   ledVersion = 0;
   /** How many of the addresses that this node announces each backup would take. */
   readonly addressesByBackup = new Map<string, number>();
 
+  /** Each once for each of its Services. */
   all(): IterableIterator<DecidedGroup> {
-    return this.#byKey.values();
+    return this.#byService.values();
   }
 
   /** Replaces the previous groups of its Services. */
   set(decided: DecidedGroup): void {
     const { group, place } = decided;
-    this.#remove(group.firstAddress);
     for (const service of group.services) {
       this.forget(service);
-      this.#keyOf.set(service, group.firstAddress);
+      this.#byService.set(service, decided);
     }
-    this.#byKey.set(group.firstAddress, decided);
     this.#countBackups(decided, 1);
     if (decided.parts) {
       this.#split.add(decided);
@@ -458,29 +457,27 @@ class DecidedGroups {
       return;
     }
     for (const node of dependenciesOf(place)) {
-      const keys = this.#byNode.get(node);
-      if (keys) keys.add(group.firstAddress);
-      else this.#byNode.set(node, new Set([group.firstAddress]));
+      const groups = this.#byNode.get(node);
+      if (groups) groups.add(decided);
+      else this.#byNode.set(node, new Set([decided]));
     }
-    if (place.is === "first" || place.is === "second") this.#near.add(group.firstAddress);
+    if (place.is === "first" || place.is === "second") this.#near.add(decided);
     if (place.is === "first") this.ledVersion++;
   }
 
   /** Drops the group of the Service. */
   forget(service: string): void {
-    const key = this.#keyOf.get(service);
-    if (key === undefined) return;
-    this.#keyOf.delete(service);
-    this.#remove(key);
+    const decided = this.#byService.get(service);
+    if (decided) this.#remove(decided);
   }
 
-  *dependingOn(node: string): Generator<DecidedGroup> {
-    for (const key of this.#byNode.get(node) ?? []) yield this.#byKey.get(key) as DecidedGroup;
+  dependingOn(node: string): Iterable<DecidedGroup> {
+    return this.#byNode.get(node) ?? [];
   }
 
   /** The groups in which this node is first or second: any node that improves can change these. */
-  *near(): Generator<DecidedGroup> {
-    for (const key of this.#near) yield this.#byKey.get(key) as DecidedGroup;
+  near(): Iterable<DecidedGroup> {
+    return this.#near;
   }
 
   /** The parts of all groups with several announcers: they depend on every node. */
@@ -497,17 +494,15 @@ class DecidedGroups {
     }
   }
 
-  #remove(firstAddress: string): void {
-    const decided = this.#byKey.get(firstAddress);
-    if (!decided) return;
-    this.#byKey.delete(firstAddress);
+  #remove(decided: DecidedGroup): void {
+    for (const service of decided.group.services) this.#byService.delete(service);
     this.#countBackups(decided, -1);
-    this.#near.delete(firstAddress);
+    this.#near.delete(decided);
     if (this.#split.delete(decided) || decided.place.is === "first") this.ledVersion++;
     for (const node of dependenciesOf(decided.place)) {
-      const keys = this.#byNode.get(node);
-      keys?.delete(firstAddress);
-      if (keys?.size === 0) this.#byNode.delete(node);
+      const groups = this.#byNode.get(node);
+      groups?.delete(decided);
+      if (groups?.size === 0) this.#byNode.delete(node);
     }
   }
 }

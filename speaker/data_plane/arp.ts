@@ -15,7 +15,9 @@ import {
 import { arpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
+/** Each is overwritten by the next call. */
 const question = arpProbe(askerMac, 0);
+const probe = arpProbe(askerMac, 0);
 
 /** IPv4: requests are broadcast, so there is no group to join. */
 export const arp: PortProtocol = {
@@ -38,7 +40,12 @@ export const arp: PortProtocol = {
       (link, { bytes }, into) =>
         writeGratuitous(operation, link.mac, bytes, into),
   ),
-  probe: (link, { key }) => arpProbe(link.macText, key),
+  probe: ({ mac }, { bytes }) => {
+    probe.set(mac, arpOffsets.source);
+    probe.set(mac, arpOffsets.senderMac);
+    probe.set(bytes, arpOffsets.targetAddress);
+    return probe;
+  },
   question: (_, { bytes }) => {
     question.set(bytes, arpOffsets.targetAddress);
     return question;
