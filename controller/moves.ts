@@ -28,10 +28,9 @@ export class MoveHistory {
     const key = `${move.address} ${move.from} ${move.to} ${move.at}`;
     if (this.#seen.has(key)) return false;
     this.#seen.add(key);
-    for (const oldest of this.#seen) {
-      if (this.#seen.size <= movesMax * 8) break;
-      this.#seen.delete(oldest);
-    }
+    // Many at once: a Set finds its first entry by walking past the deleted ones.
+    if (this.#seen.size > movesMax * 9)
+      for (const oldest of this.#seen.keys().take(movesMax)) this.#seen.delete(oldest);
     const twin = this.#moves.findIndex((other) => isSameMove(other, move));
     if (twin >= 0) {
       if (this.#moves[twin]?.tookMs !== undefined || move.tookMs === undefined) return false;

@@ -16,6 +16,8 @@ interface Claim {
 
 /** A write that the watch has not shown after this time counts as failed. */
 const unconfirmedMaxMs = 30_000;
+/** After at least so many new claims, those that the watch has settled are forgotten. */
+const sweepEvery = 256;
 
 /**
  * An address is free as soon as that is decided, but it stays in the status of its last Service until a write removes
@@ -26,6 +28,7 @@ export class Releases {
   /** By address. */
   readonly #claims = new Map<string, Claim[]>();
   #sweepAtMs = 0;
+  #sweepAtSize = sweepEvery;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -41,7 +44,7 @@ export class Releases {
       const others = this.#claims.get(address)?.filter((each) => each.service !== service) ?? [];
       this.#claims.set(address, [...others, claim]);
     }
-    if (now >= this.#sweepAtMs) this.#sweep(now);
+    if (now >= this.#sweepAtMs || this.#claims.size >= this.#sweepAtSize) this.#sweep(now);
   }
 
   /** Whether another Service has to release an address before this one can get it. */
@@ -52,20 +55,25 @@ export class Releases {
     );
   }
 
-  #isDue(address: string, { service, resourceVersion, untilMs }: Claim): boolean {
-    const { services, decision, clock } = this.#parts;
-    const [seen, decided] = [services.get(service), decision(service)];
+  #isDue(address: string, claim: Claim): boolean {
+    const { services, decision } = this.#parts;
+    const [seen, decided] = [services.get(claim.service), decision(claim.service)];
     if (!seen || !decided || decided.addresses.includes(address)) return false;
-    if (seen.ingress.includes(address)) return decided.needsWrite;
-    return seen.resourceVersion === resourceVersion && clock.steady() < untilMs;
+    return seen.ingress.includes(address) ? decided.needsWrite : this.#isUnconfirmed(claim);
+  }
+
+  #isUnconfirmed({ service, resourceVersion, untilMs }: Claim): boolean {
+    const { services, clock } = this.#parts;
+    return services.get(service)?.resourceVersion === resourceVersion && clock.steady() < untilMs;
   }
 
   #sweep(now: number): void {
     this.#sweepAtMs = now + unconfirmedMaxMs;
     for (const [address, claims] of this.#claims) {
-      const kept = claims.filter((claim) => now < claim.untilMs || this.#isDue(address, claim));
+      const kept = claims.filter((claim) => this.#isUnconfirmed(claim) || this.#isDue(address, claim));
       if (kept.length > 0) this.#claims.set(address, kept);
       else this.#claims.delete(address);
     }
+    this.#sweepAtSize = 2 * this.#claims.size + sweepEvery;
   }
 }

@@ -28,17 +28,22 @@ export interface RecorderOptions {
 
 type EventType = "Normal" | "Warning";
 
-/** An event that was or will be written. Equal events later only increase its count. */
-interface Recorded {
-  subject: EventSubject;
-  type: EventType;
-  reason: string;
-  message: string;
+/** An event that waits to be written. */
+interface Queued {
+  readonly subject: EventSubject;
+  readonly type: EventType;
+  readonly reason: string;
+  readonly message: string;
+  readonly series: Series;
+}
+
+/** What is remembered of an event. Equal events later only increase its count. */
+interface Series {
   count: number;
   firstAt: number;
   lastAt: number;
   /** Its name in the cluster, once created. */
-  name?: string;
+  name: string | undefined;
   /** Queued or being sent. Two writes at a time could store the counts in the wrong order. */
   isQueued: boolean;
 }
@@ -64,9 +69,9 @@ export class EventRecorder {
   readonly #options: RecorderOptions;
   readonly #clock: Clock;
   /** Ordered by last use, so that the first entry is removed first. */
-  readonly #recorded = new Map<string, Recorded>();
-  readonly #buckets = new Map<string, TokenBucket>();
-  readonly #queue: Recorded[] = [];
+  readonly #recorded = new Map<number, Series>();
+  readonly #buckets = new Map<number, TokenBucket>();
+  readonly #queue: Queued[] = [];
   #forgotAt = -Infinity;
   #senders = 0;
   #dropped = 0;
@@ -81,17 +86,17 @@ export class EventRecorder {
   record(subject: EventSubject, type: EventType, reason: string, message: string): void {
     const now = this.#clock.now();
     const about = `${subject.kind}/${subject.namespace ?? ""}/${subject.name}/${subject.uid ?? ""}`;
-    if (!this.#bucket(about, now).take(now)) return;
-    const key = `${about}/${type}/${reason}/${message}`;
-    let event = this.#recorded.get(key);
-    if (event && now - event.lastAt > forgetAfterMs) event = undefined;
-    event ??= { subject, type, reason, message, count: 0, firstAt: now, lastAt: now, isQueued: false };
-    event.count++;
-    event.lastAt = now;
+    if (!this.#bucket(keyOf(about), now).take(now)) return;
+    const key = keyOf(`${about}/${type}/${reason}/${message}`);
+    let series = this.#recorded.get(key);
+    if (series && now - series.lastAt > forgetAfterMs) series = undefined;
+    series ??= { name: undefined, count: 0, firstAt: now, lastAt: now, isQueued: false };
+    series.count++;
+    series.lastAt = now;
     this.#recorded.delete(key);
-    this.#recorded.set(key, event);
+    this.#recorded.set(key, series);
     this.#forget(now);
-    this.#enqueue(event);
+    this.#enqueue({ subject, type, reason, message, series });
   }
 
   /** Number of events and rate limits in memory. */
@@ -104,7 +109,7 @@ export class EventRecorder {
     return this.#senders === 0 ? Promise.resolve() : this.#idle.promise;
   }
 
-  #bucket(about: string, now: number): TokenBucket {
+  #bucket(about: number, now: number): TokenBucket {
     const bucket = this.#buckets.get(about) ?? new TokenBucket(burstPerObject, refillPerObjectMs, now);
     this.#buckets.delete(about);
     this.#buckets.set(about, bucket);
@@ -127,13 +132,13 @@ export class EventRecorder {
     }
   }
 
-  #enqueue(event: Recorded): void {
-    if (event.isQueued) return;
+  #enqueue(event: Queued): void {
+    if (event.series.isQueued) return;
     if (this.#queue.length >= queueMax) {
       if (this.#dropped++ === 0) this.#options.log.warn("the event queue is full, dropping", { queueMax });
       return;
     }
-    event.isQueued = true;
+    event.series.isQueued = true;
     this.#queue.push(event);
     if (this.#senders < sendersMax) this.#runSender();
   }
@@ -151,7 +156,7 @@ export class EventRecorder {
       const turn = this.#options.turn?.();
       if (turn) await turn;
       if (signal?.aborted) break;
-      const { count } = event;
+      const { count } = event.series;
       try {
         await this.#send(event);
       } catch (error) {
@@ -161,20 +166,20 @@ export class EventRecorder {
         const object = `${subject.kind} ${subject.namespace ?? ""}/${subject.name}`;
         this.#options.log.warn("cannot write an event", { object, reason, message, error: String(error) });
       }
-      event.isQueued = false;
-      if (event.count > count) this.#enqueue(event);
+      event.series.isQueued = false;
+      if (event.series.count > count) this.#enqueue(event);
     }
     this.#dropped = 0;
   }
 
-  async #send(event: Recorded): Promise<void> {
-    const { name, count } = event;
+  async #send(event: Queued): Promise<void> {
+    const { name, count, lastAt } = event.series;
     if (name !== undefined) {
       const target = { name, namespace: namespaceOf(event) };
       try {
         await this.#client.patch(resources.events, target, "merge", {
           count,
-          lastTimestamp: iso(event.lastAt),
+          lastTimestamp: iso(lastAt),
         });
         return;
       } catch (error) {
@@ -184,11 +189,12 @@ export class EventRecorder {
     }
     const object = this.#toObject(event);
     await this.#client.create(resources.events, object);
-    event.name = object.metadata.name;
+    event.series.name = object.metadata.name;
   }
 
-  #toObject(event: Recorded): KubeObject {
-    const { subject, type, reason, message, count, firstAt, lastAt } = event;
+  #toObject(event: Queued): KubeObject {
+    const { subject, type, reason, message } = event;
+    const { count, firstAt, lastAt } = event.series;
     const { component, host } = this.#options;
     const { apiVersion, kind, name, namespace, uid } = subject;
     // client-go's names: the object's name and a number that is never used twice.
@@ -212,8 +218,13 @@ export class EventRecorder {
   }
 }
 
+/** 53 bits in place of the text: enough to tell a few thousand apart. */
+function keyOf(text: string): number {
+  return Number(Bun.hash.wyhash(text) >> 11n);
+}
+
 /** Events about cluster-scoped objects are in `default`. */
-function namespaceOf(event: Recorded): string {
+function namespaceOf(event: Queued): string {
   return event.subject.namespace ?? "default";
 }
 
@@ -224,8 +235,8 @@ function iso(epochMs: number): string {
 
 /** The text, truncated to the limit. */
 function cut(text: string, bytesMax: number): string {
+  if (Buffer.byteLength(text) <= bytesMax) return text;
   const bytes = Buffer.from(text);
-  if (bytes.length <= bytesMax) return text;
   let end = bytesMax;
   // Do not cut inside a character: its further bytes are 10xxxxxx.
   while (((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
@@ -233,6 +244,6 @@ function cut(text: string, bytesMax: number): string {
 }
 
 /** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
-function trim(map: Map<string, unknown>, limit: number): void {
+function trim(map: Map<number, unknown>, limit: number): void {
   if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
 }

@@ -1,5 +1,6 @@
 import { type Clock, sleep } from "#clock/mod.ts";
 import type { Credentials } from "./credentials.ts";
+import { parseWithoutManagedFields } from "./managed_fields.ts";
 import { KubeError } from "./types.ts";
 
 /** Bun's `fetch`, or a scripted one in tests. */
@@ -59,6 +60,7 @@ export class Transport {
     return this.#patiently(request, async (response) => response);
   }
 
+  /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
     return this.#patiently(request, async (response) => parse<T>(await response.text(), request));
   }
@@ -154,7 +156,8 @@ export class Transport {
 /** A 200 from another server, such as a captive portal, does not count as an answer. */
 function parse<T>(text: string, { verb, resource }: KubeRequest): T {
   try {
-    return JSON.parse(text) as T;
+    const isWrite = verb === "POST" || verb === "PATCH";
+    return (isWrite ? parseWithoutManagedFields(text) : JSON.parse(text)) as T;
   } catch (cause) {
     throw new Error(`the answer to ${verb} ${resource} is not JSON: "${text.slice(0, 120)}"`, { cause });
   }

@@ -1,4 +1,5 @@
 import { type Clock, sleep } from "#clock/mod.ts";
+import { parseWithoutManagedFields } from "./managed_fields.ts";
 import { TokenBucket } from "./token_bucket.ts";
 import { KubeError, type KubeObject } from "./types.ts";
 
@@ -85,20 +86,6 @@ function parseLine(line: string): WatchEvent {
     );
   }
   return { type, object: object as KubeObject };
-}
-
-/**
- * Nobody reads `managedFields`, and they are the larger half of most objects. If the cut ends inside a string, an odd
- * number of quotes is left, which does not parse.
- */
-function parseWithoutManagedFields(line: string): unknown {
-  const start = line.indexOf(',"managedFields":[{"');
-  const end = start < 0 ? -1 : line.indexOf("}]", start);
-  try {
-    return JSON.parse(end < 0 ? line : line.slice(0, start) + line.slice(end + 2));
-  } catch {
-    return JSON.parse(line);
-  }
 }
 
 /** An ERROR event contains a Status object. */

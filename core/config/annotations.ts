@@ -93,7 +93,7 @@ export function unknownAnnotations(
   written: Readonly<Record<string, string>> | undefined,
 ): UnknownAnnotation[] {
   const known = Object.hasOwn(annotations, kind) ? annotations[kind] : undefined;
-  if (!known || !written) return [];
+  if (!known || !written || Object.keys(written).length === 0) return [];
   const misspelt = Object.keys(written)
     .filter((name) => name.startsWith(prefix) || name.startsWith(formerPrefix))
     .filter((name) => !known.read.includes(name) && !known.written.includes(name))

@@ -24,6 +24,8 @@ interface Entry {
 type Labels = Readonly<Record<string, string>>;
 type Changes = Map<string, Decision>;
 
+const noEvents: readonly ServiceEvent[] = [];
+
 /** All Services with their decisions. See mod.ts for how a driver uses it. */
 export class ServiceBook {
   readonly allocator = new Allocator();
@@ -314,7 +316,7 @@ export class ServiceBook {
         earlier.length > 0 ? { ...decision, events: [...earlier, ...decision.events] } : decision,
       );
     }
-    entry.decision = decision.events.length > 0 ? { ...decision, events: [] } : decision;
+    entry.decision = decision.events.length > 0 ? { ...decision, events: noEvents } : decision;
     return reopened.length > 0 ? [...openings, ...reopened] : openings;
   }
 
