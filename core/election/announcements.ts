@@ -71,6 +71,8 @@ export class Announcements {
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
   readonly #endpoints = new Map<string, readonly EndpointView[]>();
   readonly #history = new EndpointHistory();
+  /** A node with only terminating endpoints has served all along, but its route is as new as its next ready one. */
+  readonly #readyAgain = new EndpointHistory(readyNodes);
   readonly #proofs = new ServingProofs();
   readonly #groups = new AddressGroups();
   readonly #layer2: Layer2Places;
@@ -138,6 +140,7 @@ export class Announcements {
   setEndpoints(key: string, endpoints: readonly EndpointView[]): void {
     const before = this.#endpoints.get(key) ?? [];
     this.#history.changed(key, before, endpoints);
+    if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
     this.#followProof(key, before, endpoints);
     if (endpoints.length > 0) this.#endpoints.set(key, endpoints);
     else this.#endpoints.delete(key);
@@ -206,6 +209,7 @@ export class Announcements {
   /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
   decide(nowMs: number): AnnouncementChanges {
     for (const service of this.#history.advance(nowMs)) this.#markGroup(service);
+    for (const service of this.#readyAgain.advance(nowMs)) this.#marked.add(service);
     for (const service of this.#proofs.advance(nowMs)) this.#markGroup(service);
     for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
     const { isEverything, touched } = this.#layer2.begin(nowMs);
@@ -254,8 +258,9 @@ export class Announcements {
     this.#terminating.set(key, Number.POSITIVE_INFINITY);
     const ready = readyNodes(endpoints);
     if (leftTo) return new Set([...ready, ...leftTo]);
+    const readySince = this.#readyAgain.of(key);
     const inUseAtMs = (name: string) =>
-      (endpointsSince?.get(name) ?? Number.NEGATIVE_INFINITY) + routeOverlapMs;
+      Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
     const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > nowMs);
     this.#terminating.set(key, Math.min(Number.POSITIVE_INFINITY, ...young));
     return new Set([...ready].filter((name) => inUseAtMs(name) <= nowMs));

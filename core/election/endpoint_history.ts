@@ -24,13 +24,18 @@ export class EndpointHistory {
   #delays: readonly number[] = [];
   #nowMs = Number.NEGATIVE_INFINITY;
 
+  /** `nodesOf` picks the nodes whose endpoints count. */
+  constructor(
+    private readonly nodesOf: (endpoints: readonly EndpointView[]) => ReadonlySet<string> = servingNodes,
+  ) {}
+
   /** The values of `metallb.io/endpoint-delay`, ms. */
   setDelays(delays: Iterable<number>): void {
     this.#delays = [...new Set(delays)].filter((ms) => ms > 0);
   }
 
   changed(service: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
-    const [had, has] = [servingNodes(before), servingNodes(after)];
+    const [had, has] = [this.nodesOf(before), this.nodesOf(after)];
     for (const node of has) if (!had.has(node)) this.#unstamped.push({ service, node });
     for (const node of had) if (!has.has(node)) this.#forget(service, node);
   }
@@ -80,7 +85,8 @@ export class EndpointHistory {
 
   #remember(service: string, node: string, sinceMs: number): void {
     const arrival = { service, node, sinceMs };
-    this.#since.set(service, [...(this.#since.get(service) ?? []), arrival]);
+    const others = this.#since.get(service)?.filter((each) => each.node !== node) ?? [];
+    this.#since.set(service, [...others, arrival]);
     this.#arrivals.push(arrival);
   }
 

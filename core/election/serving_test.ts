@@ -161,6 +161,19 @@ test("BGP: the old route stays for 2 s beside the new one", () => {
   expect(speaker.decide(12_500).routes[0]?.after).toHaveLength(1);
 });
 
+test("BGP: the old route also stays if the new Pod's node still has a terminating one", () => {
+  const speaker = new Announcements({ node: "node1", ignoreExcludeLabel: false });
+  speaker.setConfig(config);
+  speaker.setNodes(nodes());
+  speaker.setService("default/web", view("web"));
+  speaker.setEndpoints("default/web", [ready("node1"), terminating("node3")]);
+  expect(speaker.decide(0).routes[0]?.after).toHaveLength(1);
+  speaker.setEndpoints("default/web", [terminating("node1"), terminating("node3"), ready("node3")]);
+  expect(speaker.decide(10_000).routes).toEqual([]);
+  expect(speaker.nextDeadline()).toBe(12_000);
+  expect(speaker.decide(12_000).routes[0]?.after).toEqual([]);
+});
+
 test("BGP: a Pod that moves on brings no route back to the node that it left first", () => {
   const speaker = new Announcements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
