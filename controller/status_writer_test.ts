@@ -71,6 +71,16 @@ describe("an address that moves to another Service", () => {
     expect(await writtenAfter(9_000)).toEqual([`next ${first}`]);
   });
 
+  test("still waits for an unconfirmed write after hundreds of other writes", async () => {
+    const { decide, writtenAfter } = startMoves();
+    decide("last", "1", [], [first]);
+    for (let index = 0; index < 600; index++) decide(`other${index}`, "1", [], [`2001:db8::${index}`]);
+    expect(await writtenAfter(1)).toHaveLength(601);
+    decide("last", "1", [], []);
+    decide("next", "1", [], [first]);
+    expect(await writtenAfter(29_000)).toEqual([]);
+  });
+
   test("is released first when two Services swap", async () => {
     const { decide, writtenAfter } = startMoves();
     decide("a", "1", [first], [second]);
