@@ -71,7 +71,7 @@ export class Announcements {
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
   readonly #endpoints = new Map<string, readonly EndpointView[]>();
   readonly #history = new EndpointHistory();
-  /** A node with only terminating endpoints has served all along, but its route is as new as its next ready one. */
+  /** When nodes with only terminating endpoints got a ready one. They announce their route again only then. */
   readonly #readyAgain = new EndpointHistory(readyNodes);
   readonly #proofs = new ServingProofs();
   readonly #groups = new AddressGroups();
@@ -131,7 +131,7 @@ export class Announcements {
     const isNew = !this.#services.has(key);
     if (view) this.#services.set(key, view);
     else this.#services.delete(key);
-    // Its endpoints may have arrived first.
+    // Endpoints that arrived before the Service started a check, which only the policy Local needs.
     if (isNew && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
     for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);

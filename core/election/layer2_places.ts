@@ -418,7 +418,7 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
 interface DecidedGroup {
   readonly group: AddressGroup;
   readonly place: Place;
-  /** Kept only for a spread group, which every change of another one concerns. */
+  /** Kept only with bounded spread, where a change of any group can move this one. */
   readonly election?: Election;
   /** The result for each part, if the addresses have several announcers. */
   readonly parts?: readonly DecidedGroup[];
@@ -438,7 +438,7 @@ class DecidedGroups {
   /** How many of the addresses that this node announces each backup would take. */
   readonly addressesByBackup = new Map<string, number>();
 
-  /** Each once for each of its Services. */
+  /** A group with several Services is listed several times. */
   all(): IterableIterator<DecidedGroup> {
     return this.#byService.values();
   }
