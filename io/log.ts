@@ -34,7 +34,7 @@ export function isLogLevel(text: string): text is LogLevel {
  * field that is an Error is written as its message and causes, a bigint as decimal text.
  */
 export function createLogger(options: LogOptions): Logger {
-  const write = options.write ?? ((line: string) => void process.stdout.write(line));
+  const write = options.write ?? writeSoon;
   const clock = options.clock ?? systemClock;
   const threshold = logLevels.indexOf(options.level);
 
@@ -45,6 +45,7 @@ export function createLogger(options: LogOptions): Logger {
       const line = { ts, level, caller: options.component, msg: message, ...bound, ...fields };
       // With a replacer it takes several times as long.
       write(`${JSON.stringify(line, Object.values(line).every(isSimple) ? undefined : plain)}\n`);
+      if (level === "warn" || level === "error") flush();
     };
     return {
       debug: log("debug"),
@@ -55,6 +56,24 @@ export function createLogger(options: LogOptions): Logger {
     };
   }
   return logger({});
+}
+
+/** Lines for standard output. Those of one turn of the event loop share a system call; a warning or error never waits. */
+let unwritten = "";
+const unwrittenMaxChars = 4_096;
+let isExitHandled = false;
+
+function writeSoon(line: string): void {
+  if (!isExitHandled) process.on("exit", flush);
+  isExitHandled = true;
+  if (unwritten === "") setImmediate(flush);
+  if (unwritten.length + line.length > unwrittenMaxChars) flush();
+  unwritten += line;
+}
+
+function flush(): void {
+  if (unwritten !== "") process.stdout.write(unwritten);
+  unwritten = "";
 }
 
 function isSimple(value: unknown): boolean {

@@ -43,3 +43,22 @@ test("isLogLevel() knows the six levels and nothing else", () => {
   expect(["all", "debug", "info", "warn", "error", "none"].every(isLogLevel)).toBeTrue();
   expect(isLogLevel("trace")).toBeFalse();
 });
+
+test.each([
+  ["exits", "process.exit(3)"],
+  ["crashes", 'throw new Error("bug")'],
+  ["leaves a rejection unhandled", 'Promise.reject(new Error("bug"))'],
+  ["is killed after a warning", 'log.warn("last"); process.kill(process.pid, "SIGKILL")'],
+  ["is killed in a later turn", 'setImmediate(() => process.kill(process.pid, "SIGKILL"))'],
+])("no line on standard output is lost if the process %s", (_, end) => {
+  const script = `
+    const log = require("./log.ts").createLogger({ level: "info", component: "speaker" });
+    for (let number = 0; number < 100; number++) log.info("line", { number });
+    ${end}`;
+  const { stdout } = Bun.spawnSync([process.execPath, "-e", script], { cwd: import.meta.dir });
+  const numbers = stdout
+    .toString()
+    .split("\n", 100)
+    .map((line) => JSON.parse(line).number);
+  expect(numbers).toEqual([...Array(100).keys()]);
+});
