@@ -1,6 +1,6 @@
 import type { Config } from "#core/config/mod.ts";
 import { type Decision, ServiceBook, type ServiceEvent, serviceKey } from "#core/service/mod.ts";
-import type { Clock, ControllerCaches, EventRecorder, Logger } from "#k8s/mod.ts";
+import { type Clock, type ControllerCaches, type EventRecorder, type Logger, sharedKey } from "#k8s/mod.ts";
 import { AllocationFailures, isFailure } from "./allocation_failures.ts";
 import type { StatusWriter } from "./status_writer.ts";
 
@@ -69,8 +69,9 @@ export class Allocation {
     });
     caches.services.subscribe({
       changed: (after) => {
-        this.#run(() => this.book.upsert(after));
-        if (this.#isComplete) parts.touched(serviceKey(after));
+        const key = sharedKey(serviceKey(after));
+        this.#run(() => this.book.upsert(after, key));
+        if (this.#isComplete) parts.touched(key);
       },
       removed: (before) => {
         const key = serviceKey(before);

@@ -91,7 +91,7 @@ export class ConsoleView implements ConsolePort {
     this.#services = new ServiceTable({
       view: (key) => services.get(key),
       decision: (key) => book.announced(key),
-      endpointsReady: (key) => countReady(endpoints, key),
+      endpointsReady: (key) => endpoints.servingCount(key),
       announcers: (decision) => this.#announcers(decision.addresses, [decision.service]),
       whyUnannounced: (decision) => this.#whyUnannounced(decision),
       missing: (key) => world.missingOf(key),
@@ -383,11 +383,6 @@ function asksOf(annotations: Readonly<Record<string, string>> = {}): Pick<Servic
   return {
     asks: { ...(pool && { pool }), ...(addresses && { addresses }), ...(isReserved && { isReserved }) },
   };
-}
-
-function countReady(endpoints: EndpointIndex, service: string): number {
-  const ready = endpoints.of(service).filter((endpoint) => endpoint.canServe);
-  return new Set(ready.map((endpoint) => endpoint.addresses[0])).size;
 }
 
 function* held(book: ServiceBook): Iterable<{ address: string; pool: string }> {

@@ -9,7 +9,7 @@ import {
   announcedSliceView,
   type ConfigObject,
   configObject,
-  endpointSliceView,
+  countedSliceView,
   namespaceView,
   nodeView,
   podView,
@@ -50,7 +50,7 @@ export function watchForController(options: ClusterOptions) {
   const watch = watcher(options);
   return {
     services: watch({ resource: resources.services, project: serviceView }),
-    slices: watch({ ...slices, project: endpointSliceView }),
+    slices: watch({ ...slices, project: countedSliceView }),
     ...watchShared(options, configObject),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
   };

@@ -38,6 +38,15 @@ export class EndpointIndex {
     return slices.length === 1 && only ? only.endpoints : slices.flatMap(({ endpoints }) => endpoints);
   }
 
+  /** The number of endpoints that can serve; one that is in two slices counts once. */
+  servingCount(service: string): number {
+    return new Set(
+      this.#of(service).flatMap(({ servingAddresses }) =>
+        servingAddresses ? servingAddresses.split(",") : [],
+      ),
+    ).size;
+  }
+
   #of(service: string): readonly EndpointSliceView[] {
     const found = this.#slices.get(service);
     return found === undefined ? [] : "endpoints" in found ? [found] : found;

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import type { EndpointView } from "#core/service/mod.ts";
 import { EndpointIndex } from "./endpoint_index.ts";
 import type { InformerHandler } from "./types.ts";
-import type { EndpointSliceView } from "./views/mod.ts";
+import { countedSliceView, type EndpointSliceView } from "./views/mod.ts";
 
 const endpoint = (address: string): EndpointView => ({
   addresses: [address],
@@ -32,4 +32,26 @@ test("EndpointIndex reports existing slices before its constructor returns", () 
   );
   expect(reported.get("shop/web")).toEqual(["10.0.0.1", "10.0.0.2"]);
   expect(index.of("shop/web")).toHaveLength(2);
+});
+
+test("servingCount() counts each Pod that can serve once, although only one endpoint is kept for a node", () => {
+  const pod = (address: string, ready = true) => ({
+    addresses: [address],
+    nodeName: "node1",
+    conditions: { ready },
+  });
+  const labels = { "kubernetes.io/service-name": "web" };
+  const slices = [
+    [pod("10.0.0.1"), pod("10.0.0.2"), pod("10.0.0.3")],
+    [pod("10.0.0.3")],
+    [pod("10.0.0.4", false)],
+  ].map((endpoints, index) =>
+    countedSliceView({ metadata: { namespace: "shop", name: `web-${index}`, labels }, endpoints }),
+  );
+  const subscribe = (handler: InformerHandler<EndpointSliceView>): void => {
+    for (const slice of slices) handler.changed(slice, undefined);
+  };
+  const index = new EndpointIndex({ subscribe }, () => {});
+  expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([1, 1, 0]);
+  expect([index.servingCount("shop/web"), index.servingCount("shop/other")]).toEqual([3, 0]);
 });

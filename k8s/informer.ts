@@ -9,6 +9,7 @@ import type {
   ListOptions,
   ResourceType,
 } from "./types.ts";
+import { forgetKey, sharedKey } from "./views/shared.ts";
 
 export interface InformerOptions<T> extends ListOptions {
   resource: ResourceType;
@@ -84,9 +85,11 @@ class Store<T> implements Informer<T>, ReflectorSink {
   #lastError: string | undefined;
 
   readonly #clock: Clock;
+  readonly #hasServices: boolean;
 
   constructor(private readonly options: InformerOptions<T>) {
     this.#clock = options.clock ?? systemClock;
+    this.#hasServices = options.resource.kind === "Service";
   }
 
   get synced(): boolean {
@@ -197,7 +200,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
       before.resourceVersion = resourceVersion;
       return;
     }
-    this.#entries.set(key, { uid, resourceVersion, value });
+    this.#entries.set(this.#hasServices ? sharedKey(key) : key, { uid, resourceVersion, value });
     this.#notify((handler) => handler.changed(value, before?.value));
   }
 
@@ -220,6 +223,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     if (!entry) return;
     this.#entries.delete(key);
     this.#notify((handler) => handler.removed(entry.value));
+    if (this.#hasServices) forgetKey(key);
   }
 
   /** One handler that throws is logged; the others are still called. */

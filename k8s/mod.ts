@@ -70,4 +70,4 @@ export { TokenBucket } from "./token_bucket.ts";
 export * from "./types.ts";
 export { isOlderVersion } from "./types.ts";
 export * from "./views/mod.ts";
-export { sharedValue } from "./views/shared.ts";
+export { sharedKey, sharedValue } from "./views/shared.ts";

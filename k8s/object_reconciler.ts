@@ -57,6 +57,12 @@ export interface ReconcilerOptions {
     Informer<StoredObject>,
     "subscribe" | "synced" | "whenAnswered" | "connected" | "get"
   >;
+  /** The caller's index of the objects of other owners in `stored`. With it, they cost nothing until their key is wanted. */
+  readonly foreign?: {
+    /** Undefined for an own object. */
+    keyOf(object: StoredObject): string | undefined;
+    of(key: string): readonly StoredObject[];
+  };
   /** Reduces the answer to a write, if `stored` has a smaller form than {@link StoredObject}. */
   readonly project?: (object: KubeObject) => StoredObject;
   /** How a status is written: as a merge patch, or by server-side apply. */
@@ -160,6 +166,7 @@ export class ObjectReconciler {
     this.#informer = informer;
     informer.subscribe({
       changed: (after, before) => {
+        if (this.#isIgnored(after) && (!before || this.#isIgnored(before))) return;
         if (before && this.#keyOf(before) !== this.#keyOf(after)) this.#forget(before);
         this.#learn(after);
       },
@@ -189,6 +196,7 @@ export class ObjectReconciler {
     if (wanted === undefined) this.#unset(own);
     else {
       this.#wanted.set(own, wanted);
+      if (!before) for (const object of this.#options.foreign?.of(own) ?? []) this.#learn(object);
       this.#touch(own);
     }
   }
@@ -229,12 +237,19 @@ export class ObjectReconciler {
     if (!creates) return key;
     if (!creates.generated) return objectName(key);
     const parts = key.split("/");
-    return creates.generated.keyLabels.map((_, index) => labelValue(parts[index] ?? "")).join("/");
+    const normal = creates.generated.keyLabels.map((_, index) => labelValue(parts[index] ?? "")).join("/");
+    // The caller keeps its copy anyway.
+    return normal === key ? key : normal;
   }
 
   #keyOf({ metadata: { name, labels } }: StoredObject): string {
     const keyLabels = this.#options.creates?.generated?.keyLabels;
     return keyLabels ? keyLabels.map((label) => labels?.[label] ?? "").join("/") : name;
+  }
+
+  #isIgnored(object: StoredObject): boolean {
+    const key = this.#options.foreign?.keyOf(object);
+    return key !== undefined && !this.#wanted.has(key) && !this.#stored.has(key);
   }
 
   #learnAnswer(object: KubeObject): void {
@@ -297,13 +312,13 @@ export class ObjectReconciler {
   #steps(key: string): Step[] {
     const wanted = this.#wanted.get(key);
     const generated = this.#options.creates?.generated;
+    if (wanted === "keep") return [];
     const all = this.#stored.get(key) ?? [];
     if (!wanted && !all.some((object) => this.#isOwn(object))) return [];
     const stored = all.filter(({ metadata }) => !metadata.deletionTimestamp);
     const toDelete = (objects: readonly StoredObject[]) =>
       objects.map((object): Step => ({ verb: "delete", object }));
     const allowed = (steps: Step[]) => steps.filter(({ verb }) => !this.#refused.get(verb)?.isPaused);
-    if (wanted === "keep") return [];
     if (!wanted) {
       const isGone = generated && this.#isComplete;
       return isGone ? allowed(toDelete(stored.filter((object) => this.#isOwn(object)))) : [];

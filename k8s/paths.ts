@@ -21,10 +21,12 @@ export function listQuery(
   options: ListOptions,
   more: Record<string, string | number | undefined> = {},
 ): string {
-  const query = new URLSearchParams();
-  if (options.labelSelector) query.set("labelSelector", options.labelSelector);
-  if (options.fieldSelector) query.set("fieldSelector", options.fieldSelector);
-  for (const [name, value] of Object.entries(more)) if (value !== undefined) query.set(name, String(value));
-  const text = query.toString();
-  return text === "" ? "" : `?${text}`;
+  let query = parameter("labelSelector", options.labelSelector || undefined);
+  query += parameter("fieldSelector", options.fieldSelector || undefined);
+  for (const name in more) query += parameter(name, more[name]);
+  return query && `?${query.slice(1)}`;
+}
+
+function parameter(name: string, value: string | number | undefined): string {
+  return value === undefined ? "" : `&${name}=${encodeURIComponent(String(value).toWellFormed())}`;
 }

@@ -62,7 +62,9 @@ export class Transport {
 
   /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
-    return this.#patiently(request, async (response) => parse<T>(await response.text(), request));
+    return this.#patiently(request, async (response) =>
+      parse<T>(Buffer.from(await response.arrayBuffer()), request),
+    );
   }
 
   /** For answers that are not JSON, such as a Pod's log. */
@@ -134,32 +136,30 @@ export class Transport {
   async #init(request: KubeRequest, signal: AbortSignal): Promise<BunFetchRequestInit> {
     const { credentials, userAgent } = this.options;
     const access = await credentials.access();
-    return {
-      method: methods[request.verb] ?? request.verb,
-      headers: {
-        Accept: "application/json",
-        "User-Agent": userAgent,
-        ...(request.body !== undefined && { "Content-Type": request.contentType ?? "application/json" }),
-        ...access.headers,
-      },
-      redirect: "error",
-      signal,
-      ...(request.body !== undefined && { body: request.body }),
-      ...(Object.keys(access.tls).length > 0 && { tls: access.tls }),
-      ...(credentials.proxy && { proxy: credentials.proxy }),
-      // Bun's own limit (360 s of silence) would end a quiet watch.
-      ...(request.verb === "WATCH" && { timeout: false }),
-    } as BunFetchRequestInit;
+    const headers: Record<string, string> = { Accept: "application/json", "User-Agent": userAgent };
+    const method = methods[request.verb] ?? request.verb;
+    const init: BunFetchRequestInit = { method, headers, redirect: "error", signal };
+    if (request.body !== undefined) {
+      headers["Content-Type"] = request.contentType ?? "application/json";
+      init.body = request.body;
+    }
+    Object.assign(headers, access.headers);
+    if (Object.keys(access.tls).length > 0) init.tls = access.tls;
+    if (credentials.proxy) init.proxy = credentials.proxy;
+    // Bun's own limit (360 s of silence) would end a quiet watch.
+    return request.verb === "WATCH" ? Object.assign(init, { timeout: false }) : init;
   }
 }
 
 /** A 200 from another server, such as a captive portal, does not count as an answer. */
-function parse<T>(text: string, { verb, resource }: KubeRequest): T {
+function parse<T>(body: Buffer, { verb, resource }: KubeRequest): T {
   try {
     const isWrite = verb === "POST" || verb === "PATCH";
-    return (isWrite ? parseWithoutManagedFields(text) : JSON.parse(text)) as T;
+    return (isWrite ? parseWithoutManagedFields(body) : JSON.parse(body.toString())) as T;
   } catch (cause) {
-    throw new Error(`the answer to ${verb} ${resource} is not JSON: "${text.slice(0, 120)}"`, { cause });
+    throw new Error(`the answer to ${verb} ${resource} is not JSON: "${body.toString("utf8", 0, 120)}"`, {
+      cause,
+    });
   }
 }
 

@@ -39,7 +39,9 @@ export async function* batched(
   }
 }
 
-const lineMaxChars = 16 * 1024 * 1024;
+const lineMaxBytes = 16 * 1024 * 1024;
+const newline = 0x0a;
+const openingBrace = 0x7b;
 
 /**
  * The events of one watch response: JSON objects, one per line. A line that does not parse, or a stream that ends
@@ -50,27 +52,37 @@ export async function* watchEvents(
   body: AsyncIterable<Uint8Array>,
   onChunk: () => void = () => {},
 ): AsyncGenerator<WatchEvent> {
-  const decoder = new TextDecoder();
-  let rest = "";
+  /** The start of a line that a later chunk completes. */
+  let pieces: Buffer[] = [];
+  let piecesBytes = 0;
   for await (const chunk of body) {
     onChunk();
-    rest += decoder.decode(chunk, { stream: true });
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     let start = 0;
-    for (let end = rest.indexOf("\n"); end >= 0; end = rest.indexOf("\n", start)) {
-      const line = rest.slice(start, end);
+    for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, start)) {
+      let line = bytes.subarray(start, end);
       start = end + 1;
-      if (line.trim() !== "") yield parseLine(line);
+      if (piecesBytes > 0) {
+        line = Buffer.concat([...pieces, line]);
+        pieces = [];
+        piecesBytes = 0;
+      }
+      if (!isBlank(line)) yield parseLine(line);
     }
-    rest = rest.slice(start);
-    if (rest.length > lineMaxChars) {
-      throw new BrokenWatchError(`Cannot read the watch: a line is longer than ${lineMaxChars} characters`);
-    }
+    if (start < bytes.length) pieces.push(Buffer.from(bytes.subarray(start)));
+    piecesBytes += bytes.length - start;
+    if (piecesBytes > lineMaxBytes)
+      throw new BrokenWatchError(`Cannot read the watch: a line is longer than ${lineMaxBytes} bytes`);
   }
-  rest += decoder.decode();
-  if (rest.trim() !== "") throw new Error(`The watch ended inside a line: "${excerpt(rest)}"`);
+  const rest = Buffer.concat(pieces);
+  if (!isBlank(rest)) throw new Error(`The watch ended inside a line: "${excerpt(rest)}"`);
 }
 
-function parseLine(line: string): WatchEvent {
+function isBlank(line: Buffer): boolean {
+  return line[0] !== openingBrace && line.toString().trim() === "";
+}
+
+function parseLine(line: Buffer): WatchEvent {
   let event: { type?: unknown; object?: { metadata?: unknown } | null } | null;
   try {
     event = parseWithoutManagedFields(line) as typeof event;
@@ -98,6 +110,7 @@ function toKubeError(object: unknown): KubeError {
   );
 }
 
-function excerpt(line: string): string {
+function excerpt(bytes: Buffer): string {
+  const line = bytes.toString();
   return line.length > 120 ? `${line.slice(0, 120)}…` : line;
 }

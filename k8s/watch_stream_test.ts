@@ -53,3 +53,17 @@ test.each([
   expect(await Array.fromAsync(batched(chunks(), clock, new AbortController().signal))).toHaveLength(150);
   expect(pauses > 0).toBe(isPaused);
 });
+
+test.each([1, 7, 30_000])(
+  "events arrive whole in chunks of %d bytes, also large ones and those in Korean",
+  async (size) => {
+    const objects = ["주소", "가".repeat(6_000), "web"].map((note) => ({ metadata: { name: "web" }, note }));
+    const metadata = { name: "web", managedFields: [{ manager: "헬름" }] };
+    const lines = objects.map((object) => JSON.stringify({ type: "ADDED", object: { ...object, metadata } }));
+    const bytes = Buffer.from(`\n${lines.join("\r\n \n")}\n`);
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+    }
+    expect(await Array.fromAsync(watchEvents(chunks()), ({ object }) => object)).toEqual(objects);
+  },
+);

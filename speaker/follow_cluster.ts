@@ -1,7 +1,7 @@
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { announcedAgainAnnotation } from "#core/election/mod.ts";
 import { type ServiceView, serviceKey } from "#core/service/mod.ts";
-import { EndpointIndex, onAnyChange, type SpeakerCaches } from "#k8s/mod.ts";
+import { EndpointIndex, onAnyChange, type SpeakerCaches, sharedKey } from "#k8s/mod.ts";
 import type { AnnouncementDriver } from "./announcement_driver.ts";
 import { onConfigChange, onRelabelled } from "./cluster.ts";
 import type { Decisions } from "./decisions.ts";
@@ -25,7 +25,7 @@ export function followCluster(
     view.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === options.loadBalancerClass;
   cluster.services.subscribe({
     changed(after, before) {
-      decisions.setService(serviceKey(after), isOurs(after) ? after : undefined);
+      decisions.setService(sharedKey(serviceKey(after)), isOurs(after) ? after : undefined);
       const { addresses } = serviceAnnotations;
       if (before && before.annotations[addresses] !== after.annotations[addresses])
         announcements.writeStatus(serviceKey(after));

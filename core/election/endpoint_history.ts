@@ -9,6 +9,8 @@ interface Arrival {
 
 /** The longest `metallb.io/endpoint-delay`; beyond it the age makes no difference. */
 const rememberedMs = 60_000;
+/** More arrivals than this are worth a wake-up to forget them; fewer go with the next decision. */
+const lingeringMax = 256;
 
 /**
  * Since when each node has had an endpoint of a Service without a gap, as seen by this speaker, because EndpointSlices
@@ -74,12 +76,14 @@ export class EndpointHistory {
     return due;
   }
 
-  /** When the next endpoint passes a delay, epoch ms. */
+  /** When the next endpoint passes a delay, or many have become old, epoch ms. */
   get next(): number | undefined {
     const moments = this.#delays.flatMap((delay) => {
       const next = this.#arrivals[this.#after(this.#nowMs - delay)];
       return next ? [next.sinceMs + delay] : [];
     });
+    const last = this.#arrivals.at(-1);
+    if (last && this.#arrivals.length > lingeringMax) moments.push(last.sinceMs + rememberedMs);
     return moments.length > 0 ? Math.min(...moments) : undefined;
   }
 

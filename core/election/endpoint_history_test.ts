@@ -41,3 +41,13 @@ test("a clock that is set back makes all endpoints old, and returns the young on
   expect([...ages.advance(50_000)]).toEqual(["a"]);
   expect([young(ages), ages.next]).toEqual([[], undefined]);
 });
+
+test("the arrivals of a burst are forgotten after a minute, without another change", () => {
+  const ages = new EndpointHistory();
+  ages.advance(0);
+  for (let index = 0; index < 300; index++) ages.changed(`s${index}`, [], on("node1"));
+  ages.advance(1_000);
+  expect(ages.next).toBe(61_000);
+  ages.advance(61_000);
+  expect([ages.of("s299"), ages.next]).toEqual([undefined, undefined]);
+});

@@ -112,8 +112,8 @@ export class ServiceBook {
     return this.#reconsider(inside);
   }
 
-  upsert(view: ServiceView): Decision[] {
-    const key = serviceKey(view);
+  /** A caller that keeps the key too passes its copy, which saves memory. */
+  upsert(view: ServiceView, key: string = serviceKey(view)): Decision[] {
     const known = this.#entries.get(key);
     // The Service was deleted and recreated in between, so the new one does not get the addresses of the old one.
     const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];

@@ -1,16 +1,18 @@
-import * as v from "valibot";
-import type { EndpointView, ServiceView } from "#core/service/mod.ts";
-import type { KubeObject } from "../types.ts";
-import { type EndpointSliceView, endpointSliceView, ingressAddresses } from "./kubernetes.ts";
-import { readShape, text, textMap } from "./shape.ts";
-import { sharedText, sharedValue } from "./shared.ts";
-
 /**
  * Services and endpoints as a speaker stores them: it has all of the cluster's, but needs little of each. Fields that
  * it does not need are empty, and equal values are shared.
  */
-const none: readonly never[] = [];
-const nothing: Readonly<Record<string, string>> = {};
+import * as v from "valibot";
+import type { EndpointView, ServiceView } from "#core/service/mod.ts";
+import type { KubeObject } from "../types.ts";
+import {
+  type EndpointSliceView,
+  endpointSliceView,
+  ingressAddresses,
+  serviceStatusSchema,
+} from "./kubernetes.ts";
+import { none, nothing, shapeReader, text, textMap } from "./shape.ts";
+import { sharedText, sharedValue } from "./shared.ts";
 
 const announcedSchema = v.object({
   metadata: v.object({
@@ -21,37 +23,32 @@ const announcedSchema = v.object({
     annotations: textMap,
   }),
   spec: v.object({
-    type: v.nullish(v.string(), "ClusterIP"),
+    type: text,
     loadBalancerClass: text,
     externalIPs: v.nullish(v.array(v.string())),
-    externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"]), "Cluster"),
+    externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     healthCheckNodePort: v.nullish(v.number()),
-    ports: v.nullish(v.array(v.object({ protocol: v.nullish(v.string(), "TCP"), port: v.number() })), []),
+    ports: v.nullish(v.array(v.object({ protocol: text, port: v.number() }))),
   }),
-  status: v.nullish(
-    v.object({
-      loadBalancer: v.nullish(v.object({ ingress: v.nullish(v.array(v.object({ ip: text })), []) }), {}),
-    }),
-    {},
-  ),
+  status: serviceStatusSchema,
 });
+const readService = shapeReader(announcedSchema);
 
 /** Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity. */
 export function announcedServiceView(object: KubeObject): ServiceView {
-  const { metadata, spec, status } = readShape(announcedSchema, object);
+  const { metadata, spec, status } = readService(object);
   const isLoadBalancer = spec.type === "LoadBalancer";
   const externalIPs = spec.externalIPs ?? none;
   const isAnnounced = isLoadBalancer || externalIPs.length > 0;
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
-  const { ingress } = status.loadBalancer;
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: isAnnounced ? metadata.uid : "",
     creationTimestampMs: 0,
-    labels: isAnnounced && Object.keys(metadata.labels).length > 0 ? metadata.labels : nothing,
-    annotations: isAnnounced ? ownAnnotations(metadata.annotations) : nothing,
-    type: sharedText(spec.type),
+    labels: isAnnounced && metadata.labels ? metadata.labels : nothing,
+    annotations: isAnnounced && metadata.annotations ? ownAnnotations(metadata.annotations) : nothing,
+    type: sharedText(spec.type ?? "ClusterIP"),
     ...(spec.loadBalancerClass && { loadBalancerClass: sharedText(spec.loadBalancerClass) }),
     ...(externalIPs.length > 0 && { externalIPs }),
     clusterIPs: none,
@@ -61,8 +58,11 @@ export function announcedServiceView(object: KubeObject): ServiceView {
     ...(isLocal && spec.healthCheckNodePort && { healthCheckNodePort: spec.healthCheckNodePort }),
     selector: nothing,
     // The speaker needs them to check that its node serves.
-    ports: isLocal ? spec.ports.map(({ protocol, port }) => ({ name: "", protocol, port })) : none,
-    ingress: isLoadBalancer && ingress ? ingressAddresses(ingress) : none,
+    ports:
+      isLocal && spec.ports
+        ? spec.ports.map(({ protocol, port }) => ({ name: "", protocol: protocol ?? "TCP", port }))
+        : none,
+    ingress: isLoadBalancer ? ingressAddresses(status) : none,
   };
 }
 
@@ -71,7 +71,17 @@ export function announcedServiceView(object: KubeObject): ServiceView {
  * Addresses are not stored.
  */
 export function announcedSliceView(object: KubeObject): EndpointSliceView {
-  const { namespace, name, service, endpoints } = endpointSliceView(object);
+  return byNode(endpointSliceView(object));
+}
+
+/** The same for the controller, which also shows how many endpoints can serve. */
+export function countedSliceView(object: KubeObject): EndpointSliceView {
+  const slice = endpointSliceView(object);
+  const serving = slice.endpoints.filter(({ canServe }) => canServe).map(({ addresses }) => addresses[0]);
+  return { ...byNode(slice), servingAddresses: serving.join() };
+}
+
+function byNode({ namespace, name, service, endpoints }: EndpointSliceView): EndpointSliceView {
   const serving = new Map<string | undefined, EndpointView>();
   for (const { canServe, addresses, nodeName, isTerminating = false } of endpoints) {
     if (!canServe || addresses.length === 0 || (isTerminating && serving.has(nodeName))) continue;

@@ -2,13 +2,17 @@ import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/service/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, readShape, text, textMap, texts } from "./shape.ts";
-import { sharedText, sharedValue } from "./shared.ts";
+import { flag, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
+import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** A Service with its resourceVersion, which is the precondition of a write. */
 export interface VersionedService extends ServiceView {
   readonly resourceVersion: string;
 }
+
+export const serviceStatusSchema = v.nullish(
+  v.object({ loadBalancer: v.nullish(v.object({ ingress: v.nullish(v.array(v.object({ ip: text }))) })) }),
+);
 
 const serviceSchema = v.object({
   metadata: v.object({
@@ -21,70 +25,71 @@ const serviceSchema = v.object({
     annotations: textMap,
   }),
   spec: v.object({
-    type: v.nullish(v.string(), "ClusterIP"),
+    type: text,
     loadBalancerClass: text,
     loadBalancerIP: text,
     externalIPs: texts,
     clusterIP: text,
     clusterIPs: texts,
     ipFamilies: texts,
-    ipFamilyPolicy: v.nullish(
-      v.picklist(["SingleStack", "PreferDualStack", "RequireDualStack"]),
-      "SingleStack",
-    ),
-    externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"]), "Cluster"),
+    ipFamilyPolicy: v.nullish(v.picklist(["SingleStack", "PreferDualStack", "RequireDualStack"])),
+    externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     selector: textMap,
     ports: v.nullish(
       v.array(
         v.object({
-          name: v.nullish(v.string(), ""),
-          protocol: v.nullish(v.string(), "TCP"),
+          name: text,
+          protocol: text,
           port: v.number(),
           nodePort: v.nullish(v.number()),
         }),
       ),
-      [],
     ),
   }),
-  status: v.nullish(
-    v.object({
-      loadBalancer: v.nullish(v.object({ ingress: v.nullish(v.array(v.object({ ip: text })), []) }), {}),
-    }),
-    {},
-  ),
+  status: serviceStatusSchema,
 });
+const readService = shapeReader(serviceSchema);
 
 export function serviceView(object: KubeObject): VersionedService {
-  const { metadata, spec, status } = readShape(serviceSchema, object);
-  // An older API server, or a Service without a cluster address, sets only the single field.
-  const clusterIPs = spec.clusterIPs.length > 0 ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : [];
-  // kubectl keeps a copy of the whole manifest there.
-  const { "kubectl.kubernetes.io/last-applied-configuration": _, ...annotations } = metadata.annotations;
+  const { metadata, spec, status } = readService(object);
+  const ports = (spec.ports ?? none).map(({ name, protocol, port, nodePort }) => ({
+    name: name ?? "",
+    protocol: protocol ?? "TCP",
+    port,
+    ...(nodePort && { nodePort }),
+  }));
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     creationTimestampMs: Date.parse(metadata.creationTimestamp) || 0,
-    labels: sharedValue(metadata.labels),
-    annotations: sharedValue(annotations),
-    type: sharedText(spec.type),
+    labels: metadata.labels ? sharedValue(metadata.labels) : nothing,
+    annotations: metadata.annotations ? sharedValue(withoutManifest(metadata.annotations)) : nothing,
+    type: sharedText(spec.type ?? "ClusterIP"),
+    // An older API server, or a Service without a cluster address, sets only the single field.
+    clusterIPs: spec.clusterIPs?.length ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : none,
+    ipFamilies: sharedValue(spec.ipFamilies ?? none),
+    ipFamilyPolicy: sharedText(spec.ipFamilyPolicy ?? "SingleStack"),
+    externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
+    selector: spec.selector ? sharedValue(spec.selector) : nothing,
+    ports: sharedValue(ports),
+    ingress: ingressAddresses(status),
     ...(typeof spec.loadBalancerClass === "string" && { loadBalancerClass: spec.loadBalancerClass }),
     ...(spec.loadBalancerIP && { loadBalancerIP: spec.loadBalancerIP }),
-    ...(spec.externalIPs.length > 0 && { externalIPs: spec.externalIPs }),
-    clusterIPs,
-    ipFamilies: sharedValue(spec.ipFamilies),
-    ipFamilyPolicy: sharedText(spec.ipFamilyPolicy),
-    externalTrafficPolicy: spec.externalTrafficPolicy,
-    selector: sharedValue(spec.selector),
-    ports: sharedValue(spec.ports.map(({ nodePort, ...port }) => (nodePort ? { ...port, nodePort } : port))),
-    ingress: ingressAddresses(status.loadBalancer.ingress ?? []),
+    ...(spec.externalIPs?.length && { externalIPs: spec.externalIPs }),
   };
 }
 
+/** kubectl keeps a copy of the whole manifest in an annotation. */
+function withoutManifest(annotations: Record<string, string>): Record<string, string> {
+  const { "kubectl.kubernetes.io/last-applied-configuration": _, ...others } = annotations;
+  return others;
+}
+
 /** An entry with only a hostname comes from another controller and is not an address. */
-export function ingressAddresses(ingress: readonly { ip?: string | null | undefined }[]): string[] {
-  return ingress.filter(({ ip }) => ip).map(({ ip }) => ip ?? "");
+export function ingressAddresses(status: v.InferInput<typeof serviceStatusSchema>): readonly string[] {
+  return status?.loadBalancer?.ingress?.filter(({ ip }) => ip).map(({ ip }) => ip ?? "") ?? none;
 }
 
 /** One EndpointSlice: its Service and its endpoints. */
@@ -94,6 +99,8 @@ export interface EndpointSliceView {
   /** `namespace/name`; absent without the label kubernetes.io/service-name. */
   readonly service?: string;
   readonly endpoints: readonly EndpointView[];
+  /** The first address of each endpoint that can serve, separated by commas; only in the controller. */
+  readonly servingAddresses?: string;
 }
 
 const endpointSliceSchema = v.object({
@@ -103,27 +110,27 @@ const endpointSliceSchema = v.object({
       v.object({
         addresses: texts,
         nodeName: text,
-        conditions: v.nullish(v.object({ ready: flag, serving: flag }), {}),
+        conditions: v.nullish(v.object({ ready: flag, serving: flag })),
       }),
     ),
-    [],
   ),
 });
+const readSlice = shapeReader(endpointSliceSchema);
 
 export function endpointSliceView(object: KubeObject): EndpointSliceView {
-  const { metadata, endpoints } = readShape(endpointSliceSchema, object);
-  const owner = metadata.labels["kubernetes.io/service-name"];
+  const { metadata, endpoints } = readSlice(object);
+  const owner = metadata.labels?.["kubernetes.io/service-name"];
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
-    ...(owner && { service: `${metadata.namespace}/${owner}` }),
-    endpoints: endpoints.map(({ addresses, nodeName, conditions }) => {
-      const isReady = conditions.ready ?? true;
+    ...(owner && { service: sharedKey(`${metadata.namespace}/${owner}`) }),
+    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions }) => {
+      const isReady = conditions?.ready ?? true;
       return {
-        addresses,
+        addresses: addresses ?? none,
         ...(nodeName && { nodeName: sharedText(nodeName) }),
-        canServe: isReady || conditions.serving === true,
-        ...(!isReady && conditions.serving === true && { isTerminating: true }),
+        canServe: isReady || conditions?.serving === true,
+        ...(!isReady && conditions?.serving === true && { isTerminating: true }),
       };
     }),
   };

@@ -2,8 +2,8 @@ import * as v from "valibot";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
-import { readShape, text, textMap } from "./shape.ts";
-import { sharedText, sharedValue } from "./shared.ts";
+import { none, shapeReader, text, textMap } from "./shape.ts";
+import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
 export const l2StatusLabels = {
@@ -44,28 +44,30 @@ const statusSchema = v.object({
     deletionTimestamp: text,
     labels: textMap,
     annotations: textMap,
-    ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), uid: v.string() })), []),
+    ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), uid: v.string() }))),
   }),
   status: v.nullish(
     v.object({
       node: text,
       serviceName: text,
       serviceNamespace: text,
-      interfaces: v.nullish(v.array(v.object({ name: v.nullish(v.string(), "") })), []),
+      interfaces: v.nullish(v.array(v.object({ name: text }))),
     }),
-    {},
   ),
 });
+const readStatus = shapeReader(statusSchema);
 
 /**
  * Also a {@link StoredObject}, for the writer. Throws if the label for the node or the Service is missing; MetalLB
  * ignores such an object, too.
  */
 export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & StoredObject {
-  const { metadata, status } = readShape(statusSchema, object);
-  const owner = metadata.labels[l2StatusLabels.node];
-  const serviceName = metadata.labels[l2StatusLabels.serviceName];
-  const serviceNamespace = metadata.labels[l2StatusLabels.serviceNamespace];
+  const read = readStatus(object);
+  const { metadata } = read;
+  const status = read.status ?? {};
+  const owner = metadata.labels?.[l2StatusLabels.node];
+  const serviceName = metadata.labels?.[l2StatusLabels.serviceName];
+  const serviceNamespace = metadata.labels?.[l2StatusLabels.serviceNamespace];
   if (!owner || !serviceName || !serviceNamespace) {
     const labels = Object.values(l2StatusLabels).join(", ");
     throw new Error(`ServiceL2Status "${metadata.name}" must carry the labels ${labels}`);
@@ -80,15 +82,15 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     owner,
     node: status.node || owner,
     isStuck: Boolean(isOther),
-    interfaces: (status.interfaces ?? []).map(({ name }) => name).sort(),
-    ownerReferences: metadata.ownerReferences,
+    interfaces: status.interfaces?.map(({ name }) => name ?? "").sort() ?? none,
+    ownerReferences: metadata.ownerReferences?.map(({ kind, uid }) => ({ kind, uid })) ?? none,
     deletionTimestamp: metadata.deletionTimestamp,
-    addresses: metadata.annotations[announcedAddressesAnnotation],
+    addresses: metadata.annotations?.[announcedAddressesAnnotation],
     isOwnService,
     status: isOwnService ? rest : object.status,
   });
   const created = sharedText(metadata.creationTimestamp ?? "");
-  return new CompactStatus(metadata.name, `${serviceNamespace}/${serviceName}`, created, common);
+  return new CompactStatus(metadata.name, sharedKey(`${serviceNamespace}/${serviceName}`), created, common);
 }
 
 /** Equal for nearly all objects of one speaker. */
@@ -100,6 +102,9 @@ interface Common extends Pick<ServiceL2StatusView, "owner" | "node" | "isStuck" 
   readonly isOwnService: boolean;
   readonly status: unknown;
 }
+
+/** The writer reads the metadata of one object many times in a row. */
+let lastRead: { of: CompactStatus; metadata: StoredObject["metadata"] } | undefined;
 
 /** Every speaker holds the objects of all nodes, so `metadata` and `status` are put together when they are read. */
 class CompactStatus implements ServiceL2StatusView, StoredObject {
@@ -131,6 +136,11 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
   }
 
   get metadata(): StoredObject["metadata"] {
+    if (lastRead?.of !== this) lastRead = { of: this, metadata: this.#metadata() };
+    return lastRead.metadata;
+  }
+
+  #metadata(): StoredObject["metadata"] {
     const { owner, ownerReferences, deletionTimestamp, addresses } = this.common;
     const slash = this.service.indexOf("/");
     const labels = {

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { KubeObject } from "../types.ts";
+import { conformsTo } from "./conforms.ts";
 
 /** An object of the cluster that does not match its kind's schema: object, field, actual and expected value. */
 export class ShapeError extends Error {
@@ -18,6 +19,20 @@ export function readShape<Schema extends v.GenericSchema>(
   const details = result.issues.map((issue) => `${v.getDotPath(issue) ?? "object"}: ${issue.message}`);
   throw new ShapeError(`Cannot read ${kind} "${name}": ${details.slice(0, 5).join("; ")}`);
 }
+
+/**
+ * For kinds with thousands of objects. The reader throws as {@link readShape} does, but returns a valid object as it is:
+ * without defaults, and with all its fields.
+ */
+export function shapeReader<Schema extends v.GenericSchema>(
+  schema: Schema,
+): (object: KubeObject) => v.InferInput<Schema> {
+  const conforms = conformsTo(schema);
+  return (object) => (conforms(object) ? object : readShape(schema, object));
+}
+
+export const none: readonly never[] = [];
+export const nothing: Readonly<Record<string, string>> = {};
 
 /** Optional fields of Kubernetes JSON are absent or null; both mean the default. */
 export const textMap = v.nullish(v.record(v.string(), v.string()), {});

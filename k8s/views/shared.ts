@@ -1,6 +1,8 @@
 /** Rare values fill the table too, so it starts again when it is full; frequent ones are soon back. */
 const sharedMax = 2_048;
 const texts = new Map<string, string>();
+const keysMax = 16_384;
+const keys = new Map<string, string>();
 const values = new Map<string, object>();
 
 /** The first copy of a frequent string, because JSON parsing creates a new one each time. */
@@ -13,10 +15,20 @@ export function sharedValue<Value extends object>(value: Value): Value {
   return firstOf(values, JSON.stringify(value), value) as Value;
 }
 
-function firstOf<Value>(table: Map<string, Value>, key: string, value: Value): Value {
+/** The first copy of a Service's `namespace/name`, which a dozen indexes hold. */
+export function sharedKey(key: string): string {
+  return firstOf(keys, key, key, keysMax);
+}
+
+/** The Service was deleted. */
+export function forgetKey(key: string): void {
+  keys.delete(key);
+}
+
+function firstOf<Value>(table: Map<string, Value>, key: string, value: Value, sizeMax = sharedMax): Value {
   const known = table.get(key);
   if (known !== undefined) return known;
-  if (table.size >= sharedMax) table.clear();
+  if (table.size >= sizeMax) table.clear();
   table.set(key, value);
   return value;
 }

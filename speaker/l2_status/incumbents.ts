@@ -1,10 +1,9 @@
 import type { Informer, ServiceL2StatusView } from "#k8s/mod.ts";
 
-type View = ServiceL2StatusView;
 type Listener = (service: string, node: string | undefined) => void;
 
 /** The last announcer of each Service, from the ServiceL2Status objects of all nodes. */
-export class Incumbents {
+export class Incumbents<View extends ServiceL2StatusView> {
   /** Most Services have one object, so there is a list only for several. */
   readonly #byService = new Map<string, View | View[]>();
   readonly #listeners: Listener[] = [];
@@ -21,7 +20,7 @@ export class Incumbents {
 
   /** Undefined if no object names it. */
   of(service: string): string | undefined {
-    return incumbentOf(this.#objects(service));
+    return incumbentOf(this.objectsOf(service));
   }
 
   services(): IterableIterator<string> {
@@ -33,14 +32,14 @@ export class Incumbents {
     this.#listeners.push(listener);
   }
 
-  #objects(service: string): readonly View[] {
+  objectsOf(service: string): readonly View[] {
     const found = this.#byService.get(service);
     return found === undefined ? [] : Array.isArray(found) ? found : [found];
   }
 
   #change(service: string, before: View | undefined, after: View | undefined): void {
     const incumbent = this.of(service);
-    const others = this.#objects(service).filter(({ name }) => name !== (after ?? before)?.name);
+    const others = this.objectsOf(service).filter(({ name }) => name !== (after ?? before)?.name);
     const objects = after ? [...others, after] : others;
     const [first] = objects;
     if (first === undefined) this.#byService.delete(service);
@@ -51,7 +50,7 @@ export class Incumbents {
 }
 
 /** While the objects of both the new and the old announcer exist, the new one counts: it was created last. */
-function incumbentOf(objects: readonly View[]): string | undefined {
+function incumbentOf(objects: readonly ServiceL2StatusView[]): string | undefined {
   if (objects.length < 2) return objects[0]?.isStuck ? undefined : objects[0]?.node;
   return objects
     .filter(({ isStuck }) => !isStuck)

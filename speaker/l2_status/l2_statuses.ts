@@ -7,6 +7,7 @@ import {
   type KubeClient,
   type Logger,
   l2StatusLabels,
+  labelValue,
   ObjectReconciler,
   type PodReference,
   resources,
@@ -17,12 +18,14 @@ import {
 } from "#k8s/mod.ts";
 import { Incumbents } from "./incumbents.ts";
 
+type Status = ServiceL2StatusView & StoredObject;
+
 interface Options {
   readonly client: KubeClient;
   readonly namespace: string;
   readonly node: string;
   /** ServiceL2Status objects of all nodes. */
-  readonly informer: Informer<ServiceL2StatusView & StoredObject>;
+  readonly informer: Informer<Status>;
   /** This speaker's Pod, which owns the objects. */
   pod(): Promise<PodReference | undefined>;
   /** Whether the Service asks for several addresses, so that other nodes announce it too. */
@@ -38,7 +41,7 @@ interface Options {
 export class L2Statuses {
   readonly #node: string;
   readonly #isSplit: Options["isSplit"];
-  readonly #incumbents: Incumbents;
+  readonly #incumbents: Incumbents<Status>;
   readonly #written: ObjectReconciler | undefined;
 
   constructor({ node, informer, pod, isRecordOnly, isSplit, ...options }: Options) {
@@ -46,10 +49,15 @@ export class L2Statuses {
     this.#isSplit = isSplit;
     this.#incumbents = new Incumbents(informer);
     if (isRecordOnly) return;
+    const owner = labelValue(node);
     this.#written = new ObjectReconciler({
       ...options,
       resource: resources.serviceL2Statuses,
       stored: informer,
+      foreign: {
+        keyOf: (object) => ((object as Status).owner === owner ? undefined : (object as Status).service),
+        of: (service) => this.#incumbents.objectsOf(service).filter((status) => status.owner !== owner),
+      },
       project: serviceL2StatusView,
       creates: {
         labels: { [l2StatusLabels.node]: node },

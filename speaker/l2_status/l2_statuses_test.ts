@@ -81,6 +81,18 @@ describe("L2Statuses", () => {
     expect([c.statuses.announcedBy("b"), c.statuses.incumbentOf(service)]).toEqual([[service], "b"]);
   });
 
+  test("the object of a failed node is deleted by the node that takes over, however long it has known it", async () => {
+    const { clock, start, nodes } = cluster();
+    const [a, b] = [start("a"), start("b")];
+    a.play(elected, sent);
+    await clock.advance(60_000);
+    a.stop();
+    expect(nodes()).toEqual(["a"]);
+    b.play(elected, sent);
+    await clock.advance(3_000);
+    expect(nodes()).toEqual(["b"]);
+  });
+
   test("if no node takes the address, its object is deleted", async () => {
     const { clock, start, nodes } = cluster();
     const a = start("a");
