@@ -1,7 +1,7 @@
 import type { PodView } from "#k8s/mod.ts";
-import { backoffMs, type Clock, sharedValue, sleep } from "#k8s/mod.ts";
+import { backoffMs, type Clock, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState, type SpeakerState } from "#server/mod.ts";
-import { baseHeader, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
+import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
 
 export type SpeakerFetch = (
@@ -32,6 +32,12 @@ const pauseMaxMs = 1_000;
 const pausePerAddressMs = 1;
 /** Each speaker lists all others, so one failure changes every state. */
 const pausePerMemberMs = 10;
+/**
+ * While many addresses change and no console is open, a longer pause skips their intermediate states. Both pauses
+ * together stay below the time after which a Service counts as unannounced.
+ */
+const busyRowsMin = 100;
+const busyPauseMs = 2_000;
 const retryMaxMs = 2_000;
 
 /** Follows one speaker by long polling of its state, until the signal aborts. */
@@ -49,12 +55,15 @@ export async function followSpeaker(options: LinkOptions): Promise<void> {
       if (signal.aborted) return;
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version) answered(next.state);
+      const isBusy = next !== received && next.changedRows >= busyRowsMin;
       received = next;
       failures = 0;
       const pauseMs =
         (next.state.addresses?.length ?? 0) * pausePerAddressMs +
         next.state.members.length * pausePerMemberMs;
       await sleep(clock, Math.min(pauseMaxMs, Math.max(pauseMinMs, pauseMs)), signal);
+      if (isBusy && options.waitSeconds() === idleWaitSeconds)
+        await sleep(clock, busyPauseMs, AbortSignal.any([signal, doubt]));
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
@@ -104,13 +113,14 @@ function compact(state: SpeakerState): SpeakerState {
   for (const row of records.values())
     Object.assign(
       row,
-      { why: sharedValue(row.why) },
+      { why: sharedValue(row.why), services: row.services.map(sharedKey) },
       row.interfaces && { interfaces: sharedValue(row.interfaces) },
     );
   for (const row of state.announcements) {
     row.interfaces = sharedValue(row.interfaces);
-    const { address, services } = records.get(row.address) ?? row;
+    const { address, services } = records.get(row.address) ?? {};
     if (Bun.deepEquals(services, row.services)) Object.assign(row, { address, services });
+    else row.services = row.services.map(sharedKey);
   }
   return state;
 }

@@ -77,3 +77,20 @@ test("while a console is open, a speaker that hangs is silent within three secon
   await clock.advance(3_000);
   expect(silent()).toEqual(["node2"]);
 });
+
+test("after a change of many rows the next poll waits longer, until a console is opened", async () => {
+  const { clock, polls, speakers, report } = await follow();
+  const routes = Array.from({ length: 100 }, (_, host) => ({
+    prefix: `192.0.2.${host}/32`,
+    services: [],
+    peers: [],
+    since: 0,
+  }));
+  polls.length = 0;
+  await report(Object.assign(speakerState({ version: 2, routes }), { removed: {} }));
+  await clock.advance(1_500);
+  expect(polls).toEqual([]);
+  speakers.watched(true);
+  await clock.advance(0);
+  expect(polls).toContain("node1");
+});

@@ -94,7 +94,7 @@ export class AnnouncementDriver {
       now,
     );
     const leftover: Events = [];
-    for (const { address, state, to, takenFor } of record.layer2.values()) {
+    for (const { address, state, to, takenFor } of record.layer2.moving()) {
       if (takenFor !== undefined) leftover.push([address, { type: "decided", loss: this.#lossesDecided }]);
       else if (state === "handing-over" && to !== undefined && !this.#canTake(to))
         leftover.push([address, { type: "released", to }]);

@@ -1,5 +1,6 @@
 import {
   BgpRecords,
+  type DerivedRows,
   History,
   isAnswered,
   type Layer2Address,
@@ -19,11 +20,11 @@ export class AnnouncementRecord {
   readonly bgp: BgpRecords;
   readonly history = new History();
   readonly #counters = new Map<string, AddressCounters>();
-  /** Rows that are still true, so that reading the state builds only the changed ones. */
-  readonly #announcements = new WeakMap<Layer2Address, Announcement>();
+  readonly #announcements: DerivedRows<Announcement>;
 
   constructor(node: string, options: { isRecordOnly: boolean }) {
     this.layer2 = new Layer2Records(node, options);
+    this.#announcements = this.layer2.derive((is) => this.#announcement(is));
     this.bgp = new BgpRecords(node, options);
   }
 
@@ -32,8 +33,12 @@ export class AnnouncementRecord {
     for (const each of counters) {
       const is = this.layer2.get(each.address);
       if (!is) continue;
-      this.#counters.set(is.address, each);
-      this.#announcements.delete(is);
+      // Replacing thousands of old objects each minute would cost a full garbage collection.
+      const known = this.#counters.get(is.address);
+      const { address } = is;
+      if (known) Object.assign(known, each, { address, gratuitousAt: each.gratuitousAt });
+      else this.#counters.set(address, { ...each, address });
+      this.#announcements.touch(is.address);
     }
   }
 
@@ -49,11 +54,9 @@ export class AnnouncementRecord {
   state(): Pick<SpeakerState, "addresses" | "history" | "announcements" | "routes" | "moves" | "conflicts"> {
     const routes = this.bgp.list();
     return {
-      addresses: [...this.layer2.list(), ...routes],
+      addresses: this.layer2.list().concat(routes),
       history: this.history.list(),
-      announcements: [...this.layer2.values()].flatMap(
-        (is) => this.#announcements.get(is) ?? this.#announcement(is) ?? [],
-      ),
+      announcements: this.#announcements.list(),
       routes: routes.flatMap(({ address: prefix, state, services, peers = [], since }) =>
         state === "announced" ? { prefix, services: [...services], peers: [...peers], since } : [],
       ),
@@ -69,11 +72,11 @@ export class AnnouncementRecord {
     if (!isAnswered(is) && !isProbing) return undefined;
     const counters = this.#counters.get(address);
     const gratuitousAt = counters?.gratuitousAt ?? sentAt;
-    const announcement: Announcement = {
+    return {
       address,
-      services: [...services],
+      services,
       protocol: "layer2",
-      interfaces: [...sentOn],
+      interfaces: sentOn,
       since,
       requests: counters?.requests ?? 0,
       responses: counters?.responses ?? 0,
@@ -82,8 +85,6 @@ export class AnnouncementRecord {
       ...(isProbing && { phase: "probing" }),
       ...(state === "handing-over" && to !== undefined && { yieldingTo: to }),
     };
-    this.#announcements.set(is, announcement);
-    return announcement;
   }
 
   #moves(): Move[] {

@@ -16,6 +16,8 @@ interface Entry {
   readonly changes: Map<string, AddressChange>;
   count: number;
   tookMs: number | undefined;
+  /** Undefined after a change. */
+  listed?: HistoryEntry | undefined;
 }
 
 /** The history of addresses, newest first: bounded, with related changes as one entry. */
@@ -39,6 +41,7 @@ export class History {
     }
     const { tookMs = change.tookMs } = entry;
     entry.last = change;
+    entry.listed = undefined;
     entry.changes.set(change.address, change);
     entry.count++;
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
@@ -47,11 +50,7 @@ export class History {
   }
 
   list(): HistoryEntry[] {
-    return this.#entries.map(({ id, startedAt, last, changes, count, tookMs }) => {
-      const { address: _, tookMs: __, ...shared } = last;
-      const addresses = [...changes.keys()];
-      return { ...shared, id, startedAt, count, addresses, ...(tookMs !== undefined && { tookMs }) };
-    });
+    return this.#entries.map((entry) => (entry.listed ??= listed(entry)));
   }
 
   /** Each change of an address separately, newest first. */
@@ -67,14 +66,22 @@ export class History {
   #trim(): void {
     while (this.#entries.length > entriesMax) this.#addresses -= this.#entries.pop()?.changes.size ?? 0;
     for (let index = this.#entries.length - 1; this.#addresses > addressesMax && index >= 0; index--) {
-      const { changes } = this.#entries[index] as Entry;
+      const entry = this.#entries[index] as Entry;
+      const { changes } = entry;
       for (const oldest of changes.keys()) {
         if (this.#addresses <= addressesMax || changes.size === 1) break;
         changes.delete(oldest);
+        entry.listed = undefined;
         this.#addresses--;
       }
     }
   }
+}
+
+function listed({ id, startedAt, last, changes, count, tookMs }: Entry): HistoryEntry {
+  const { address: _, tookMs: __, ...shared } = last;
+  const addresses = [...changes.keys()];
+  return { ...shared, id, startedAt, count, addresses, ...(tookMs !== undefined && { tookMs }) };
 }
 
 function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): boolean {

@@ -104,3 +104,13 @@ describe("the entries of a history", () => {
     expect([1, 2].map((max) => history.changes(max).length)).toEqual([1, 2]);
   });
 });
+
+test("an entry is listed anew only after it grew or lost addresses", () => {
+  const history = new History();
+  history.add(moved(0));
+  expect(history.list()[0]).toBe(history.list()[0]);
+  history.add(moved(1));
+  expect(history.list()[0]?.addresses).toHaveLength(2);
+  for (let index = 0; index < 16_383; index++) history.add(moved(index, { to: "node2" }));
+  expect(history.list().at(-1)?.addresses).toEqual(["10.0.0.1"]);
+});

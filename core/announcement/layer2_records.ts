@@ -1,4 +1,5 @@
 import { parseAddress } from "#core/net/mod.ts";
+import { DerivedRows } from "./derived_rows.ts";
 import {
   isAnswered,
   isElected,
@@ -44,7 +45,13 @@ export class Layer2Records {
   readonly #node: string;
   readonly #isRecordOnly: boolean;
   readonly #records = new Map<string, Layer2Address>();
-  readonly #listed = new WeakMap<Layer2Address, AddressRecord>();
+  readonly #derived: DerivedRows<unknown>[] = [];
+  readonly #listed = this.derive(listed);
+  readonly #orders = this.derive(orderFor);
+  readonly #conflicts = this.derive(({ conflicts }) => (conflicts.length > 0 ? conflicts : undefined));
+  readonly #moving = this.derive((is) =>
+    is.takenFor !== undefined || is.state === "handing-over" ? is : undefined,
+  );
   /** Addresses by Service. */
   readonly #byService = new Map<string, readonly string[]>();
   /** Epoch ms, for addresses that wait for something. */
@@ -143,34 +150,30 @@ export class Layer2Records {
 
   /** All addresses that the data plane should answer for. */
   orders(): AddressOrder[] {
-    const orders: AddressOrder[] = [];
-    for (const is of this.#records.values()) {
-      if (is.state === "withdrawn") continue;
-      const { address, isProbed, to, allowed: interfaces } = is;
-      const order = isProbed ? { address, interfaces, isProbed } : { address, interfaces };
-      orders.push(to !== undefined && !isElected(is) ? { ...order, yieldingTo: to } : order);
-    }
-    return orders;
+    return this.#orders.list();
   }
 
   conflicts(): Conflict[] {
-    return [...this.#records.values()].flatMap(({ conflicts }) => conflicts);
+    return this.#conflicts.list().flat();
   }
 
-  /** An address that did not change has the same object as in the last list. */
+  /** Addresses that are being handed over, or were taken over before the election decided so. */
+  moving(): Layer2Address[] {
+    return this.#moving.list();
+  }
+
   list(): AddressRecord[] {
-    return Array.from(this.#records.values(), (is) => this.#listed.get(is) ?? this.#list(is));
+    return this.#listed.list();
   }
 
-  #list(is: Layer2Address): AddressRecord {
-    const { address, services, state, why, since, sentOn, to } = is;
-    const record: AddressRecord = {
-      ...{ address, protocol: "layer2", services, state, why, since },
-      ...(isAnswered(is) && { interfaces: sentOn.map(({ name }) => name) }),
-      ...(to !== undefined && { to }),
-    };
-    this.#listed.set(is, record);
-    return record;
+  /** Rows that follow the records. Call it before the first event. */
+  derive<Row>(rowOf: (is: Layer2Address) => Row | undefined): DerivedRows<Row> {
+    const rows = new DerivedRows((address) => {
+      const is = this.#records.get(address);
+      return is && rowOf(is);
+    });
+    this.#derived.push(rows);
+    return rows;
   }
 
   #look(addresses: readonly string[], now: number): Layer2Outcome {
@@ -194,6 +197,9 @@ export class Layer2Records {
   #set(address: string, before: Layer2Address | undefined, after: Layer2Address | undefined): void {
     if (after) this.#records.set(address, after);
     else this.#records.delete(address);
+    for (const rows of this.#derived)
+      if (after) rows.touch(address);
+      else rows.remove(address);
     const deadline = after ? nextDeadline(after) : Infinity;
     if (deadline < Infinity) this.#deadlines.set(address, deadline);
     else this.#deadlines.delete(address);
@@ -207,6 +213,22 @@ export class Layer2Records {
     for (const service of after?.services ?? [])
       this.#byService.set(service, [...(this.#byService.get(service) ?? []), address]);
   }
+}
+
+function orderFor(is: Layer2Address): AddressOrder | undefined {
+  if (is.state === "withdrawn") return undefined;
+  const { address, isProbed, to, allowed: interfaces } = is;
+  const order = isProbed ? { address, interfaces, isProbed } : { address, interfaces };
+  return to !== undefined && !isElected(is) ? { ...order, yieldingTo: to } : order;
+}
+
+function listed(is: Layer2Address): AddressRecord {
+  const { address, services, state, why, since, sentOn, to } = is;
+  return {
+    ...{ address, protocol: "layer2", services, state, why, since },
+    ...(isAnswered(is) && { interfaces: sentOn.map(({ name }) => name) }),
+    ...(to !== undefined && { to }),
+  };
 }
 
 function isSame(a: NodeInterface, b: NodeInterface): boolean {

@@ -11,6 +11,7 @@
 export type { PeerDelivery } from "./bgp.ts";
 export { BgpRecords } from "./bgp_records.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
+export type { DerivedRows } from "./derived_rows.ts";
 export { electionEvent } from "./election_event.ts";
 export { History } from "./history.ts";
 export {

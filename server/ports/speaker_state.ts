@@ -22,9 +22,9 @@ export interface SpeakerState {
   history?: HistoryEntry[];
   announcements: {
     address: string;
-    services: string[];
+    services: readonly string[];
     protocol: "layer2";
-    interfaces: { name: string; mac: string }[];
+    interfaces: readonly { name: string; mac: string }[];
     since: Instant;
     gratuitousAt?: Instant;
     requests: number;

@@ -86,16 +86,19 @@ export interface ReceivedState {
   readonly state: SpeakerState;
   /** Undefined if the speaker sends only whole states. */
   readonly snapshot: string | undefined;
+  /** New and changed rows in the last answer; 0 for a whole state. */
+  readonly changedRows: number;
 }
 
 /** The reader's side. `parsed` is the state in the answer `json`. Changed rows come first in each list. */
 export function receiveState(json: unknown, parsed: SpeakerState, before?: ReceivedState): ReceivedState {
   const { snapshot, removed } = v.parse(changesSchema, json);
-  if (!removed) return { state: parsed, snapshot };
+  if (!removed) return { state: parsed, snapshot, changedRows: 0 };
   if (!before)
     throw new Error("cannot read the speaker's state: it sent changes in place of the whole state");
   const merged = lists.map((list) => [list, merge(list, before.state, parsed, removed[list] ?? [])]);
-  return { state: { ...parsed, ...Object.fromEntries(merged) }, snapshot };
+  const changedRows = lists.reduce((sum, list) => sum + rowsOf(list, parsed).length, 0);
+  return { state: { ...parsed, ...Object.fromEntries(merged) }, snapshot, changedRows };
 }
 
 function merge<Name extends List>(

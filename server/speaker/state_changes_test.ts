@@ -84,6 +84,7 @@ test("the whole state of an older speaker replaces what the reader has", () => {
   expect(receiveState(stateOf([2]), stateOf([2]), before)).toEqual({
     state: stateOf([2]),
     snapshot: undefined,
+    changedRows: 0,
   });
 });
 
