@@ -54,11 +54,11 @@ export class ControllerMetrics extends ComponentMetrics {
 
   /** Measures the duration of one call to the book. */
   timed<T>(work: () => T): T {
-    const end = this.#reconcile.startTimer();
+    const startedAt = performance.now();
     try {
       return work();
     } finally {
-      end();
+      this.#reconcile.observe((performance.now() - startedAt) / 1_000);
     }
   }
 

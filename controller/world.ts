@@ -73,15 +73,17 @@ export class World {
   /** A Service, its addresses or its endpoints changed. Returns every Service whose election may change. */
   serviceChanged(service: string): Set<string> {
     // The addresses that it releases now belong to another group, or to none.
-    for (const address of this.#groups.groupOf(service)?.addresses ?? []) this.#elections.delete(address);
+    this.#forgetElections(service);
     if (this.#spread && this.#spread.size > 0) this.#elections.clear();
     this.#spread = undefined;
     const touched = this.#groups.set(service, this.#parts.book.announced(service)?.addresses ?? []);
-    touched.add(service);
-    for (const neighbour of touched) {
-      for (const address of this.#groups.groupOf(neighbour)?.addresses ?? []) this.#elections.delete(address);
-    }
+    for (const neighbour of touched) this.#forgetElections(neighbour);
     return touched;
+  }
+
+  #forgetElections(service: string): void {
+    if (this.#elections.size === 0) return;
+    for (const address of this.#groups.groupOf(service)?.addresses ?? []) this.#elections.delete(address);
   }
 
   groupOf(service: string): AddressGroup | undefined {

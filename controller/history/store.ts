@@ -99,11 +99,9 @@ export class HistoryStore {
          ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body`,
       )
       .run(key, row.at, row.kind, body);
-    this.#database
-      .query(
-        "INSERT OR IGNORE INTO subject (entry, name) SELECT entry.id, value FROM entry, json_each(?) WHERE entry.key = ?",
-      )
-      .run(JSON.stringify(row.subjects.slice(0, subjectsMax).map(subjectText)), key);
+    const { id } = this.#database.query("SELECT id FROM entry WHERE key = ?").get(key) as { id: number };
+    const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");
+    for (const subject of row.subjects.slice(0, subjectsMax)) insert.run(id, subjectText(subject));
   }
 
   query(query: HistoryQuery): HistoryPage {
