@@ -120,17 +120,12 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   #announced({ layer2, bgp }: AnnouncementRecord): void {
     const node = this.#node;
-    this.live(
-      "metallb_speaker_announced",
-      "1 for each address this node announces",
-      ["ip", "node", "protocol", "service"],
-      (gauge) => {
-        for (const { address, protocol, services, state } of [...layer2.list(), ...bgp.list()]) {
-          if (state !== "announced") continue;
-          const ip = address.replace(/\/(32|128)$/, "");
-          for (const service of services) gauge.set({ ip, node, protocol, service }, 1);
-        }
-      },
+    this.listed("gauge", "metallb_speaker_announced", "1 for each address this node announces", () =>
+      [...layer2.list(), ...bgp.list()].flatMap(({ address, protocol, services, state }) => {
+        if (state !== "announced") return [];
+        const ip = address.replace(address.includes(":") ? /\/128$/ : /\/32$/, "");
+        return services.map((service) => ({ labels: { ip, node, protocol, service }, value: 1 }));
+      }),
     );
   }
 
@@ -143,9 +138,12 @@ export class SpeakerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, help, field] of families) {
       for (const spelling of [`metallb_layer2_${name}`, `metallb_layer2_${name}_total`]) {
-        this.liveCounter(spelling, help, ["ip", "node"], (counter) => {
-          for (const each of record.counters()) counter.inc({ ip: each.address, node }, each[field]);
-        });
+        this.listed("counter", spelling, help, () =>
+          Array.from(record.counters(), (each) => ({
+            labels: { ip: each.address, node },
+            value: each[field],
+          })),
+        );
       }
     }
   }

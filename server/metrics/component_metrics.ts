@@ -7,6 +7,11 @@ import Registry from "prom-client/lib/registry.js";
 import { watchEventLoop } from "./event_loop.ts";
 import { processGauges } from "./process_metrics.ts";
 
+interface Sample {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
 /**
  * The metrics that controller and speaker share, and helpers for their own. Most series are read from the live state at
  * each scrape, so a series disappears together with its object.
@@ -109,6 +114,15 @@ export class ComponentMetrics {
       fill(counter);
     };
     const counter: Counter = new Counter({ name, help, labelNames, registers: [this.registry], collect });
+  }
+
+  /**
+   * A metric with a series for each address. `read` must list each series once: unlike prom-client's own classes, this
+   * neither indexes them nor keeps them until the next scrape.
+   */
+  protected listed(type: "gauge" | "counter", name: string, help: string, read: () => Sample[]): void {
+    const get = () => ({ type, name, help, values: read() });
+    this.registry.registerMetric({ type, name, help, get } as unknown as Gauge);
   }
 
   #process(version: string): void {

@@ -13,20 +13,21 @@ type Metric = Awaited<ReturnType<Registry["getMetricsAsJSON"]>>[number];
 type Sample = Metric["values"][number] & { metricName?: string };
 
 export async function renderOpenMetrics(registry: Registry): Promise<string> {
-  const metrics = await registry.getMetricsAsJSON();
+  const metrics = registry.getMetricsAsArray() as unknown as { name: string; get(): Promise<Metric> }[];
   const names = new Set(metrics.map((metric) => metric.name));
-  const lines: string[] = [];
-  for (const metric of metrics) appendFamily(lines, metric, names);
-  lines.push("# EOF", "");
-  return lines.join("\n");
+  const families: string[] = [];
+  // One after the other, so that the samples of only one are in memory.
+  for (const metric of metrics) families.push(familyText(await metric.get(), names));
+  return [...families, "# EOF", ""].join("\n");
 }
 
-function appendFamily(lines: string[], metric: Metric, names: ReadonlySet<string>): void {
+function familyText(metric: Metric, names: ReadonlySet<string>): string {
   const { family, type } = familyOf(metric, names);
-  lines.push(`# TYPE ${family} ${type}`, `# HELP ${family} ${escapeText(metric.help)}`);
+  const lines = [`# TYPE ${family} ${type}`, `# HELP ${family} ${escapeText(metric.help)}`];
   for (const sample of metric.values as Sample[]) {
     lines.push(`${sample.metricName ?? metric.name}${labelSet(sample.labels)} ${valueText(sample.value)}`);
   }
+  return lines.join("\n");
 }
 
 function familyOf(metric: Metric, names: ReadonlySet<string>): { family: string; type: string } {
@@ -39,8 +40,9 @@ function familyOf(metric: Metric, names: ReadonlySet<string>): { family: string;
 }
 
 function labelSet(labels: Sample["labels"]): string {
-  const parts = Object.entries(labels).map(([name, value]) => `${name}="${escapeText(String(value))}"`);
-  return parts.length === 0 ? "" : `{${parts.join(",")}}`;
+  let text = "";
+  for (const name in labels) text += `${text ? "," : "{"}${name}="${escapeText(String(labels[name]))}"`;
+  return text && `${text}}`;
 }
 
 function valueText(value: number): string {
@@ -49,6 +51,9 @@ function valueText(value: number): string {
   return String(value);
 }
 
+const escaped = /[\\\n"]/;
+
 function escapeText(text: string): string {
+  if (!escaped.test(text)) return text;
   return text.replace(/\\/g, "\\\\").replace(/\n/g, "\\n").replace(/"/g, '\\"');
 }
