@@ -60,6 +60,7 @@ interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
   dueAt: number;
   burstEndsAt: number;
+  refreshes: number;
 }
 
 /**
@@ -90,6 +91,7 @@ export class GratuitousSchedule<Address> {
       address,
       dueAt: now,
       burstEndsAt,
+      refreshes: 0,
       queue: undefined,
       previous: undefined,
       next: undefined,
@@ -103,6 +105,11 @@ export class GratuitousSchedule<Address> {
   isInBurst(address: Address): boolean {
     const queue = this.#entries.get(address)?.queue;
     return queue === this.#fresh || queue === this.#burst;
+  }
+
+  /** How often the address was due since its burst ended. */
+  refreshesOf(address: Address): number {
+    return this.#entries.get(address)?.refreshes ?? 0;
   }
 
   stop(address: Address): void {
@@ -139,6 +146,7 @@ export class GratuitousSchedule<Address> {
 
   #again(entry: Entry<Address>, now: number): void {
     const { burstIntervalMs, refreshIntervalMs } = this.#timing;
+    if (entry.queue === this.#refresh) entry.refreshes++;
     // Time that it waited for other addresses does not shorten its burst.
     if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;

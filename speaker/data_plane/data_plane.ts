@@ -30,8 +30,8 @@ export class DataPlane {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     port1.addEventListener("message", (event) => {
-      const report: Report = (event as MessageEvent).data;
-      for (const listener of this.#listeners) listener(report);
+      const reports: readonly Report[] = (event as MessageEvent).data;
+      for (const report of reports) for (const listener of this.#listeners) listener(report);
     });
     port1.start();
     const port = port2 as unknown as WorkerData["port"];

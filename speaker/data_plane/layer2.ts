@@ -212,7 +212,8 @@ export class Layer2 implements Timed {
   /** Looks for a request after each address: that costs a fraction of sending its frames. */
   #announceDue(port: Port, now: number): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
-      if (this.#frames.announce(port, entry, now)) this.#handover.announced(entry, now);
+      const refreshes = port.schedule.refreshesOf(entry);
+      if (this.#frames.announce(port, entry, now, refreshes)) this.#handover.announced(entry, now);
       this.#serve(port, 1, now);
       if (!this.#ports.has(port)) return;
     }

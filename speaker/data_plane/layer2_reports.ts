@@ -6,6 +6,9 @@ import type { AddressCounters, Report } from "./protocol.ts";
 
 /** For each address. */
 const countersIntervalMs = 500;
+/** Nobody waits for the count of gratuitous frames, so with thousands of addresses one report covers a whole burst. */
+const gratuitousIntervalPerAddressMs = 4;
+const gratuitousIntervalMaxMs = 10_000;
 /** Counters are sent in pieces, so that requests are answered in between. */
 const countersAtOnce = 64;
 const pieceIntervalMs = 2;
@@ -28,6 +31,7 @@ export class Layer2Reports {
   /** Where each address was announced. */
   readonly #announcedOn = new Map<Owned, readonly Place[]>();
   readonly #counted = new Set<Owned>();
+  #hasRequests = false;
   #round: Owned[] = [];
   #roundAt = -Infinity;
   #pieceAt = -Infinity;
@@ -38,15 +42,16 @@ export class Layer2Reports {
   }
 
   /** A counter of the address changed. */
-  counted(entry: Owned): void {
+  counted(entry: Owned, frames: "requests" | "gratuitous" = "requests"): void {
     this.#counted.add(entry);
+    this.#hasRequests ||= frames === "requests";
   }
 
   /** Reports each interface and MAC once, with all interfaces so far. Returns true for the first one. */
   announced(entry: Owned, port: { index: number; name: string; macText: Mac }): boolean {
     const before = this.#announcedOn.get(entry) ?? [];
+    for (const { index, mac } of before) if (index === port.index && mac === port.macText) return false;
     const at = before.findIndex(({ index }) => index === port.index);
-    if (at !== -1 && before[at]?.mac === port.macText) return false;
     const place = { index: port.index, name: port.name, mac: port.macText };
     const places = at === -1 ? [...before, place] : before.with(at, place);
     this.#announcedOn.set(entry, places);
@@ -118,7 +123,9 @@ export class Layer2Reports {
 
   nextDeadline(): number {
     if (this.#round.length > 0) return this.#pieceAt;
-    return this.#counted.size > 0 ? this.#roundAt + countersIntervalMs : Infinity;
+    if (this.#counted.size === 0) return Infinity;
+    const waitMs = this.#hasRequests ? 0 : this.#announcedOn.size * gratuitousIntervalPerAddressMs;
+    return this.#roundAt + Math.max(countersIntervalMs, Math.min(gratuitousIntervalMaxMs, waitMs));
   }
 
   expire(owned: OwnedTable, now: number): void {
@@ -126,6 +133,7 @@ export class Layer2Reports {
     if (this.#round.length === 0) {
       this.#round = [...this.#counted];
       this.#counted.clear();
+      this.#hasRequests = false;
       this.#roundAt = now;
     }
     // An address that was given up has no counters, and one that was taken again has new ones.

@@ -32,6 +32,7 @@ export class OwnChanges {
 
 /** `isProbed` counts for new addresses only. */
 function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean {
+  if (before === after) return true;
   return (
     before?.address === after.address &&
     before.yieldingTo === after.yieldingTo &&

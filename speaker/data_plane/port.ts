@@ -14,6 +14,7 @@ import type { PortLink, PortProtocol, ServingLink } from "./port_protocol.ts";
 /** Up to this many addresses, the filter is rebuilt after each change. */
 const promptFilterMax = 256;
 const filterDelayMs = 500;
+const filterDelayMaxMs = 5_000;
 
 /** One protocol on one usable interface: its packet socket, its addresses, and the schedule of its announcements. */
 export class Port implements Source, PortLink {
@@ -33,6 +34,9 @@ export class Port implements Source, PortLink {
   #isFilterShort = false;
   #isOpenToAll = false;
   #filterAt = Infinity;
+  #filterLatestAt = Infinity;
+  /** Since the last call of {@link refilter}. */
+  #hasChanged = false;
 
   /** Opens the socket; it receives nothing before {@link refilter}. Throws a SystemError. */
   constructor(
@@ -91,7 +95,7 @@ export class Port implements Source, PortLink {
   include(entry: Owned): void {
     if (entry.family !== this.protocol.family) return;
     this.#isFilterShort ||= this.carries(entry);
-    this.#isFilterStale = true;
+    this.#isFilterStale = this.#hasChanged = true;
     const group = this.protocol.group(entry);
     if (group) this.groups.add(group);
   }
@@ -99,7 +103,7 @@ export class Port implements Source, PortLink {
   /** The filter is not rebuilt: extra requests only cost time. */
   exclude(entry: Owned): void {
     if (entry.family !== this.protocol.family) return;
-    this.#isFilterStale = true;
+    this.#isFilterStale = this.#hasChanged = true;
     this.schedule.stop(entry);
     const group = this.protocol.group(entry);
     if (group) this.groups.drop(group);
@@ -112,7 +116,9 @@ export class Port implements Source, PortLink {
   refilter(owned: OwnedTable, now: number): void {
     if (!this.#isFilterStale) return;
     if (owned.size > promptFilterMax && now < this.#filterAt) {
-      if (this.#filterAt === Infinity) this.#filterAt = now + filterDelayMs;
+      if (this.#filterAt === Infinity) this.#filterLatestAt = now + filterDelayMaxMs;
+      if (this.#hasChanged) this.#filterAt = Math.min(now + filterDelayMs, this.#filterLatestAt);
+      this.#hasChanged = false;
       if (this.#isFilterShort && !this.#isOpenToAll) this.#attach(this.protocol.filter(this.index, "all"));
       this.#isOpenToAll ||= this.#isFilterShort;
       return;

@@ -150,7 +150,7 @@ export type Report =
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: number }
-  /** Counters that changed, each at most twice a second. */
+  /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
   /** Sessions: a new state at once, new counters at most twice a second. */
   | { type: "bfd"; sessions: BfdSessionReport[] }

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { OwnedTable } from "#core/l2/mod.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
+import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
 import type { Report } from "./protocol.ts";
 
@@ -78,4 +79,26 @@ test("Layer2Reports reports eight hosts a second for an address, however many MA
   expect(reported).toHaveLength(8);
   reports.conflict(entry, "02:00:00:00:02:00", eth0, "probe", 1_010);
   expect(reported).toHaveLength(9);
+});
+
+test("with thousands of addresses the count of gratuitous frames waits, but that of requests does not", () => {
+  const { owned, entry, reports } = setUp();
+  reports.counted(entry);
+  reports.expire(owned, 0);
+  reports.counted(entry, "gratuitous");
+  expect(reports.nextDeadline()).toBe(500);
+  for (let count = 0; count < 3_000; count++) reports.announced({ ...entry }, eth0);
+  expect(reports.nextDeadline()).toBe(10_000);
+  reports.counted(entry);
+  expect(reports.nextDeadline()).toBe(500);
+});
+
+test("the announcements of one turn are one message, and no other report waits or overtakes them", () => {
+  const messages: string[] = [];
+  const outbox = new Outbox((reports) => messages.push(reports.map(({ type }) => type).join()));
+  const announced: Report = { type: "announced", address: "192.0.2.1", interfaces: [], at: 0 };
+  for (const report of [announced, { type: "ready" } as const, announced, announced]) outbox.add(report);
+  expect([messages, outbox.nextDeadline()]).toEqual([["announced,ready"], -Infinity]);
+  outbox.expire();
+  expect([messages[1], outbox.nextDeadline()]).toEqual(["announced,announced", Infinity]);
 });

@@ -2,6 +2,7 @@
  * Entry point of the data-plane worker, also in the compiled binary. It connects the parts to one loop, which blocks
  * this thread until the main thread stops it.
  */
+
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
@@ -13,6 +14,7 @@ import { GarbageTimer } from "./garbage.ts";
 import { InterfaceWatch } from "./interface_watch.ts";
 import { Layer2 } from "./layer2.ts";
 import { Loop } from "./loop.ts";
+import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
 import type { Report, WireCommand, WorkerData } from "./protocol.ts";
 import { RingDriver } from "./ring/mod.ts";
@@ -20,7 +22,8 @@ import { SelfCheck } from "./self_check.ts";
 
 const { options, port, bell: bellFd }: WorkerData = workerData;
 const clock = systemClock;
-const report = (each: Report) => port.postMessage(each);
+const outbox = new Outbox((reports) => port.postMessage(reports));
+const report = (each: Report) => outbox.add(each);
 const problems = new Problems(report);
 const bell = new EventFd(bellFd);
 const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0, 6) || 1;
@@ -81,7 +84,7 @@ const ending = new Ending(
   () => loop.stop(),
 );
 const garbage = new GarbageTimer(clock.steady());
-const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, garbage, ending], (now) => {
+const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, garbage, outbox, ending], (now) => {
   if (ring.isOverdue(now)) layer2.probeAgain(now);
 });
 

@@ -121,9 +121,10 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     node.own(vip);
     await node.until("announced");
     // Five rounds of two frames are the burst; later ones are the refresh.
-    await eventually("the refresh arrives", () => seen.gratuitous(vip).length >= 16, 20_000);
-    const rounds = seen.gratuitous(vip).filter(({ operation }) => operation === "request");
-    for (const [index, { at }] of rounds.slice(5).entries())
+    await eventually("the refresh arrives", () => seen.gratuitous(vip).length >= 13, 20_000);
+    const refreshes = seen.gratuitous(vip).slice(10, 13);
+    expect(refreshes.map(({ operation }) => operation)).toEqual(["request", "reply", "request"]);
+    for (const [index, { at }] of refreshes.entries())
       expect(at - ownedAt).toBeGreaterThanOrEqual(4 * 1_100 + (index + 1) * 500 - 20);
   }, 60_000);
 

@@ -1,0 +1,23 @@
+import type { Timed } from "./loop.ts";
+import type { Report } from "./protocol.ts";
+
+/** Sends reports to the main thread, in order. The announcements of one turn share a message, and so a wake-up. */
+export class Outbox implements Timed {
+  #waiting: Report[] = [];
+
+  constructor(private readonly send: (reports: readonly Report[]) => void) {}
+
+  add(report: Report): void {
+    this.#waiting.push(report);
+    if (report.type !== "announced") this.expire();
+  }
+
+  nextDeadline(): number {
+    return this.#waiting.length > 0 ? -Infinity : Infinity;
+  }
+
+  expire(): void {
+    this.send(this.#waiting);
+    this.#waiting = [];
+  }
+}
