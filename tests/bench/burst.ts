@@ -43,6 +43,8 @@ try {
     ["", "seconds", "CPU ms each", "the API's CPU ms each"],
     rows,
   );
+  const [bare = 0, ours = 0] = rows.map(([, seconds]) => Number(seconds));
+  console.log(`  The addresses took ${(ours / bare).toFixed(2)} times as long as with the bare client.`);
   const peak = Math.round(usageOf(controller.pid).peakMiB);
   console.log(
     `  The controller wrote ${changes.services} statuses and ${changes.events} events; peak RSS ${peak} MiB.`,

@@ -7,8 +7,8 @@ import { printCreation, printRequests, printRest } from "./cost/report.ts";
 const options = readOptions({ services: 10_000, rate: 1_000, settle: 30, seconds: 60 });
 const { services } = options;
 
-console.log("\nThe reference: Bun processes that only watch and send the same requests");
-await measure((installation) => installation.startReference(), 10, 10);
+console.log("\nThe reference: Bun processes that only watch and send the same requests and frames");
+await measure((installation) => installation.startReference(), 10, 60);
 console.log("\nOurs");
 await measure((installation) => installation.start(options.program), options.settle, options.seconds);
 

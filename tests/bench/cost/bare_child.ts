@@ -1,6 +1,6 @@
 /**
  * The least that a part on Bun has to do: it answers probes, reads its watches, and writes what MetalLB's users expect
- * for a new Service. It validates nothing, elects nobody, logs nothing and sends no frames.
+ * for a new Service. It validates nothing, elects nobody, logs nothing and has no heartbeats.
  */
 import type { KubeObject } from "#k8s/mod.ts";
 
@@ -21,6 +21,11 @@ const statuses = `apis/metallb.io/v1beta1/namespaces/${namespace}/servicel2statu
 /** As many writes at a time, and as long a pause between reads, as ours have when they are busy. */
 const writers = Array.from({ length: 8 }, () => Promise.resolve());
 const readPauseMs = 50;
+
+const frames = nodes.includes(station) ? new Worker(new URL("./bare_worker.ts", import.meta.url)) : undefined;
+frames?.addEventListener("error", ({ message }) => {
+  throw new Error(message);
+});
 
 Bun.serve({ unix, fetch: () => new Response("ok") });
 await Promise.all([
@@ -54,14 +59,19 @@ function serviceChanged({ metadata: { name, uid = "" }, status }: KubeObject): v
   if (Number.isNaN(index)) return;
   const hasAddress = (status as { loadBalancer?: { ingress?: unknown } }).loadBalancer?.ingress !== undefined;
   if (station !== (hasAddress ? nodes[index % nodes.length] : "controller")) return;
+  frames?.postMessage(addressOf(index));
   const writer = writers.shift() ?? Promise.resolve();
   writers.push(writer.then(() => (hasAddress ? announce(name, uid) : allocate(name, uid, index))));
+}
+
+function addressOf(index: number): string {
+  return `10.99.${128 + (index >> 8)}.${index & 255}`;
 }
 
 async function allocate(name: string, uid: string, index: number): Promise<void> {
   await write("PATCH", `api/v1/namespaces/default/services/${name}/status`, {
     metadata: { annotations: { "metallb.io/ip-allocated-from-pool": "bench" } },
-    status: { loadBalancer: { ingress: [{ ip: `10.99.${128 + (index >> 8)}.${index & 255}` }] } },
+    status: { loadBalancer: { ingress: [{ ip: addressOf(index) }] } },
   });
   await writeEvent(name, uid, "IPAllocated");
 }
