@@ -9,7 +9,6 @@ type Simple =
   | v.PicklistSchema<v.PicklistOptions, undefined>
   | v.NullishSchema<Part, undefined>
   | v.ArraySchema<Part, undefined>
-  | v.RecordSchema<v.StringSchema<undefined>, Part, undefined>
   | v.ObjectSchema<Record<string, Part>, undefined>;
 
 /** Like `v.is` for parsed JSON, but without a copy of the value and a result object for each field. */
@@ -32,21 +31,11 @@ export function conformsTo(schema: Part): Check {
       const isItem = conformsTo(simple.item);
       return (value) => Array.isArray(value) && value.every(isItem);
     }
-    case "record":
-      return recordOf(conformsTo(simple.key), conformsTo(simple.value));
     case "object":
       return objectOf(simple.entries);
     default:
       return (value) => v.is(schema, value);
   }
-}
-
-function recordOf(isKey: Check, isValue: Check): Check {
-  return (value) => {
-    if (!isObject(value)) return false;
-    for (const key in value) if (!isKey(key) || !isValue(value[key])) return false;
-    return true;
-  };
 }
 
 function objectOf(entries: Record<string, Part>): Check {

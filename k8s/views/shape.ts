@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { isTextMap } from "#core/schema/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { conformsTo } from "./conforms.ts";
 
@@ -34,8 +35,15 @@ export function shapeReader<Schema extends v.GenericSchema>(
 export const none: readonly never[] = [];
 export const nothing: Readonly<Record<string, string>> = {};
 
+const validTextMap = v.custom<Record<string, string>>(() => true);
+/** Finds the key for the error. */
+const invalidTextMap = v.record(v.string(), v.string());
+
 /** Optional fields of Kubernetes JSON are absent or null; both mean the default. */
-export const textMap = v.nullish(v.record(v.string(), v.string()), {});
+export const textMap = v.nullish(
+  v.lazy((value) => (isTextMap(value) ? validTextMap : invalidTextMap)),
+  {},
+);
 export const texts = v.nullish(v.array(v.string()), []);
 export const text = v.nullish(v.string());
 export const flag = v.nullish(v.boolean());

@@ -6,6 +6,7 @@ import {
   announcedSliceView,
   configObject,
   endpointSliceView,
+  namespaceView,
   nodeView,
   podView,
   secretFacts,
@@ -337,4 +338,12 @@ describe("what a speaker keeps", () => {
       ["node3", true],
     ]);
   });
+});
+
+test("labels named prototype and constructor are kept, so selectors find them", () => {
+  const labels = { prototype: "true", constructor: "acme" };
+  for (const view of [serviceView, nodeView, namespaceView])
+    expect(Object.entries(view({ metadata: { ...metadata, labels }, spec: {} }).labels)).toEqual(
+      Object.entries(labels),
+    );
 });

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { isTextMap } from "#core/schema/mod.ts";
 import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 
 /** Kinds that only the sandbox's controllers read and write, in addition to `resources` of `#k8s/mod.ts`. */
@@ -45,7 +46,10 @@ export interface ObjectView {
 const text = v.nullish(v.string(), "");
 const count = (fallback: number) => v.nullish(v.pipe(v.number(), v.integer()), fallback);
 const flag = v.nullish(v.boolean(), false);
-export const stringMap = v.nullish(v.record(v.string(), v.string()), {});
+export const stringMap = v.nullish(
+  v.custom<Record<string, string>>(isTextMap, "must be a map of strings"),
+  {},
+);
 export const list = <T extends v.GenericSchema>(item: T) => v.nullish(v.array(item), []);
 export const scalars = { text, count, flag };
 

@@ -2,7 +2,15 @@ import * as v from "valibot";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { nameSuffix } from "./deployment.ts";
-import { controlledBy, type ObjectView, objectView, read, replicaSets, scalars } from "./objects.ts";
+import {
+  controlledBy,
+  type ObjectView,
+  objectView,
+  read,
+  replicaSets,
+  scalars,
+  stringMap,
+} from "./objects.ts";
 import { countPods, isActive, type PodView } from "./pod.ts";
 
 /**
@@ -94,8 +102,8 @@ export interface PodTemplate {
 const template = v.looseObject({
   metadata: v.nullish(
     v.looseObject({
-      labels: v.nullish(v.record(v.string(), v.string()), {}),
-      annotations: v.nullish(v.record(v.string(), v.string()), {}),
+      labels: stringMap,
+      annotations: stringMap,
     }),
     {},
   ),

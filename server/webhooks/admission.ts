@@ -1,11 +1,12 @@
 import * as v from "valibot";
 import { convertObject } from "#core/config/conversion/mod.ts";
 import { type ConfigIssue, isConflict, type Resource } from "#core/config/mod.ts";
+import { isTextMap } from "#core/schema/mod.ts";
 import type { AdmissionPort, AdmissionRequest } from "../ports.ts";
 import { MalformedReview, readReview } from "./review.ts";
 
 const text = v.nullish(v.string(), "");
-const labels = v.nullish(v.record(v.string(), v.string()), {});
+const labels = v.nullish(v.custom<Record<string, string>>(isTextMap, "must be a map of strings"), {});
 
 const object = v.looseObject({
   apiVersion: v.string(),
