@@ -13,6 +13,7 @@ import { annotation } from "./request.ts";
 import { sameDecision } from "./same_decision.ts";
 import { sameRequest } from "./same_request.ts";
 import { serviceKey } from "./service_key.ts";
+import { lacksRequiredFamily } from "./settle.ts";
 import type { Decision, ServiceBookOptions, ServiceEvent, ServiceView } from "./types.ts";
 import { compareWaiters, Line, type Waiter, type WaitingGroup, WaitingList } from "./waiting.ts";
 
@@ -255,9 +256,9 @@ export class ServiceBook {
     const openings: Opening[] = [];
     const settled = this.#inOrder(services).map((key) => {
       const each = begin(this.#view(key), this.allocator, this.#context(key));
-      return { each, waiter: this.#waiter(key, each.kept.length > 0) };
+      return { each, isAtRisk: lacksRequiredFamily(each), waiter: this.#waiter(key, each.kept.length > 0) };
     });
-    settled.sort((a, b) => compareWaiters(a.waiter, b.waiter));
+    settled.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || compareWaiters(a.waiter, b.waiter));
     for (const { each } of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
     this.#serve(openings, changes);
   }

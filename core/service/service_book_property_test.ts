@@ -195,6 +195,8 @@ function checkUnmoved(
     // It keeps another address only until a pool has the requested one.
     const asked = annotation(object, "loadBalancerIPs");
     if (asked !== "" && had.length > 0 && !had.includes(asked)) continue;
+    // While its request cannot be met, it may have only one of two required addresses. Later it needs both.
+    if (object.ipFamilyPolicy === "RequireDualStack" && had.length === 1) continue;
     const stays = had.every((text) =>
       world.pools.some(
         (each) =>
@@ -294,4 +296,19 @@ test("free addresses serve the oldest pending first, whatever freed them", () =>
       },
     ),
   );
+});
+
+test("a Service that needs its second address to keep the first gets it before those that wait", () => {
+  const both = [pool("b", ["10.0.0.1/32", "2001:db8::1/128"])];
+  const book = running(both);
+  const annotations = { "metallb.io/address-pool": "b" };
+  settleWrites(
+    book,
+    book.upsert(view("web", { ...dualStack, ipFamilyPolicy: "RequireDualStack", annotations })),
+  );
+  settleWrites(book, book.upsert(view("new", { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] })));
+  settleWrites(book, book.setPools([pool("a", ["10.0.0.1/32"])]));
+  expect(book.decision("default/web")?.addresses).toEqual(["10.0.0.1"]);
+  settleWrites(book, book.setPools(both));
+  expect(book.decision("default/web")?.addresses).toEqual(["10.0.0.1", "2001:db8::1"]);
 });
