@@ -5,7 +5,7 @@ import { AllocationFailures, isFailure } from "./allocation_failures.ts";
 import type { StatusWriter } from "./status_writer.ts";
 
 /** Writes decisions to the cluster. */
-type Writer = Pick<StatusWriter, "enqueue" | "forget">;
+type Writer = Pick<StatusWriter, "enqueue" | "forget"> & Partial<Pick<StatusWriter, "isBehind">>;
 
 interface Parts {
   caches: Pick<ControllerCaches, "services" | "namespaces">;
@@ -29,6 +29,10 @@ interface Parts {
 /** Pools that were missing at startup have this long to be restored, counted from when the first one is back. */
 const restoreMs = 60_000;
 
+/** Of more decisions than this at once, the writes start first, and events, log and console follow in steps. */
+const promptReportsMax = 256;
+const reportsPerStep = 32;
+
 /** The longest delay of setTimeout, 2^31 - 1 ms. For a later deadline the timer is set again. */
 const timerMsMax = 2_147_483_647;
 
@@ -47,6 +51,8 @@ export class Allocation {
   /** The one timer, for the book's next deadline. */
   #timer: { at: number; cancel: () => void } | undefined;
   #wasHolding = false;
+  /** By Service, in the order of their writes. */
+  readonly #unreported = new Map<string, Decision>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -76,6 +82,7 @@ export class Allocation {
       removed: (before) => {
         const key = serviceKey(before);
         this.#writer?.forget(key);
+        this.#unreported.delete(key);
         this.#failures.removed(key);
         this.#run(() => this.book.remove(key));
         if (this.#isComplete) parts.touched(key);
@@ -107,15 +114,28 @@ export class Allocation {
     this.#isComplete = true;
     this.#writer = undefined;
     this.#failures.clear();
+    this.#unreported.clear();
     this.#run(() => this.book.follow());
     for (const view of this.#parts.caches.services.values()) this.#parts.touched(serviceKey(view));
+  }
+
+  /** For the writer. The history would take an address that is written before it is reported for an old one. */
+  decisionToWrite(service: string): Decision | undefined {
+    this.#catchUp(service);
+    return this.book.decision(service);
+  }
+
+  #catchUp(service: string): void {
+    const decision = this.#unreported.get(service);
+    if (decision) this.#report(decision);
   }
 
   #run(work: () => Decision[]): void {
     const { timed, clock } = this.#parts;
     const decisions = timed(() => [...this.book.tick(clock.steady()), ...work()]);
     // Before `start()` the book only registers. Its decisions for every Service follow there.
-    if (this.#writer) for (const decision of decisions) this.#carryOut(decision);
+    if (this.#writer)
+      for (const decision of decisions) this.#carryOut(decision, decisions.length > promptReportsMax);
     this.#arm();
     this.#reportHolding();
   }
@@ -154,10 +174,29 @@ export class Allocation {
     );
   }
 
-  #carryOut(decision: Decision): void {
-    for (const event of decision.events) if (!isFailure(event)) this.#record(decision.service, event);
+  #carryOut(decision: Decision, isOneOfMany: boolean): void {
+    const { service, needsWrite } = decision;
+    this.#catchUp(service);
     this.#failures.decided(decision);
-    if (decision.needsWrite) this.#writer?.enqueue(decision.service);
+    if (needsWrite && isOneOfMany && this.#writer?.isBehind) {
+      if (this.#unreported.size === 0) this.#reportLater();
+      this.#unreported.set(service, decision);
+    } else this.#report(decision);
+    if (needsWrite) this.#writer?.enqueue(service);
+  }
+
+  #reportLater(): void {
+    const { clock, signal } = this.#parts;
+    clock.after(0, () => {
+      if (signal.aborted) return;
+      for (const decision of this.#unreported.values().take(reportsPerStep)) this.#report(decision);
+      if (this.#unreported.size > 0) this.#reportLater();
+    });
+  }
+
+  #report(decision: Decision): void {
+    this.#unreported.delete(decision.service);
+    for (const event of decision.events) if (!isFailure(event)) this.#record(decision.service, event);
     this.#parts.decided(decision);
   }
 

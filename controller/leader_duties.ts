@@ -84,7 +84,7 @@ export class LeaderDuties {
     const statusWriter = new StatusWriter({
       ...{ client, log, clock, signal },
       services: caches.services,
-      decision: (service) => allocation.book.decision(service),
+      decision: (service) => allocation.decisionToWrite(service),
       failed: () => metrics.updateErrors.inc(),
     });
     this.#statusWriter = statusWriter;

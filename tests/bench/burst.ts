@@ -38,14 +38,20 @@ try {
   });
   await measure("and then writes their events", controller.pid, () => quiet(controller.pid));
   const changes = (await cluster.send({ do: "changes" })) as Record<string, number>;
+  const peak = Math.round(usageOf(controller.pid).peakMiB);
+  await controller.stop();
+  // The machine's speed drifts, and the API server holds more objects by now.
+  await writeStatuses(client, false);
+  await measure("the bare client again", process.pid, () => writeStatuses(client, true));
   table(
     `${services.toLocaleString("en")} Services, ${writersMax} writes at a time`,
     ["", "seconds", "CPU ms each", "the API's CPU ms each"],
     rows,
   );
-  const [bare = 0, ours = 0] = rows.map(([, seconds]) => Number(seconds));
-  console.log(`  The addresses took ${(ours / bare).toFixed(2)} times as long as with the bare client.`);
-  const peak = Math.round(usageOf(controller.pid).peakMiB);
+  const [before = 0, ours = 0, , after = 0] = rows.map(([, seconds]) => Number(seconds));
+  console.log(
+    `  The addresses took ${((2 * ours) / (before + after)).toFixed(2)} times as long as with the bare client.`,
+  );
   console.log(
     `  The controller wrote ${changes.services} statuses and ${changes.events} events; peak RSS ${peak} MiB.`,
   );

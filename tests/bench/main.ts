@@ -58,7 +58,7 @@ const benches: readonly Bench[] = [
     limitSeconds: 90,
   },
   { name: "console", description: "what each page costs with 10,000 Services", limitSeconds: 200 },
-  { name: "burst", description: "10,000 Services that wait are given their addresses", limitSeconds: 90 },
+  { name: "burst", description: "10,000 Services that wait are given their addresses", limitSeconds: 150 },
   {
     name: "ring",
     description: "the ring of watchers, simulated: a death, its price, and loss",

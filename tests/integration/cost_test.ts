@@ -6,7 +6,7 @@ import { Accounts } from "../simulation/virtual/accounts.ts";
 import { ownNamespace, VirtualCluster } from "../simulation/virtual/mod.ts";
 
 const cluster = new VirtualCluster();
-const names = Array.from({ length: 100 }, (_, index) => `waiting-${index}`);
+const names = Array.from({ length: 300 }, (_, index) => `waiting-${index}`);
 let requests: string[] = [];
 let consolePort = 0;
 
@@ -65,16 +65,20 @@ test("a change of a pool's status makes no speaker decide", async () => {
   expect(await decisions()).toBe(before);
 });
 
-test("when many Services wait, statuses are written before events, and no event is lost", async () => {
+test("when many Services wait, statuses are written before events, and no event or history entry is lost", async () => {
   for (const name of names) await cluster.serve(name);
   await cluster.pass(10);
   requests = [];
-  await cluster.pool("more", "10.1.0.0/24");
+  await cluster.pool("more", "10.1.0.0/23");
   await cluster.pass(0);
   await cluster.pass(10);
-  expect([count("controller PATCH services/status"), count("controller POST events")]).toEqual([100, 100]);
+  expect([count("controller PATCH services/status"), count("controller POST events")]).toEqual([300, 300]);
   requests.length = requests.lastIndexOf("controller PATCH services/status");
   expect(count("controller POST events")).toBeLessThan(20);
+  const url = `http://127.0.0.1:${consolePort}/api/v1/history?search=pool:more&group=addresses`;
+  expect(await (await fetch(url, { headers: { Authorization: "Bearer admin" } })).json()).toMatchObject({
+    total: 300,
+  });
 });
 
 test("the controller keeps only the events of 32 Services that were looked at, for five minutes", async () => {
