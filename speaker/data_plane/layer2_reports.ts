@@ -10,7 +10,7 @@ const countersIntervalMs = 500;
 const gratuitousIntervalPerAddressMs = 4;
 const gratuitousIntervalMaxMs = 10_000;
 /** Counters are sent in pieces, so that requests are answered in between. */
-const countersAtOnce = 64;
+const countersAtOnce = 32;
 const pieceIntervalMs = 2;
 
 /** Hosts reported for one address in an interval: a single host can send from any number of MACs. */

@@ -1,6 +1,9 @@
 import type { Timed } from "./loop.ts";
 import type { Report } from "./protocol.ts";
 
+/** No request is answered while a message is copied. */
+const reportsMax = 16;
+
 /** Sends reports to the main thread, in order. The announcements of one turn share a message, and so a wake-up. */
 export class Outbox implements Timed {
   #waiting: Report[] = [];
@@ -9,7 +12,7 @@ export class Outbox implements Timed {
 
   add(report: Report): void {
     this.#waiting.push(report);
-    if (report.type !== "announced") this.expire();
+    if (report.type !== "announced" || this.#waiting.length >= reportsMax) this.expire();
   }
 
   nextDeadline(): number {

@@ -2,7 +2,7 @@ import { withoutCommonEnds } from "#core/announcement/mod.ts";
 import type { OwnedAddress, WireCommand } from "./protocol.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
-const pieceMax = 64;
+const pieceMax = 16;
 
 /** Keeps the last set that was sent, and splits the difference to a new one into messages. */
 export class OwnChanges {

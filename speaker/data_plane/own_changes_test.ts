@@ -30,7 +30,7 @@ test("OwnChanges cuts a large change into pieces, of which one is the last", () 
   const changes = new OwnChanges();
   const many = Array.from({ length: 1_000 }, (_, index) => any(`${index}`));
   const pieces = changes.take(many, 7);
-  expect(pieces.map(({ isLast }) => isLast)).toEqual([...Array(15).fill(false), true]);
+  expect(pieces.map(({ isLast }) => isLast)).toEqual([...Array(62).fill(false), true]);
   expect(pieces.every(({ verdicts }) => verdicts === 7)).toBeTrue();
   expect(pieces.flatMap(({ wanted }) => wanted)).toEqual(many);
   const gone = changes.take([], 7);
