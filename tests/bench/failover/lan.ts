@@ -1,6 +1,5 @@
-import { readdirSync } from "node:fs";
 import { run, runTolerant } from "#sandbox/lab/mod.ts";
-import { isAlive } from "../../integration/harness/temporary.ts";
+import { removeLeftoverNamespaces } from "../../integration/harness/leftover_namespaces.ts";
 
 /** Address of the witness; as every node's default gateway it is also the ring's witness. */
 export const gateway = "10.99.0.1";
@@ -29,7 +28,7 @@ export class Lan {
     nodes: readonly string[],
     readonly hasSecond: boolean,
   ) {
-    removeLeftovers();
+    removeLeftoverNamespaces((name) => name.startsWith("fo-"));
     const numbers = new Map([
       ["witness", 1],
       ["api", apiNumber],
@@ -164,14 +163,4 @@ export class Lan {
 
 function batch(namespace: string, lines: readonly string[]): void {
   run(["ip", "-n", namespace, "-batch", "-"], `${lines.join("\n")}\n`);
-}
-
-function removeLeftovers(): void {
-  for (const name of readdirSync("/run/netns")) {
-    const [, pid] = /^mlbt-(\d+)-fo-/.exec(name) ?? [];
-    if (pid === undefined || isAlive(Number(pid))) continue;
-    const pids = runTolerant(["ip", "netns", "pids", name]).stdout.split(/\s+/).filter(Boolean);
-    for (const each of pids) process.kill(Number(each), "SIGKILL");
-    runTolerant(["ip", "netns", "del", name]);
-  }
 }

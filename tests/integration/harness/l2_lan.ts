@@ -1,5 +1,5 @@
-import { readdirSync } from "node:fs";
 import { run, runTolerant } from "#sandbox/lab/mod.ts";
+import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /**
  * A LAN inside namespaces: a bridge, and stations connected by `eth0`, with addresses from 10.77.0.10 and
@@ -10,7 +10,7 @@ export class L2Lan {
   readonly #names: readonly string[];
 
   constructor(names: readonly string[]) {
-    removeLeftovers();
+    removeLeftoverNamespaces((name) => name.startsWith("l2-"));
     this.#names = names;
     run(["ip", "netns", "add", this.namespace("lan")]);
     this.ip("lan", "link", "add", "br0", "type", "bridge");
@@ -113,24 +113,5 @@ export class L2Lan {
 
   remove(): void {
     for (const name of [...this.#names, "lan"]) runTolerant(["ip", "netns", "del", this.namespace(name)]);
-  }
-}
-
-function removeLeftovers(): void {
-  for (const name of readdirSync("/run/netns", { withFileTypes: true }).map((entry) => entry.name)) {
-    const [, pid] = /^mlbt-(\d+)-l2-/.exec(name) ?? [];
-    if (pid === undefined || isAlive(Number(pid))) continue;
-    const pids = runTolerant(["ip", "netns", "pids", name]).stdout.split(/\s+/).filter(Boolean);
-    for (const each of pids) process.kill(Number(each), "SIGKILL");
-    runTolerant(["ip", "netns", "del", name]);
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -1,5 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
-import { isAlive } from "./temporary.ts";
+import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /** Runs a program to its end; throws with its output if it fails. */
 export function run(...command: string[]): string {
@@ -35,7 +34,7 @@ export class NetnsPair {
     readonly speakerAddresses: readonly string[],
     readonly routerAddresses: readonly string[],
   ) {
-    removeLeftovers(topic);
+    removeLeftoverNamespaces((name) => name === `${topic}-s` || name === `${topic}-r`);
     this.speaker = `mlbt-${process.pid}-${topic}-s`;
     this.router = `mlbt-${process.pid}-${topic}-r`;
     for (const namespace of [this.speaker, this.router]) {
@@ -71,17 +70,5 @@ export class NetnsPair {
       const quick = address.includes(":") ? ["nodad"] : [];
       run("ip", "-n", namespace, "addr", "add", address, "dev", "eth0", ...quick);
     }
-  }
-}
-
-/** Removes namespaces of crashed runs of this test, and kills the processes inside them. */
-function removeLeftovers(topic: string): void {
-  if (!existsSync("/run/netns")) return;
-  for (const name of readdirSync("/run/netns")) {
-    const [, pid, owner] = /^mlbt-(\d+)-(.+)-[sr]$/.exec(name) ?? [];
-    if (owner !== topic || pid === undefined || isAlive(Number(pid))) continue;
-    const pids = Bun.spawnSync(["ip", "netns", "pids", name]).stdout.toString().split(/\s+/).filter(Boolean);
-    for (const each of pids) process.kill(Number(each), "SIGKILL");
-    Bun.spawnSync(["ip", "netns", "del", name]);
   }
 }
