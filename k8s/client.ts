@@ -10,7 +10,7 @@ import {
   type PatchType,
   type ResourceType,
 } from "./types.ts";
-import { batched, type WatchEvent, watchEvents } from "./watch_stream.ts";
+import { batched, WatchDecoder, type WatchEvent } from "./watch_stream.ts";
 
 const pageSize = 500;
 const listTimeoutMs = 30_000;
@@ -20,12 +20,13 @@ const watchOpenMs = 30_000;
 /**
  * The server ends each watch after the time that the client requested. If a watch lasts this much longer, the
  * connection is lost. Silence alone proves nothing: there are no bookmarks for events, nor for kinds without a change
- * since the server started. TCP keepalive, which Bun's `fetch` enables, detects a dead link (after 60 s, ten probes a
- * second apart).
+ * since the server started. TCP keepalive detects a dead link (after 60 s, ten probes a second apart).
  */
 const overdueMs = 30_000;
 /** A proxy may keep a connection that the server has lost. So a watch ends after this much silence, without an error. */
 const silenceMaxMs = 600_000;
+/** Answers to writes are read between the events of a large batch, so that the next writes need not wait for its end. */
+const eventsPerTurn = 16;
 /** If the continue token expires, the list starts again; the third time is an error. */
 const listAttemptsMax = 3;
 
@@ -195,10 +196,17 @@ export class RestClient implements KubeClient {
       });
       if (!response.body) throw new Error(`The watch of ${resource.plural} has no body`);
       options.onOpen?.();
-      yield* watchEvents(batched(response.body, this.#clock, options.signal), () => {
+      const decoder = new WatchDecoder();
+      for await (const chunk of batched(response.body, this.#clock, options.signal)) {
         silence.heard();
         this.#contact?.answered();
-      });
+        let count = 0;
+        for (const event of decoder.read(chunk)) {
+          yield event;
+          if (++count % eventsPerTurn === 0) await nextTurn();
+        }
+      }
+      decoder.end();
     } catch (error) {
       if (silence.signal.aborted) return;
       if (!ended.signal.aborted) throw error;
@@ -223,6 +231,10 @@ export class RestClient implements KubeClient {
       timeoutMs: callTimeoutMs,
     });
   }
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
 }
 
 /** Its signal aborts when nothing was heard for {@link silenceMaxMs}. */

@@ -1,13 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
+import type { HttpRequest } from "./http/mod.ts";
 import { ManualClock } from "./testing/mod.ts";
 import type { ContactListener } from "./transport.ts";
 import { KubeError, resources } from "./types.ts";
 
 interface Call {
   url: string;
-  init: BunFetchRequestInit & { headers: Record<string, string>; tls?: unknown; timeout?: unknown };
+  init: HttpRequest;
 }
 
 const credentials: Credentials = {
@@ -29,7 +30,7 @@ function scriptedWith(contact: ContactListener | undefined, answers: Answer[]) {
     userAgent: "metallb/test",
     observe: (verb, resource, code) => measured.push(`${verb} ${resource} ${code}`),
     fetch: async (url, init) => {
-      const call = { url, init } as Call;
+      const call = { url, init };
       calls.push(call);
       const answer = answers[calls.length - 1];
       if (!answer) throw new Error(`The script has no answer for ${url}`);
@@ -98,7 +99,7 @@ describe("RestClient", () => {
     expect(calls).toHaveLength(3);
   });
 
-  test("every request carries token, CA, agent and a time limit; only a watch has none", async () => {
+  test("every request carries token, CA and agent; only a watch refuses compression", async () => {
     const { client, calls } = scripted(json(service("a", "1")), stream());
     await client.get(resources.services, "a", "default");
     await collect(client.watch(resources.services, "1", watchOptions()));
@@ -107,8 +108,7 @@ describe("RestClient", () => {
     expect(get?.init.headers).toMatchObject({ Authorization: "Bearer t", "User-Agent": "metallb/test" });
     expect(get?.init.tls).toEqual({ ca: "CA" });
     expect(get?.init.signal).toBeInstanceOf(AbortSignal);
-    expect(get?.init.timeout).toBeUndefined();
-    expect(watch?.init.timeout).toBe(false);
+    expect([get, watch].map((call) => call?.init.headers["Accept-Encoding"])).toEqual(["gzip", "identity"]);
     expect(watch?.url).toBe(
       "https://api.example:6443/api/v1/services?watch=true&allowWatchBookmarks=true&timeoutSeconds=300&resourceVersion=1",
     );

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
+import { ConnectionPool } from "./http/mod.ts";
 import { readKubeconfig } from "./kubeconfig.ts";
 import { resourcePath } from "./paths.ts";
 import { readServiceAccount, serviceAccountDirectory } from "./service_account.ts";
@@ -51,11 +52,12 @@ const askLimitMs = 5_000;
 export async function connectKubernetes(options: ConnectOptions): Promise<Connection> {
   const { clock = systemClock } = options;
   const credentials = await loadCredentials(options.kubeconfig, clock);
+  const pool = new ConnectionPool();
   const transport: TransportOptions = {
     credentials,
     userAgent: options.userAgent,
     observe: options.observe,
-    fetch: (url, init) => fetch(url, init),
+    fetch: (url, init) => pool.fetch(url, init),
     contact: options.contact,
     clock,
   };
@@ -64,7 +66,7 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
     userAgent: options.userAgent,
     // A missing right of the user is not a missing right of the component: no `contact`, no `observe`.
     fetch: async (url, init) => {
-      const answer = await fetch(url, init);
+      const answer = await pool.fetch(url, init);
       for (const text of warningTexts(answer.headers.get("Warning"))) warned(text);
       return answer;
     },

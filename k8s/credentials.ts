@@ -1,15 +1,10 @@
 import { readFile } from "node:fs/promises";
 import type { Clock } from "#clock/mod.ts";
+import type { TlsOptions } from "./http/mod.ts";
 
-/** The credentials of one request, as PEM texts. */
+/** The credentials of one request. */
 export interface Access {
-  tls: {
-    ca?: string;
-    cert?: string;
-    key?: string;
-    serverName?: string;
-    rejectUnauthorized?: boolean;
-  };
+  tls: TlsOptions;
   headers: Record<string, string>;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The cluster's API: a small client on Bun's `fetch`, informers, events and the parsers at the door.
+ * The cluster's API: a small client, informers, events and the parsers of objects.
  *
  * ```ts
  * const { client } = await connectKubernetes({ userAgent: "metallb/0.1.0" });

@@ -1,10 +1,8 @@
 import { type Clock, sleep } from "#clock/mod.ts";
 import type { Credentials } from "./credentials.ts";
+import type { Fetch, HttpAnswer, HttpRequest } from "./http/mod.ts";
 import { parseWithoutManagedFields } from "./managed_fields.ts";
 import { KubeError } from "./types.ts";
-
-/** Bun's `fetch`, or a scripted one in tests. */
-export type Fetch = (url: string, init: BunFetchRequestInit) => Promise<Response>;
 
 export interface TransportOptions {
   credentials: Credentials;
@@ -56,15 +54,13 @@ export class Transport {
   constructor(private readonly options: TransportOptions) {}
 
   /** The successful response of a watch: headers read and body open. The time limit is for the headers only. */
-  open(request: KubeRequest): Promise<Response> {
+  open(request: KubeRequest): Promise<HttpAnswer> {
     return this.#patiently(request, async (response) => response);
   }
 
   /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
-    return this.#patiently(request, async (response) =>
-      parse<T>(Buffer.from(await response.arrayBuffer()), request),
-    );
+    return this.#patiently(request, async (response) => parse<T>(await response.bytes(), request));
   }
 
   /** For answers that are not JSON, such as a Pod's log. */
@@ -73,7 +69,7 @@ export class Transport {
   }
 
   /** Retries when the server asks for it (API Priority and Fairness, a restart), and before a refusal counts. */
-  async #patiently<T>(request: KubeRequest, read: (response: Response) => Promise<T>): Promise<T> {
+  async #patiently<T>(request: KubeRequest, read: (response: HttpAnswer) => Promise<T>): Promise<T> {
     const { clock, contact } = this.options;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -105,7 +101,7 @@ export class Transport {
     return isPostponed && attempt < attemptsMax ? Math.min(error.retryAfterMs, retryAfterMaxMs) : undefined;
   }
 
-  async #exchange<T>(request: KubeRequest, read: (response: Response) => Promise<T>): Promise<T> {
+  async #exchange<T>(request: KubeRequest, read: (response: HttpAnswer) => Promise<T>): Promise<T> {
     const { credentials, fetch, clock, observe, contact } = this.options;
     const startedAt = performance.now();
     const limit = new AbortController();
@@ -133,26 +129,30 @@ export class Transport {
     }
   }
 
-  async #init(request: KubeRequest, signal: AbortSignal): Promise<BunFetchRequestInit> {
+  async #init({ verb, body, contentType }: KubeRequest, signal: AbortSignal): Promise<HttpRequest> {
     const { credentials, userAgent } = this.options;
     const access = await credentials.access();
-    const headers: Record<string, string> = { Accept: "application/json", "User-Agent": userAgent };
-    const method = methods[request.verb] ?? request.verb;
-    const init: BunFetchRequestInit = { method, headers, redirect: "error", signal };
-    if (request.body !== undefined) {
-      headers["Content-Type"] = request.contentType ?? "application/json";
-      init.body = request.body;
-    }
-    Object.assign(headers, access.headers);
-    if (Object.keys(access.tls).length > 0) init.tls = access.tls;
-    if (credentials.proxy) init.proxy = credentials.proxy;
-    // Bun's own limit (360 s of silence) would end a quiet watch.
-    return request.verb === "WATCH" ? Object.assign(init, { timeout: false }) : init;
+    const headers: Record<string, string> = {
+      Accept: "application/json",
+      // The API server compresses only answers above 128 kB.
+      "Accept-Encoding": verb === "WATCH" ? "identity" : "gzip",
+      "User-Agent": userAgent,
+    };
+    if (body !== undefined) headers["Content-Type"] = contentType ?? "application/json";
+    return {
+      method: methods[verb] ?? verb,
+      headers: Object.assign(headers, access.headers),
+      signal,
+      tls: access.tls,
+      ...(body !== undefined && { body }),
+      ...(credentials.proxy && { proxy: credentials.proxy }),
+    };
   }
 }
 
 /** A 200 from another server, such as a captive portal, does not count as an answer. */
-function parse<T>(body: Buffer, { verb, resource }: KubeRequest): T {
+function parse<T>(bytes: Uint8Array, { verb, resource }: KubeRequest): T {
+  const body = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
   try {
     const isWrite = verb === "POST" || verb === "PATCH";
     return (isWrite ? parseWithoutManagedFields(body) : JSON.parse(body.toString())) as T;
@@ -174,7 +174,7 @@ function unreachable(server: string, cause: unknown): Error {
   return new Error(`Cannot reach the API server ${server}: ${why}`, { cause });
 }
 
-async function toKubeError(response: Response): Promise<KubeError> {
+async function toKubeError(response: HttpAnswer): Promise<KubeError> {
   const text = await response.text().catch(() => "");
   const retryAfter = Number(response.headers.get("Retry-After") ?? Number.NaN);
   const retryAfterMs = Number.isFinite(retryAfter) && retryAfter >= 0 ? retryAfter * 1000 : undefined;

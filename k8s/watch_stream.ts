@@ -48,34 +48,39 @@ const openingBrace = 0x7b;
  * inside a line, is an error and never skipped: after a lost event the local copy would be wrong. Empty lines are
  * allowed. Objects may lack their `managedFields`.
  */
-export async function* watchEvents(
-  body: AsyncIterable<Uint8Array>,
-  onChunk: () => void = () => {},
-): AsyncGenerator<WatchEvent> {
+export class WatchDecoder {
   /** The start of a line that a later chunk completes. */
-  let pieces: Buffer[] = [];
-  let piecesBytes = 0;
-  for await (const chunk of body) {
-    onChunk();
+  #pieces: Buffer[] = [];
+  #piecesBytes = 0;
+
+  /** The events that this chunk completes. */
+  *read(chunk: Uint8Array): Generator<WatchEvent> {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     let start = 0;
     for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, start)) {
-      let line = bytes.subarray(start, end);
+      const line = this.#completed(bytes.subarray(start, end));
       start = end + 1;
-      if (piecesBytes > 0) {
-        line = Buffer.concat([...pieces, line]);
-        pieces = [];
-        piecesBytes = 0;
-      }
       if (!isBlank(line)) yield parseLine(line);
     }
-    if (start < bytes.length) pieces.push(Buffer.from(bytes.subarray(start)));
-    piecesBytes += bytes.length - start;
-    if (piecesBytes > lineMaxBytes)
+    if (start < bytes.length) this.#pieces.push(Buffer.from(bytes.subarray(start)));
+    this.#piecesBytes += bytes.length - start;
+    if (this.#piecesBytes > lineMaxBytes)
       throw new BrokenWatchError(`Cannot read the watch: a line is longer than ${lineMaxBytes} bytes`);
   }
-  const rest = Buffer.concat(pieces);
-  if (!isBlank(rest)) throw new Error(`The watch ended inside a line: "${excerpt(rest)}"`);
+
+  /** The response has ended. */
+  end(): void {
+    const rest = Buffer.concat(this.#pieces);
+    if (!isBlank(rest)) throw new Error(`The watch ended inside a line: "${excerpt(rest)}"`);
+  }
+
+  #completed(end: Buffer): Buffer {
+    if (this.#piecesBytes === 0) return end;
+    const line = Buffer.concat([...this.#pieces, end]);
+    this.#pieces = [];
+    this.#piecesBytes = 0;
+    return line;
+  }
 }
 
 function isBlank(line: Buffer): boolean {

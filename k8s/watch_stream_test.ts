@@ -1,32 +1,31 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { ManualClock } from "./testing/mod.ts";
-import { batched, watchEvents } from "./watch_stream.ts";
+import { batched, WatchDecoder } from "./watch_stream.ts";
 
-async function read(object: object): Promise<unknown> {
-  const body = new Blob([`${JSON.stringify({ type: "ADDED", object })}\n`]).stream();
-  const [event] = await Array.fromAsync(watchEvents(body));
+function read(object: object): unknown {
+  const [event] = new WatchDecoder().read(Buffer.from(`${JSON.stringify({ type: "ADDED", object })}\n`));
   return event?.object;
 }
 
-test("managedFields are not parsed", async () => {
+test("managedFields are not parsed", () => {
   const managedFields = [{ manager: "kubectl", fieldsV1: { 'k:{"port":80}': {} } }, { manager: "helm" }];
   const spec = { ports: [{ port: 80 }] };
-  expect(await read({ metadata: { name: "web", managedFields }, spec })).toEqual({
+  expect(read({ metadata: { name: "web", managedFields }, spec })).toEqual({
     metadata: { name: "web" },
     spec,
   });
 });
 
-test("no text in or around managedFields changes another field", async () => {
+test("no text in or around managedFields changes another field", () => {
   const text = fc.string({
     unit: fc.constantFrom("}]", '"', "\\", "}", ",", ":", ',"managedFields":[{"', "a"),
   });
-  await fc.assert(
-    fc.asyncProperty(text, text, text, async (name, manager, uid) => {
+  fc.assert(
+    fc.property(text, text, text, (name, manager, uid) => {
       const spec = { ports: [{ name }] };
       const metadata = { name, managedFields: [{ manager, fieldsV1: { [uid]: {} } }], uid };
-      expect(await read({ metadata, spec })).toMatchObject({ metadata: { name, uid }, spec });
+      expect(read({ metadata, spec })).toMatchObject({ metadata: { name, uid }, spec });
     }),
   );
 });
@@ -56,14 +55,16 @@ test.each([
 
 test.each([1, 7, 30_000])(
   "events arrive whole in chunks of %d bytes, also large ones and those in Korean",
-  async (size) => {
+  (size) => {
     const objects = ["주소", "가".repeat(6_000), "web"].map((note) => ({ metadata: { name: "web" }, note }));
     const metadata = { name: "web", managedFields: [{ manager: "헬름" }] };
     const lines = objects.map((object) => JSON.stringify({ type: "ADDED", object: { ...object, metadata } }));
     const bytes = Buffer.from(`\n${lines.join("\r\n \n")}\n`);
-    async function* chunks(): AsyncGenerator<Uint8Array> {
-      for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
-    }
-    expect(await Array.fromAsync(watchEvents(chunks()), ({ object }) => object)).toEqual(objects);
+    const decoder = new WatchDecoder();
+    const events = [];
+    for (let at = 0; at < bytes.length; at += size)
+      events.push(...decoder.read(bytes.subarray(at, at + size)));
+    decoder.end();
+    expect(events.map(({ object }) => object)).toEqual(objects);
   },
 );

@@ -14,7 +14,7 @@ import {
 import type { KubeObject } from "#k8s/mod.ts";
 import { configKinds } from "#k8s/schema/definitions.ts";
 import * as views from "#k8s/views/mod.ts";
-import { watchEvents } from "#k8s/watch_stream.ts";
+import { WatchDecoder } from "#k8s/watch_stream.ts";
 import { conversionPath, createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
 import { damageJson, damageText, inChunks } from "./damage.ts";
 import { accepts, fuzz } from "./fuzz.ts";
@@ -116,11 +116,11 @@ fuzz("watch streams", {
     return inChunks(choose, new TextEncoder().encode(damageText(choose, text)));
   },
   check(chunks) {
-    async function* body(): AsyncGenerator<Uint8Array> {
-      yield* chunks;
-    }
     return accepts(async () => {
-      for await (const { object } of watchEvents(body())) expect(object.metadata).toBeObject();
+      const decoder = new WatchDecoder();
+      for (const chunk of chunks)
+        for (const { object } of decoder.read(chunk)) expect(object.metadata).toBeObject();
+      decoder.end();
     }, /^(BrokenWatchError|KubeError)|ended inside a line/);
   },
 });

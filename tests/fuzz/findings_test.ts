@@ -10,7 +10,7 @@ import { convertText } from "#cli/convert/convert_text.ts";
 import { convertObject } from "#core/config/conversion/mod.ts";
 import { none } from "#core/config/fixtures.ts";
 import { validateResource } from "#core/config/mod.ts";
-import { BrokenWatchError, watchEvents } from "#k8s/watch_stream.ts";
+import { BrokenWatchError, WatchDecoder } from "#k8s/watch_stream.ts";
 import { readDocuments, readYaml, withStrictArp } from "#k8s/yaml/mod.ts";
 import { parseError, readFields, writeFields } from "#server/editor/edit_text.ts";
 import { parseExcludedInterfaces } from "#speaker/excluded_interfaces.ts";
@@ -129,15 +129,9 @@ describe("configuration", () => {
   });
 });
 
-test.each(["null", '{"type":"ADDED","object":{"metadata":7}}'])(
-  "the line %s breaks a watch",
-  async (line) => {
-    async function* chunks(): AsyncGenerator<Uint8Array> {
-      yield Buffer.from(`${line}\n`);
-    }
-    await expect(watchEvents(chunks()).next()).rejects.toBeInstanceOf(BrokenWatchError);
-  },
-);
+test.each(["null", '{"type":"ADDED","object":{"metadata":7}}'])("the line %s breaks a watch", (line) => {
+  expect(() => [...new WatchDecoder().read(Buffer.from(`${line}\n`))]).toThrow(BrokenWatchError);
+});
 
 describe("the console", () => {
   test("refuses a form that does not fit its Content-Type", async () => {

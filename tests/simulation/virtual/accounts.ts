@@ -1,4 +1,5 @@
 import type { ApiServer } from "#api_server/mod.ts";
+import type { HttpRequest } from "#k8s/http/mod.ts";
 import type { Connection, ConnectOptions, KubeObject } from "#k8s/mod.ts";
 import { KubeError } from "#k8s/mod.ts";
 import { RestClient } from "../../../k8s/client.ts";
@@ -108,7 +109,7 @@ export class Accounts {
     };
   }
 
-  async #fetch(part: string, url: string, init: BunFetchRequestInit): Promise<Response> {
+  async #fetch(part: string, url: string, init: HttpRequest): Promise<Response> {
     const { method = "GET", headers, body } = init;
     const path = new URL(url);
     const isWatch = path.searchParams.get("watch") === "true";
