@@ -24,7 +24,7 @@ export function watchStream(
           isOpen = false;
           controller.close();
         };
-        /** All frames of one turn are sent as one chunk. */
+        /** All frames of one turn of the event loop are sent as one chunk. */
         const flush = () => {
           if (!isOpen || waiting.length === 0) return;
           const chunk = waiting.length === 1 ? (waiting[0] as Uint8Array) : Buffer.concat(waiting);
@@ -37,7 +37,7 @@ export function watchStream(
         const sink: WatchSink = {
           notify(notice) {
             if (!isOpen) return;
-            if (waiting.length === 0) queueMicrotask(flush);
+            if (waiting.length === 0) setImmediate(flush);
             waiting.push(encode(notice));
           },
           close() {
