@@ -144,6 +144,8 @@ export class ObjectReconciler {
   readonly #writes = new Map<string, { wanted: WantedObject; count: number; at: number }>();
   /** By name: answers to own writes that no event of the watch has followed, oldest first. */
   readonly #unconfirmed = new Map<string, { answer: StoredObject; dueAt: number }>();
+  /** Keys whose steps are being carried out. */
+  readonly #working = new Set<string>();
   #isConfirming = false;
   #owner: { pod: PodReference | undefined } | undefined;
   #isComplete = false;
@@ -304,6 +306,8 @@ export class ObjectReconciler {
   }
 
   #touch(key: string): void {
+    // Its work ends with this check, or is repeated.
+    if (this.#working.has(key)) return;
     if (this.#steps(key).length > 0) this.#queue.add(key);
     else this.#queue.drop(key);
   }
@@ -380,17 +384,28 @@ export class ObjectReconciler {
         return this.#queue.add(key);
       }
       const wanted = this.#wanted.get(key);
-      let isWritten = false;
-      for (let left = stepsMax; left > 0; left--) {
-        const [step] = this.#steps(key);
-        if (!step || this.#options.signal.aborted) break;
-        isWritten = (await this.#carryOut(key, step)) || isWritten;
-      }
+      const isWritten = await this.#carryOutSteps(key);
       this.#failures.delete(key);
       if (isWritten && wanted && wanted !== "keep") this.#noteWrite(key, wanted);
       this.#touch(key);
     } catch (error) {
       this.#failed(key, error);
+    }
+  }
+
+  /** True if anything was written. */
+  async #carryOutSteps(key: string): Promise<boolean> {
+    let isWritten = false;
+    this.#working.add(key);
+    try {
+      for (let left = stepsMax; left > 0; left--) {
+        const [step] = this.#steps(key);
+        if (!step || this.#options.signal.aborted) break;
+        isWritten = (await this.#carryOut(key, step)) || isWritten;
+      }
+      return isWritten;
+    } finally {
+      this.#working.delete(key);
     }
   }
 
@@ -574,9 +589,9 @@ function apiVersionOf({ group, version }: ResourceType): string {
 }
 
 function hasAnnotations({ metadata }: StoredObject, { annotations = {} }: WantedObject): boolean {
-  return Object.entries(annotations).every(
-    ([name, value]) => (metadata.annotations?.[name] ?? null) === value,
-  );
+  for (const name in annotations)
+    if ((metadata.annotations?.[name] ?? null) !== annotations[name]) return false;
+  return true;
 }
 
 /** RFC 7396: stored fields that are not wanted must be set to null. */

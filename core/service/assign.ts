@@ -102,6 +102,7 @@ function addFurther(draft: Draft, count: number): void {
 }
 
 function allocatePreferred({ allocator, claimant }: Draft, request: ServiceRequest): Allocation | undefined {
+  if (request.preferred.length === 0) return undefined;
   const possible = allocator.among(request.preferred, request.pool);
   const isFirst = ({ family }: IpAddress, at: number) =>
     possible.findIndex((other) => other.family === family) === at;

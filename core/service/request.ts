@@ -126,6 +126,7 @@ const fullLength = /(?<=^[0-9.]+)\/32$|(?<=:.*)\/128$/;
 
 function requestedAddresses(view: ServiceView, single: string): IpAddress[] | Reason {
   const listed = annotation(view, "loadBalancerIPs");
+  if (listed === "" && single === "") return [];
   if (listed !== "" && single !== "") return reason("address.two-requests");
   const texts = (listed || single)
     .split(",")

@@ -60,7 +60,9 @@ export class WaitingList {
     if (!member) return;
     const { group, waiter } = member;
     this.#membership.delete(service);
-    group.waiters.splice(firstNotBefore(group.waiters, waiter), 1);
+    // They are served in order, thousands in a row.
+    if (group.waiters[0] === waiter) group.waiters.shift();
+    else group.waiters.splice(firstNotBefore(group.waiters, waiter), 1);
     if (group.waiters.length > 0) return;
     this.#groups.delete(group.terms);
     for (const pool of group.waitsFor.pools) removeFrom(this.#byPool, pool, group);
