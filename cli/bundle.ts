@@ -21,12 +21,14 @@ export function bundleCommand(version: string): Command {
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
     .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "")
     .action(async (file: string, { kubeconfig, namespace, lbClass }: Flags) => {
-      const [{ makeBundle, readCluster }, { statusText }, { words }, { translatorFor }] = await Promise.all([
-        import("#controller/mod.ts"),
-        import("./inspect/status_text.ts"),
-        import("#server/mod.ts"),
-        import("./inspect/texts.ts"),
-      ]);
+      const [{ readCluster }, { makeBundle }, { statusText }, { words }, { translatorFor }] =
+        await Promise.all([
+          import("#controller/mod.ts"),
+          import("#controller/bundle/mod.ts"),
+          import("./inspect/status_text.ts"),
+          import("#server/mod.ts"),
+          import("./inspect/texts.ts"),
+        ]);
       const reading = await readCluster({
         ...(kubeconfig !== undefined && { kubeconfig }),
         namespace,

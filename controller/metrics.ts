@@ -1,6 +1,6 @@
 import type { Config, ConfigIssue } from "#core/config/mod.ts";
 import type { Decision, ServiceBook } from "#core/service/mod.ts";
-import { ComponentMetrics } from "#server/mod.ts";
+import { ComponentMetrics } from "#server/controller/mod.ts";
 
 interface Sources {
   version: string;

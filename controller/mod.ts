@@ -2,7 +2,6 @@
  * The controller: allocates addresses to Services, validates the configuration, and serves the console. Kubernetes is
  * its only store: it keeps nothing that it cannot read back from there.
  */
-export { type Bundle, makeBundle } from "./bundle/mod.ts";
 export { type RunningController, runController } from "./controller.ts";
 export type { ControllerOptions } from "./options.ts";
 export { type ClusterReading, type ReadingOptions, readCluster } from "./reading/mod.ts";

@@ -1,5 +1,5 @@
 import type { Clock, connectKubernetes } from "#k8s/mod.ts";
-import type { ConsoleTls } from "#server/mod.ts";
+import type { ConsoleTls } from "#server/controller/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
 import type { LeaderElection } from "./leadership.ts";
 import type { WebhookServerOptions } from "./webhooks/mod.ts";

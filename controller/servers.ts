@@ -1,9 +1,14 @@
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { type Clock, type Connection, type ControllerCaches, type Logger, PathAccess } from "#k8s/mod.ts";
-import { createConsole, registryMetrics, serveConsole, serveHealth } from "#server/mod.ts";
+import {
+  createControllerServer,
+  registryMetrics,
+  serveConsole,
+  serveHealth,
+} from "#server/controller/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { Admission } from "./admission.ts";
-import { consoleOptions } from "./console/mod.ts";
+import { prepareConsole } from "./console/prepare.ts";
 import { recordWriters } from "./history/mod.ts";
 import type { Leadership } from "./leadership.ts";
 import type { ControllerMetrics } from "./metrics.ts";
@@ -40,13 +45,25 @@ export async function openServers(parts: Parts): Promise<Servers> {
     ...(model.configuration.config ? [] : ["the configuration is not listed yet"]),
     ...(webhooks?.isSettled === false ? ["the webhooks are not served yet"] : []),
   ];
-  const app = createConsole({
-    ...consoleOptions({ ...model, connection, caches, options, log, clock, signal }),
+  const consoleParts = { ...model, connection, caches, options, log, clock, signal };
+  const sessionKey = prepareConsole(consoleParts);
+  const app = createControllerServer({
     waitingFor,
     metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
-    version: options.version,
-    shadow: shadow && (() => shadow.report),
     fault: log.error,
+    async openConsole() {
+      const [{ createConsole }, { consoleOptions }] = await Promise.all([
+        import("#server/mod.ts"),
+        import("./console/mod.ts"),
+      ]);
+      return createConsole({
+        ...consoleOptions(consoleParts),
+        sessionKey,
+        version: options.version,
+        shadow: shadow && (() => shadow.report),
+        fault: log.error,
+      });
+    },
   });
   const place = {
     hostname: options.hostname,

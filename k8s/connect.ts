@@ -4,7 +4,6 @@ import { type Clock, systemClock } from "#clock/mod.ts";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
 import { ConnectionPool } from "./http/mod.ts";
-import { readKubeconfig } from "./kubeconfig.ts";
 import { resourcePath } from "./paths.ts";
 import { readServiceAccount, serviceAccountDirectory } from "./service_account.ts";
 import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
@@ -116,7 +115,11 @@ function ofHolder(credentials: Credentials, token: string): Credentials {
 }
 
 async function loadCredentials(kubeconfig: string | undefined, clock: Clock): Promise<Credentials> {
-  if (kubeconfig) return readKubeconfig(kubeconfig, clock);
-  const inCluster = await readServiceAccount(serviceAccountDirectory, process.env, clock);
-  return inCluster ?? readKubeconfig(process.env.KUBECONFIG || join(homedir(), ".kube", "config"), clock);
+  const inCluster = kubeconfig
+    ? undefined
+    : await readServiceAccount(serviceAccountDirectory, process.env, clock);
+  if (inCluster) return inCluster;
+  // Loaded only here, because a Pod needs no YAML parser for its credentials.
+  const { readKubeconfig } = await import("./kubeconfig.ts");
+  return readKubeconfig(kubeconfig || process.env.KUBECONFIG || join(homedir(), ".kube", "config"), clock);
 }

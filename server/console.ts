@@ -2,21 +2,12 @@ import { type Context, Hono } from "hono";
 import { compress } from "hono/compress";
 import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
-import { secureHeaders } from "hono/secure-headers";
 import { Sessions } from "./access/sessions.ts";
 import { TokenCheck } from "./access/token_check.ts";
 import { type Fault, faultFields, toStandardError } from "./fault.ts";
-import { createHealth, type Readiness } from "./health.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
-import type {
-  ActionPort,
-  AuthPort,
-  ConsolePort,
-  DiagnosticsPort,
-  MetricsPort,
-  ShadowReport,
-} from "./ports.ts";
+import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, ShadowReport } from "./ports.ts";
 import { actionRoutes } from "./routes/actions.tsx";
 import { apiRoutes } from "./routes/api.ts";
 import { serveAsset } from "./routes/assets.ts";
@@ -25,20 +16,16 @@ import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
 import { identifyRequest, requireClusterWide, requireSession } from "./routes/guard.ts";
 import { loginRoutes } from "./routes/login.tsx";
-import { serveMetrics } from "./routes/metrics.ts";
 import { pageRoutes } from "./routes/pages.tsx";
 import { savePreferences } from "./routes/preferences.ts";
 import { InvalidQuery } from "./routes/query.ts";
 import { requireReadableForm } from "./routes/readable_form.ts";
 import { showMessage } from "./routes/show.tsx";
+import { strictHeaders } from "./strict_headers.ts";
 
 export interface ConsoleOptions {
   port: ConsolePort;
   auth: AuthPort;
-  /** Undefined: there is no /metrics. */
-  metrics: MetricsPort | undefined;
-  /** What `/readyz` waits for; absent: nothing. */
-  waitingFor?: Readiness;
   /** 32 bytes, shared by all replicas and runs, so that logins survive a restart and a change of the leader. */
   sessionKey?: Promise<Uint8Array>;
   /** Shown in the footer. */
@@ -55,7 +42,7 @@ export interface ConsoleOptions {
   shadow?: (() => ShadowReport) | undefined;
 }
 
-/** The console, its JSON API, its live events and the controller's `/metrics`. */
+/** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
   const parts: ConsoleParts = {
     port: options.port,
@@ -76,8 +63,6 @@ export function createConsole(options: ConsoleOptions): Hono {
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());
-  app.route("/", createHealth(options.waitingFor ?? (() => [])));
-  app.get("/metrics", serveMetrics(options.metrics));
   app.get("/assets/:name", serveAsset);
   app.use(identifyRequest(parts));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, parts) }));
@@ -104,26 +89,6 @@ export function createConsole(options: ConsoleOptions): Hono {
   // Callers do not need the types of our middleware's variables.
   return app as unknown as Hono;
 }
-
-/** Only our own files, forms and streams; no inline scripts or styles, no evaluated attributes, no frames. */
-const strictHeaders = secureHeaders({
-  contentSecurityPolicy: {
-    defaultSrc: ["'none'"],
-    scriptSrc: ["'self'"],
-    styleSrc: ["'self'"],
-    connectSrc: ["'self'"],
-    imgSrc: ["'self'", "data:"],
-    formAction: ["'self'"],
-    baseUri: ["'none'"],
-    frameAncestors: ["'none'"],
-  },
-  xFrameOptions: "DENY",
-  referrerPolicy: "same-origin",
-  // Left to the proxy that ends TLS; over plain HTTP browsers complain about the other two.
-  strictTransportSecurity: false,
-  crossOriginOpenerPolicy: false,
-  originAgentCluster: false,
-});
 
 /** Compares hosts, not schemes, because a proxy may end TLS. */
 function isOwnOrigin(origin: string, c: Context, parts: ConsoleParts): boolean {

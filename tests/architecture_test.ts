@@ -175,17 +175,18 @@ describe("architecture", () => {
   });
 
   test("a speaker loads no module that it never uses", () => {
-    const loaded = new Set<string>();
-    const load = (target: string): void => {
-      if (loaded.has(target)) return;
-      loaded.add(target);
-      for (const next of sources.find(({ path }) => path === target)?.loads ?? []) load(next);
-    };
-    for (const path of ["main.ts", "speaker/mod.ts", "speaker/data_plane/worker.ts"]) load(path);
+    const loaded = loadedBy("main.ts", "speaker/mod.ts", "speaker/data_plane/worker.ts");
     expect([...loaded]).toContain("core/election/mod.ts");
     expect([...loaded]).toContain("hono");
     const unused =
       /^(controller|sandbox|api_server|server\/(views|i18n|webhooks|live))\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
+    expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
+  });
+
+  test("a controller loads the console only when somebody opens it", () => {
+    const loaded = loadedBy("main.ts", "controller/mod.ts");
+    expect([...loaded]).toContain("controller/history/store.ts");
+    const unused = /^server\/(views|i18n|live|editor|api)\/|^public\/|^yaml$|^diff$/;
     expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
   });
 
@@ -310,4 +311,12 @@ function roomOf(path: string): string {
 function faceScope(path: string): string {
   const parts = path.split("/");
   return parts[0] === "core" ? parts.slice(0, 2).join("/") : (parts[0] as string);
+}
+
+/** The modules that are loaded together with these, without those that are imported later. */
+function loadedBy(...paths: string[]): Set<string> {
+  const loaded = new Set(paths);
+  for (const target of loaded)
+    for (const next of sources.find(({ path }) => path === target)?.loads ?? []) loaded.add(next);
+  return loaded;
 }

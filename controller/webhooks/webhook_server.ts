@@ -1,7 +1,7 @@
 import { backoffMs, type Clock, type KubeClient, type Logger, sleep } from "#k8s/mod.ts";
-import { createWebhooks } from "#server/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { certificateFolder, TlsListener, type TlsPolicy } from "#server/tls/mod.ts";
+import { createWebhooks } from "#server/webhooks/mod.ts";
 import { AuthorityInjection } from "./authority_injection.ts";
 import { CertificateSecret, type WebhookCertificate } from "./certificate_secret.ts";
 

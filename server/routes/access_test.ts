@@ -43,7 +43,7 @@ describe("without a session", () => {
     }
   });
 
-  test.each(["/healthz", "/metrics", "/login", "/assets/console.js"])("GET %s is open", async (path) => {
+  test.each(["/login", "/assets/console.js"])("GET %s is open", async (path) => {
     expect((await openConsole().get(path)).status).toBe(200);
   });
 });

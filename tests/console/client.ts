@@ -1,5 +1,4 @@
-import { Registry } from "prom-client";
-import { type ConsoleOptions, createConsole, registryMetrics } from "#server/mod.ts";
+import { type ConsoleOptions, createConsole } from "#server/mod.ts";
 import { FixtureAuth, FixturePort, goodToken } from "./fixture_port.ts";
 import { makeWorld, smallSize, type World } from "./world/mod.ts";
 
@@ -20,7 +19,7 @@ export const fragmentHeaders = { "HX-Request": "true", "HX-Request-Type": "parti
 /** The console without a socket, and a client that keeps cookies. */
 export function openConsole(
   world: World = makeWorld(smallSize),
-  options: Partial<Omit<ConsoleOptions, "port" | "metrics">> & {
+  options: Partial<Omit<ConsoleOptions, "port">> & {
     auth?: FixtureAuth;
     jar?: Map<string, string>;
   } = {},
@@ -29,7 +28,6 @@ export function openConsole(
   const { auth = new FixtureAuth() } = options;
   const app = createConsole({
     port,
-    metrics: registryMetrics(new Registry()),
     version: "0.0.0",
     ...options,
     auth,

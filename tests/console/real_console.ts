@@ -1,12 +1,11 @@
 /** The console of a real controller with an API server in the same process; only the speakers' reports are made up. */
-import { Registry } from "prom-client";
 import { type ApiServer, createApiServer } from "#api_server/mod.ts";
-import { consoleOptions } from "#controller/console/mod.ts";
+import { consoleOptions, prepareConsole } from "#controller/console/mod.ts";
 import { openModel } from "#controller/model.ts";
 import { Topics } from "#controller/topics.ts";
 import { type KubeObject, resources, systemClock, watchForController } from "#k8s/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
-import { createConsole, registryMetrics, type SpeakerState } from "#server/mod.ts";
+import { createConsole, type SpeakerState } from "#server/mod.ts";
 import { installDefinitions, ownNamespace } from "../integration/controller_support.ts";
 
 export const realToken = "token-of-an-admin";
@@ -147,9 +146,10 @@ export async function openRealConsole(
     logLevel: "none",
     version: "test",
   } as const;
+  const parts = { ...model, connection, caches, options, log, clock, signal };
   const app = createConsole({
-    ...consoleOptions({ ...model, ...{ connection, caches, options, log, clock, signal } }),
-    metrics: registryMetrics(new Registry()),
+    sessionKey: prepareConsole(parts),
+    ...consoleOptions(parts),
     version: "0.1.0",
   });
   return { app, view, stop: () => ended.abort() };

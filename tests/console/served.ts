@@ -1,5 +1,4 @@
-import { Registry } from "prom-client";
-import { createConsole, registryMetrics, type Served, serve } from "#server/mod.ts";
+import { createConsole, type Served, serve } from "#server/mod.ts";
 import { FixtureAuth, FixturePort } from "./fixture_port.ts";
 import type { World } from "./world/mod.ts";
 
@@ -25,7 +24,6 @@ export async function serveConsole(world: World, tcpPort = 0): Promise<ServedCon
     port,
     auth,
     sessionKey,
-    metrics: registryMetrics(new Registry()),
     version: "0.1.0",
   });
   const counts = { streams: 0, refusedStreams: 0 };

@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { type Certificates, createCertificates } from "#api_server/mod.ts";
 import { type Caller, type TestApi, testApi } from "#api_server/testing.ts";
 import type { KubeObject } from "#k8s/mod.ts";
-import { createWebhooks } from "#server/mod.ts";
+import { createWebhooks } from "#server/webhooks/mod.ts";
 
 const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const older = "/apis/metallb.io/v1beta1/namespaces/default/bgppeers";

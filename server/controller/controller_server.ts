@@ -1,0 +1,40 @@
+import { Hono } from "hono";
+import { compress } from "hono/compress";
+import { type Fault, faultFields } from "../fault.ts";
+import { createHealth, type Readiness } from "../health.ts";
+import type { MetricsPort } from "../ports.ts";
+import { serveMetrics } from "../routes/metrics.ts";
+import { strictHeaders } from "../strict_headers.ts";
+
+export interface ControllerServerOptions {
+  /** What `/readyz` waits for. */
+  waitingFor: Readiness;
+  /** Undefined: there is no /metrics. */
+  metrics: MetricsPort | undefined;
+  /** Called once, at the first request for another path. */
+  openConsole(): Promise<Pick<Hono, "fetch">>;
+  fault: Fault;
+}
+
+/** Probes and `/metrics`, and the console for all other requests. */
+export function createControllerServer({
+  waitingFor,
+  metrics,
+  openConsole,
+  fault,
+}: ControllerServerOptions): Hono {
+  const app = new Hono();
+  let opened: ReturnType<typeof openConsole> | undefined;
+  app.use(strictHeaders);
+  app.route("/", createHealth(waitingFor));
+  app.get("/metrics", compress(), serveMetrics(metrics));
+  app.all("*", async (c) => {
+    opened ??= openConsole();
+    return (await opened).fetch(c.req.raw, c.env);
+  });
+  app.onError((error, c) => {
+    fault(`${c.req.method} ${c.req.path} failed`, faultFields(error));
+    return c.text("The request failed; the controller's log has the cause.\n", 500);
+  });
+  return app;
+}
