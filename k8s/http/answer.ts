@@ -18,6 +18,7 @@ export class Answer implements HttpAnswer {
   #pieces: Buffer[] = [];
   #failure: { error: unknown } | undefined;
   #isStreamed = false;
+  /** Set while the reader waits. */
   #wake: (() => void) | undefined;
 
   constructor({ status, statusText, headers }: Head, source: Source) {
@@ -58,14 +59,20 @@ export class Answer implements HttpAnswer {
   /** All pieces of one read were added. */
   flush(): void {
     if (!this.#isStreamed || this.#pieces.length === 0) return;
-    this.#source?.pause();
-    this.#wake?.();
+    this.#wakeReader();
+    // Most readers are back at once, and a pause costs five system calls.
+    setImmediate(() => this.#wake || this.#source?.pause());
   }
 
   end(failure?: { error: unknown }): void {
     this.#source = undefined;
     this.#failure = failure;
+    this.#wakeReader();
+  }
+
+  #wakeReader(): void {
     this.#wake?.();
+    this.#wake = undefined;
   }
 
   async *#stream(): AsyncGenerator<Uint8Array> {

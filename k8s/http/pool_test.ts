@@ -180,6 +180,7 @@ describe("a stream", () => {
     const socket = sockets[0] as Socket;
     socket.write(chunk("a"));
     expect(String((await first).value)).toBe("a");
+    await new Promise((resolve) => setImmediate(resolve));
     for (const text of ["b", "c", "d"]) await new Promise((resolve) => socket.write(chunk(text), resolve));
     await new Promise<void>((resolve) => socket.end("0\r\n\r\n", resolve));
     expect(String((await pieces.next()).value)).toBe("bcd");
