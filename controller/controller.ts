@@ -20,6 +20,7 @@ import { type Model, openModel } from "./model.ts";
 import type { ControllerOptions, Surroundings } from "./options.ts";
 import { openServers } from "./servers.ts";
 import { Shadow } from "./shadow/mod.ts";
+import { speakerFetch } from "./speaker_link.ts";
 import { Topics } from "./topics.ts";
 
 export interface RunningController {
@@ -136,7 +137,7 @@ function openParts(base: Base, cluster: Awaited<ReturnType<typeof openCluster>>)
   const model: Model = openModel({
     ...common,
     recorder: { record: (...event: Recorded) => leader.duties?.record(...event) },
-    fetch: shadow?.fetch ?? ((url, init) => fetch(url, init)),
+    fetch: shadow?.fetch ?? speakerFetch(),
     token: connection.bearerToken,
     isPoolDefined: () => isDefined(client, resources.ipAddressPools, base.signal, base.clock),
     leadership: () => leadership.view(),

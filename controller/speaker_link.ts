@@ -1,5 +1,5 @@
-import type { PodView } from "#k8s/mod.ts";
-import { backoffMs, type Clock, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
+import type { HttpAnswer, PodView } from "#k8s/mod.ts";
+import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import type { SpeakerState } from "#server/ports.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
@@ -8,7 +8,16 @@ import { speakerPort } from "./options.ts";
 export type SpeakerFetch = (
   url: string,
   init: { headers: Record<string, string>; signal: AbortSignal },
-) => Promise<Response>;
+) => Promise<HttpAnswer>;
+
+/** Each speaker holds a request open, and `fetch` alone would send only 256 at a time. */
+const speakersMax = 4_096;
+
+/** Requests over the network. */
+export function speakerFetch(): SpeakerFetch {
+  const pool = new ConnectionPool({ connectionsMax: speakersMax });
+  return (url, init) => pool.fetch(url, { method: "GET", ...init });
+}
 
 export interface LinkOptions {
   pod: PodView & { podIP: string };
@@ -99,7 +108,7 @@ async function poll(
     });
     if (response.status === 304 && before) return before;
     if (!response.ok) throw new Error(await refusal(response, Boolean(bearer)));
-    const json: unknown = await response.json();
+    const json: unknown = JSON.parse(await response.text());
     return receiveState(json, compact(parseSpeakerState(json)), before);
   } catch (error) {
     throw limit.signal.aborted ? limit.signal.reason : error;
@@ -132,12 +141,15 @@ class SilentError extends Error {
   }
 }
 
-async function refusal(response: Response, hadToken: boolean): Promise<string> {
+async function refusal(response: HttpAnswer, hadToken: boolean): Promise<string> {
   if (response.status === 401 && !hadToken) {
     return "it asks for a bearer token, and the controller's credentials hold none";
   }
   if (response.status === 401) return "it refused the controller's bearer token";
-  const body = (await response.json().catch(() => undefined)) as { error?: unknown } | undefined;
+  const body = await response
+    .text()
+    .then<{ error?: unknown }>(JSON.parse)
+    .catch(() => undefined);
   const detail = typeof body?.error === "string" ? `: ${body.error}` : "";
   return `it answered HTTP ${response.status}${detail}`;
 }

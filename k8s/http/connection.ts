@@ -15,6 +15,8 @@ export interface ConnectionOwner {
   /** The connection can take another request. */
   idle(connection: Connection): void;
   closed(connection: Connection): void;
+  /** Its socket is gone too. Bun cannot cancel an attempt to connect, so that may be two minutes later. */
+  released(): void;
 }
 
 /** The API server closes an idle connection after 90 s, and a request that crosses its FIN fails. */
@@ -34,6 +36,7 @@ interface Exchange {
 export class Connection implements Source {
   readonly target: Target;
   readonly #owner: ConnectionOwner;
+  readonly #attempt: Promise<void>;
   readonly #parser = new AnswerParser({
     head: (head) => this.#begin(head),
     body: (bytes) => this.#exchange?.answer?.add(bytes),
@@ -51,7 +54,7 @@ export class Connection implements Source {
   constructor(target: Target, owner: ConnectionOwner) {
     this.target = target;
     this.#owner = owner;
-    this.#connect().catch((error: unknown) => this.#fail(error));
+    this.#attempt = this.#connect().catch((error: unknown) => this.#fail(error));
   }
 
   /** Sends a whole request, and resolves with the head of its answer. */
@@ -104,7 +107,6 @@ export class Connection implements Source {
   }
 
   #opened(socket: Socket): void {
-    // Bun cannot cancel an attempt to connect.
     if (this.#state === "closed") {
       socket.terminate();
       return;
@@ -173,6 +175,7 @@ export class Connection implements Source {
     else exchange?.head.reject(error);
     this.#socket?.terminate();
     this.#owner.closed(this);
+    void this.#attempt.then(this.#owner.released);
   }
 
   #takeExchange(): Exchange | undefined {

@@ -1,5 +1,5 @@
 /**
- * HTTP/1.1 to the API server, on Bun's sockets and its llhttp. Unlike `fetch` it needs no second thread, and a watch
+ * HTTP/1.1 to the API server and the speakers, on Bun's sockets and its llhttp. Unlike `fetch` it needs no second thread, and a watch
  * that nobody reads wakes nobody (docs/decisions/014-requests-on-the-main-thread.md).
  *
  * ```ts

@@ -7,24 +7,29 @@ const proxyVariables = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"].flatMap((name)
   name.toLowerCase(),
 ]);
 
-/** Further requests go to `fetch`, which has a queue and a limit of its own. */
-const connectionsMax = 128;
+export interface PoolOptions {
+  /** Further requests go to `fetch`, which sends 256 at a time and queues the others. Default: 128. */
+  readonly connectionsMax?: number;
+  readonly env?: Readonly<Record<string, string | undefined>>;
+}
 
 /** Sends each request on an idle connection or a new one. What it cannot do itself is left to `fetch`. */
 export class ConnectionPool {
   readonly #hasProxy: boolean;
-  readonly #open = new Set<Connection>();
+  readonly #connectionsMax: number;
+  #connections = 0;
   /** The last one is used first, so that the others expire after a burst. */
   #idle: Connection[] = [];
   readonly #owner: ConnectionOwner = {
     idle: (connection) => this.#idle.push(connection),
     closed: (connection) => {
-      this.#open.delete(connection);
       this.#idle = this.#idle.filter((each) => each !== connection);
     },
+    released: () => this.#connections--,
   };
 
-  constructor(env: Readonly<Record<string, string | undefined>> = process.env) {
+  constructor({ connectionsMax = 128, env = process.env }: PoolOptions = {}) {
+    this.#connectionsMax = connectionsMax;
     this.#hasProxy = proxyVariables.some((name) => env[name]);
   }
 
@@ -37,17 +42,17 @@ export class ConnectionPool {
     const bytes = encode(url, request);
     const target = targetOf(url, request);
     const idle = this.#takeIdle(target);
-    if (!idle && this.#open.size >= connectionsMax) return byFetch(text, request);
+    if (!idle && this.#connections >= this.#connectionsMax) return byFetch(text, request);
     try {
       return await (idle ?? this.#connect(target)).send(bytes, signal);
     } catch (error) {
       // Whatever broke this connection has most likely broken the others.
-      for (const connection of this.#idle) connection.close();
+      for (const other of this.#idle) if (Bun.deepEquals(other.target, target)) other.close();
       if (signal.aborted) throw error;
       // Nothing was sent. Bun reports every failure to connect as a refusal; `fetch` names the real cause.
       if ((error as NodeJS.ErrnoException).syscall === "connect") return byFetch(text, request);
       // RFC 9112 §9.3.1: the server may have closed it just then. A write may have taken effect.
-      if (idle && method === "GET") return this.#connect(target).send(bytes, signal);
+      if (idle && method === "GET") return this.fetch(text, request);
       throw error;
     }
   }
@@ -58,9 +63,8 @@ export class ConnectionPool {
   }
 
   #connect(target: Target): Connection {
-    const connection = new Connection(target, this.#owner);
-    this.#open.add(connection);
-    return connection;
+    this.#connections++;
+    return new Connection(target, this.#owner);
   }
 }
 

@@ -9,7 +9,7 @@ afterEach(() => Promise.all(stops.splice(0).map((stop) => stop())));
 
 type Send = (request?: Partial<HttpRequest>, path?: string) => Promise<HttpAnswer>;
 
-function sender(origin: string, pool = new ConnectionPool({})): Send {
+function sender(origin: string, pool = new ConnectionPool({ env: {} })): Send {
   const { signal } = new AbortController();
   return (request = {}, path = "/") =>
     pool.fetch(origin + path, { method: "GET", headers: {}, signal, ...request });
@@ -81,6 +81,18 @@ describe("requests", () => {
     expect(requests.join()).not.toContain("/aborted");
   });
 
+  test("go to fetch only while all connections are taken", async () => {
+    const { host, requests } = await scripted(says(streamHead), ok, ok);
+    const send = sender(`http://${host}`, new ConnectionPool({ connectionsMax: 1, env: {} }));
+    const ended = new AbortController();
+    await send({ signal: ended.signal });
+    await textOf(send());
+    ended.abort();
+    await new Promise((resolve) => setImmediate(resolve));
+    await textOf(send());
+    expect(requests.map((text) => text.includes("User-Agent: Bun/"))).toEqual([false, true, false]);
+  });
+
   test("take the proxy of the kubeconfig", async () => {
     const [proxy, server] = [await scripted(ok), await scripted(ok)];
     expect(await textOf(server.send({ proxy: `http://${proxy.host}` }))).toBe("ok");
@@ -89,7 +101,7 @@ describe("requests", () => {
 
   test("go to fetch if the environment names a proxy", async () => {
     const { host, requests } = await scripted(ok);
-    await sender(`http://${host}`, new ConnectionPool({ https_proxy: `http://${host}` }))();
+    await sender(`http://${host}`, new ConnectionPool({ env: { https_proxy: `http://${host}` } }))();
     expect(requests[0]).toContain("User-Agent: Bun/");
   });
 });
