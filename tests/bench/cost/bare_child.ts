@@ -1,7 +1,8 @@
 /**
  * The least that a part on Bun has to do: it answers probes, reads its watches, and writes what MetalLB's users expect
- * for a new Service. It validates nothing, elects nobody, logs nothing and has no heartbeats.
+ * for a new Service. It has our HTTP client, but validates nothing, elects nobody, logs nothing and has no heartbeats.
  */
+import { ConnectionPool } from "#k8s/http/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 
 export interface BareOptions {
@@ -21,6 +22,8 @@ const statuses = `apis/metallb.io/v1beta1/namespaces/${namespace}/servicel2statu
 /** As many writes at a time, and as long a pause between reads, as ours have when they are busy. */
 const writers = Array.from({ length: 8 }, () => Promise.resolve());
 const readPauseMs = 50;
+const pool = new ConnectionPool();
+const common = { tls: { ca }, signal: new AbortController().signal };
 
 const frames = nodes.includes(station) ? new Worker(new URL("./bare_worker.ts", import.meta.url)) : undefined;
 frames?.addEventListener("error", ({ message }) => {
@@ -36,8 +39,8 @@ await Promise.all([
 /** Keeps the name and the version of each object. */
 async function watch(path: string, changed?: (object: KubeObject) => void): Promise<void> {
   const versions = new Map<string, number>();
-  const init = { headers: { Authorization }, tls: { ca }, timeout: false };
-  const { ok, status, body } = await fetch(`${server}/${path}?watch=true`, init);
+  const init = { ...common, method: "GET", headers: { Authorization } };
+  const { ok, status, body } = await pool.fetch(`${server}/${path}?watch=true`, init);
   if (!ok || !body) throw new Error(`Cannot watch ${path}: status ${status}`);
   const decoder = new TextDecoder();
   let rest = "";
@@ -103,10 +106,10 @@ async function write(method: "POST" | "PATCH", path: string, object: object): Pr
     Authorization,
     "Content-Type": method === "POST" ? "application/json" : "application/merge-patch+json",
   };
-  const response = await fetch(`${server}/${path}`, {
+  const response = await pool.fetch(`${server}/${path}`, {
+    ...common,
     method,
     headers,
-    tls: { ca },
     body: JSON.stringify(object),
   });
   const answer = await response.text();
