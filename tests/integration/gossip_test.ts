@@ -23,12 +23,12 @@ const addressOf = (node: string) =>
 const running: Gossip[] = [];
 const lines: string[] = [];
 
-async function member(node: string, secret: string, seeds: string[] = []): Promise<Gossip> {
+async function member(node: string, secret: string, seeds: string[] = [], settings = quick): Promise<Gossip> {
   const gossip = new Gossip({
     node,
     address: addressOf(node),
     port,
-    settings: quick,
+    settings,
     secret: new TextEncoder().encode(secret),
     fastPort: 7947,
     log: createLogger({ level: "info", component: node, write: (line) => void lines.push(line) }),
@@ -44,10 +44,10 @@ const stateOf = (gossip: Gossip, node: string) =>
 const sees = (gossip: Gossip, node: string, state: string) =>
   eventually(`${node} is ${state}`, () => stateOf(gossip, node) === state, patienceMs);
 
-async function ringOfThree(): Promise<[Gossip, Gossip, Gossip]> {
-  const node1 = await member("node1", "the secret of three");
-  const node2 = await member("node2", "the secret of three", ["node1"]);
-  const node3 = await member("node3", "the secret of three", ["node1"]);
+async function ringOfThree(settings = quick): Promise<[Gossip, Gossip, Gossip]> {
+  const node1 = await member("node1", "the secret of three", [], settings);
+  const node2 = await member("node2", "the secret of three", ["node1"], settings);
+  const node3 = await member("node3", "the secret of three", ["node1"], settings);
   const all = [node1, node2, node3] as const;
   for (const [at, gossip] of all.entries())
     for (const other of ["node1", "node2", "node3"].filter((_, index) => index !== at))
@@ -91,15 +91,24 @@ describe.skipIf(!isLinux)("a memberlist ring of three drivers, encrypted", () =>
     await Promise.all([sees(node1, "node3", "left"), sees(node2, "node3", "left")]);
   }, 60_000);
 
-  test("an external verdict counts everywhere at once, and a wrong one is refuted by its member", async () => {
-    const [node1, node2, node3] = await ringOfThree();
-    const states: string[] = [];
-    node2.onChange(({ member: { node, state } }) => void (node === "node3" && states.push(state)));
+  test("an external verdict counts everywhere without a probe", async () => {
+    const [node1, node2, node3] = await ringOfThree({ ...quick, probeIntervalMs: 3_600_000 });
+    node3.stop();
     node1.declareDead("node3");
     expect(stateOf(node1, "node3")).toBe("dead");
+    await sees(node2, "node3", "dead");
+  }, 60_000);
+
+  test("a wrong verdict is refuted by its member", async () => {
+    const [node1, node2, node3] = await ringOfThree();
+    node1.declareDead("node3");
+    // The refutation may reach node2 before the verdict does.
     await eventually(
-      "node2 received the verdict and its refutation",
-      () => states.at(-1) === "alive",
+      "node2 received the refutation",
+      () =>
+        node2
+          .members()
+          .some(({ node, state, incarnation }) => node === "node3" && state === "alive" && incarnation > 1),
       patienceMs,
     );
     await sees(node1, "node3", "alive");
