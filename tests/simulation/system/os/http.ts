@@ -55,6 +55,11 @@ export function fetch(url: string, init: RequestInit = {}): Promise<Response> {
   return promise;
 }
 
+/** In place of `k8s/http`, which speaks in bytes. */
+export class ConnectionPool {
+  readonly fetch = fetch;
+}
+
 export function listenHttp(
   port: number,
   handle: (request: HttpRequest, socket: HttpSocket) => Promise<void>,
