@@ -186,6 +186,15 @@ describe("RestClient", () => {
     expect((await answer).metadata.name).toBe("a");
   });
 
+  test("other work has its turn within a large batch of events", async () => {
+    const line = `${JSON.stringify({ type: "ADDED", object: service("a", "1") })}\n`;
+    const { client } = scripted(stream(line.repeat(100)));
+    let [count, countAtTurn] = [0, Number.NaN];
+    for await (const _ of client.watch(resources.services, "1", watchOptions()))
+      if (count++ === 0) setImmediate(() => (countAtTurn = count));
+    expect([countAtTurn, count]).toEqual([16, 100]);
+  });
+
   describe("a 403", () => {
     const refusal = (message: string) => json({ reason: "Forbidden", message }, 403);
     const missing = refusal('services "a" is forbidden: User "x" cannot get resource "services"');

@@ -49,11 +49,11 @@ export class AnswerParser {
       isUpgrade: boolean,
       isKeptAlive: boolean,
     ) => {
-      isInterim = status < 200;
+      isInterim = status >= 100 && status < 200;
       if (!isInterim) listener.head({ status, statusText, headers: headers ?? collected, isKeptAlive });
       return isUpgrade ? -1 : 0;
     };
-    llhttp[HTTPParser.kOnBody] = listener.body;
+    llhttp[HTTPParser.kOnBody] = (bytes: Buffer) => isInterim || listener.body(bytes);
     llhttp[HTTPParser.kOnMessageComplete] = () => {
       collected = [];
       if (!isInterim) listener.complete();

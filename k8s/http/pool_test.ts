@@ -111,6 +111,12 @@ describe("answers", () => {
     ["with a length", "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc", "abc"],
     ["in chunks, with a trailer", `${streamHead}${chunk("a")}${chunk("bc")}0\r\nA: b\r\n\r\n`, "abc"],
     ["until the connection ends", "HTTP/1.0 200 OK\r\n\r\nabc", "abc"],
+    ["with a status below 100", "HTTP/1.1 003 Odd\r\n\r\nabc", "abc"],
+    [
+      "after an interim one with a body",
+      "HTTP/1.1 109 \r\nContent-Length: 1\r\n\r\nxHTTP/1.0 200 \r\n\r\na",
+      "a",
+    ],
     ["without content", "HTTP/1.1 204 No Content\r\n\r\n", ""],
     [
       "after an interim one",
