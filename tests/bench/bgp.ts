@@ -14,8 +14,8 @@ const isFull = process.argv.includes("--full");
 const all = [1_000, 10_000, 60_000];
 const few = isFull ? all : [1_000, 10_000];
 
-/** Where the times of two speakers are near each other. */
-const turns = 5;
+/** Where the times of two speakers are near each other. FRR's vary by a factor of five from one turn to the next. */
+const turns = 11;
 
 const link = new Link();
 cleanUpOnSignal(() => link.remove());

@@ -76,7 +76,7 @@ const benches: readonly Bench[] = [
     env: runtimeEnvironment,
     description:
       "routes to FRR, BIRD, GoBGP and OpenBGPD, beside BIRD, GoBGP and ExaBGP that announce the same",
-    limitSeconds: 300,
+    limitSeconds: 480,
     lacks: () => cannotRun("bird", "bgpd", "zebra", "vtysh", "gobgpd", "exabgp", "bgpctl", "tcpdump"),
   },
   {
