@@ -32,6 +32,8 @@ const restoreMs = 60_000;
 /** Of more decisions than this at once, the writes start first, and events, log and console follow in steps. */
 const promptReportsMax = 256;
 const reportsPerStep = 32;
+/** Each write also reports its decision. Steps that ran ahead of the writes would leave the API server idle. */
+const reportStepMs = 20;
 
 /** The longest delay of setTimeout, 2^31 - 1 ms. For a later deadline the timer is set again. */
 const timerMsMax = 2_147_483_647;
@@ -187,7 +189,7 @@ export class Allocation {
 
   #reportLater(): void {
     const { clock, signal } = this.#parts;
-    clock.after(0, () => {
+    clock.after(reportStepMs, () => {
       if (signal.aborted) return;
       for (const decision of this.#unreported.values().take(reportsPerStep)) this.#report(decision);
       if (this.#unreported.size > 0) this.#reportLater();
