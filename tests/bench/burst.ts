@@ -18,6 +18,7 @@ const rows: (string | number)[][] = [];
 
 const cluster = await BenchCluster.start();
 try {
+  const metallb = program ?? (await cluster.compile());
   const client = await cluster.client();
   await cluster.send({ do: "services", count: services });
   // Counting costs the API server something, so it does so in both cases.
@@ -25,7 +26,7 @@ try {
   await measure("a bare client writes their status", process.pid, () => writeStatuses(client, true));
   await writeStatuses(client, false);
 
-  const controller = cluster.startController(program);
+  const controller = cluster.startController(metallb);
   await controller.allocating(timeoutMs);
   // The measurement begins when the events about the missing pool are written.
   await Bun.sleep(2_000);

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeKubeconfig } from "#api_server/mod.ts";
 import { connectKubernetes, type KubeClient, type KubeObject } from "#k8s/mod.ts";
+import { compileProgram } from "../../k8s/image/build.ts";
 import { runtimeEnvironment } from "../../k8s/image/mod.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { cpuMsOf } from "./measure.ts";
@@ -97,6 +98,11 @@ export class BenchCluster {
 
   async client(): Promise<KubeClient> {
     return (await connectKubernetes({ kubeconfig: this.kubeconfig, userAgent: "bench" })).client;
+  }
+
+  /** Builds the image's program, and returns its path. */
+  compile(): Promise<string> {
+    return compileProgram(this.#directory);
   }
 
   /** `program`: a build to run in place of these sources. */
