@@ -31,7 +31,8 @@ describe.skipIf(lacking !== undefined)(
       (await stateOf(node)).addresses?.find((record) => record.address === address);
     const historyOf = async (node: string, address: string): Promise<HistoryEntry[]> =>
       ((await stateOf(node)).history ?? []).filter(({ addresses }) => addresses.includes(address));
-    const statuses = () => env.cluster.kubectl("get", "servicel2statuses", "-A", "-o", "name");
+    const statuses = (...more: string[]) =>
+      env.cluster.kubectl("get", "servicel2statuses", "-A", "-o", "name", ...more);
 
     test("no node has the advertised interfaces: no speaker reports the address as announced", async () => {
       const { address, announcer } = await env.serve("interfaces");
@@ -71,6 +72,10 @@ describe.skipIf(lacking !== undefined)(
     test("externalTrafficPolicy Local, and the only node with an endpoint fails: one speaker reports the loss", async () => {
       const { address, announcer } = await env.serve("only", { policy: "Local" });
       const others = nodes.filter((node) => node !== announcer);
+      // The other speakers know the last announcer from it, and it is written half a second after the announcement.
+      await eventually("its ServiceL2Status is written", async () =>
+        (await statuses("-l", `metallb.io/service-name=only,metallb.io/node=${announcer}`)).includes("l2-"),
+      );
       // Addresses are reused: an earlier test may have had this one.
       const since = Date.now();
       await env.cluster.sandbox("kill", "speaker", announcer);
