@@ -125,7 +125,7 @@ async function connectCluster(
     namespace: options.namespace,
     userAgent: `metallb-speaker/${options.version}`,
     observe: (verb, resource, code, seconds) =>
-      metrics.apiDuration.observe({ verb, resource, code }, seconds),
+      metrics.apiDuration.observe(seconds, { verb, resource, code }),
   });
   const speakerLabels = options.memberlistLabels || speakerSelector;
   const cluster = watchForSpeaker({ client, namespace, speakerLabels, log, signal, clock });

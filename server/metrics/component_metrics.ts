@@ -2,9 +2,9 @@ import { X509Certificate } from "node:crypto";
 // Not from "prom-client" itself, which also loads a push gateway and cluster support: 10 MB on every node.
 import Counter from "prom-client/lib/counter.js";
 import Gauge from "prom-client/lib/gauge.js";
-import Histogram from "prom-client/lib/histogram.js";
 import Registry from "prom-client/lib/registry.js";
 import { watchEventLoop } from "./event_loop.ts";
+import { Histogram } from "./histogram.ts";
 import { processGauges } from "./process_metrics.ts";
 
 interface Sample {
@@ -90,7 +90,9 @@ export class ComponentMetrics {
   }
 
   protected histogram(name: string, help: string, buckets: number[], labelNames: string[] = []): Histogram {
-    return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
+    const histogram = new Histogram(name, help, buckets, labelNames);
+    this.registry.registerMetric(histogram as unknown as Gauge);
+    return histogram;
   }
 
   /** A gauge that `fill` sets at each scrape. */
