@@ -37,6 +37,13 @@ const contentTypes: Record<PatchType, string> = {
   apply: "application/apply-patch+yaml",
 };
 
+interface WriteOptions extends CallLimits {
+  fieldManager?: string;
+  force?: boolean;
+  dryRun?: boolean;
+  gracePeriodSeconds?: number;
+}
+
 interface ListBody {
   items?: KubeObject[];
   metadata?: { resourceVersion?: string; continue?: string };
@@ -111,18 +118,15 @@ export class RestClient implements KubeClient {
     } while (token);
   }
 
-  create(
-    resource: ResourceType,
-    object: KubeObject,
-    { fieldManager, dryRun, ...limits }: { fieldManager?: string; dryRun?: boolean } & CallLimits = {},
-  ): Promise<KubeObject> {
-    const query = { fieldManager, dryRun: dryRun ? "All" : undefined, ...serverLimit(limits) };
+  create(resource: ResourceType, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
     return this.#transport.json<KubeObject>({
       verb: "POST",
       resource: resource.plural,
-      path: resourcePath(resource, object.metadata.namespace) + listQuery({}, query),
+      path: resourcePath(resource, object.metadata.namespace) + writeQuery(options),
       body: JSON.stringify(object),
-      ...limited(limits),
+      timeoutMs: options.timeoutMs ?? callTimeoutMs,
+      signal: options.signal,
+      mayGo: options.mayGo,
     });
   }
 
@@ -131,24 +135,17 @@ export class RestClient implements KubeClient {
     target: { name: string; namespace?: string; subresource?: "status" },
     type: PatchType,
     body: unknown,
-    options: { fieldManager?: string; force?: boolean; dryRun?: boolean } & CallLimits = {},
+    options: WriteOptions = {},
   ): Promise<KubeObject> {
-    const query = listQuery(
-      {},
-      {
-        fieldManager: options.fieldManager,
-        force: options.force ? "true" : undefined,
-        dryRun: options.dryRun ? "All" : undefined,
-        ...serverLimit(options),
-      },
-    );
     return this.#transport.json<KubeObject>({
       verb: "PATCH",
       resource: target.subresource ? `${resource.plural}/${target.subresource}` : resource.plural,
-      path: resourcePath(resource, target.namespace, target.name, target.subresource) + query,
+      path: resourcePath(resource, target.namespace, target.name, target.subresource) + writeQuery(options),
       body: JSON.stringify(body),
       contentType: contentTypes[type],
-      ...limited(options),
+      timeoutMs: options.timeoutMs ?? callTimeoutMs,
+      signal: options.signal,
+      mayGo: options.mayGo,
     });
   }
 
@@ -156,18 +153,15 @@ export class RestClient implements KubeClient {
     resource: ResourceType,
     name: string,
     namespace?: string,
-    {
-      dryRun,
-      gracePeriodSeconds,
-      ...limits
-    }: { dryRun?: boolean; gracePeriodSeconds?: number } & CallLimits = {},
+    options: WriteOptions = {},
   ): Promise<void> {
-    const query = { dryRun: dryRun ? "All" : undefined, gracePeriodSeconds, ...serverLimit(limits) };
     await this.#transport.json<unknown>({
       verb: "DELETE",
       resource: resource.plural,
-      path: resourcePath(resource, namespace, name) + listQuery({}, query),
-      ...limited(limits),
+      path: resourcePath(resource, namespace, name) + writeQuery(options),
+      timeoutMs: options.timeoutMs ?? callTimeoutMs,
+      signal: options.signal,
+      mayGo: options.mayGo,
     });
   }
 
@@ -249,11 +243,16 @@ function watchSilence(clock: Clock): { signal: AbortSignal; heard(): void; stop(
   return { signal: silent.signal, heard: () => (heardAt = clock.steady()), stop: () => cancel() };
 }
 
-function limited({ signal, mayGo, timeoutMs = callTimeoutMs }: CallLimits) {
-  return { timeoutMs, ...(signal && { signal }), ...(mayGo && { mayGo }) };
-}
-
-/** Formats a Go duration, as the API server parses it. */
-function serverLimit({ timeoutMs }: CallLimits) {
-  return { timeout: timeoutMs === undefined ? undefined : `${Math.ceil(timeoutMs)}ms` };
+function writeQuery({ fieldManager, force, dryRun, gracePeriodSeconds, timeoutMs }: WriteOptions): string {
+  return listQuery(
+    {},
+    {
+      fieldManager,
+      force: force ? "true" : undefined,
+      dryRun: dryRun ? "All" : undefined,
+      gracePeriodSeconds,
+      // A Go duration.
+      timeout: timeoutMs === undefined ? undefined : `${Math.ceil(timeoutMs)}ms`,
+    },
+  );
 }

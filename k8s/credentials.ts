@@ -25,17 +25,17 @@ export interface Credentials {
  */
 export function remembered<T>(clock: Clock, read: () => Promise<T>): () => Promise<T> {
   const keepMs = 60_000;
-  let last: { value: T; at: number } | undefined;
-  return async () => {
-    if (last && clock.steady() - last.at < keepMs) return last.value;
+  let last: { value: Promise<T>; at: number } | undefined;
+  const readAgain = async (): Promise<T> => {
     try {
-      last = { value: await read(), at: clock.steady() };
+      last = { value: Promise.resolve(await read()), at: clock.steady() };
     } catch (error) {
       if (!last) throw error;
       last = { value: last.value, at: clock.steady() };
     }
     return last.value;
   };
+  return () => (last && clock.steady() - last.at < keepMs ? last.value : readAgain());
 }
 
 export async function readText(path: string): Promise<string> {

@@ -199,21 +199,21 @@ export class EventRecorder {
     const { apiVersion, kind, name, namespace, uid } = subject;
     // client-go's names: the object's name and a number that is never used twice.
     const suffix = BigInt(this.#clock.now()) * 1_000_000n + BigInt(Math.floor(this.#clock.random() * 1e6));
-    const hex = suffix.toString(16);
+    const lastTimestamp = iso(lastAt);
     return {
       apiVersion: "v1",
       kind: "Event",
-      metadata: { name: objectName(`${name}.${hex}`), namespace: namespaceOf(event) },
+      metadata: { name: objectName(`${name}.${suffix.toString(16)}`), namespace: namespaceOf(event) },
       involvedObject: { apiVersion, kind, name, ...(namespace && { namespace }), ...(uid && { uid }) },
       type,
       reason,
       message: cut(message, messageBytesMax),
-      source: { component, ...(host && { host }) },
+      source: host ? { component, host } : { component },
       reportingComponent: component,
       reportingInstance: cut(host ?? "", instanceBytesMax),
       count,
-      firstTimestamp: iso(firstAt),
-      lastTimestamp: iso(lastAt),
+      firstTimestamp: firstAt === lastAt ? lastTimestamp : iso(firstAt),
+      lastTimestamp,
     };
   }
 }
@@ -230,7 +230,7 @@ function namespaceOf(event: Queued): string {
 
 /** metav1.Time has whole seconds. */
 function iso(epochMs: number): string {
-  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
+  return `${new Date(epochMs).toISOString().slice(0, -".000Z".length)}Z`;
 }
 
 /** The text, truncated to the limit. */

@@ -3,6 +3,7 @@ import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import * as v from "valibot";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { type Access, type Credentials, remembered } from "./credentials.ts";
+import type { TlsOptions } from "./http/mod.ts";
 import { accessByPlugin } from "./kubeconfig_plugin.ts";
 import { decodeText, readYaml } from "./yaml/mod.ts";
 
@@ -77,9 +78,17 @@ export async function readKubeconfig(paths: string, clock: Clock = systemClock):
       : remembered(clock, () => readUser(user));
   const ofCluster = remembered(clock, () => readCluster(cluster));
   const impersonation = impersonationOf(user);
+  let last: { tls: TlsOptions; own: Access; both: Access } | undefined;
   const both = async (): Promise<Access> => {
-    const [{ tls }, own] = [await ofCluster(), await access()];
-    return { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } };
+    const { tls } = await ofCluster();
+    const own = await access();
+    if (last?.tls !== tls || last.own !== own)
+      last = {
+        tls,
+        own,
+        both: { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } },
+      };
+    return last.both;
   };
   // A plugin may ask for a password or take long, so it runs with the first request.
   if (!user.value.exec && !user.value["auth-provider"]) await both();

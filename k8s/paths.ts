@@ -7,13 +7,11 @@ export function resourcePath(
   name?: string,
   subresource?: string,
 ): string {
-  const base = resource.group === "" ? "/api" : `/apis/${resource.group}`;
-  const parts = [base, resource.version];
-  if (resource.namespaced && namespace) parts.push("namespaces", encodeURIComponent(namespace));
-  parts.push(resource.plural);
-  if (name !== undefined) parts.push(encodeURIComponent(name));
-  if (subresource) parts.push(subresource);
-  return parts.join("/");
+  let path = `${resource.group === "" ? "/api" : `/apis/${resource.group}`}/${resource.version}`;
+  if (resource.namespaced && namespace) path += `/namespaces/${encodeURIComponent(namespace)}`;
+  path += `/${resource.plural}`;
+  if (name !== undefined) path += `/${encodeURIComponent(name)}`;
+  return subresource ? `${path}/${subresource}` : path;
 }
 
 /** The query of a list or watch, without undefined values. */

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "#clock/mod.ts";
-import type { Credentials } from "./credentials.ts";
+import type { Access, Credentials } from "./credentials.ts";
 import type { Fetch, HttpAnswer, HttpRequest } from "./http/mod.ts";
 import { parseWithoutManagedFields } from "./managed_fields.ts";
 import { KubeError } from "./types.ts";
@@ -37,7 +37,16 @@ export interface KubeRequest {
   timeoutMs: number;
   signal?: AbortSignal | undefined;
   /** Called right before the request is sent; it may throw. */
-  mayGo?: () => void;
+  mayGo?: (() => void) | undefined;
+}
+
+type BodyReader<T> = (body: Buffer, request: KubeRequest) => T;
+
+/** `signal` aborts with the caller's signal, or by `expire`. */
+interface Limit {
+  readonly caller: AbortSignal | undefined;
+  readonly signal: AbortSignal;
+  readonly expire: () => void;
 }
 
 const methods: Record<string, string> = { LIST: "GET", WATCH: "GET" };
@@ -51,25 +60,28 @@ const refusalPausesMs = [1_000, 2_000, 4_000];
 
 /** One HTTP request to the API server, with credentials, TLS, time limit and metrics. Status objects become errors. */
 export class Transport {
+  /** Of requests that ended in time. New signals are a tenth of a request's cost. */
+  readonly #spareLimits: Limit[] = [];
+
   constructor(private readonly options: TransportOptions) {}
 
   /** The successful response of a watch: headers read and body open. The time limit is for the headers only. */
   open(request: KubeRequest): Promise<HttpAnswer> {
-    return this.#patiently(request, async (response) => response);
+    return this.#patiently(request, undefined);
   }
 
   /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
-    return this.#patiently(request, async (response) => parse<T>(await response.bytes(), request));
+    return this.#patiently(request, parse<T>);
   }
 
   /** For answers that are not JSON, such as a Pod's log. */
   text(request: KubeRequest): Promise<string> {
-    return this.#patiently(request, (response) => response.text());
+    return this.#patiently(request, (body) => body.toString());
   }
 
   /** Retries when the server asks for it (API Priority and Fairness, a restart), and before a refusal counts. */
-  async #patiently<T>(request: KubeRequest, read: (response: HttpAnswer) => Promise<T>): Promise<T> {
+  async #patiently<T>(request: KubeRequest, read: BodyReader<T> | undefined): Promise<T> {
     const { clock, contact } = this.options;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -101,22 +113,23 @@ export class Transport {
     return isPostponed && attempt < attemptsMax ? Math.min(error.retryAfterMs, retryAfterMaxMs) : undefined;
   }
 
-  async #exchange<T>(request: KubeRequest, read: (response: HttpAnswer) => Promise<T>): Promise<T> {
+  /** Without `read` it returns the response. */
+  async #exchange<T>(request: KubeRequest, read: BodyReader<T> | undefined): Promise<T> {
     const { credentials, fetch, clock, observe, contact } = this.options;
     const startedAt = performance.now();
-    const limit = new AbortController();
-    const cancel = clock.after(request.timeoutMs, () => limit.abort());
+    const limit = this.#limitFor(request.signal);
+    const cancel = clock.after(request.timeoutMs, limit.expire);
     let code = "error";
     try {
-      const signal = request.signal ? AbortSignal.any([limit.signal, request.signal]) : limit.signal;
-      const init = await this.#init(request, signal);
+      const init = this.#init(request, await credentials.access(), limit.signal);
       request.mayGo?.();
       const response = await fetch(`${credentials.server}${request.path}`, init);
       // "Bad gateway" comes from a proxy, not from the API server.
       if (response.status < 500) contact?.answered();
       if (!response.ok) throw await toKubeError(response);
-      const answer = await read(response);
+      const answer = read ? read(bufferOf(await response.bytes()), request) : (response as T);
       code = String(response.status);
+      if (read && !limit.signal.aborted) this.#spareLimits.push(limit);
       return answer;
     } catch (error) {
       if (error instanceof KubeError) code = String(error.code);
@@ -129,9 +142,16 @@ export class Transport {
     }
   }
 
-  async #init({ verb, body, contentType }: KubeRequest, signal: AbortSignal): Promise<HttpRequest> {
+  #limitFor(caller: AbortSignal | undefined): Limit {
+    const spare = this.#spareLimits.pop();
+    if (spare && spare.caller === caller) return spare;
+    const timeout = new AbortController();
+    const signal = caller ? AbortSignal.any([timeout.signal, caller]) : timeout.signal;
+    return { caller, signal, expire: () => timeout.abort() };
+  }
+
+  #init({ verb, body, contentType }: KubeRequest, access: Access, signal: AbortSignal): HttpRequest {
     const { credentials, userAgent } = this.options;
-    const access = await credentials.access();
     const headers: Record<string, string> = {
       Accept: "application/json",
       // The API server compresses only answers above 128 kB.
@@ -139,20 +159,19 @@ export class Transport {
       "User-Agent": userAgent,
     };
     if (body !== undefined) headers["Content-Type"] = contentType ?? "application/json";
-    return {
-      method: methods[verb] ?? verb,
-      headers: Object.assign(headers, access.headers),
-      signal,
-      tls: access.tls,
-      ...(body !== undefined && { body }),
-      ...(credentials.proxy && { proxy: credentials.proxy }),
-    };
+    for (const name in access.headers) headers[name] = access.headers[name] as string;
+    const init = { method: methods[verb] ?? verb, headers, signal, tls: access.tls };
+    const withBody = body === undefined ? init : { ...init, body };
+    return credentials.proxy ? { ...withBody, proxy: credentials.proxy } : withBody;
   }
 }
 
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
+}
+
 /** A 200 from another server, such as a captive portal, does not count as an answer. */
-function parse<T>(bytes: Uint8Array, { verb, resource }: KubeRequest): T {
-  const body = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
+function parse<T>(body: Buffer, { verb, resource }: KubeRequest): T {
   try {
     const isWrite = verb === "POST" || verb === "PATCH";
     return (isWrite ? parseWithoutManagedFields(body) : JSON.parse(body.toString())) as T;

@@ -34,7 +34,8 @@ interface Exchange {
 
 /** One HTTP/1.1 connection. It connects at once, and sends nothing before the server's certificate is verified. */
 export class Connection implements Source {
-  readonly target: Target;
+  /** The pool may replace it with an equal one. */
+  target: Target;
   readonly #owner: ConnectionOwner;
   readonly #attempt: Promise<void>;
   readonly #parser = new AnswerParser({
@@ -48,7 +49,7 @@ export class Connection implements Source {
   #socket: Socket | undefined;
   #state: "connecting" | "ready" | "closed" = "connecting";
   #exchange: Exchange | undefined;
-  #unsent: Buffer | undefined;
+  #unsent: string | Buffer | undefined;
   #isPaused = false;
 
   constructor(target: Target, owner: ConnectionOwner) {
@@ -58,7 +59,7 @@ export class Connection implements Source {
   }
 
   /** Sends a whole request, and resolves with the head of its answer. */
-  send(request: Buffer, signal: AbortSignal): Promise<HttpAnswer> {
+  send(request: string, signal: AbortSignal): Promise<HttpAnswer> {
     const head = Promise.withResolvers<HttpAnswer>();
     this.#exchange = { head, signal };
     this.#unsent = request;
@@ -127,7 +128,8 @@ export class Connection implements Source {
     if (!unsent || !this.#socket || this.#state !== "ready") return;
     const written = this.#socket.write(unsent);
     if (written < 0) this.close();
-    else this.#unsent = written < unsent.length ? unsent.subarray(written) : undefined;
+    else if (written === Buffer.byteLength(unsent)) this.#unsent = undefined;
+    else this.#unsent = (typeof unsent === "string" ? Buffer.from(unsent) : unsent).subarray(written);
   }
 
   #begin(head: Head): void {

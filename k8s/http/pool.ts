@@ -1,5 +1,5 @@
 import { Connection, type ConnectionOwner, type Target } from "./connection.ts";
-import type { HttpAnswer, HttpRequest } from "./types.ts";
+import type { HttpAnswer, HttpRequest, TlsOptions } from "./types.ts";
 
 /** With one of these, `fetch` decides by NO_PROXY whether a request takes the proxy. */
 const proxyVariables = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"].flatMap((name) => [
@@ -13,11 +13,30 @@ export interface PoolOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
+interface Origin {
+  /** `https://10.96.0.1:6443` */
+  readonly text: string;
+  readonly host: string;
+  readonly tls: TlsOptions | undefined;
+  readonly target: Target;
+}
+
+interface Destination {
+  readonly origin: Origin;
+  /** With the query. */
+  readonly path: string;
+}
+
+/** A path and query that a URL parser would leave as they are. */
+const plainPath = /^(?:\/[\w-][\w.-]*)+(?:\?[\w=&-]+)?$/;
+
 /** Sends each request on an idle connection or a new one. What it cannot do itself is left to `fetch`. */
 export class ConnectionPool {
   readonly #hasProxy: boolean;
   readonly #connectionsMax: number;
   #connections = 0;
+  /** Most requests go where the last one went. */
+  #lastOrigin: Origin | undefined;
   /** The last one is used first, so that the others expire after a burst. */
   #idle: Connection[] = [];
   readonly #owner: ConnectionOwner = {
@@ -35,19 +54,18 @@ export class ConnectionPool {
 
   async fetch(text: string, request: HttpRequest): Promise<HttpAnswer> {
     const { method, signal } = request;
-    const url = new URL(text);
-    const isHttp = url.protocol === "https:" || url.protocol === "http:";
-    if (this.#hasProxy || request.proxy || url.username || !isHttp) return byFetch(text, request);
+    const destination = this.#hasProxy || request.proxy ? undefined : this.#destinationOf(text, request.tls);
+    if (!destination) return byFetch(text, request);
     signal.throwIfAborted();
-    const bytes = encode(url, request);
-    const target = targetOf(url, request);
+    const { target } = destination.origin;
+    const message = encode(destination, request);
     const idle = this.#takeIdle(target);
     if (!idle && this.#connections >= this.#connectionsMax) return byFetch(text, request);
     try {
-      return await (idle ?? this.#connect(target)).send(bytes, signal);
+      return await (idle ?? this.#connect(target)).send(message, signal);
     } catch (error) {
       // Whatever broke this connection has most likely broken the others.
-      for (const other of this.#idle) if (Bun.deepEquals(other.target, target)) other.close();
+      for (const other of this.#idle) if (isSame(other.target, target)) other.close();
       if (signal.aborted) throw error;
       // Nothing was sent. Bun reports every failure to connect as a refusal; `fetch` names the real cause.
       if ((error as NodeJS.ErrnoException).syscall === "connect") return byFetch(text, request);
@@ -57,9 +75,25 @@ export class ConnectionPool {
     }
   }
 
+  /** Undefined if it is left to `fetch`. */
+  #destinationOf(text: string, tls: TlsOptions | undefined): Destination | undefined {
+    const last = this.#lastOrigin;
+    if (last && last.tls === tls && text.startsWith(last.text)) {
+      const path = text.slice(last.text.length);
+      if (plainPath.test(path)) return { origin: last, path };
+    }
+    const url = new URL(text);
+    if (url.username || (url.protocol !== "https:" && url.protocol !== "http:")) return undefined;
+    this.#lastOrigin = { text: url.origin, host: url.host, tls, target: targetOf(url, tls) };
+    return { origin: this.#lastOrigin, path: url.pathname + url.search };
+  }
+
   #takeIdle(target: Target): Connection | undefined {
-    const at = this.#idle.findLastIndex((connection) => Bun.deepEquals(connection.target, target));
-    return at < 0 ? undefined : this.#idle.splice(at, 1)[0];
+    if (this.#idle.at(-1)?.target === target) return this.#idle.pop();
+    const at = this.#idle.findLastIndex((connection) => isSame(connection.target, target));
+    const [found] = at < 0 ? [] : this.#idle.splice(at, 1);
+    if (found) found.target = target;
+    return found;
   }
 
   #connect(target: Target): Connection {
@@ -74,7 +108,11 @@ function byFetch(url: string, request: HttpRequest): Promise<HttpAnswer> {
   return fetch(url, init);
 }
 
-function targetOf({ protocol, hostname, port }: URL, { tls = {} }: HttpRequest): Target {
+function isSame(a: Target, b: Target): boolean {
+  return a.hostname === b.hostname && Bun.deepEquals(a, b);
+}
+
+function targetOf({ protocol, hostname, port }: URL, tls: TlsOptions = {}): Target {
   const isTls = protocol === "https:";
   return {
     hostname: hostname.startsWith("[") ? hostname.slice(1, -1) : hostname,
@@ -87,8 +125,8 @@ function targetOf({ protocol, hostname, port }: URL, { tls = {} }: HttpRequest):
 const headerName = /^[\w!#$%&'*+.^`|~-]+$/;
 const headerValue = /^[\t -~\u0080-\uffff]*$/;
 
-function encode({ host, pathname, search }: URL, { method, headers, body }: HttpRequest): Buffer {
-  let text = `${method} ${pathname}${search} HTTP/1.1\r\nHost: ${host}\r\n`;
+function encode({ origin, path }: Destination, { method, headers, body }: HttpRequest): string {
+  let text = `${method} ${path} HTTP/1.1\r\nHost: ${origin.host}\r\n`;
   for (const name in headers) {
     const value = (headers[name] as string).trim();
     if (!headerName.test(name) || !headerValue.test(value))
@@ -96,5 +134,5 @@ function encode({ host, pathname, search }: URL, { method, headers, body }: Http
     text += `${name}: ${value}\r\n`;
   }
   if (body !== undefined) text += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
-  return Buffer.from(`${text}\r\n${body ?? ""}`);
+  return `${text}\r\n${body ?? ""}`;
 }
