@@ -1,6 +1,6 @@
 import type { Config } from "#core/config/mod.ts";
 import { type Decision, ServiceBook, type ServiceEvent, serviceKey } from "#core/service/mod.ts";
-import { type Clock, type ControllerCaches, type EventRecorder, type Logger, sharedKey } from "#k8s/mod.ts";
+import type { Clock, ControllerCaches, EventRecorder, Logger } from "#k8s/mod.ts";
 import { AllocationFailures, isFailure } from "./allocation_failures.ts";
 import type { StatusWriter } from "./status_writer.ts";
 
@@ -76,8 +76,7 @@ export class Allocation {
       removed: (before) => this.#run(() => this.book.setNamespace(before.name, undefined)),
     });
     caches.services.subscribe({
-      changed: (after) => {
-        const key = sharedKey(serviceKey(after));
+      changed: (after, _before, key) => {
         this.#run(() => this.book.upsert(after, key));
         if (this.#isComplete) parts.touched(key);
       },

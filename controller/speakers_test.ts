@@ -13,7 +13,8 @@ async function follow() {
   const answers = new Map<string, () => void>();
   const polls: string[] = [];
   const subscribe: Informer<PodView>["subscribe"] = ({ changed }) => {
-    for (const name of states.keys()) changed(speakerPod({ name, nodeName: name, podIP: name }), undefined);
+    for (const name of states.keys())
+      changed(speakerPod({ name, nodeName: name, podIP: name }), undefined, name);
   };
   const speakers = new Speakers({
     ...{ clock, log: keptLog(), signal: new AbortController().signal, changed() {} },

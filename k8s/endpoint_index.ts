@@ -33,9 +33,8 @@ export class EndpointIndex {
 
   /** The endpoints of all slices. While an endpoint moves between two slices, it may be in both. */
   of(service: string): readonly EndpointView[] {
-    const slices = this.#of(service);
-    const [only] = slices;
-    return slices.length === 1 && only ? only.endpoints : slices.flatMap(({ endpoints }) => endpoints);
+    const found = this.#slices.get(service) ?? [];
+    return "endpoints" in found ? found.endpoints : found.flatMap(({ endpoints }) => endpoints);
   }
 
   /** The number of endpoints that can serve; one that is in two slices counts once. */

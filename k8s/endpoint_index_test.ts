@@ -19,7 +19,7 @@ test("EndpointIndex reports existing slices before its constructor returns", () 
   }));
   const synced = {
     subscribe(handler: InformerHandler<EndpointSliceView>) {
-      for (const slice of slices) handler.changed(slice, undefined);
+      for (const slice of slices) handler.changed(slice, undefined, slice.name);
       return () => {};
     },
   };
@@ -49,7 +49,7 @@ test("servingCount() counts each Pod that can serve once, although only one endp
     countedSliceView({ metadata: { namespace: "shop", name: `web-${index}`, labels }, endpoints }),
   );
   const subscribe = (handler: InformerHandler<EndpointSliceView>): void => {
-    for (const slice of slices) handler.changed(slice, undefined);
+    for (const slice of slices) handler.changed(slice, undefined, slice.name);
   };
   const index = new EndpointIndex({ subscribe }, () => {});
   expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([1, 1, 0]);

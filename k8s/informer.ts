@@ -48,6 +48,7 @@ export function createInformer<T>(client: KubeClient, options: InformerOptions<T
 
 /** There are tens of thousands, so uid and version are stored as numbers if possible, to save memory. */
 interface Entry<T> {
+  readonly key: string;
   uid: Identity;
   resourceVersion: Identity;
   value: T;
@@ -57,13 +58,22 @@ type Identity = string | number | undefined;
 
 /** The first 48 of a uid's 122 random bits: enough to distinguish two successive objects of one name. */
 function uidOf(uid: string | undefined): Identity {
-  if (uid === undefined || !/^[0-9a-f]{8}-[0-9a-f]{4}-/.test(uid)) return uid;
-  return Number.parseInt(uid.slice(0, 8) + uid.slice(9, 13), 16);
+  if (uid?.[8] !== "-" || uid[13] !== "-") return uid;
+  let bits = 0;
+  for (let at = 0; at < 13; at++) {
+    const code = uid.charCodeAt(at);
+    if (code >= 0x30 && code <= 0x39) bits = bits * 16 + code - 0x30;
+    else if (code >= 0x61 && code <= 0x66) bits = bits * 16 + code - 0x61 + 10;
+    else if (at !== 8) return uid;
+  }
+  return bits;
 }
+
+const decimal = /^[1-9]\d{0,14}$/;
 
 /** Opaque by the Kubernetes API concepts, but in practice a number. */
 function versionOf(version: string | undefined): Identity {
-  return version !== undefined && /^[1-9]\d{0,14}$/.test(version) ? Number(version) : version;
+  return version !== undefined && decimal.test(version) ? Number(version) : version;
 }
 
 /** The local copy: a reflector fills it, and it calls the handlers. */
@@ -143,8 +153,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
 
   subscribe(handler: InformerHandler<T>): void {
     this.#handlers.push(handler);
-    for (const { value } of [...this.#entries.values()])
-      this.#notify((one) => one.changed(value, undefined), [handler]);
+    for (const { key, value } of [...this.#entries.values()]) this.#notify(handler, value, undefined, key);
   }
 
   onConnection(listener: (connected: boolean) => void): void {
@@ -195,13 +204,19 @@ class Store<T> implements Informer<T>, ReflectorSink {
       log.error("cannot read an object", { resource: resource.plural, object: key, error: String(error) });
       return;
     }
+    const entry =
+      before ?? this.#add({ key: this.#hasServices ? sharedKey(key) : key, uid, resourceVersion, value });
+    const was = before?.value;
+    entry.resourceVersion = resourceVersion;
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
-    if (before && Bun.deepEquals(before.value, value)) {
-      before.resourceVersion = resourceVersion;
-      return;
-    }
-    this.#entries.set(this.#hasServices ? sharedKey(key) : key, { uid, resourceVersion, value });
-    this.#notify((handler) => handler.changed(value, before?.value));
+    if (before && Bun.deepEquals(was, value)) return;
+    entry.value = value;
+    for (const handler of this.#handlers) this.#notify(handler, value, was, entry.key);
+  }
+
+  #add(entry: Entry<T>): Entry<T> {
+    this.#entries.set(entry.key, entry);
+    return entry;
   }
 
   deleted(object: KubeObject): void {
@@ -222,21 +237,29 @@ class Store<T> implements Informer<T>, ReflectorSink {
     const entry = this.#entries.get(key);
     if (!entry) return;
     this.#entries.delete(key);
-    this.#notify((handler) => handler.removed(entry.value));
+    for (const handler of this.#handlers) {
+      try {
+        handler.removed(entry.value);
+      } catch (error) {
+        this.#handlerFailed(error);
+      }
+    }
     if (this.#hasServices) forgetKey(key);
   }
 
-  /** One handler that throws is logged; the others are still called. */
-  #notify(call: (handler: InformerHandler<T>) => void, handlers = this.#handlers): void {
-    for (const handler of handlers) {
-      try {
-        call(handler);
-      } catch (error) {
-        const { log, resource } = this.options;
-        const words = error instanceof Error ? error.stack : String(error);
-        log.error("a handler failed", { resource: resource.plural, error: words });
-      }
+  #notify(handler: InformerHandler<T>, after: T, before: T | undefined, key: string): void {
+    try {
+      handler.changed(after, before, key);
+    } catch (error) {
+      this.#handlerFailed(error);
     }
+  }
+
+  /** The other handlers are still called. */
+  #handlerFailed(error: unknown): void {
+    const { log, resource } = this.options;
+    const words = error instanceof Error ? error.stack : String(error);
+    log.error("a handler failed", { resource: resource.plural, error: words });
   }
 }
 

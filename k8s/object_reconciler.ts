@@ -169,8 +169,9 @@ export class ObjectReconciler {
     informer.subscribe({
       changed: (after, before) => {
         if (this.#isIgnored(after) && (!before || this.#isIgnored(before))) return;
-        if (before && this.#keyOf(before) !== this.#keyOf(after)) this.#forget(before);
-        this.#learn(after);
+        const key = this.#keyOf(after);
+        if (before && this.#keyOf(before) !== key) this.#forget(before);
+        this.#learn(after, key);
       },
       removed: (before) => this.#forget(before),
     });
@@ -246,7 +247,10 @@ export class ObjectReconciler {
 
   #keyOf({ metadata: { name, labels } }: StoredObject): string {
     const keyLabels = this.#options.creates?.generated?.keyLabels;
-    return keyLabels ? keyLabels.map((label) => labels?.[label] ?? "").join("/") : name;
+    if (!keyLabels) return name;
+    let key = "";
+    for (const label of keyLabels) key += `/${labels?.[label] ?? ""}`;
+    return key.slice(1);
   }
 
   #isIgnored(object: StoredObject): boolean {
@@ -279,8 +283,7 @@ export class ObjectReconciler {
     this.#isConfirming = false;
   }
 
-  #learn(object: StoredObject): void {
-    const key = this.#keyOf(object);
+  #learn(object: StoredObject, key: string = this.#keyOf(object)): void {
     const others = this.#othersOf(key, object);
     this.#stored.set(key, others.length === 0 ? [object] : [...others, object]);
     this.#unconfirmed.delete(object.metadata.name);
@@ -314,41 +317,54 @@ export class ObjectReconciler {
 
   /** The remaining steps for the key in order, without those that the API server currently refuses. */
   #steps(key: string): Step[] {
+    const steps = this.#neededSteps(key);
+    return this.#refused.size === 0 ? steps : steps.filter(({ verb }) => !this.#refused.get(verb)?.isPaused);
+  }
+
+  #neededSteps(key: string): Step[] {
     const wanted = this.#wanted.get(key);
     const generated = this.#options.creates?.generated;
     if (wanted === "keep") return [];
-    const all = this.#stored.get(key) ?? [];
-    if (!wanted && !all.some((object) => this.#isOwn(object))) return [];
-    const stored = all.filter(({ metadata }) => !metadata.deletionTimestamp);
-    const toDelete = (objects: readonly StoredObject[]) =>
-      objects.map((object): Step => ({ verb: "delete", object }));
-    const allowed = (steps: Step[]) => steps.filter(({ verb }) => !this.#refused.get(verb)?.isPaused);
-    if (!wanted) {
-      const isGone = generated && this.#isComplete;
-      return isGone ? allowed(toDelete(stored.filter((object) => this.#isOwn(object)))) : [];
+    const stored = this.#stored.get(key) ?? [];
+    if (!wanted) return generated && this.#isComplete ? this.#deletions(stored, undefined, () => false) : [];
+    let kept: StoredObject | undefined;
+    for (const object of stored) {
+      // An object with a generated name is replaced instead of patched, which needs no further right.
+      if (!this.#isUsable(object) || (generated && !hasAnnotations(object, wanted))) continue;
+      if (!kept || isOlder(object, kept)) kept = object;
     }
-    // An object with a generated name is replaced instead of patched, which needs no further right.
-    const [kept] = stored
-      .filter((object) => this.#isUsable(object) && (!generated || hasAnnotations(object, wanted)))
-      .toSorted(olderFirst);
-    if (!kept) return this.#options.creates ? allowed([{ verb: "create" }]) : [];
+    if (!kept) return this.#options.creates ? [{ verb: "create" }] : [];
     const steps: Step[] = [];
     if (!this.#hasStatus(key, kept, wanted)) steps.push({ verb: "patch status", object: kept });
     if (!hasAnnotations(kept, wanted)) steps.push({ verb: "patch", object: kept });
-    if (steps.length > 0 || !generated) return allowed(steps);
-    const isOutdated = (object: StoredObject) => this.#isOwn(object) || (wanted.replaces?.(object) ?? true);
-    return allowed(toDelete(stored.filter((object) => object !== kept && isOutdated(object))));
+    if (steps.length > 0 || !generated || stored.length === 1) return steps;
+    return this.#deletions(stored, kept, wanted.replaces ?? (() => true));
+  }
+
+  /** Of all own objects except `kept`, and of those of other owners that are replaced. */
+  #deletions(
+    stored: readonly StoredObject[],
+    kept: StoredObject | undefined,
+    replaces: (other: StoredObject) => boolean,
+  ): Step[] {
+    return stored
+      .filter((object) => object !== kept && !object.metadata.deletionTimestamp)
+      .filter((object) => this.#isOwn(object) || replaces(object))
+      .map((object) => ({ verb: "delete", object }));
   }
 
   #isOwn({ metadata }: StoredObject): boolean {
-    return this.#labels.every(([name, value]) => metadata.labels?.[name] === value);
+    for (const [name, value] of this.#labels) if (metadata.labels?.[name] !== value) return false;
+    return true;
   }
 
   #isUsable(object: StoredObject): boolean {
+    const { name, ownerReferences = [], deletionTimestamp } = object.metadata;
+    if (deletionTimestamp) return false;
     if (!this.#options.creates?.generated) return true;
-    const { name, ownerReferences = [] } = object.metadata;
     const uid = this.#owner?.pod?.uid;
-    const isOfThisPod = uid === undefined || ownerReferences.some((owner) => owner.uid === uid);
+    let isOfThisPod = uid === undefined;
+    for (const owner of ownerReferences) isOfThisPod ||= owner.uid === uid;
     return isOfThisPod && this.#isOwn(object) && !this.#unusable.has(name);
   }
 
@@ -436,26 +452,21 @@ export class ObjectReconciler {
     const { client, resource, namespace, creates } = this.#options;
     if (!creates) return;
     const { generated } = creates;
+    const labels: Record<string, string> = {};
+    for (const [label, value] of this.#labels) labels[label] = value;
     const parts = key.split("/");
-    const keyLabels = (generated?.keyLabels ?? []).flatMap((label, index) => {
-      const value = parts[index];
-      return value ? [[label, value]] : [];
-    });
+    for (const label of generated?.keyLabels ?? []) {
+      const value = parts.shift();
+      if (value) labels[label] = value;
+    }
+    const name = generated ? `${generated.prefix}${this.#letters()}` : key;
+    const metadata: KubeObject["metadata"] = { name, namespace, labels };
     const wanted = this.#wanted.get(key);
-    const all = Object.entries((wanted !== "keep" && wanted?.annotations) || {});
-    const annotations = all.flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
+    for (const [annotation, value] of Object.entries((wanted !== "keep" && wanted?.annotations) || {}))
+      if (value !== null) metadata.annotations = { ...metadata.annotations, [annotation]: value };
     const pod = this.#owner?.pod;
-    const object: KubeObject = {
-      apiVersion: apiVersionOf(resource),
-      kind: resource.kind,
-      metadata: {
-        name: generated ? `${generated.prefix}${this.#letters()}` : key,
-        namespace,
-        labels: Object.fromEntries([...this.#labels, ...keyLabels]),
-        ...(annotations.length > 0 && { annotations: Object.fromEntries(annotations) }),
-        ...(pod && { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: pod.name, uid: pod.uid }] }),
-      },
-    };
+    if (pod) metadata.ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: pod.name, uid: pod.uid }];
+    const object: KubeObject = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata };
     try {
       this.#learnAnswer(await client.create(resource, object));
     } catch (error) {
@@ -557,9 +568,9 @@ export class ObjectReconciler {
   /** In the way Kubernetes generates names (apimachinery, `rand.SafeEncodeString`). */
   #letters(): string {
     const alphabet = "bcdfghjklmnpqrstvwxz2456789";
-    return Array.from({ length: 5 }, () => alphabet[Math.floor(this.#clock.random() * alphabet.length)]).join(
-      "",
-    );
+    let letters = "";
+    while (letters.length < 5) letters += alphabet[Math.floor(this.#clock.random() * alphabet.length)];
+    return letters;
   }
 }
 
@@ -610,9 +621,8 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function olderFirst({ metadata: a }: StoredObject, { metadata: b }: StoredObject): number {
-  const [first, second] = [a, b].map(({ creationTimestamp = "", name }) => `${creationTimestamp} ${name}`);
-  return (first ?? "") < (second ?? "") ? -1 : 1;
+function isOlder({ metadata: a }: StoredObject, { metadata: b }: StoredObject): boolean {
+  return `${a.creationTimestamp ?? ""} ${a.name}` < `${b.creationTimestamp ?? ""} ${b.name}`;
 }
 
 /** metav1.Time has whole seconds. */

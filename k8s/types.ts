@@ -256,9 +256,9 @@ export interface KubeClient {
   review(resource: ResourceType, object: Omit<KubeObject, "metadata">): Promise<KubeObject>;
 }
 
-/** Called by an informer; `before` is undefined for a new object. */
+/** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
 export interface InformerHandler<T> {
-  changed(after: T, before: T | undefined): void;
+  changed(after: T, before: T | undefined, key: string): void;
   removed(before: T): void;
 }
 

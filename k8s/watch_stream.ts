@@ -55,7 +55,7 @@ export class WatchDecoder {
 
   /** The events that this chunk completes. */
   *read(chunk: Uint8Array): Generator<WatchEvent> {
-    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+    const bytes = Buffer.isBuffer(chunk) ? chunk : Buffer.from(chunk);
     let start = 0;
     for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, start)) {
       const line = this.#completed(bytes.subarray(start, end));

@@ -1,7 +1,7 @@
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { announcedAgainAnnotation } from "#core/election/mod.ts";
 import { type ServiceView, serviceKey } from "#core/service/mod.ts";
-import { EndpointIndex, onAnyChange, type SpeakerCaches, sharedKey } from "#k8s/mod.ts";
+import { EndpointIndex, onAnyChange, type SpeakerCaches } from "#k8s/mod.ts";
 import type { AnnouncementDriver } from "./announcement_driver.ts";
 import { onConfigChange, onRelabelled } from "./cluster.ts";
 import type { Decisions } from "./decisions.ts";
@@ -24,13 +24,13 @@ export function followCluster(
   const isOurs = (view: ServiceView) =>
     view.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === options.loadBalancerClass;
   cluster.services.subscribe({
-    changed(after, before) {
-      decisions.setService(sharedKey(serviceKey(after)), isOurs(after) ? after : undefined);
+    changed(after, before, key) {
+      decisions.setService(key, isOurs(after) ? after : undefined);
+      if (!before) return;
       const { addresses } = serviceAnnotations;
-      if (before && before.annotations[addresses] !== after.annotations[addresses])
-        announcements.writeStatus(serviceKey(after));
-      const [was, is] = [before, after].map((view) => view?.annotations[announcedAgainAnnotation]);
-      if (before && is !== undefined && is !== was)
+      if (before.annotations[addresses] !== after.annotations[addresses]) announcements.writeStatus(key);
+      const again = after.annotations[announcedAgainAnnotation];
+      if (again !== undefined && again !== before.annotations[announcedAgainAnnotation])
         announcements.announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
     },
     removed: (before) => decisions.setService(serviceKey(before), undefined),

@@ -11,8 +11,8 @@ import {
   ingressAddresses,
   serviceStatusSchema,
 } from "./kubernetes.ts";
-import { none, nothing, shapeReader, text, textMap } from "./shape.ts";
-import { sharedText, sharedValue } from "./shared.ts";
+import { type Mutable, none, nothing, shapeReader, text, textMap } from "./shape.ts";
+import { sharedText, sharing } from "./shared.ts";
 
 const announcedSchema = v.object({
   metadata: v.object({
@@ -41,21 +41,18 @@ export function announcedServiceView(object: KubeObject): ServiceView {
   const externalIPs = spec.externalIPs ?? none;
   const isAnnounced = isLoadBalancer || externalIPs.length > 0;
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
-  return {
+  const view: Mutable<ServiceView> = {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: isAnnounced ? metadata.uid : "",
     creationTimestampMs: 0,
     labels: isAnnounced && metadata.labels ? metadata.labels : nothing,
     annotations: isAnnounced && metadata.annotations ? ownAnnotations(metadata.annotations) : nothing,
-    type: sharedText(spec.type ?? "ClusterIP"),
-    ...(spec.loadBalancerClass && { loadBalancerClass: sharedText(spec.loadBalancerClass) }),
-    ...(externalIPs.length > 0 && { externalIPs }),
+    type: isLoadBalancer ? "LoadBalancer" : sharedText(spec.type ?? "ClusterIP"),
     clusterIPs: none,
     ipFamilies: none,
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
-    ...(isLocal && spec.healthCheckNodePort && { healthCheckNodePort: spec.healthCheckNodePort }),
     selector: nothing,
     // The speaker needs them to check that its node serves.
     ports:
@@ -64,6 +61,10 @@ export function announcedServiceView(object: KubeObject): ServiceView {
         : none,
     ingress: isLoadBalancer ? ingressAddresses(status) : none,
   };
+  if (spec.loadBalancerClass) view.loadBalancerClass = sharedText(spec.loadBalancerClass);
+  if (externalIPs.length > 0) view.externalIPs = externalIPs;
+  if (isLocal && spec.healthCheckNodePort) view.healthCheckNodePort = spec.healthCheckNodePort;
+  return view;
 }
 
 /**
@@ -78,7 +79,9 @@ export function announcedSliceView(object: KubeObject): EndpointSliceView {
 export function countedSliceView(object: KubeObject): EndpointSliceView {
   const slice = endpointSliceView(object);
   const serving = slice.endpoints.filter(({ canServe }) => canServe).map(({ addresses }) => addresses[0]);
-  return { ...byNode(slice), servingAddresses: serving.join() };
+  const view: Mutable<EndpointSliceView> = byNode(slice);
+  view.servingAddresses = serving.join();
+  return view;
 }
 
 function byNode({ namespace, name, service, endpoints }: EndpointSliceView): EndpointSliceView {
@@ -87,21 +90,24 @@ function byNode({ namespace, name, service, endpoints }: EndpointSliceView): End
     if (!canServe || addresses.length === 0 || (isTerminating && serving.has(nodeName))) continue;
     serving.set(nodeName, servingOn(nodeName, isTerminating));
   }
-  return {
-    namespace,
-    name,
-    ...(service !== undefined && { service }),
-    endpoints: sharedList(serving),
-  };
+  const shared = sharedList(serving);
+  return service === undefined
+    ? { namespace, name, endpoints: shared }
+    : { namespace, name, service, endpoints: shared };
 }
 
 function ownAnnotations(annotations: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const own = Object.entries(annotations).filter(
-    ([name]) => name.startsWith("metallb.io/") || name.startsWith("metallb.universe.tf/"),
-  );
+  let own: Record<string, string> | undefined;
+  for (const name in annotations) {
+    if (!name.startsWith("metallb.io/") && !name.startsWith("metallb.universe.tf/")) continue;
+    own ??= {};
+    own[name] = annotations[name] as string;
+  }
   // Often only the pool, so many Services have equal annotations.
-  return own.length === 0 ? nothing : sharedValue(Object.fromEntries(own));
+  return own ? sharedAnnotations(own) : nothing;
 }
+
+const sharedAnnotations = sharing<Readonly<Record<string, string>>>();
 
 const sharedMax = 8_192;
 
@@ -113,17 +119,22 @@ const perNodes = new Map<string, readonly EndpointView[]>();
 /** Services whose endpoints are on the same nodes share one list. */
 function sharedList(serving: ReadonlyMap<string | undefined, EndpointView>): readonly EndpointView[] {
   if (serving.size === 0) return none;
-  const sorted = [...serving].sort(([a = "~"], [b = "~"]) => (a < b ? -1 : 1));
-  const key = sorted.map(([node, { isTerminating }]) => `${node ?? ""}${isTerminating ? "!" : ""}`).join();
+  const views = [...serving.values()].sort(byNodeName);
+  let key = "";
+  for (const { nodeName = "", isTerminating } of views)
+    key += isTerminating ? `${nodeName}!` : `${nodeName},`;
   const known = perNodes.get(key);
   if (known) return known;
-  const views = sorted.map(([, view]) => view);
   if (perNodes.size < sharedMax) perNodes.set(key, views);
   return views;
 }
 
+function byNodeName({ nodeName: a = "~" }: EndpointView, { nodeName: b = "~" }: EndpointView): number {
+  return a < b ? -1 : 1;
+}
+
 function servingOn(nodeName: string | undefined, isTerminating: boolean): EndpointView {
-  const key = `${nodeName ?? ""}${isTerminating ? "!" : ""}`;
+  const key = isTerminating ? `${nodeName ?? ""}!` : (nodeName ?? "");
   const known = perNode.get(key);
   if (known) return known;
   const view: EndpointView = {

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { isTextMap } from "#core/schema/mod.ts";
 
 type Check = (value: unknown) => boolean;
 type Part = v.GenericSchema;
@@ -11,42 +12,45 @@ type Simple =
   | v.ArraySchema<Part, undefined>
   | v.ObjectSchema<Record<string, Part>, undefined>;
 
-/** Like `v.is` for parsed JSON, but without a copy of the value and a result object for each field. */
+const validTextMap = v.custom<Record<string, string>>(() => true);
+/** Finds the key for the error. */
+const invalidTextMap = v.record(v.string(), v.string());
+/** Labels and annotations. Unlike `v.record`, it keeps the object as it is. */
+export const textMapSchema = v.lazy((value) => (isTextMap(value) ? validTextMap : invalidTextMap));
+
+/**
+ * Like `v.is` for parsed JSON, but without a copy of the value and a result object for each field. The schema is compiled
+ * to one expression, because the engine is fast only where each property access in the code has one name.
+ */
 export function conformsTo(schema: Part): Check {
+  const helpers: Check[] = [];
+  const test = expressionOf(schema, "value", helpers);
+  return new Function("helpers", `return (value) => ${test};`)(helpers) as Check;
+}
+
+/** JavaScript that is true if the expression `value` matches the schema. It may call `helpers`. */
+function expressionOf(schema: Part, value: string, helpers: Check[]): string {
+  const call = (check: Check): string => `helpers[${helpers.push(check) - 1}](${value})`;
   const simple = "pipe" in schema ? undefined : (schema as Simple);
   switch (simple?.type) {
     case "string":
-      return (value) => typeof value === "string";
     case "number":
-      return (value) => typeof value === "number";
     case "boolean":
-      return (value) => typeof value === "boolean";
+      return `typeof ${value} === "${simple.type}"`;
     case "picklist":
-      return (value) => simple.options.includes(value as string);
-    case "nullish": {
-      const isValid = conformsTo(simple.wrapped);
-      return (value) => value === undefined || value === null || isValid(value);
+      return call((each) => simple.options.includes(each as string));
+    case "nullish":
+      return `(${value} == null || ${expressionOf(simple.wrapped, value, helpers)})`;
+    case "array":
+      return `(Array.isArray(${value}) && ${value}.every(helpers[${helpers.push(conformsTo(simple.item)) - 1}]))`;
+    case "object": {
+      const fields = Object.entries(simple.entries).map(([name, entry]) =>
+        expressionOf(entry, `${value}[${JSON.stringify(name)}]`, helpers),
+      );
+      const isObject = `typeof ${value} === "object" && ${value} !== null && !Array.isArray(${value})`;
+      return `(${[isObject, ...fields].join(" && ")})`;
     }
-    case "array": {
-      const isItem = conformsTo(simple.item);
-      return (value) => Array.isArray(value) && value.every(isItem);
-    }
-    case "object":
-      return objectOf(simple.entries);
     default:
-      return (value) => v.is(schema, value);
+      return call(schema === textMapSchema ? isTextMap : (each) => v.is(schema, each));
   }
-}
-
-function objectOf(entries: Record<string, Part>): Check {
-  const fields = Object.entries(entries).map(([name, entry]) => ({ name, isValid: conformsTo(entry) }));
-  return (value) => {
-    if (!isObject(value)) return false;
-    for (const { name, isValid } of fields) if (!isValid(value[name])) return false;
-    return true;
-  };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

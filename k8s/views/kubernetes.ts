@@ -2,8 +2,8 @@ import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/service/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
-import { sharedKey, sharedText, sharedValue } from "./shared.ts";
+import { flag, type Mutable, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
+import { sharedKey, sharedText, sharedValue, sharing } from "./shared.ts";
 
 /** A Service with its resourceVersion, which is the precondition of a write. */
 export interface VersionedService extends ServiceView {
@@ -52,44 +52,53 @@ const readService = shapeReader(serviceSchema);
 
 export function serviceView(object: KubeObject): VersionedService {
   const { metadata, spec, status } = readService(object);
-  const ports = (spec.ports ?? none).map(({ name, protocol, port, nodePort }) => ({
-    name: name ?? "",
-    protocol: protocol ?? "TCP",
-    port,
-    ...(nodePort && { nodePort }),
-  }));
-  return {
+  const view: Mutable<VersionedService> = {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     creationTimestampMs: Date.parse(metadata.creationTimestamp) || 0,
     labels: metadata.labels ? sharedValue(metadata.labels) : nothing,
-    annotations: metadata.annotations ? sharedValue(withoutManifest(metadata.annotations)) : nothing,
+    annotations: metadata.annotations ? sharedAnnotations(withoutManifest(metadata.annotations)) : nothing,
     type: sharedText(spec.type ?? "ClusterIP"),
     // An older API server, or a Service without a cluster address, sets only the single field.
     clusterIPs: spec.clusterIPs?.length ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : none,
-    ipFamilies: sharedValue(spec.ipFamilies ?? none),
+    ipFamilies: sharedFamilies(spec.ipFamilies ?? none),
     ipFamilyPolicy: sharedText(spec.ipFamilyPolicy ?? "SingleStack"),
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
     selector: spec.selector ? sharedValue(spec.selector) : nothing,
-    ports: sharedValue(ports),
+    ports: sharedValue(
+      (spec.ports ?? none).map(({ name, protocol, port, nodePort }) => {
+        const each = { name: name ?? "", protocol: protocol ?? "TCP", port };
+        return nodePort ? { ...each, nodePort } : each;
+      }),
+    ),
     ingress: ingressAddresses(status),
-    ...(typeof spec.loadBalancerClass === "string" && { loadBalancerClass: spec.loadBalancerClass }),
-    ...(spec.loadBalancerIP && { loadBalancerIP: spec.loadBalancerIP }),
-    ...(spec.externalIPs?.length && { externalIPs: spec.externalIPs }),
   };
+  if (typeof spec.loadBalancerClass === "string") view.loadBalancerClass = spec.loadBalancerClass;
+  if (spec.loadBalancerIP) view.loadBalancerIP = spec.loadBalancerIP;
+  if (spec.externalIPs?.length) view.externalIPs = spec.externalIPs;
+  return view;
 }
 
-/** kubectl keeps a copy of the whole manifest in an annotation. */
+const sharedAnnotations = sharing<Readonly<Record<string, string>>>();
+const sharedFamilies = sharing<readonly string[]>();
+
+/** kubectl keeps a copy of the whole manifest in it. */
+const manifestAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
+
 function withoutManifest(annotations: Record<string, string>): Record<string, string> {
-  const { "kubectl.kubernetes.io/last-applied-configuration": _, ...others } = annotations;
+  if (annotations[manifestAnnotation] === undefined) return annotations;
+  const { [manifestAnnotation]: _, ...others } = annotations;
   return others;
 }
 
 /** An entry with only a hostname comes from another controller and is not an address. */
 export function ingressAddresses(status: v.InferInput<typeof serviceStatusSchema>): readonly string[] {
-  return status?.loadBalancer?.ingress?.filter(({ ip }) => ip).map(({ ip }) => ip ?? "") ?? none;
+  const ingress = status?.loadBalancer?.ingress ?? none;
+  const only = ingress.length === 1 ? ingress[0]?.ip : undefined;
+  if (only) return [only];
+  return ingress.length === 0 ? none : ingress.flatMap(({ ip }) => ip || []);
 }
 
 /** One EndpointSlice: its Service and its endpoints. */
@@ -120,20 +129,19 @@ const readSlice = shapeReader(endpointSliceSchema);
 export function endpointSliceView(object: KubeObject): EndpointSliceView {
   const { metadata, endpoints } = readSlice(object);
   const owner = metadata.labels?.["kubernetes.io/service-name"];
-  return {
+  const view = {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
-    ...(owner && { service: sharedKey(`${metadata.namespace}/${owner}`) }),
     endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions }) => {
       const isReady = conditions?.ready ?? true;
-      return {
-        addresses: addresses ?? none,
-        ...(nodeName && { nodeName: sharedText(nodeName) }),
-        canServe: isReady || conditions?.serving === true,
-        ...(!isReady && conditions?.serving === true && { isTerminating: true }),
-      };
+      const canServe = isReady || conditions?.serving === true;
+      const endpoint: Mutable<EndpointView> = { addresses: addresses ?? none, canServe };
+      if (nodeName) endpoint.nodeName = nodeName;
+      if (canServe && !isReady) endpoint.isTerminating = true;
+      return endpoint;
     }),
   };
+  return owner ? { ...view, service: sharedKey(`${metadata.namespace}/${owner}`) } : view;
 }
 
 const nodeSchema = v.object({

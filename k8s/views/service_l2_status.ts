@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
-import { none, shapeReader, text, textMap } from "./shape.ts";
+import { type Mutable, none, shapeReader, text, textMap } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
@@ -72,13 +72,12 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     const labels = Object.values(l2StatusLabels).join(", ");
     throw new Error(`ServiceL2Status "${metadata.name}" must carry the labels ${labels}`);
   }
+  const isOwnService = status.serviceName === serviceName && status.serviceNamespace === serviceNamespace;
   const isOther =
-    (status.node && labelValue(status.node) !== owner) ||
+    (status.node && status.node !== owner && labelValue(status.node) !== owner) ||
     (status.serviceName && status.serviceName !== serviceName) ||
     (status.serviceNamespace && status.serviceNamespace !== serviceNamespace);
-  const isOwnService = status.serviceName === serviceName && status.serviceNamespace === serviceNamespace;
-  const { serviceName: _, serviceNamespace: __, ...rest } = (object.status ?? {}) as Record<string, unknown>;
-  const common = sharedValue<Common>({
+  const common = sharedCommon({
     owner,
     node: status.node || owner,
     isStuck: Boolean(isOther),
@@ -87,10 +86,44 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     deletionTimestamp: metadata.deletionTimestamp,
     addresses: metadata.annotations?.[announcedAddressesAnnotation],
     isOwnService,
-    status: isOwnService ? rest : object.status,
+    status: isOwnService ? withoutService(status) : object.status,
   });
   const created = sharedText(metadata.creationTimestamp ?? "");
   return new CompactStatus(metadata.name, sharedKey(`${serviceNamespace}/${serviceName}`), created, common);
+}
+
+function withoutService(status: Readonly<Record<string, unknown>>): object {
+  const rest: Record<string, unknown> = {};
+  for (const name in status)
+    if (name !== "serviceName" && name !== "serviceNamespace") rest[name] = status[name];
+  return rest;
+}
+
+const ownersMax = 8_192;
+/** By owner: the values of its last object without and with a status, which the next one nearly always has too. */
+const lastCommon = [new Map<string, Common>(), new Map<string, Common>()] as const;
+
+function sharedCommon(common: Common): Common {
+  const byOwner = lastCommon[common.isOwnService ? 1 : 0];
+  const last = byOwner.get(common.owner);
+  if (last && isSame(last, common)) return last;
+  if (byOwner.size >= ownersMax) byOwner.clear();
+  const shared = sharedValue(common);
+  byOwner.set(shared.owner, shared);
+  return shared;
+}
+
+function isSame(a: Common, b: Common): boolean {
+  return (
+    a.isStuck === b.isStuck &&
+    a.deletionTimestamp === b.deletionTimestamp &&
+    a.addresses === b.addresses &&
+    a.ownerReferences.length === 1 &&
+    b.ownerReferences.length === 1 &&
+    a.ownerReferences[0]?.uid === b.ownerReferences[0]?.uid &&
+    a.ownerReferences[0]?.kind === b.ownerReferences[0]?.kind &&
+    (a.status === b.status || Bun.deepEquals(a.status, b.status))
+  );
 }
 
 /** Equal for nearly all objects of one speaker. */
@@ -149,19 +182,25 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
       [l2StatusLabels.serviceName]: this.service.slice(slash + 1),
     };
     const { creationTimestamp } = this;
-    return {
+    const metadata: Mutable<StoredObject["metadata"]> = {
       name: this.name,
       labels,
       ownerReferences,
       creationTimestamp,
-      ...(deletionTimestamp && { deletionTimestamp }),
-      ...(addresses !== undefined && { annotations: { [announcedAddressesAnnotation]: addresses } }),
     };
+    if (deletionTimestamp) metadata.deletionTimestamp = deletionTimestamp;
+    if (addresses !== undefined) metadata.annotations = { [announcedAddressesAnnotation]: addresses };
+    return metadata;
   }
 
   get status(): unknown {
     const { isOwnService, status } = this.common;
-    const [serviceNamespace, serviceName] = this.service.split("/");
-    return isOwnService ? { serviceNamespace, serviceName, ...(status as object) } : status;
+    if (!isOwnService) return status;
+    const { labels } = this.metadata;
+    return {
+      ...(status as object),
+      serviceName: labels?.[l2StatusLabels.serviceName],
+      serviceNamespace: labels?.[l2StatusLabels.serviceNamespace],
+    };
   }
 }

@@ -1,7 +1,6 @@
 import * as v from "valibot";
-import { isTextMap } from "#core/schema/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { conformsTo } from "./conforms.ts";
+import { conformsTo, textMapSchema } from "./conforms.ts";
 
 /** An object of the cluster that does not match its kind's schema: object, field, actual and expected value. */
 export class ShapeError extends Error {
@@ -28,22 +27,21 @@ export function readShape<Schema extends v.GenericSchema>(
 export function shapeReader<Schema extends v.GenericSchema>(
   schema: Schema,
 ): (object: KubeObject) => v.InferInput<Schema> {
-  const conforms = conformsTo(schema);
-  return (object) => (conforms(object) ? object : readShape(schema, object));
+  let conforms: ((value: unknown) => boolean) | undefined;
+  return (object) => {
+    conforms ??= conformsTo(schema);
+    return conforms(object) ? object : readShape(schema, object);
+  };
 }
+
+/** For a view that gets its optional fields by assignment, which is several times as fast as a conditional spread. */
+export type Mutable<View> = { -readonly [Field in keyof View]: View[Field] };
 
 export const none: readonly never[] = [];
 export const nothing: Readonly<Record<string, string>> = {};
 
-const validTextMap = v.custom<Record<string, string>>(() => true);
-/** Finds the key for the error. */
-const invalidTextMap = v.record(v.string(), v.string());
-
 /** Optional fields of Kubernetes JSON are absent or null; both mean the default. */
-export const textMap = v.nullish(
-  v.lazy((value) => (isTextMap(value) ? validTextMap : invalidTextMap)),
-  {},
-);
+export const textMap = v.nullish(textMapSchema, {});
 export const texts = v.nullish(v.array(v.string()), []);
 export const text = v.nullish(v.string());
 export const flag = v.nullish(v.boolean());

@@ -20,7 +20,7 @@ export class Incumbents<View extends ServiceL2StatusView> {
 
   /** Undefined if no object names it. */
   of(service: string): string | undefined {
-    return incumbentOf(this.objectsOf(service));
+    return incumbentOf(this.#byService.get(service));
   }
 
   services(): IterableIterator<string> {
@@ -38,20 +38,29 @@ export class Incumbents<View extends ServiceL2StatusView> {
   }
 
   #change(service: string, before: View | undefined, after: View | undefined): void {
-    const incumbent = this.of(service);
-    const others = this.objectsOf(service).filter(({ name }) => name !== (after ?? before)?.name);
-    const objects = after ? [...others, after] : others;
-    const [first] = objects;
-    if (first === undefined) this.#byService.delete(service);
-    else this.#byService.set(service, objects.length === 1 ? first : objects);
-    const now = this.of(service);
-    if (now !== incumbent) for (const listener of this.#listeners) listener(service, now);
+    const was = this.#byService.get(service);
+    const is = replaced(was, (after ?? before)?.name, after);
+    if (is === undefined) this.#byService.delete(service);
+    else this.#byService.set(service, is);
+    const incumbent = incumbentOf(is);
+    if (incumbent !== incumbentOf(was)) for (const listener of this.#listeners) listener(service, incumbent);
   }
 }
 
+function replaced<View extends ServiceL2StatusView>(
+  objects: View | View[] | undefined,
+  name: string | undefined,
+  after: View | undefined,
+): View | View[] | undefined {
+  if (objects === undefined || (!Array.isArray(objects) && objects.name === name)) return after;
+  const all = (Array.isArray(objects) ? objects : [objects]).filter((other) => other.name !== name);
+  if (after) all.push(after);
+  return all.length > 1 ? all : all[0];
+}
+
 /** While the objects of both the new and the old announcer exist, the new one counts: it was created last. */
-function incumbentOf(objects: readonly ServiceL2StatusView[]): string | undefined {
-  if (objects.length < 2) return objects[0]?.isStuck ? undefined : objects[0]?.node;
+function incumbentOf(objects: ServiceL2StatusView | ServiceL2StatusView[] | undefined): string | undefined {
+  if (!Array.isArray(objects)) return objects?.isStuck ? undefined : objects?.node;
   return objects
     .filter(({ isStuck }) => !isStuck)
     .toSorted((a, b) => b.createdAt - a.createdAt || (a.name < b.name ? 1 : -1))[0]?.node;
