@@ -115,10 +115,10 @@ export class ConsoleView implements ConsolePort {
 
   /** A Service, its addresses or its endpoints changed. */
   serviceChanged(service: string, topics: readonly Topic[] = ["services", "pools", "layer2"]): void {
-    const { world, book } = this.#parts;
-    this.#layer2.touch(world.groupOf(service)?.addresses ?? []);
+    const { world } = this.#parts;
+    this.#layer2.touch(world.addressesOf(service));
     for (const key of world.serviceChanged(service)) this.#touch(key);
-    this.#layer2.touch(book.announced(service)?.addresses ?? []);
+    this.#layer2.touch(world.addressesOf(service));
     this.#findings.serviceChanged();
     this.#history?.recorder.serviceChanged(service);
     this.#parts.topics.poke(...topics);

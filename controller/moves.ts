@@ -10,6 +10,7 @@ const sameMoveMs = 3_000;
  */
 export class MoveHistory {
   readonly #moves: Move[] = [];
+  readonly #byAddress = new Map<string, Move[]>();
   /** Keys of all reports received, so that none is added twice. */
   readonly #seen = new Set<string>();
 
@@ -31,19 +32,37 @@ export class MoveHistory {
     // Many at once: a Set finds its first entry by walking past the deleted ones.
     if (this.#seen.size > movesMax * 9)
       for (const oldest of this.#seen.keys().take(movesMax)) this.#seen.delete(oldest);
-    const twin = this.#moves.findIndex((other) => isSameMove(other, move));
-    if (twin >= 0) {
-      if (this.#moves[twin]?.tookMs !== undefined || move.tookMs === undefined) return false;
-      this.#moves.splice(twin, 1);
-    }
-    const at = this.#moves.findIndex((other) => other.at <= move.at);
-    const place = at < 0 ? this.#moves.length : at;
+    const twin = this.#byAddress.get(move.address)?.find((other) => isSameMove(other, move));
+    if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return false;
+    if (twin) this.#remove(twin);
+    const place = this.#placeFor(move.at);
+    if (place >= movesMax) return false;
     this.#moves.splice(place, 0, move);
-    if (this.#moves.length > movesMax) this.#moves.pop();
-    return place < movesMax;
+    this.#byAddress.set(move.address, [move, ...(this.#byAddress.get(move.address) ?? [])]);
+    const oldest = this.#moves[movesMax];
+    if (oldest) this.#remove(oldest);
+    return true;
+  }
+
+  /** Index of the first move that is not newer. */
+  #placeFor(at: number): number {
+    let [low, high] = [0, this.#moves.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#moves[middle] as Move).at > at) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #remove(move: Move): void {
+    this.#moves.splice(this.#moves.lastIndexOf(move), 1);
+    const others = this.#byAddress.get(move.address)?.filter((each) => each !== move) ?? [];
+    if (others.length > 0) this.#byAddress.set(move.address, others);
+    else this.#byAddress.delete(move.address);
   }
 }
 
 function isSameMove(a: Move, b: Move): boolean {
-  return a.address === b.address && a.from === b.from && a.to === b.to && Math.abs(a.at - b.at) <= sameMoveMs;
+  return a.from === b.from && a.to === b.to && Math.abs(a.at - b.at) <= sameMoveMs;
 }

@@ -71,7 +71,7 @@ export class World {
   }
 
   /** A Service, its addresses or its endpoints changed. Returns every Service whose election may change. */
-  serviceChanged(service: string): Set<string> {
+  serviceChanged(service: string): readonly string[] {
     // The addresses that it releases now belong to another group, or to none.
     this.#forgetElections(service);
     if (this.#spread && this.#spread.size > 0) this.#elections.clear();
@@ -84,6 +84,10 @@ export class World {
   #forgetElections(service: string): void {
     if (this.#elections.size === 0) return;
     for (const address of this.#groups.groupOf(service)?.addresses ?? []) this.#elections.delete(address);
+  }
+
+  addressesOf(service: string): readonly string[] {
+    return this.#groups.addressesOf(service);
   }
 
   groupOf(service: string): AddressGroup | undefined {

@@ -289,8 +289,13 @@ export class AnnouncementDriver {
     const { address, before, after } = change;
     if (!after) this.#lost.delete(address);
     const is = record.layer2.get(address);
+    if (!is && after?.winner !== node && !after?.blocked) return [];
     const event = electionEvent(change, {
-      ...{ node, now, isStarting: this.#isStarting, is, lost: this.#lost.get(address) },
+      node,
+      now,
+      is,
+      isStarting: this.#isStarting,
+      lost: this.#lost.get(address),
       incumbentOf: (service) => statuses.incumbentOf(service),
       member: (name) => members.get(name),
       canTake: (name) => this.#canTake(name),

@@ -93,13 +93,12 @@ export class HistoryStore {
   #insert({ key, ...row }: Recorded): void {
     const body = JSON.stringify({ ...row, subjects: row.subjects.slice(0, subjectsShownMax) });
     // An entry only grows, so its earlier subjects stay.
-    this.#database
+    const { id } = this.#database
       .query(
         `INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)
-         ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body`,
+         ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body RETURNING id`,
       )
-      .run(key, row.at, row.kind, body);
-    const { id } = this.#database.query("SELECT id FROM entry WHERE key = ?").get(key) as { id: number };
+      .get(key, row.at, row.kind, body) as { id: number };
     const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");
     for (const subject of row.subjects.slice(0, subjectsMax)) insert.run(id, subjectText(subject));
   }

@@ -211,9 +211,9 @@ describe("AddressGroups", () => {
   test("set() names every Service whose group changed, those left behind included", () => {
     const groups = new AddressGroups();
     groups.set("a/one", ["192.168.1.9"]);
-    expect(groups.set("a/two", ["192.168.1.9"])).toEqual(new Set(["a/two", "a/one"]));
-    expect(groups.set("a/two", ["192.168.1.10"])).toEqual(new Set(["a/two", "a/one"]));
-    expect(groups.set("a/two", [])).toEqual(new Set(["a/two"]));
+    expect(groups.set("a/two", ["192.168.1.9"])).toEqual(["a/one", "a/two"]);
+    expect(groups.set("a/two", ["192.168.1.10"])).toEqual(["a/one", "a/two"]);
+    expect(groups.set("a/two", [])).toEqual(["a/two"]);
     expect(groups.groupOf("a/two")).toBeUndefined();
     expect(groups.holdersOf("192.168.1.10").size).toBe(0);
   });

@@ -1,5 +1,5 @@
 import type { BgpAdvertisement, Config, Pool } from "#core/config/mod.ts";
-import { parseAddress, rangeContains } from "#core/net/mod.ts";
+import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
   type EndpointView,
@@ -108,6 +108,10 @@ export class Announcements {
     this.#allowedExternalIps = allowedExternalIps(config.pools);
     for (const [key, view] of this.#withExternalIps) this.setService(key, view);
     this.#bgpAdvertisements = config.bgpAdvertisements;
+    if (this.#bgpAdvertisements.length === 0) {
+      this.#terminating.clear();
+      this.#leftTo.clear();
+    }
     this.#layer2.setAdvertisements(config.l2Advertisements);
     this.#markAll();
   }
@@ -127,13 +131,14 @@ export class Announcements {
     if (stored?.externalIPs) this.#withExternalIps.set(key, stored);
     else this.#withExternalIps.delete(key);
     const view = stored?.externalIPs ? withExternalIps(stored, this.#allowedExternalIps.get(key)) : stored;
-    for (const address of this.#services.get(key)?.ingress ?? []) this.#leftAddresses.add(address);
-    const isNew = !this.#services.has(key);
+    const before = this.#services.get(key);
+    for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
     if (view) this.#services.set(key, view);
     else this.#services.delete(key);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
-    if (isNew && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
+    if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
+    if (addresses.length === 0 && !before?.ingress.length) return;
     for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);
   }
 
@@ -217,6 +222,7 @@ export class Announcements {
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
     for (const key of this.#marked) {
+      if (this.#bgpAdvertisements.length === 0 && this.#routes.isEmpty) break;
       const change = this.#routes.set(key, this.#bgp(key, node, nowMs));
       if (change) routes.push(change);
     }
@@ -238,7 +244,8 @@ export class Announcements {
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
     const ads = this.#bgpAdvertisements;
-    if (!isTerminatingOn(service, node.name)) return announceBgp(service, ads, node, ignoreExcludeLabel);
+    if (ads.length === 0 || !isTerminatingOn(service, node.name))
+      return announceBgp(service, ads, node, ignoreExcludeLabel);
     const successors = this.#successorsFor(key, service, leftTo, nowMs);
     const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
     if (announcement.blocked?.code === "announce.endpoint-terminating") this.#leftTo.set(key, successors);
@@ -273,15 +280,11 @@ export class Announcements {
   #announced(key: string): AnnouncedService | undefined {
     const view = this.#services.get(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
-    const addresses = view.ingress.map(parseAddress);
-    const holding = this.#pools.find((each) =>
-      addresses.every((address) => address && each.ranges.some((range) => rangeContains(range, address))),
-    );
-    const pool = holding?.name ?? view.annotations[poolAnnotation];
+    const pool = poolHolding(this.#pools, view.ingress) ?? view.annotations[poolAnnotation];
     if (pool === undefined) return undefined;
     const endpointsSince = view.externalTrafficPolicy === "Local" ? this.#history.of(key) : undefined;
     const endpoints = this.#endpoints.get(key) ?? [];
-    return { view, pool, endpoints, ...(endpointsSince && { endpointsSince }) };
+    return endpointsSince ? { view, pool, endpoints, endpointsSince } : { view, pool, endpoints };
   }
 
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
@@ -304,4 +307,19 @@ export class Announcements {
   #markAll(): void {
     for (const key of this.#groups.services()) this.#marked.add(key);
   }
+}
+
+function poolHolding(pools: readonly Pool[], texts: readonly string[]): string | undefined {
+  const addresses = texts.map(parseAddress);
+  for (const { name, ranges } of pools) {
+    let held = 0;
+    for (const address of addresses) if (address && isInRanges(ranges, address)) held++;
+    if (held === addresses.length) return name;
+  }
+  return undefined;
+}
+
+function isInRanges(ranges: Pool["ranges"], address: IpAddress): boolean {
+  for (const range of ranges) if (rangeContains(range, address)) return true;
+  return false;
 }

@@ -123,6 +123,10 @@ function routesOf(service: AnnouncedService, ad: BgpAdvertisement): BgpRoute[] {
 export class NodeRoutes {
   readonly #routes = new Map<string, readonly BgpRoute[]>();
 
+  get isEmpty(): boolean {
+    return this.#routes.size === 0;
+  }
+
   /** Stores the result and returns the change, if there is one. */
   set(service: string, { routes: after, blocked }: BgpAnnouncement): RouteChange | undefined {
     const before = this.#routes.get(service) ?? [];

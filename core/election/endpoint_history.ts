@@ -4,23 +4,27 @@ import { servingNodes } from "./services.ts";
 interface Arrival {
   readonly service: string;
   readonly node: string;
-  readonly sinceMs: number;
+  /** NaN until the next decision. */
+  sinceMs: number;
+  /** That of another node of the Service. */
+  next: Arrival | undefined;
 }
 
 /** The longest `metallb.io/endpoint-delay`; beyond it the age makes no difference. */
 const rememberedMs = 60_000;
 /** More arrivals than this are worth a wake-up to forget them; fewer go with the next decision. */
 const lingeringMax = 256;
+const noNodes: ReadonlySet<string> = new Set();
 
 /**
  * Since when each node has had an endpoint of a Service without a gap, as seen by this speaker, because EndpointSlices
  * have no times. Endpoints that existed when the speaker started count as old, so that a restart moves no address.
  */
 export class EndpointHistory {
-  /** By Service, one for each node. */
-  readonly #since = new Map<string, readonly Arrival[]>();
+  /** By Service: a chain with one for each node. */
+  readonly #since = new Map<string, Arrival>();
   /** Seen since the last decision; the next one sets the time. */
-  #unstamped: { service: string; node: string }[] = [];
+  #unstamped: Arrival[] = [];
   /** Oldest first. */
   #arrivals: Arrival[] = [];
   #delays: readonly number[] = [];
@@ -37,15 +41,18 @@ export class EndpointHistory {
   }
 
   changed(service: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
-    const [had, has] = [this.nodesOf(before), this.nodesOf(after)];
-    for (const node of has) if (!had.has(node)) this.#unstamped.push({ service, node });
+    const had = before.length === 0 ? noNodes : this.nodesOf(before);
+    const has = this.nodesOf(after);
+    for (const node of has)
+      if (!had.has(node)) this.#unstamped.push({ service, node, sinceMs: Number.NaN, next: undefined });
     for (const node of had) if (!has.has(node)) this.#forget(service, node);
   }
 
   /** By node, epoch ms; without old endpoints. */
   of(service: string): ReadonlyMap<string, number> | undefined {
-    const arrivals = this.#since.get(service);
-    return arrivals && new Map(arrivals.map(({ node, sinceMs }) => [node, sinceMs]));
+    const since = new Map<string, number>();
+    for (let each = this.#since.get(service); each; each = each.next) since.set(each.node, each.sinceMs);
+    return since.size > 0 ? since : undefined;
   }
 
   /**
@@ -61,7 +68,7 @@ export class EndpointHistory {
       this.#since.clear();
       this.#arrivals = [];
     }
-    for (const { service, node } of isFirst ? [] : this.#unstamped) this.#remember(service, node, nowMs);
+    for (const arrival of isFirst ? [] : this.#unstamped) this.#remember(arrival, nowMs);
     this.#unstamped = [];
     for (const delay of this.#delays) {
       const to = this.#after(nowMs - delay);
@@ -70,8 +77,7 @@ export class EndpointHistory {
         if (arrival) due.add(arrival.service);
       }
     }
-    for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs)))
-      if (this.#since.get(old.service)?.includes(old)) this.#forget(old.service, old.node);
+    for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs))) this.#unlink(old);
     this.#nowMs = nowMs;
     return due;
   }
@@ -87,18 +93,35 @@ export class EndpointHistory {
     return moments.length > 0 ? Math.min(...moments) : undefined;
   }
 
-  #remember(service: string, node: string, sinceMs: number): void {
-    const arrival = { service, node, sinceMs };
-    const others = this.#since.get(service)?.filter((each) => each.node !== node) ?? [];
-    this.#since.set(service, [...others, arrival]);
+  #remember(arrival: Arrival, sinceMs: number): void {
+    const { service, node } = arrival;
+    this.#unlink(this.#find(service, node));
+    arrival.sinceMs = sinceMs;
+    arrival.next = this.#since.get(service);
+    this.#since.set(service, arrival);
     this.#arrivals.push(arrival);
   }
 
   #forget(service: string, node: string): void {
     this.#unstamped = this.#unstamped.filter((each) => each.service !== service || each.node !== node);
-    const others = this.#since.get(service)?.filter((each) => each.node !== node) ?? [];
-    if (others.length > 0) this.#since.set(service, others);
-    else this.#since.delete(service);
+    this.#unlink(this.#find(service, node));
+  }
+
+  #find(service: string, node: string): Arrival | undefined {
+    let each = this.#since.get(service);
+    while (each && each.node !== node) each = each.next;
+    return each;
+  }
+
+  /** It may have left its chain already. */
+  #unlink(arrival: Arrival | undefined): void {
+    if (!arrival) return;
+    const { service, next } = arrival;
+    let each = this.#since.get(service);
+    if (each === arrival && next) this.#since.set(service, next);
+    else if (each === arrival) this.#since.delete(service);
+    while (each && each.next !== arrival) each = each.next;
+    if (each) each.next = next;
   }
 
   /** Index of the first arrival after the moment. */

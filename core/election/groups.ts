@@ -11,6 +11,7 @@ export interface AddressGroup {
   readonly firstAddress: string;
 }
 
+const noAddresses: readonly string[] = [];
 const noServices: ReadonlySet<string> = new Set();
 
 /**
@@ -23,27 +24,36 @@ export class AddressGroups {
   readonly #servicesOf = new Map<string, string | Set<string>>();
 
   /** Sets the addresses of a Service; an empty list removes it. Returns the keys of all affected Services. */
-  set(service: string, addresses: readonly string[]): Set<string> {
-    const touched = new Set<string>([service]);
-    for (const neighbour of this.groupOf(service)?.services ?? []) touched.add(neighbour);
-    const before = this.#addressesOf.get(service) ?? [];
-    if (sameEach(before, addresses, Object.is)) return touched;
+  set(service: string, addresses: readonly string[]): readonly string[] {
+    const before = this.#addressesOf.get(service) ?? noAddresses;
+    const left = this.#groupWith(service, before)?.services ?? [service];
+    if (sameEach(before, addresses, Object.is)) return left;
     for (const address of before) this.#release(address, service);
-    this.#addressesOf.delete(service);
-    if (addresses.length > 0) {
-      this.#addressesOf.set(service, addresses);
-      for (const address of addresses) this.#hold(address, service);
-      for (const neighbour of this.groupOf(service)?.services ?? []) touched.add(neighbour);
-    }
-    return touched;
+    if (before.length > 0) this.#addressesOf.delete(service);
+    if (addresses.length === 0) return left;
+    this.#addressesOf.set(service, addresses);
+    for (const address of addresses) this.#hold(address, service);
+    const joined = this.#groupWith(service, addresses)?.services ?? left;
+    return left.length === 1 ? joined : [...new Set([...left, ...joined])];
+  }
+
+  /** The Service's own addresses. */
+  addressesOf(service: string): readonly string[] {
+    return this.#addressesOf.get(service) ?? noAddresses;
   }
 
   groupOf(service: string): AddressGroup | undefined {
-    const own = this.#addressesOf.get(service);
-    if (own === undefined) return undefined;
-    const [only] = own;
-    if (own.length === 1 && only !== undefined && this.#servicesOf.get(only) === service)
-      return { addresses: own, services: [service], firstAddress: only };
+    return this.#groupWith(service, this.addressesOf(service));
+  }
+
+  #groupWith(service: string, own: readonly string[]): AddressGroup | undefined {
+    const first = own[0];
+    if (first === undefined) return undefined;
+    const isAlone = own.length === 1 && this.#servicesOf.get(first) === service;
+    return isAlone ? { addresses: own, services: [service], firstAddress: first } : this.#walk(service);
+  }
+
+  #walk(service: string): AddressGroup {
     const services = new Set<string>([service]);
     const addresses = new Set<string>();
     for (const member of services) {
@@ -63,7 +73,7 @@ export class AddressGroups {
 
   holdersOf(address: string): ReadonlySet<string> {
     const holders = this.#servicesOf.get(address);
-    return typeof holders === "string" ? new Set([holders]) : (holders ?? noServices);
+    return typeof holders === "string" ? new Set<string>().add(holders) : (holders ?? noServices);
   }
 
   services(): IterableIterator<string> {

@@ -498,7 +498,7 @@ export function placeOf(
     else return { is: "later", rivals: [rival, candidate.node.name] };
   }
   if (rival !== undefined) return { is: "second", winner: rival };
-  return { is: "first", ...(backup && { backup: backup.candidate.node.name }) };
+  return backup ? { is: "first", backup: backup.candidate.node.name } : { is: "first" };
 }
 
 /**

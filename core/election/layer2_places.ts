@@ -256,7 +256,7 @@ export class Layer2Places {
       this.#entries.set(address, after);
       if (place.is === "first") this.#known.add(address);
       const known = this.#withAnnouncer(before, { group, election }, place);
-      changes.push({ address, after, ...(known && { before: known }) });
+      changes.push(known ? { address, after, before: known } : { address, after });
     }
     return changes;
   }
@@ -281,19 +281,19 @@ export class Layer2Places {
   ): Layer2Entry {
     const { node, groups } = this.#options;
     const services = group.services.length === 1 ? group.services : [...groups.holdersOf(address)].sort();
-    const common = { address, services, place: place.is, hashed: group.firstAddress };
-    if (!(election instanceof Election))
-      return { ...common, interfaces: noInterfaces, blocked: election, barrier: election };
+    const hashed = group.firstAddress;
+    const common = { address, services, place: place.is, hashed, interfaces: noInterfaces };
+    if (!(election instanceof Election)) return { ...common, blocked: election, barrier: election };
     if (place.is === "later" || place.is === "none") {
       // The announcer matters only to the node that announced before, and to one that waits to do so.
       const isNeeded = this.#givenUpAtMs.has(address) || group.services.some(this.#options.isUnproven);
+      if (!isNeeded && place.is === "later") return common;
       const winner = isNeeded
         ? winnerOf(election, this.#nodesOf(election), this.#snapshot, place.is === "none" ? node : undefined)
         : undefined;
       const blocked = isNeeded && winner === undefined ? reason("announce.no-candidate") : undefined;
       return {
         ...common,
-        interfaces: noInterfaces,
         ...(place.is === "none" && { barrier: place.why }),
         ...(winner !== undefined && { winner }),
         ...(blocked && { blocked }),
@@ -301,9 +301,11 @@ export class Layer2Places {
     }
     const own = this.#snapshot.nodes.find(({ name }) => name === node);
     const interfaces = own ? interfacesOn(own, election.ads) : noInterfaces;
-    if (place.is === "second") return { ...common, interfaces, winner: place.winner };
+    const winner = place.is === "second" ? place.winner : node;
+    const entry = { address, services, place: place.is, hashed, interfaces, winner };
+    if (place.is === "second") return entry;
     const isProbed = before?.place === "first" ? before.isProbed : this.#isFirstUse(address, group);
-    return { ...common, interfaces, winner: node, ...(isProbed && { isProbed }) };
+    return isProbed ? { ...entry, isProbed } : entry;
   }
 
   /** The entry, with the old announcer if this node takes the address without being its backup. */

@@ -138,5 +138,7 @@ export function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefin
 }
 
 export function sameEach<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
-  return a.length === b.length && a.every((each, index) => isSame(each, b[index] as T));
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (!isSame(a[at] as T, b[at] as T)) return false;
+  return true;
 }
