@@ -13,6 +13,7 @@ import { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 import { AddressGroups } from "./groups.ts";
 import { Layer2Places } from "./layer2_places.ts";
 import { nodeChange } from "./nodes.ts";
+import { ServiceFacts } from "./service_facts.ts";
 import { isTerminatingOn, readyNodes, servingNodes } from "./services.ts";
 import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
 import type {
@@ -65,11 +66,10 @@ export interface ServingCheck {
  */
 export class Announcements {
   readonly #options: AnnouncementsOptions;
-  readonly #services = new Map<string, ServiceView>();
+  readonly #facts = new ServiceFacts();
   /** Services with `spec.externalIPs`, as they are stored. */
   readonly #withExternalIps = new Map<string, ServiceView>();
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
-  readonly #endpoints = new Map<string, readonly EndpointView[]>();
   readonly #history = new EndpointHistory();
   /** When nodes with only terminating endpoints got a ready one. They announce their route again only then. */
   readonly #readyAgain = new EndpointHistory(readyNodes);
@@ -97,6 +97,7 @@ export class Announcements {
     this.#layer2 = new Layer2Places({
       ...options,
       groups: this.#groups,
+      incumbents: this.#facts,
       announced: (key) => this.#announced(key),
       isUnproven: (key) => this.#isUnproven(key),
     });
@@ -131,10 +132,8 @@ export class Announcements {
     if (stored?.externalIPs) this.#withExternalIps.set(key, stored);
     else this.#withExternalIps.delete(key);
     const view = stored?.externalIPs ? withExternalIps(stored, this.#allowedExternalIps.get(key)) : stored;
-    const before = this.#services.get(key);
+    const before = this.#facts.setView(key, view);
     for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
-    if (view) this.#services.set(key, view);
-    else this.#services.delete(key);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
     if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
@@ -143,18 +142,16 @@ export class Announcements {
   }
 
   setEndpoints(key: string, endpoints: readonly EndpointView[]): void {
-    const before = this.#endpoints.get(key) ?? [];
+    const before = this.#facts.setEndpoints(key, endpoints);
     this.#history.changed(key, before, endpoints);
     if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
     this.#followProof(key, before, endpoints);
-    if (endpoints.length > 0) this.#endpoints.set(key, endpoints);
-    else this.#endpoints.delete(key);
     this.#markGroup(key);
   }
 
   /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. */
   setIncumbent(key: string, node: string | undefined): void {
-    if (this.#layer2.setIncumbent(key, node)) this.#markGroup(key);
+    if (this.#facts.setIncumbent(key, node) !== node && this.#layer2.followsIncumbents) this.#markGroup(key);
   }
 
   layer2(): IterableIterator<Layer2Entry> {
@@ -177,7 +174,7 @@ export class Announcements {
   /** The checks to repeat on this node until {@link setServingCheck} or a limit ends them. */
   servingChecks(): ServingCheck[] {
     return [...this.#proofs.services()].flatMap((service) => {
-      const { healthCheckNodePort, ingress = [], ports = [] } = this.#services.get(service) ?? {};
+      const { healthCheckNodePort, ingress = [], ports = [] } = this.#facts.of(service).view ?? {};
       const [address] = ingress;
       if (address === undefined || !this.#isUnproven(service)) return [];
       const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
@@ -278,26 +275,25 @@ export class Announcements {
    * as long as the controller leaves them to the Service; then its annotation names their pool.
    */
   #announced(key: string): AnnouncedService | undefined {
-    const view = this.#services.get(key);
+    const { view, endpoints } = this.#facts.of(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
     const pool = poolHolding(this.#pools, view.ingress) ?? view.annotations[poolAnnotation];
     if (pool === undefined) return undefined;
     const endpointsSince = view.externalTrafficPolicy === "Local" ? this.#history.of(key) : undefined;
-    const endpoints = this.#endpoints.get(key) ?? [];
     return endpointsSince ? { view, pool, endpoints, endpointsSince } : { view, pool, endpoints };
   }
 
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
   #followProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksServing = false } = this.#options;
-    const isLocal = (this.#services.get(key)?.externalTrafficPolicy ?? "Local") === "Local";
+    const isLocal = (this.#facts.of(key).view?.externalTrafficPolicy ?? "Local") === "Local";
     if (!checksServing || !this.#hasDecided || !isLocal) return;
     if (!servingNodes(after).has(node)) this.#proofs.drop(key);
     else if (!servingNodes(before).has(node) && readyNodes(after).has(node)) this.#proofs.require(key);
   }
 
   #isUnproven(key: string): boolean {
-    return this.#proofs.isPending(key) && this.#services.get(key)?.externalTrafficPolicy === "Local";
+    return this.#proofs.isPending(key) && this.#facts.of(key).view?.externalTrafficPolicy === "Local";
   }
 
   #markGroup(key: string): void {

@@ -14,6 +14,7 @@ import {
   winnerOf,
 } from "./layer2.ts";
 import { dampedUntilMs, sameEach, stableAtMs } from "./nodes.ts";
+import type { ServiceFacts } from "./service_facts.ts";
 import { splitGroup } from "./several_addresses.ts";
 import { planSpread } from "./spread.ts";
 import type {
@@ -43,6 +44,7 @@ export interface Layer2PlacesOptions {
   readonly node: string;
   readonly ignoreExcludeLabel: boolean;
   readonly groups: AddressGroups;
+  readonly incumbents: Pick<ServiceFacts, "of" | "hasIncumbents">;
   announced(service: string): AnnouncedService | undefined;
   /** Whether it is not proven yet that this node serves the Service. */
   isUnproven(service: string): boolean;
@@ -56,7 +58,6 @@ export class Layer2Places {
   readonly #options: Layer2PlacesOptions;
   readonly #decided = new DecidedGroups();
   readonly #entries = new Map<string, Layer2Entry>();
-  readonly #incumbents = new Map<string, string>();
   /** Addresses that this node has announced, kept as long as a Service uses them. */
   readonly #known = new Set<string>();
   /** When this node lost an address, epoch ms. It follows the announcer for a while, to hand over to the right one. */
@@ -99,11 +100,8 @@ export class Layer2Places {
     return false;
   }
 
-  /** Returns true if the group must be decided again. */
-  setIncumbent(service: string, node: string | undefined): boolean {
-    if (this.#incumbents.get(service) === node) return false;
-    if (node === undefined) this.#incumbents.delete(service);
-    else this.#incumbents.set(service, node);
+  /** Whether a group must be decided again when its last announcer changes. */
+  get followsIncumbents(): boolean {
     return this.#advertisements.some(
       ({ policy }) => policy && (policy.failbackAfterMs > 0 || policy.endpointDelayMs > 0),
     );
@@ -341,7 +339,7 @@ export class Layer2Places {
    */
   #isFirstUse(address: string, group: AddressGroup): boolean {
     if (this.#known.has(address) || this.#incumbentOf(group) !== undefined) return false;
-    if (!this.#hasDecided) return this.#incumbents.size > 0;
+    if (!this.#hasDecided) return this.#options.incumbents.hasIncumbents;
     const before = this.#entries.get(address);
     return !before || before.blocked !== undefined;
   }
@@ -349,7 +347,7 @@ export class Layer2Places {
   /** The known announcer of the first such Service by name. */
   #incumbentOf({ services }: AddressGroup): string | undefined {
     for (const service of services) {
-      const node = this.#incumbents.get(service);
+      const node = this.#options.incumbents.of(service).incumbent;
       if (node !== undefined) return node;
     }
     return undefined;
