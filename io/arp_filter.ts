@@ -27,6 +27,24 @@ export function arpFilter(interfaceIndex: number, addresses: readonly number[] |
   ]);
 }
 
+/**
+ * `filter`, for the time until it is built again with further addresses: all frames of the interface pass, except
+ * gratuitous ones that `filter` drops. Other speakers that get addresses at the same time send thousands of those. A host
+ * that has one of the new addresses is found all the same, because it answers the probe.
+ */
+export function widenedArpFilter(interfaceIndex: number, filter: Uint8Array): Uint8Array {
+  const before = assemble([
+    ...ofThisInterface(interfaceIndex, "filter"),
+    { load: 2, at: arpOffsets.etherType },
+    { ifEqual: etherTypeArp, otherwise: "filter" },
+    ...ifGratuitous({ matched: "filter" }),
+    { keep: wholePacket },
+    { label: "filter" },
+  ]);
+  // Jumps are relative, so one program can follow another.
+  return Buffer.concat([before, filter]);
+}
+
 function byAddress(addresses: readonly number[]): BpfStep[] {
   const end = { hit: "hit", miss: "none" };
   return [

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeArp, encodeNdp, type NdpFrame } from "#core/l2/mod.ts";
 import { addressToBytes, type IpAddress } from "#core/net/mod.ts";
-import { arpFilter } from "./arp_filter.ts";
+import { arpFilter, widenedArpFilter } from "./arp_filter.ts";
 import { assemble, bpfStepsMax } from "./bpf.ts";
 import { runBpf } from "./bpf_machine.ts";
 import { ndpFilter } from "./ndp_filter.ts";
@@ -98,12 +98,33 @@ describe("arpFilter()", () => {
     for (const stride of [1, 3, 64, 1_024, 429_496]) {
       const addresses = Array.from({ length: 10_000 }, (_, index) => (index * stride) % 4_294_967_296);
       const program = arpFilter(7, addresses);
-      expect(program.length / 8).toBeLessThanOrEqual(bpfStepsMax);
+      expect(widenedArpFilter(7, program).length / 8).toBeLessThanOrEqual(bpfStepsMax);
       for (let index = 0; index < addresses.length; index += 97) {
         expect(passes(program, frame(1, 0xe0000001, addresses[index] ?? 0))).toBeTrue();
         expect(passes(program, frame(2, addresses[index] ?? 0, 0xe0000001))).toBeTrue();
       }
     }
+  });
+
+  test("widened, it passes all of its interface except gratuitous frames of other addresses", () => {
+    const address = fc.integer({ min: 0, max: 12 });
+    fc.assert(
+      fc.property(
+        fc.uniqueArray(address),
+        fc.constantFrom(1, 2),
+        address,
+        address,
+        (owned, kind, sender, target) => {
+          const program = widenedArpFilter(7, arpFilter(7, owned));
+          const packet = frame(kind, sender, target);
+          expect(passes(program, packet)).toBe(sender !== target || owned.includes(sender));
+          expect(passes(program, packet, 3)).toBeFalse();
+          expect(passes(program, packet, 1, 8)).toBeFalse();
+          expect(passes(program, packet.with(12, 0x86))).toBeFalse();
+        },
+      ),
+      { numRuns: 1_000 },
+    );
   });
 
   test.each([[[0]], [[0xffffffff]], [[0, 0xffffffff]], [[0x7fffffff, 0x80000000]]])(

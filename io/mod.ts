@@ -6,7 +6,7 @@
  * const { fd, localAddress } = await dialTcp({ address: "192.0.2.1", port: 179, ttl: 255, minTtl: 255, timeoutMs: 5_000 });
  * ```
  */
-export { arpFilter } from "./arp_filter.ts";
+export { arpFilter, widenedArpFilter } from "./arp_filter.ts";
 export { muteSocket } from "./attach_filter.ts";
 export { bpfInstructionBytes } from "./bpf.ts";
 export { type BpfAncillary, runBpf } from "./bpf_machine.ts";

@@ -12,7 +12,7 @@ import {
   senderMac,
   writeGratuitous,
 } from "#core/l2/mod.ts";
-import { arpFilter } from "#io/mod.ts";
+import { arpFilter, widenedArpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
 /** Each is overwritten by the next call. */
@@ -27,6 +27,7 @@ export const arp: PortProtocol = {
   serves: () => true,
   filter: (interfaceIndex, owned) =>
     arpFilter(interfaceIndex, owned === "all" ? owned : owned.map(({ key }) => key)),
+  widened: widenedArpFilter,
   group: () => undefined,
   respond: (frame, length, link, owned, reply) => {
     const outcome = respond(frame, length, link, owned, reply);

@@ -28,6 +28,7 @@ export const ndp: PortProtocol = {
   serves: (link) => link.linkLocal !== undefined,
   filter: (interfaceIndex, owned) =>
     ndpFilter(interfaceIndex, owned === "all" ? owned : owned.map(({ bytes }) => bytes)),
+  widened: (interfaceIndex) => ndpFilter(interfaceIndex, "all"),
   group: ({ bytes }) => solicitedNodeGroup(bytes),
   respond: (frame, length, link, owned, reply) => {
     const outcome = respondNdp(frame, length, link, owned, reply);

@@ -7,7 +7,7 @@ import {
   type OwnedTable,
 } from "#core/l2/mod.ts";
 import { addressToBytes, type Mac, macToBytes, parseAddress } from "#core/net/mod.ts";
-import { Ipv6Groups, PacketSocket } from "#io/mod.ts";
+import { Ipv6Groups, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Source } from "./loop.ts";
 import type { PortLink, PortProtocol, ServingLink } from "./port_protocol.ts";
 
@@ -32,7 +32,7 @@ export class Port implements Source, PortLink {
   /** The addresses changed since the filter was built; some requests may be blocked. */
   #isFilterStale = false;
   #isFilterShort = false;
-  #isOpenToAll = false;
+  #isWidened = false;
   #filterAt = Infinity;
   #filterLatestAt = Infinity;
   /** Since the last call of {@link refilter}. */
@@ -111,7 +111,7 @@ export class Port implements Source, PortLink {
 
   /**
    * Builds a filter that accepts only requests for this interface's addresses. With thousands of addresses this takes
-   * milliseconds, so it waits for a pause between changes; until then everything is accepted.
+   * milliseconds, so it waits for a pause between changes; until then all requests are accepted.
    */
   refilter(owned: OwnedTable, now: number): void {
     if (!this.#isFilterStale) return;
@@ -119,15 +119,16 @@ export class Port implements Source, PortLink {
       if (this.#filterAt === Infinity) this.#filterLatestAt = now + filterDelayMaxMs;
       if (this.#hasChanged) this.#filterAt = Math.min(now + filterDelayMs, this.#filterLatestAt);
       this.#hasChanged = false;
-      if (this.#isFilterShort && !this.#isOpenToAll) this.#attach(this.protocol.filter(this.index, "all"));
-      this.#isOpenToAll ||= this.#isFilterShort;
+      if (this.#isFilterShort && !this.#isWidened)
+        this.#attach(this.protocol.widened(this.index, this.#filter));
+      this.#isWidened ||= this.#isFilterShort;
       return;
     }
     const carried = Array.from(owned.values()).filter((entry) => this.carries(entry));
     this.#attach(this.protocol.filter(this.index, carried));
     this.#isFilterStale = false;
     this.#isFilterShort = false;
-    this.#isOpenToAll = false;
+    this.#isWidened = false;
     this.#filterAt = Infinity;
   }
 
@@ -144,9 +145,27 @@ export class Port implements Source, PortLink {
     return this.#filter;
   }
 
+  /**
+   * The old and the new filter together must fit into net.core.optmem_max, which is 20 KiB before Linux 6.8. If they do not,
+   * one that passes all frames comes in between, and stays if the new one alone is too large.
+   */
   #attach(filter: Uint8Array): void {
-    this.socket.attach(filter);
+    if (this.#attachIfRoom(filter)) return;
+    const open = this.protocol.filter(this.index, "all");
+    this.socket.attach(open);
+    this.#filter = open;
+    this.#attachIfRoom(filter);
+  }
+
+  #attachIfRoom(filter: Uint8Array): boolean {
+    try {
+      this.socket.attach(filter);
+    } catch (error) {
+      if (error instanceof SystemError && error.code === "ENOMEM") return false;
+      throw error;
+    }
     this.#filter = filter;
+    return true;
   }
 
   close(): void {

@@ -30,6 +30,8 @@ export interface PortProtocol {
   /** Whether a usable interface can run the protocol. */
   serves(link: ServingLink): boolean;
   filter(interfaceIndex: number, owned: readonly Owned[] | "all"): Uint8Array;
+  /** Also passes the requests for addresses that were added since `filter` was built. Takes no time to build. */
+  widened(interfaceIndex: number, filter: Uint8Array): Uint8Array;
   /** The multicast group for requests; undefined if they are broadcast. */
   group(owned: Owned): Uint8Array | undefined;
   /** Returns the requested address and writes the answer to `reply`; "invalid": not a frame of the protocol. */

@@ -262,6 +262,36 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     expect(lan.arping("client", addresses[1_699] ?? "", 2)).toHaveLength(2);
   });
 
+  test.each([250, 2_000])(
+    "%d scattered addresses are answered although the kernel has little room for filters",
+    async (count) => {
+      // Linux before 6.8 allows 20 KiB, and has no setting for each namespace.
+      const limit = "/proc/sys/net/core/optmem_max";
+      const setLimit = (bytes: number) =>
+        run(lan.command("node1", "sh", "-c", `[ ! -w ${limit} ] || echo ${bytes} > ${limit}`));
+      setLimit(20_480);
+      try {
+        const node = await start("node1");
+        const addresses = Array.from(
+          { length: count },
+          (_, index) => `10.${100 + (index >> 8)}.${index & 255}.1`,
+        );
+        for (const length of [count - 1, count]) {
+          const last = addresses[length - 1] ?? "";
+          node.own(...addresses.slice(0, length));
+          await node.until("announced", ({ address }) => address === last);
+          // The filter is built again half a second after a change.
+          await Bun.sleep(700);
+          expect(lan.arping("client", last, 2)).toHaveLength(2);
+        }
+        expect(node.reports.filter(({ type }) => type === "problem")).toEqual([]);
+      } finally {
+        setLimit(131_072);
+      }
+    },
+    20_000,
+  );
+
   test("another host that uses an owned address is reported, for announcements and for answers", async () => {
     const node = await start("node1");
     node.own(vip);
