@@ -42,10 +42,11 @@ export class AnnouncerIndex {
     for (const announcement of part.after) {
       if (gone.delete(announcement)) continue;
       const { address } = announcement;
-      const known = this.layer2Of(address).get(node);
+      const chain = this.#layer2.get(address);
+      const known = announcementIn(chain, node);
       if (known) gone.delete(known);
       if (!known || !isUnchanged(known, announcement)) touched.add(address);
-      this.#layer2.set(address, replaced(this.#layer2.get(address), node, announcement) as Reported);
+      this.#layer2.set(address, replaced(chain, node, announcement) as Reported);
     }
     for (const { address } of gone) {
       touched.add(address);
@@ -113,12 +114,10 @@ export class AnnouncerIndex {
     return nodes;
   }
 
-  /** Whether a speaker reports one of the addresses on layer 2, or a route for one of the Services. */
-  knows(addresses: readonly string[], services: readonly string[]): boolean {
-    return (
-      addresses.some((address) => this.#layer2.has(address)) ||
-      services.some((service) => this.#bgp.has(service))
-    );
+  /** Whether a node answers for one of the addresses, or sent a route for the Service. */
+  announces(addresses: readonly string[], service: string): boolean {
+    for (const address of addresses) if (this.answeringFor(address).length > 0) return true;
+    return this.#bgp.has(service);
   }
 
   /** Addresses that at least one speaker answers for. */
@@ -155,6 +154,10 @@ export class AnnouncerIndex {
     const [first] = sessions;
     return first && sessions.every(isDown) ? whyDown(first) : undefined;
   }
+}
+
+function announcementIn(chain: Reported | undefined, node: string): Announcement | undefined {
+  return !chain || chain.node === node ? chain?.announcement : announcementIn(chain.next, node);
 }
 
 /** The chain with the node's announcement replaced, added at the end, or removed. */

@@ -93,6 +93,7 @@ export class ConsoleView implements ConsolePort {
       decision: (key) => book.announced(key),
       endpointsReady: (key) => endpoints.servingCount(key),
       announcers: (decision) => this.#announcers(decision.addresses, [decision.service]),
+      isAnnounced: ({ addresses, service }) => speakers.announcers.announces(addresses, service),
       whyUnannounced: (decision) => this.#whyUnannounced(decision),
       missing: (key) => world.missingOf(key),
     });
@@ -350,7 +351,6 @@ export class ConsoleView implements ConsolePort {
 
   #announcers(addresses: readonly string[], services: readonly string[]): ServiceRow["announcers"] {
     const { announcers } = this.#parts.speakers;
-    if (!announcers.knows(addresses, services)) return [];
     const layer2 = new Set(addresses.flatMap((address) => announcers.answeringFor(address)));
     const bgp = new Set(services.flatMap((service) => [...announcers.bgpOf(service)]));
     return [

@@ -64,8 +64,8 @@ export class LeaderClient implements KubeClient {
     const { term, writeMs, clock } = this.#parts;
     this.#mayGo();
     const signal = term();
-    const limits = { timeoutMs: writeMs, mayGo: () => this.#mayGo(), ...(signal && { signal }) };
-    const write = send(limits);
+    const mayGo = () => this.#mayGo();
+    const write = send(signal ? { timeoutMs: writeMs, mayGo, signal } : { timeoutMs: writeMs, mayGo });
     this.#underWay.add(write);
     try {
       return await write;

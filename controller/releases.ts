@@ -36,6 +36,7 @@ export class Releases {
 
   /** The Service's status has these addresses, or they are being written to it. */
   claim(service: string, addresses: readonly string[]): void {
+    if (addresses.length === 0) return;
     const { services, clock } = this.#parts;
     const now = clock.steady();
     const { resourceVersion = "" } = services.get(service) ?? {};

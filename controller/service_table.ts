@@ -10,6 +10,8 @@ interface Sources {
   decision(service: string): Decision | undefined;
   endpointsReady(service: string): number;
   announcers(decision: Decision): ServiceRow["announcers"];
+  /** Whether it has {@link announcers}. */
+  isAnnounced(decision: Decision): boolean;
   whyUnannounced(decision: Decision): ServiceRow["pending"];
   missing?(service: string): NonNullable<ServiceRow["missing"]>;
 }
@@ -72,7 +74,7 @@ export class ServiceTable {
     const decision = this.#sources.decision(slot.key);
     if (!decision) return undefined;
     if (decision.addresses.length === 0) slot.state = "pending";
-    else if (this.#sources.announcers(decision).length === 0) slot.state = "unannounced";
+    else if (!this.#sources.isAnnounced(decision)) slot.state = "unannounced";
     else slot.state = this.#sources.missing?.(slot.key).length ? "partial" : "announced";
     return slot.state;
   }
@@ -114,9 +116,9 @@ export class ServiceTable {
   #isServed(service: string): boolean {
     const decision = this.#sources.decision(service);
     const view = this.#sources.view(service);
-    const isOfOtherClass = decision?.trace.some(({ why }) => why.code === "service.other-class");
-    const hasAddresses = view?.type === "LoadBalancer" || decision?.external !== undefined;
-    return hasAddresses && decision !== undefined && !isOfOtherClass;
+    if (!decision || (view?.type !== "LoadBalancer" && decision.external === undefined)) return false;
+    for (const { why } of decision.trace) if (why.code === "service.other-class") return false;
+    return true;
   }
 
   #entry(slot: Slot | undefined): Entry | undefined {

@@ -29,6 +29,7 @@ function table() {
       return 1;
     },
     announcers: ({ service }) => announcers.get(service) ?? [],
+    isAnnounced: ({ service }) => (announcers.get(service)?.length ?? 0) > 0,
     whyUnannounced: () => reason("announce.no-endpoints"),
     missing: (key) => missing.get(key) ?? [],
   });

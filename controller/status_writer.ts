@@ -182,18 +182,20 @@ export class StatusWriter {
 /** RFC 7396: null removes a field. An empty ingress list equals a missing one; the API server sets `ipMode`. */
 function statusPatch(decision: Decision, seen: VersionedService): object {
   const pool = decision.addresses.length > 0 ? decision.pool : undefined;
-  const wanted = {
+  const wanted: Record<string, string | undefined> = {
     [poolAnnotation]: pool,
     [onRemovalAnnotation]: decision.outlivesPool ? "keep" : undefined,
     [takenOverAnnotation]: undefined,
   };
-  const changed = Object.entries(wanted).filter(([name, value]) => seen.annotations[name] !== value);
-  const annotations = Object.fromEntries(changed.map(([name, value]) => [name, value ?? null]));
+  let annotations: Record<string, string | null> | undefined;
+  for (const name in wanted) {
+    if (seen.annotations[name] === wanted[name]) continue;
+    annotations ??= {};
+    annotations[name] = wanted[name] ?? null;
+  }
+  const { resourceVersion } = seen;
   return {
-    metadata: {
-      resourceVersion: seen.resourceVersion,
-      ...(changed.length > 0 && { annotations }),
-    },
+    metadata: annotations ? { resourceVersion, annotations } : { resourceVersion },
     status: {
       loadBalancer: {
         ingress: decision.addresses.length > 0 ? decision.addresses.map((ip) => ({ ip })) : null,

@@ -97,8 +97,7 @@ export class Decisions {
     const expired = () => this.mark("config");
     this.#configuration = new SpeakerConfiguration({ ...parts, node, expired });
     parts.statuses.onIncumbent((service, incumbent) => {
-      this.#election.setIncumbent(service, incumbent);
-      this.#schedule();
+      if (this.#election.setIncumbent(service, incumbent)) this.#schedule();
     });
   }
 

@@ -4,18 +4,22 @@
  */
 export function sha256(message: Uint8Array): Uint8Array {
   const padded = pad(message);
-  const state = initialState.slice();
-  for (let offset = 0; offset < padded.length; offset += blockBytes) compress(state, padded, offset);
+  state.set(initialState);
+  for (let offset = 0; offset < padded.length; offset += blockBytes) compress(padded, offset);
   const digest = new Uint8Array(32);
   for (let at = 0; at < 32; at++) digest[at] = word(state, at >> 2) >>> (24 - (at & 3) * 8);
   return digest;
 }
 
 const blockBytes = 64;
+/** Each call overwrites them; reused to save allocations. */
+const state = new Int32Array(8);
+const oneBlock = new Uint8Array(blockBytes);
 
 /** §5.1.1: a one bit, zeros, and the length in bits as 64-bit big-endian, up to a whole block. */
 function pad(message: Uint8Array): Uint8Array {
-  const padded = new Uint8Array(Math.ceil((message.length + 9) / blockBytes) * blockBytes);
+  const blocks = Math.ceil((message.length + 9) / blockBytes);
+  const padded = blocks === 1 ? oneBlock.fill(0) : new Uint8Array(blocks * blockBytes);
   padded.set(message);
   padded[message.length] = 0x80;
   for (let bits = message.length * 8, at = padded.length - 1; bits > 0; bits = Math.floor(bits / 256))
@@ -27,7 +31,7 @@ function pad(message: Uint8Array): Uint8Array {
 const w = new Int32Array(64);
 
 /** §6.2.2, one block, into `state`. */
-function compress(state: Int32Array, bytes: Uint8Array, offset: number): void {
+function compress(bytes: Uint8Array, offset: number): void {
   for (let t = 0; t < 16; t++) {
     const at = offset + t * 4;
     w[t] =

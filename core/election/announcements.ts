@@ -149,9 +149,11 @@ export class Announcements {
     this.#markGroup(key);
   }
 
-  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. */
-  setIncumbent(key: string, node: string | undefined): void {
-    if (this.#facts.setIncumbent(key, node) !== node && this.#layer2.followsIncumbents) this.#markGroup(key);
+  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. If it returns true, call {@link decide}. */
+  setIncumbent(key: string, node: string | undefined): boolean {
+    if (this.#facts.setIncumbent(key, node) === node || !this.#layer2.followsIncumbents) return false;
+    this.#markGroup(key);
+    return true;
   }
 
   layer2(): IterableIterator<Layer2Entry> {

@@ -40,12 +40,14 @@ export class MissingPools {
 
   /** Drops pools whose time is over; returns true if there were any. */
   expire(now: number): boolean {
+    if (this.#deadlines.size === 0) return false;
     const over = [...this.#deadlines].filter(([, deadline]) => deadline <= now);
     for (const [name] of over) this.#deadlines.delete(name);
     return over.length > 0;
   }
 
   nextDeadline(): number | undefined {
+    if (this.#deadlines.size === 0) return undefined;
     const least = Math.min(...this.#deadlines.values());
     return Number.isFinite(least) ? least : undefined;
   }

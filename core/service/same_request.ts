@@ -19,27 +19,28 @@ export function sameRequest(a: ServiceView, b: ServiceView): boolean {
     ) &&
     sameMap(a.labels, b.labels) &&
     sameMap(a.selector, b.selector) &&
-    sameMap(withoutOurs(a.annotations), withoutOurs(b.annotations))
+    hasAll(a.annotations, b.annotations, isResult) &&
+    hasAll(b.annotations, a.annotations, isResult)
   );
 }
 
-/** Removes our own annotations, which contain results, not requests. */
-function withoutOurs({
-  [poolAnnotation]: _pool,
-  [onRemovalAnnotation]: _onRemoval,
-  ...rest
-}: Readonly<Record<string, string>>) {
-  return rest;
+/** Our own annotations contain results, not requests. */
+function isResult(name: string): boolean {
+  return name === poolAnnotation || name === onRemovalAnnotation;
 }
 
 function sameList(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((text, at) => text === b[at]);
 }
 
-function sameMap(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
-  if (a === b) return true;
-  const keys = Object.keys(a);
-  return (
-    keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && a[key] === b[key])
-  );
+type Texts = Readonly<Record<string, string>>;
+
+function sameMap(a: Texts, b: Texts): boolean {
+  return hasAll(a, b) && hasAll(b, a);
+}
+
+function hasAll(map: Texts, of: Texts, isIgnored?: (name: string) => boolean): boolean {
+  if (map === of) return true;
+  for (const name in of) if (map[name] !== of[name] && !isIgnored?.(name)) return false;
+  return true;
 }

@@ -59,7 +59,11 @@ export class Histogram {
   }
 
   #seriesOf(labels: Labels): Series {
-    for (const series of this.#series) if (this.#isSame(series.labels, labels)) return series;
+    // The first series are those of the start, and are hardly used again.
+    for (let at = this.#series.length - 1; at >= 0; at--) {
+      const known = this.#series[at] as Series;
+      if (this.#isSame(known.labels, labels)) return known;
+    }
     const series = { labels, counts: new Array<number>(this.bounds.length + 1).fill(0), sum: 0 };
     this.#series.push(series);
     return series;
