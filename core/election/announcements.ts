@@ -11,9 +11,9 @@ import { announceBgp, NodeRoutes } from "./bgp.ts";
 import { EndpointHistory } from "./endpoint_history.ts";
 import { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 import { AddressGroups } from "./groups.ts";
+import { KnownServices } from "./known_services.ts";
 import { Layer2Places } from "./layer2_places.ts";
 import { nodeChange } from "./nodes.ts";
-import { ServiceFacts } from "./service_facts.ts";
 import { isTerminatingOn, readyNodes, servingNodes } from "./services.ts";
 import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
 import type {
@@ -66,7 +66,7 @@ export interface ServingCheck {
  */
 export class Announcements {
   readonly #options: AnnouncementsOptions;
-  readonly #facts = new ServiceFacts();
+  readonly #known = new KnownServices();
   /** Services with `spec.externalIPs`, as they are stored. */
   readonly #withExternalIps = new Map<string, ServiceView>();
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
@@ -97,7 +97,7 @@ export class Announcements {
     this.#layer2 = new Layer2Places({
       ...options,
       groups: this.#groups,
-      incumbents: this.#facts,
+      incumbents: this.#known,
       announced: (key) => this.#announced(key),
       isUnproven: (key) => this.#isUnproven(key),
     });
@@ -132,7 +132,7 @@ export class Announcements {
     if (stored?.externalIPs) this.#withExternalIps.set(key, stored);
     else this.#withExternalIps.delete(key);
     const view = stored?.externalIPs ? withExternalIps(stored, this.#allowedExternalIps.get(key)) : stored;
-    const before = this.#facts.setView(key, view);
+    const before = this.#known.setView(key, view);
     for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
     if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
@@ -142,7 +142,7 @@ export class Announcements {
   }
 
   setEndpoints(key: string, endpoints: readonly EndpointView[]): void {
-    const before = this.#facts.setEndpoints(key, endpoints);
+    const before = this.#known.setEndpoints(key, endpoints);
     this.#history.changed(key, before, endpoints);
     if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
     this.#followProof(key, before, endpoints);
@@ -151,7 +151,7 @@ export class Announcements {
 
   /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. If it returns true, call {@link decide}. */
   setIncumbent(key: string, node: string | undefined): boolean {
-    if (this.#facts.setIncumbent(key, node) === node || !this.#layer2.followsIncumbents) return false;
+    if (this.#known.setIncumbent(key, node) === node || !this.#layer2.followsIncumbents) return false;
     this.#markGroup(key);
     return true;
   }
@@ -176,7 +176,7 @@ export class Announcements {
   /** The checks to repeat on this node until {@link setServingCheck} or a limit ends them. */
   servingChecks(): ServingCheck[] {
     return [...this.#proofs.services()].flatMap((service) => {
-      const { healthCheckNodePort, ingress = [], ports = [] } = this.#facts.of(service).view ?? {};
+      const { healthCheckNodePort, ingress = [], ports = [] } = this.#known.of(service).view ?? {};
       const [address] = ingress;
       if (address === undefined || !this.#isUnproven(service)) return [];
       const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
@@ -277,7 +277,7 @@ export class Announcements {
    * as long as the controller leaves them to the Service; then its annotation names their pool.
    */
   #announced(key: string): AnnouncedService | undefined {
-    const { view, endpoints } = this.#facts.of(key);
+    const { view, endpoints } = this.#known.of(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
     const pool = poolHolding(this.#pools, view.ingress) ?? view.annotations[poolAnnotation];
     if (pool === undefined) return undefined;
@@ -288,14 +288,14 @@ export class Announcements {
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
   #followProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksServing = false } = this.#options;
-    const isLocal = (this.#facts.of(key).view?.externalTrafficPolicy ?? "Local") === "Local";
+    const isLocal = (this.#known.of(key).view?.externalTrafficPolicy ?? "Local") === "Local";
     if (!checksServing || !this.#hasDecided || !isLocal) return;
     if (!servingNodes(after).has(node)) this.#proofs.drop(key);
     else if (!servingNodes(before).has(node) && readyNodes(after).has(node)) this.#proofs.require(key);
   }
 
   #isUnproven(key: string): boolean {
-    return this.#proofs.isPending(key) && this.#facts.of(key).view?.externalTrafficPolicy === "Local";
+    return this.#proofs.isPending(key) && this.#known.of(key).view?.externalTrafficPolicy === "Local";
   }
 
   #markGroup(key: string): void {

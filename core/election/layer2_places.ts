@@ -1,6 +1,7 @@
 import type { L2Advertisement } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { AddressGroup, AddressGroups } from "./groups.ts";
+import type { KnownServices } from "./known_services.ts";
 import {
   Election,
   type EligibleNodes,
@@ -14,7 +15,6 @@ import {
   winnerOf,
 } from "./layer2.ts";
 import { dampedUntilMs, sameEach, stableAtMs } from "./nodes.ts";
-import type { ServiceFacts } from "./service_facts.ts";
 import { splitGroup } from "./several_addresses.ts";
 import { planSpread } from "./spread.ts";
 import type {
@@ -44,7 +44,7 @@ export interface Layer2PlacesOptions {
   readonly node: string;
   readonly ignoreExcludeLabel: boolean;
   readonly groups: AddressGroups;
-  readonly incumbents: Pick<ServiceFacts, "of" | "hasIncumbents">;
+  readonly incumbents: Pick<KnownServices, "of" | "hasIncumbents">;
   announced(service: string): AnnouncedService | undefined;
   /** Whether it is not proven yet that this node serves the Service. */
   isUnproven(service: string): boolean;

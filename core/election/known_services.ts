@@ -13,7 +13,7 @@ const unknown: Readonly<Facts> = { view: undefined, endpoints: [], incumbent: un
  * What three watches say about each Service, in any order. One map holds all of it, because the garbage collector reads
  * the whole of every map that got an entry. Each setter returns the previous value.
  */
-export class ServiceFacts {
+export class KnownServices {
   readonly #facts = new Map<string, Facts>();
   #incumbents = 0;
 
