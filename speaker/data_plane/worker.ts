@@ -83,14 +83,15 @@ const ending = new Ending(
   () => layer2.isSilent && bfd.isSilent,
   () => loop.stop(),
 );
-const garbage = new GarbageTimer(clock.steady());
+// A BFD session may have a detection time of 30 ms.
+const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
 const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, garbage, outbox, ending], (now) => {
   if (ring.isOverdue(now)) layer2.probeAgain(now);
 });
 
 preferShortSlices();
 // The garbage of loading the code; nothing waits for this thread yet.
-Bun.gc(true);
+garbage.collectAll();
 watch();
 report({ type: "ready" });
 loop.run();
