@@ -11,8 +11,6 @@ const sameMoveMs = 3_000;
 export class MoveHistory {
   readonly #moves: Move[] = [];
   readonly #byAddress = new Map<string, Move[]>();
-  /** Keys of all reports received, so that none is added twice. */
-  readonly #seen = new Set<string>();
 
   list(limit: number): Move[] {
     return this.#moves.slice(0, limit);
@@ -26,12 +24,6 @@ export class MoveHistory {
   }
 
   #addOne(move: Move): boolean {
-    const key = `${move.address} ${move.from} ${move.to} ${move.at}`;
-    if (this.#seen.has(key)) return false;
-    this.#seen.add(key);
-    // Many at once: a Set finds its first entry by walking past the deleted ones.
-    if (this.#seen.size > movesMax * 9)
-      for (const oldest of this.#seen.keys().take(movesMax)) this.#seen.delete(oldest);
     const twin = this.#byAddress.get(move.address)?.find((other) => isSameMove(other, move));
     if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return false;
     if (twin) this.#remove(twin);

@@ -39,6 +39,17 @@ const togetherMs = 5_000;
 /** The longest time between a write and its arrival in the local copy. */
 const writeMs = 30_000;
 
+/** Smaller than its entry, because thousands may wait to be written. */
+interface AllocationChange {
+  readonly kind: "allocated" | "released";
+  readonly at: number;
+  readonly service: string;
+  /** Separated by ", ". */
+  readonly addresses: string;
+  readonly pool: string | undefined;
+  readonly why: Decision["pending"];
+}
+
 interface SeenSession {
   isUp: boolean;
   /** Since when the session is up, or since when there is none, across all attempts. */
@@ -59,7 +70,7 @@ export class HistoryRecorder {
   #silent: Map<string, number> | undefined;
   #objects: Map<string, Resource> | undefined;
   readonly #writers = new Map<string, { username: string; at: number }>();
-  #burst: Recorded[] = [];
+  #burst: AllocationChange[] = [];
   #isDue = false;
   #fullAt: ReadonlyMap<string, number | undefined> = new Map();
 
@@ -108,41 +119,21 @@ export class HistoryRecorder {
     // The Service already had its address when it was created.
     if (before === undefined && viewOf(service)?.ingress.join(", ") === after) return;
     const at = clock.now();
-    const about = (text: string): HistorySubject[] => [
-      { is: "service", name: service },
-      ...text.split(", ").map((name) => ({ is: "address", name }) as const),
-      ...(pool === undefined ? [] : [{ is: "pool", name: pool } as const]),
-    ];
-    const base = { at, startedAt: at, count: 1 };
-    if (before) {
-      const why = pending && { why: pending };
-      this.#addAllocation({
-        ...base,
-        ...why,
-        key: `${at} released ${service}`,
-        kind: "released",
-        subjects: about(before),
-      });
-    }
-    if (after !== "") {
-      this.#addAllocation({
-        ...base,
-        key: `${at} allocated ${service}`,
-        kind: "allocated",
-        subjects: about(after),
-      });
-    }
+    if (before) this.#addAllocation({ kind: "released", at, service, addresses: before, pool, why: pending });
+    if (after !== "")
+      this.#addAllocation({ kind: "allocated", at, service, addresses: after, pool, why: undefined });
   }
 
-  #addAllocation(entry: Recorded): void {
-    const count = this.#burst.push(entry);
-    if (count <= singleMax) this.#add(entry);
+  #addAllocation(change: AllocationChange): void {
+    const count = this.#burst.push(change);
+    if (count <= singleMax) this.#add(allocationEntry(change));
     if (count > 1) return;
     this.#parts.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
-      if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, () => this.#add(waiting));
-      else if (waiting.length > 0) this.#add(waiting);
+      const add = () => this.#add(waiting.map(allocationEntry));
+      if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, add);
+      else if (waiting.length > 0) add();
     });
   }
 
@@ -330,6 +321,14 @@ export class HistoryRecorder {
       this.#parts.log.warn("cannot write the history", { error: String(error) });
     }
   }
+}
+
+function allocationEntry({ kind, at, service, addresses, pool, why }: AllocationChange): Recorded {
+  const subjects: HistorySubject[] = [{ is: "service", name: service }];
+  for (const name of addresses.split(", ")) subjects.push({ is: "address", name });
+  if (pool !== undefined) subjects.push({ is: "pool", name: pool });
+  const entry = { key: `${at} ${kind} ${service}`, kind, at, startedAt: at, count: 1, subjects };
+  return why ? { ...entry, why } : entry;
 }
 
 /** The address of a host route: `192.0.2.1` of `192.0.2.1/32`. */
