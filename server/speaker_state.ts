@@ -12,11 +12,10 @@ const movesMax = 10_000;
 const issuesMax = 10_000;
 /** Well within what a Date can hold. */
 const instantMax = 1e15;
-const textLengthMax = 4_096;
 
 const text = v.pipe(
   v.string(),
-  v.maxLength(textLengthMax),
+  v.maxLength(4_096),
   // A shortened message may end inside a character, and no link can hold that.
   v.transform((each) => each.toWellFormed()),
 );
@@ -26,20 +25,6 @@ const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 
 function list<Item extends v.GenericSchema>(item: Item, lengthMax: number) {
   return v.pipe(v.array(item), v.maxLength(lengthMax));
-}
-
-const validTexts = v.custom<string[]>(() => true);
-
-/** A list may have thousands of addresses, so a valid one is taken as it is. */
-function texts(lengthMax: number): v.GenericSchema<string[]> {
-  const checked = list(text, lengthMax);
-  return v.lazy((value) =>
-    Array.isArray(value) && value.length <= lengthMax && value.every(isValidText) ? validTexts : checked,
-  );
-}
-
-function isValidText(value: unknown): boolean {
-  return typeof value === "string" && value.length <= textLengthMax && value.isWellFormed();
 }
 
 const reason = v.object({
@@ -61,7 +46,7 @@ const protocol = v.picklist(["layer2", "bgp"]);
 const addressRecord = v.object({
   address: text,
   protocol,
-  services: texts(servicesMax),
+  services: list(text, servicesMax),
   // A newer speaker may have more states.
   state: v.fallback(
     v.picklist(["pending", "probing", "announced", "handing-over", "blocked", "withdrawn"]),
@@ -69,9 +54,9 @@ const addressRecord = v.object({
   ),
   why: reason,
   since: instant,
-  interfaces: v.exactOptional(texts(1_024)),
+  interfaces: v.exactOptional(list(text, 1_024)),
   to: v.exactOptional(text),
-  peers: v.exactOptional(texts(1_024)),
+  peers: v.exactOptional(list(text, 1_024)),
   missingPeers: v.exactOptional(list(v.object({ peer: text, why: reason }), 1_024)),
 });
 
@@ -86,7 +71,7 @@ const historyEntry = v.object({
   why: reason,
   tookMs: v.exactOptional(measure),
   count,
-  addresses: texts(addressesMax),
+  addresses: list(text, addressesMax),
 });
 
 const messageCounts = v.object({
@@ -101,11 +86,11 @@ const routeGroup = v.object({
   state: v.picklist(["sent", "queued", "withheld", "down"]),
   why: v.exactOptional(reason),
   family: v.picklist(["ipv4", "ipv6"]),
-  nextHops: texts(64),
-  communities: texts(1_024),
+  nextHops: list(text, 64),
+  communities: list(text, 1_024),
   localPref: v.exactOptional(count),
   count,
-  prefixes: texts(1_000),
+  prefixes: list(text, 1_000),
 });
 
 const session = v.object({
@@ -124,7 +109,7 @@ const session = v.object({
   prefixesReceived: count,
   lastError: v.exactOptional(v.object({ at: instant, text })),
   flaps: count,
-  capabilities: texts(64),
+  capabilities: list(text, 64),
   bfd: v.exactOptional(v.picklist(["up", "down", "adminDown"])),
   vrf: v.exactOptional(text),
   isWaiting: v.exactOptional(v.boolean()),
@@ -151,7 +136,7 @@ const session = v.object({
 const bfdState = v.picklist(["AdminDown", "Down", "Init", "Up"]);
 
 const bfdSession = v.object({
-  peers: texts(1_024),
+  peers: list(text, 1_024),
   address: text,
   interface: v.exactOptional(text),
   vrf: text,
@@ -196,7 +181,7 @@ const interfaces = list(
     mac: text,
     isUsable: v.boolean(),
     unusable: v.exactOptional(text),
-    addresses: texts(1_024),
+    addresses: list(text, 1_024),
   }),
   4_096,
 );
@@ -210,7 +195,7 @@ const dhcpReport = v.object({
 });
 
 const facts = v.object({
-  interfaces: list(v.object({ name: text, connected: texts(1_024) }), 1_024),
+  interfaces: list(v.object({ name: text, connected: list(text, 1_024) }), 1_024),
   isTruncated: v.boolean(),
   stableSince: instant,
   flaps: count,
@@ -221,8 +206,8 @@ const facts = v.object({
 const ring = v.object({
   port: count,
   isBlocked: v.boolean(),
-  watchers: texts(nodesMax),
-  targets: texts(nodesMax),
+  watchers: list(text, nodesMax),
+  targets: list(text, nodesMax),
   awareness: measure,
   accusations: count,
   vetoes: count,
@@ -231,7 +216,7 @@ const ring = v.object({
       at: instant,
       node: text,
       silentMs: v.exactOptional(measure),
-      accusers: texts(64),
+      accusers: list(text, 64),
       hasWitness: v.exactOptional(v.boolean()),
     }),
     1_024,
@@ -250,7 +235,7 @@ export const speakerStateSchema = v.object({
   announcements: list(
     v.object({
       address: text,
-      services: texts(servicesMax),
+      services: list(text, servicesMax),
       protocol: v.literal("layer2"),
       interfaces: list(v.object({ name: text, mac: text }), 1_024),
       since: instant,
@@ -264,7 +249,7 @@ export const speakerStateSchema = v.object({
     addressesMax,
   ),
   routes: list(
-    v.object({ prefix: text, services: texts(servicesMax), peers: texts(1_024), since: instant }),
+    v.object({ prefix: text, services: list(text, servicesMax), peers: list(text, 1_024), since: instant }),
     addressesMax,
   ),
   sessions: list(session, 1_024),
@@ -282,7 +267,7 @@ export const speakerStateSchema = v.object({
     nodesMax,
   ),
   moves: list(move, movesMax),
-  gateways: v.exactOptional(texts(64)),
+  gateways: v.exactOptional(list(text, 64)),
   prefixes: v.exactOptional(list(v.object({ interface: text, prefix: text }), addressesMax)),
   dhcp: v.exactOptional(list(dhcpReport, addressesMax)),
   conflicts: v.exactOptional(list(conflict, addressesMax)),
