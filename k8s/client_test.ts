@@ -333,6 +333,22 @@ describe("RestClient", () => {
     expect(measured).toEqual(["GET nodes error"]);
   });
 
+  test("a request is not ended by the time limit or the signal of an earlier one", async () => {
+    const late = Promise.withResolvers<Response>();
+    const node = { metadata: { name: "n" } };
+    const { client, clock, calls } = scripted(json(node), json(node), () => late.promise);
+    const caller = new AbortController();
+    await client.create(resources.nodes, node, { signal: caller.signal });
+    await client.get(resources.nodes, "n");
+    await clock.advance(9_000);
+    const last = client.get(resources.nodes, "n");
+    caller.abort();
+    await clock.advance(9_000);
+    expect(calls[2]?.init.signal.aborted).toBe(false);
+    late.resolve(Response.json(node));
+    expect(await last).toEqual(node);
+  });
+
   test.each([
     ["get", 10, (client: RestClient) => client.get(resources.nodes, "n")],
     ["list", 30, (client: RestClient) => client.list(resources.nodes)],

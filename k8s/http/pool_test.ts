@@ -51,6 +51,25 @@ describe("requests", () => {
     expect(sockets).toHaveLength(1);
   });
 
+  test.each(["/api/v1/a-b.c?d=e&f=1", "/a/../b", "/a/%2e%2e/b", "/a b\r\nC: d", "/a?", "/a#b", "/주소"])(
+    "send the path %p as a URL parser reads it, also to a known server",
+    async (path) => {
+      const { send, requests } = await scripted(ok, ok);
+      await textOf(send());
+      await textOf(send({}, path));
+      const { pathname, search } = new URL(`http://host${path}`);
+      expect(requests[1]).toStartWith(`GET ${pathname}${search} HTTP/1.1\r\nHost: `);
+    },
+  );
+
+  test("do not go to the last server if its origin is only the start of theirs", async () => {
+    const { host, requests } = await scripted(ok, ok);
+    const pool = new ConnectionPool({ env: {} });
+    expect(await textOf(sender(`http://${host}`, pool)())).toBe("ok");
+    expect(await textOf(sender(`http://${host}99`, pool)())).toStartWith("failed");
+    expect(requests).toHaveLength(1);
+  });
+
   test.each([{ A: "b\r\nImpersonate-User: admin" }, { A: "b\0" }, { "A: b\r\nC": "d" }])(
     "are not sent with the headers %j",
     async (headers) => {
@@ -67,7 +86,8 @@ describe("requests", () => {
     });
     stops.push(() => server.stop(true));
     const send = sender(server.url.origin);
-    const bodies = ["0123456789".repeat(1_000_000), ...Array.from({ length: 200 }, (_, at) => `body ${at}`)];
+    const large = ["0123456789", "한글ü"].map((text) => text.repeat(1_000_000));
+    const bodies = [...large, ...Array.from({ length: 200 }, (_, at) => `body ${at}`)];
     const answers = await Promise.all(bodies.map((body) => textOf(send({ method: "POST", body }))));
     expect(answers.map((text) => Bun.hash(text))).toEqual(bodies.map((text) => Bun.hash(text)));
   });

@@ -65,6 +65,21 @@ test("a change of a pool's status makes no speaker decide", async () => {
   expect(await decisions()).toBe(before);
 });
 
+test("a ServiceL2Status of another node makes no speaker decide", async () => {
+  const decisions = () => cluster.metric("speaker", "metallb_k8s_client_updates_total");
+  const before = await decisions();
+  const labels = {
+    "metallb.io/node": "other",
+    "metallb.io/service-namespace": "default",
+    "metallb.io/service-name": "elsewhere",
+  };
+  await cluster.client.create(resources.serviceL2Statuses, {
+    metadata: { name: "l2-other", namespace: ownNamespace, labels },
+  });
+  await cluster.pass(5);
+  expect(await decisions()).toBe(before);
+});
+
 test("when many Services wait, statuses are written before events, and no event or history entry is lost", async () => {
   for (const name of names) await cluster.serve(name);
   await cluster.pass(10);
