@@ -59,18 +59,23 @@ export function finish(settled: Settled): Converged {
   const needsWrite = differs(draft, addresses, pool, outlivesPool);
   if (needsWrite && draft.events.length > 0) warnOfDeprecated(draft);
   const { key: service, events, trace, pending } = draft;
-  const decision: Mutable<Converged["decision"]> = { service, addresses, events, trace, needsWrite };
-  if (pool !== undefined) decision.pool = pool;
-  if (pending) decision.pending = pending;
-  if (outlivesPool) decision.outlivesPool = outlivesPool;
-  if (external) decision.external = external;
-  const { openings, waitsFor } = draft;
-  return waitsFor
-    ? { decision, openings, waitsFor, terms: termsOf(settled) }
-    : { decision, openings, terms: "" };
+  return {
+    decision: {
+      service,
+      addresses,
+      events,
+      trace,
+      needsWrite,
+      ...(pool !== undefined && { pool }),
+      ...(pending && { pending }),
+      ...(outlivesPool && { outlivesPool }),
+      ...(external && { external }),
+    },
+    openings: draft.openings,
+    ...(draft.waitsFor && { waitsFor: draft.waitsFor }),
+    terms: draft.waitsFor ? termsOf(settled) : "",
+  };
 }
-
-type Mutable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };
 
 /** An address that was taken from the status and released in one step was equally free before. */
 function isNews({ heldBefore, allocator, key }: Draft, address: IpAddress): boolean {
