@@ -109,10 +109,6 @@ export class Announcements {
     this.#allowedExternalIps = allowedExternalIps(config.pools);
     for (const [key, view] of this.#withExternalIps) this.setService(key, view);
     this.#bgpAdvertisements = config.bgpAdvertisements;
-    if (this.#bgpAdvertisements.length === 0) {
-      this.#terminating.clear();
-      this.#leftTo.clear();
-    }
     this.#layer2.setAdvertisements(config.l2Advertisements);
     this.#markAll();
   }
@@ -220,8 +216,9 @@ export class Announcements {
     if (isEverything) this.#markAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
-    for (const key of this.#marked) {
-      if (this.#bgpAdvertisements.length === 0 && this.#routes.isEmpty) break;
+    const isBgpInUse =
+      this.#bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
+    for (const key of isBgpInUse ? this.#marked : []) {
       const change = this.#routes.set(key, this.#bgp(key, node, nowMs));
       if (change) routes.push(change);
     }
@@ -243,8 +240,7 @@ export class Announcements {
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
     const ads = this.#bgpAdvertisements;
-    if (ads.length === 0 || !isTerminatingOn(service, node.name))
-      return announceBgp(service, ads, node, ignoreExcludeLabel);
+    if (!isTerminatingOn(service, node.name)) return announceBgp(service, ads, node, ignoreExcludeLabel);
     const successors = this.#successorsFor(key, service, leftTo, nowMs);
     const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
     if (announcement.blocked?.code === "announce.endpoint-terminating") this.#leftTo.set(key, successors);
