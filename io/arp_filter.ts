@@ -28,9 +28,9 @@ export function arpFilter(interfaceIndex: number, addresses: readonly number[] |
 }
 
 /**
- * `filter`, for the time until it is built again with further addresses: all frames of the interface pass, except
- * gratuitous ones that `filter` drops. Other speakers that get addresses at the same time send thousands of those. A host
- * that has one of the new addresses is found all the same, because it answers the probe.
+ * Stands in for `filter` until that is built again with new addresses. It passes all frames of the interface, except
+ * gratuitous ones that `filter` drops: other speakers that get addresses at the same time send thousands of those. So
+ * another host's announcement of a new address is missed meanwhile; its requests and answers are not.
  */
 export function widenedArpFilter(interfaceIndex: number, filter: Uint8Array): Uint8Array {
   const before = assemble([
