@@ -341,7 +341,7 @@ export class ObjectReconciler {
     return this.#deletions(stored, kept, wanted.replaces ?? (() => true));
   }
 
-  /** Of all own objects except `kept`, and of those of other owners that are replaced. */
+  /** Steps that delete own objects except `kept`, and other owners' objects that are replaced. */
   #deletions(
     stored: readonly StoredObject[],
     kept: StoredObject | undefined,

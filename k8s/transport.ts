@@ -60,7 +60,7 @@ const refusalPausesMs = [1_000, 2_000, 4_000];
 
 /** One HTTP request to the API server, with credentials, TLS, time limit and metrics. Status objects become errors. */
 export class Transport {
-  /** Of requests that ended in time. New signals are a tenth of a request's cost. */
+  /** Left by requests that ended in time, and used again: abort signals are slow to create. */
   readonly #spareLimits: Limit[] = [];
 
   constructor(private readonly options: TransportOptions) {}

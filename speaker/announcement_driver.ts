@@ -289,6 +289,7 @@ export class AnnouncementDriver {
     const { address, before, after } = change;
     if (!after) this.#lost.delete(address);
     const is = record.layer2.get(address);
+    // Most addresses belong to other nodes.
     if (!is && after?.winner !== node && !after?.blocked) return [];
     const event = electionEvent(change, {
       node,

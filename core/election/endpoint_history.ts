@@ -6,7 +6,7 @@ interface Arrival {
   readonly node: string;
   /** NaN until the next decision. */
   sinceMs: number;
-  /** That of another node of the Service. */
+  /** The Service's next arrival, on another node. */
   next: Arrival | undefined;
 }
 

@@ -12,7 +12,7 @@ import {
   serviceStatusSchema,
 } from "./kubernetes.ts";
 import { type Mutable, none, nothing, shapeReader, text, textMap } from "./shape.ts";
-import { sharedText, sharing } from "./shared.ts";
+import { sharedField, sharedText } from "./shared.ts";
 
 const announcedSchema = v.object({
   metadata: v.object({
@@ -107,7 +107,7 @@ function ownAnnotations(annotations: Readonly<Record<string, string>>): Readonly
   return own ? sharedAnnotations(own) : nothing;
 }
 
-const sharedAnnotations = sharing<Readonly<Record<string, string>>>();
+const sharedAnnotations = sharedField<Readonly<Record<string, string>>>();
 
 const sharedMax = 8_192;
 

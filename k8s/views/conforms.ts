@@ -20,7 +20,7 @@ export const textMapSchema = v.lazy((value) => (isTextMap(value) ? validTextMap 
 
 /**
  * Like `v.is` for parsed JSON, but without a copy of the value and a result object for each field. The schema is compiled
- * to one expression, because the engine is fast only where each property access in the code has one name.
+ * to one expression, because `value.spec` is much faster than `value[name]` in a loop.
  */
 export function conformsTo(schema: Part): Check {
   const helpers: Check[] = [];

@@ -3,7 +3,7 @@ import type { SecretFacts } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/service/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, type Mutable, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
-import { sharedKey, sharedText, sharedValue, sharing } from "./shared.ts";
+import { sharedField, sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** A Service with its resourceVersion, which is the precondition of a write. */
 export interface VersionedService extends ServiceView {
@@ -81,8 +81,8 @@ export function serviceView(object: KubeObject): VersionedService {
   return view;
 }
 
-const sharedAnnotations = sharing<Readonly<Record<string, string>>>();
-const sharedFamilies = sharing<readonly string[]>();
+const sharedAnnotations = sharedField<Readonly<Record<string, string>>>();
+const sharedFamilies = sharedField<readonly string[]>();
 
 /** kubectl keeps a copy of the whole manifest in it. */
 const manifestAnnotation = "kubectl.kubernetes.io/last-applied-configuration";

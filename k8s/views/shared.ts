@@ -16,7 +16,7 @@ export function sharedValue<Value extends object>(value: Value): Value {
 }
 
 /** {@link sharedValue} for one field of thousands of objects, where a value is mostly the same as the last one. */
-export function sharing<Value extends object>(): (value: Value) => Value {
+export function sharedField<Value extends object>(): (value: Value) => Value {
   let last: Value | undefined;
   return (value) => {
     if (!last || !Bun.deepEquals(last, value)) last = sharedValue(value);
