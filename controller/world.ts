@@ -90,10 +90,6 @@ export class World {
     return this.#groups.addressesOf(service);
   }
 
-  groupOf(service: string): AddressGroup | undefined {
-    return this.#groups.groupOf(service);
-  }
-
   holdersOf(address: string): ReadonlySet<string> {
     return this.#groups.holdersOf(address);
   }
