@@ -59,6 +59,10 @@ export class OwnPods {
   readonly #logs: PodLogs;
   readonly #running = new Map<string, RunningPod>();
   readonly #leaving = new Set<string>();
+  /** Nodes on which the speaker of a deleted Pod still runs. */
+  readonly #occupied = new Set<string>();
+  /** Speakers for those nodes, by uid. After a forced deletion they come early, and would find their ports in use. */
+  readonly #waiting = new Map<string, OwnPod>();
   /** Status writes of one Pod in their order. */
   readonly #writes = new Map<string, Promise<void>>();
 
@@ -128,6 +132,7 @@ export class OwnPods {
   #changed(pod: OwnPod): void {
     if (this.#signal.aborted || pod.node === "") return;
     if (pod.deleting) void this.#leave(pod);
+    else if (pod.component === "speaker" && this.#occupied.has(pod.node)) this.#waiting.set(pod.uid, pod);
     else if (!this.#running.has(pod.uid)) this.#start(pod, 0);
   }
 
@@ -137,7 +142,8 @@ export class OwnPods {
     this.#leaving.add(pod.uid);
     const running = this.#running.get(pod.uid);
     this.#running.delete(pod.uid);
-    if (running?.child.isRunning) await running.child.stop(stopGraceMs);
+    this.#waiting.delete(pod.uid);
+    if (running?.child.isRunning) await this.#end(running);
     await this.#writes.get(pod.uid);
     this.#writes.delete(pod.uid);
     if (pod.deleting && !this.#signal.aborted) {
@@ -149,6 +155,16 @@ export class OwnPods {
     }
     this.#logs.remove(pod);
     this.#leaving.delete(pod.uid);
+  }
+
+  async #end({ pod: { component, node }, child }: RunningPod): Promise<void> {
+    if (component !== "speaker") return void (await child.stop(stopGraceMs));
+    this.#occupied.add(node);
+    await child.stop(stopGraceMs);
+    this.#occupied.delete(node);
+    const waiting = [...this.#waiting.values()];
+    this.#waiting.clear();
+    for (const pod of waiting) this.#changed(pod);
   }
 
   #start(pod: OwnPod, restarts: number): Child {

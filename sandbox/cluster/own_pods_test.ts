@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ApiServer, createApiServer } from "#api_server/mod.ts";
@@ -32,6 +32,7 @@ let api: ApiServer;
 let ended: AbortController;
 let ownPods: OwnPods;
 let launched: string[] = [];
+let onLaunch: ((pod: OwnPod) => void) | undefined;
 
 beforeAll(() => {
   directory = realpathSync(mkdtempSync(join(tmpdir(), "own-pods-")));
@@ -40,14 +41,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Processes that report on their socket that they are ready, and do nothing else. */
+/** Processes that report on their socket that they are ready. With a file `<socket>.slow` they ignore SIGTERM. */
 const launcher: Launcher = {
   launch(pod: OwnPod): Child {
     launched.push(pod.name);
     const socket = JSON.stringify(launcher.socketOf(pod));
     // A killed process leaves its socket behind.
     const script = `require("fs").rmSync(${socket}, { force: true }); Bun.serve({ unix: ${socket}, fetch: () => new Response("ok") })`;
-    const argv = [process.execPath, "-e", script];
+    const slowEnd = `process.on("SIGTERM", () => require("fs").existsSync(${socket} + ".slow") || process.exit())`;
+    const argv = [process.execPath, "-e", `${slowEnd}; ${script}`];
+    onLaunch?.(pod);
     return new Child({ name: pod.name, argv, logFile: join(directory, `${pod.name}.log`) }, ledger);
   },
   socketOf: ({ name }) => join(directory, `${name}.sock`),
@@ -56,6 +59,7 @@ const launcher: Launcher = {
 
 beforeEach(async () => {
   launched = [];
+  onLaunch = undefined;
   ended = new AbortController();
   const { signal } = ended;
   api = createApiServer({ now: Date.now });
@@ -131,6 +135,25 @@ test("deleting a Pod stops its process, and a new Pod replaces it", async () => 
     );
   }
   expect(launched).toHaveLength(5);
+});
+
+test("after a forced deletion the next speaker starts only when the old process has ended", async () => {
+  const [speaker, controller] = [ownPods.find("speaker", "node1"), ownPods.find("controller")];
+  if (!speaker || !controller) throw new Error("no speaker or no controller");
+  writeFileSync(`${launcher.socketOf(speaker.pod)}.slow`, "");
+  const wasOldRunning: boolean[] = [];
+  onLaunch = ({ component }) => component === "speaker" && wasOldRunning.push(speaker.child.isRunning);
+  const force = async ({ name }: OwnPod): Promise<void> => {
+    await api.client.remove(resources.pods, name, metallbNamespace, { gracePeriodSeconds: 0 });
+    await podsWhen((pods) => pods.length === 3 && !named(name)(pods));
+  };
+  await force(speaker.pod);
+  // Once the controller's later Pod runs, the speaker's has been seen too.
+  await force(controller.pod);
+  await podsWhen(() => launched.length > 3);
+  await speaker.child.kill();
+  expect(await ownPods.whenReady(3, 8000)).toEqual([]);
+  expect(wasOldRunning).toEqual([false]);
 });
 
 test("a new template replaces one speaker after the other", async () => {
