@@ -3,12 +3,14 @@
  * middle of its work and continued. No address is ever on two Services, none moves, and the standby still
  * serves its pages.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
 import { socketDirectory } from "#sandbox/lab/mod.ts";
 import type { SandboxStatus } from "#sandbox/mod.ts";
+import { isAlive } from "../integration/harness/temporary.ts";
 import { TestCluster } from "./support/cluster.ts";
 import { AddressWitness, PageWitness } from "./support/controller_witnesses.ts";
 import { eventually } from "./support/eventually.ts";
@@ -143,7 +145,7 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     expect(await addresses.stop()).toEqual({ twice: [], moved: [], holding: many });
     const { spec } = await client.get(resources.leases, "metallb-controller", "metallb-system");
     expect(spec).toMatchObject({ leaseDurationSeconds: leaseMs / 1_000 });
-    await eventually("its process has ended", () => !isRunning(leader.pid), takeoverMs);
+    await eventually("its process has ended", () => !isAlive(leader.pid), takeoverMs);
     await cluster.sandbox("start", "controller", leader.pod);
   }, 90_000);
 
@@ -208,13 +210,4 @@ interface AuditEvent {
   user: { extra?: Record<string, string[]> };
   objectRef?: { resource: string; name?: string };
   requestReceivedTimestamp: string;
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -4,6 +4,7 @@ import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
 import { metallbNamespace, type SandboxStatus } from "#sandbox/mod.ts";
 import { TestCluster } from "../e2e/support/cluster.ts";
 import { eventually } from "../e2e/support/eventually.ts";
+import { isAlive } from "../integration/harness/temporary.ts";
 import { todaysTree } from "./release.ts";
 
 export type Version = "released" | "today";
@@ -66,7 +67,7 @@ export class MixedCluster {
   async replace(part: "speaker" | "controller", pod: string, version: Version): Promise<void> {
     const before = (await this.running(part)).map(({ pid }) => pid);
     writeMain(this.tree, version);
-    await this.client.remove(resources.pods, pod, metallbNamespace);
+    await this.#delete(pod, () => !before.every(isAlive));
     const isReplaced = async (): Promise<boolean> => {
       const now = await this.running(part);
       return (
@@ -75,6 +76,20 @@ export class MixedCluster {
       );
     };
     await eventually(`${pod} is replaced by version "${version}"`, isReplaced, waitMs, 200);
+  }
+
+  /**
+   * A kubelet keeps a deleted Pod until its process has ended. The release's sandbox drops it at once, and the next
+   * speaker may then find its ports in use and stay dead. A finalizer gives the kubelet's order.
+   */
+  async #delete(name: string, hasEnded: () => boolean): Promise<void> {
+    const target = { name, namespace: metallbNamespace };
+    const setFinalizers = (finalizers: string[]): Promise<unknown> =>
+      this.client.patch(resources.pods, target, "merge", { metadata: { finalizers } });
+    await setFinalizers(["example.com/process"]);
+    await this.client.remove(resources.pods, name, metallbNamespace);
+    await eventually(`the process of ${name} ends`, hasEnded, waitMs);
+    await setFinalizers([]);
   }
 }
 

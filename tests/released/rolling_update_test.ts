@@ -115,7 +115,8 @@ function untilSettled(expected?: Map<string, string>): Promise<Map<string, strin
     for (const node of nodes) {
       const { members, announcements } = await stateOf(node);
       const others = members.filter((member) => member.node !== node);
-      expect(others.map(({ state, by }) => `${state} by ${by}`)).toEqual(["alive by ring", "alive by ring"]);
+      const states = others.map(({ state, by }) => `${state} by ${by}`);
+      expect(states, `as ${node} sees the others`).toEqual(["alive by ring", "alive by ring"]);
       for (const { address } of announcements) announced.push([address, node]);
     }
     expect(announced.map(([address]) => address).sort()).toEqual([...addresses.values()].sort());

@@ -19,6 +19,7 @@ import {
   stationNamed,
 } from "#sandbox/lab/mod.ts";
 import { startWorkload } from "#sandbox/workload/mod.ts";
+import { isAlive } from "./temporary.ts";
 
 const prefix = "mlbt-agent-";
 const relayPort = 6443;
@@ -245,14 +246,5 @@ function removeDeadRuns(): void {
     if (!pid || isAlive(pid)) continue;
     removeLeftovers(join(tmpdir(), name));
     rmSync(join(tmpdir(), name), { recursive: true, force: true });
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
   }
 }
