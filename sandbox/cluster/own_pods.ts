@@ -59,9 +59,9 @@ export class OwnPods {
   readonly #logs: PodLogs;
   readonly #running = new Map<string, RunningPod>();
   readonly #leaving = new Set<string>();
-  /** Nodes on which the speaker of a deleted Pod still runs. */
-  readonly #occupied = new Set<string>();
-  /** Speakers for those nodes, by uid. After a forced deletion they come early, and would find their ports in use. */
+  /** Deleted Pods whose process still runs. */
+  readonly #stopping = new Set<OwnPod>();
+  /** By uid: Pods that start when one of those has ended. */
   readonly #waiting = new Map<string, OwnPod>();
   /** Status writes of one Pod in their order. */
   readonly #writes = new Map<string, Promise<void>>();
@@ -132,7 +132,8 @@ export class OwnPods {
   #changed(pod: OwnPod): void {
     if (this.#signal.aborted || pod.node === "") return;
     if (pod.deleting) void this.#leave(pod);
-    else if (pod.component === "speaker" && this.#occupied.has(pod.node)) this.#waiting.set(pod.uid, pod);
+    else if (this.#stopping.values().some((old) => havePortsInCommon(old, pod)))
+      this.#waiting.set(pod.uid, pod);
     else if (!this.#running.has(pod.uid)) this.#start(pod, 0);
   }
 
@@ -143,7 +144,7 @@ export class OwnPods {
     const running = this.#running.get(pod.uid);
     this.#running.delete(pod.uid);
     this.#waiting.delete(pod.uid);
-    if (running?.child.isRunning) await this.#end(running);
+    if (running?.child.isRunning) await this.#stopProcess(running);
     await this.#writes.get(pod.uid);
     this.#writes.delete(pod.uid);
     if (pod.deleting && !this.#signal.aborted) {
@@ -157,14 +158,13 @@ export class OwnPods {
     this.#leaving.delete(pod.uid);
   }
 
-  async #end({ pod: { component, node }, child }: RunningPod): Promise<void> {
-    if (component !== "speaker") return void (await child.stop(stopGraceMs));
-    this.#occupied.add(node);
+  async #stopProcess({ pod, child }: RunningPod): Promise<void> {
+    this.#stopping.add(pod);
     await child.stop(stopGraceMs);
-    this.#occupied.delete(node);
+    this.#stopping.delete(pod);
     const waiting = [...this.#waiting.values()];
     this.#waiting.clear();
-    for (const pod of waiting) this.#changed(pod);
+    for (const next of waiting) this.#changed(next);
   }
 
   #start(pod: OwnPod, restarts: number): Child {
@@ -216,6 +216,11 @@ export class OwnPods {
     });
     this.#writes.set(pod.uid, after);
   }
+}
+
+/** Speakers use their node's ports. After a forced deletion the next one exists before the old one has ended. */
+function havePortsInCommon(a: OwnPod, b: OwnPod): boolean {
+  return a.component === "speaker" && b.component === "speaker" && a.node === b.node;
 }
 
 /** Undefined for a Pod that is neither controller nor speaker. */
