@@ -148,7 +148,7 @@ test("after a forced deletion the next speaker starts only when the old process 
     await podsWhen((pods) => pods.length === 3 && !named(name)(pods));
   };
   await force(speaker.pod);
-  // Once the controller's later Pod runs, the speaker's has been seen too.
+  // The new controller Pod comes later in the same watch. Once it runs, the new speaker Pod has been seen.
   await force(controller.pod);
   await podsWhen(() => launched.length > 3);
   await speaker.child.kill();

@@ -80,7 +80,7 @@ export class MixedCluster {
 
   /**
    * A kubelet keeps a deleted Pod until its process has ended. The release's sandbox drops it at once, and the next
-   * speaker may then find its ports in use and stay dead. A finalizer gives the kubelet's order.
+   * speaker may then find its ports in use and stay dead. So a finalizer keeps the Pod.
    */
   async #delete(name: string, hasEnded: () => boolean): Promise<void> {
     const target = { name, namespace: metallbNamespace };
