@@ -39,8 +39,8 @@ export class LeaderClient implements KubeClient {
     this.review = (...given) => client.review(...given);
   }
 
-  readonly create: KubeClient["create"] = (resource, object) =>
-    this.#write((limits) => this.#parts.client.create(resource, object, limits));
+  readonly create: KubeClient["create"] = (resource, object, options) =>
+    this.#write((limits) => this.#parts.client.create(resource, object, { ...options, ...limits }));
 
   readonly patch: KubeClient["patch"] = (resource, target, type, body, options) =>
     this.#write((limits) =>

@@ -1,5 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
-import { listQuery, resourcePath } from "./paths.ts";
+import { listQuery, parameter, resourcePath } from "./paths.ts";
 import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
 import {
   type CallLimits,
@@ -42,6 +42,7 @@ interface WriteOptions extends CallLimits {
   force?: boolean;
   dryRun?: boolean;
   gracePeriodSeconds?: number;
+  ignoresAnswer?: boolean;
 }
 
 interface ListBody {
@@ -119,7 +120,7 @@ export class RestClient implements KubeClient {
   }
 
   create(resource: ResourceType, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
-    return this.#transport.json<KubeObject>({
+    const request = {
       verb: "POST",
       resource: resource.plural,
       path: resourcePath(resource, object.metadata.namespace) + writeQuery(options),
@@ -127,7 +128,8 @@ export class RestClient implements KubeClient {
       timeoutMs: options.timeoutMs ?? callTimeoutMs,
       signal: options.signal,
       mayGo: options.mayGo,
-    });
+    };
+    return options.ignoresAnswer ? this.#transport.unread(request, object) : this.#transport.json(request);
   }
 
   patch(
@@ -244,15 +246,11 @@ function watchSilence(clock: Clock): { signal: AbortSignal; heard(): void; stop(
 }
 
 function writeQuery({ fieldManager, force, dryRun, gracePeriodSeconds, timeoutMs }: WriteOptions): string {
-  return listQuery(
-    {},
-    {
-      fieldManager,
-      force: force ? "true" : undefined,
-      dryRun: dryRun ? "All" : undefined,
-      gracePeriodSeconds,
-      // A Go duration.
-      timeout: timeoutMs === undefined ? undefined : `${Math.ceil(timeoutMs)}ms`,
-    },
-  );
+  let query = parameter("fieldManager", fieldManager);
+  if (force) query += "&force=true";
+  if (dryRun) query += "&dryRun=All";
+  query += parameter("gracePeriodSeconds", gracePeriodSeconds);
+  // A Go duration.
+  if (timeoutMs !== undefined) query += `&timeout=${Math.ceil(timeoutMs)}ms`;
+  return query && `?${query.slice(1)}`;
 }

@@ -69,6 +69,38 @@ async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
 const watchOptions = () => ({ signal: new AbortController().signal, timeoutSeconds: 300 });
 
 describe("RestClient", () => {
+  test("each request has the headers of its kind, and the current token", async () => {
+    let access = { tls: {}, headers: { Authorization: "Bearer old" } };
+    const sent: string[] = [];
+    const client = new RestClient({
+      credentials: { ...credentials, access: async () => access },
+      clock: new ManualClock(),
+      userAgent: "metallb/test",
+      fetch: async (_, { headers }) => {
+        sent.push(`${headers.Authorization}, ${headers["Content-Type"]}`);
+        return Response.json(service("a", "1"));
+      },
+    });
+    await client.get(resources.services, "a");
+    await client.patch(resources.services, { name: "a" }, "merge", {});
+    await client.patch(resources.services, { name: "a" }, "json", []);
+    access = { tls: {}, headers: { Authorization: "Bearer new" } };
+    await client.get(resources.services, "a");
+    expect(sent).toEqual([
+      "Bearer old, undefined",
+      "Bearer old, application/merge-patch+json",
+      "Bearer old, application/json-patch+json",
+      "Bearer new, undefined",
+    ]);
+  });
+
+  test("create() that ignores the answer returns what it sent, and still reports a refusal", async () => {
+    const { client } = scripted(json(service("a", "2"), 201), json({ reason: "Invalid" }, 422));
+    const create = () => client.create(resources.services, service("a", "1"), { ignoresAnswer: true });
+    expect(await create()).toEqual(service("a", "1"));
+    await expect(create()).rejects.toMatchObject({ code: 422 });
+  });
+
   test("list() follows the continue tokens and adds the apiVersion and kind that typed lists omit", async () => {
     const { client, calls, measured } = scripted(
       json({ metadata: { resourceVersion: "9", continue: "more&1" }, items: [service("a", "1")] }),

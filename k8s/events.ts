@@ -59,6 +59,7 @@ const forgetEveryMs = 1_000;
 /** A repeated event that was forgotten becomes a new object instead of a higher count. client-go's limit is the same. */
 const rememberedMax = 4_096;
 const sendersMax = 4;
+const unread = { ignoresAnswer: true };
 /** Limits of the API server (core/v1 Event). */
 const messageBytesMax = 1024;
 const instanceBytesMax = 128;
@@ -188,7 +189,7 @@ export class EventRecorder {
       }
     }
     const object = this.#toObject(event);
-    await this.#client.create(resources.events, object);
+    await this.#client.create(resources.events, object, unread);
     event.series.name = object.metadata.name;
   }
 
@@ -204,7 +205,7 @@ export class EventRecorder {
       apiVersion: "v1",
       kind: "Event",
       metadata: { name: objectName(`${name}.${suffix.toString(16)}`), namespace: namespaceOf(event) },
-      involvedObject: { apiVersion, kind, name, ...(namespace && { namespace }), ...(uid && { uid }) },
+      involvedObject: { apiVersion, kind, name, namespace: namespace || undefined, uid: uid || undefined },
       type,
       reason,
       message: cut(message, messageBytesMax),
@@ -228,14 +229,19 @@ function namespaceOf(event: Queued): string {
   return event.subject.namespace ?? "default";
 }
 
+let lastTime = { seconds: Number.NaN, text: "" };
+
 /** metav1.Time has whole seconds. */
 function iso(epochMs: number): string {
-  return `${new Date(epochMs).toISOString().slice(0, -".000Z".length)}Z`;
+  const seconds = Math.floor(epochMs / 1_000);
+  if (seconds !== lastTime.seconds)
+    lastTime = { seconds, text: new Date(seconds * 1_000).toISOString().replace(".000", "") };
+  return lastTime.text;
 }
 
 /** The text, truncated to the limit. */
 function cut(text: string, bytesMax: number): string {
-  if (Buffer.byteLength(text) <= bytesMax) return text;
+  if (3 * text.length <= bytesMax || Buffer.byteLength(text) <= bytesMax) return text;
   const bytes = Buffer.from(text);
   let end = bytesMax;
   // Do not cut inside a character: its further bytes are 10xxxxxx.
@@ -245,5 +251,9 @@ function cut(text: string, bytesMax: number): string {
 
 /** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
 function trim(map: Map<number, unknown>, limit: number): void {
-  if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
+  if (map.size <= limit) return;
+  for (const key of map.keys()) {
+    if (map.size <= limit - limit / 8 + 1) return;
+    map.delete(key);
+  }
 }

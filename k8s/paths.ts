@@ -25,6 +25,7 @@ export function listQuery(
   return query && `?${query.slice(1)}`;
 }
 
-function parameter(name: string, value: string | number | undefined): string {
+/** `&name=value`; empty without a value. */
+export function parameter(name: string, value: string | number | undefined): string {
   return value === undefined ? "" : `&${name}=${encodeURIComponent(String(value).toWellFormed())}`;
 }

@@ -40,6 +40,7 @@ export interface KubeRequest {
   mayGo?: (() => void) | undefined;
 }
 
+type Headers = HttpRequest["headers"];
 type BodyReader<T> = (body: Buffer, request: KubeRequest) => T;
 
 /** `signal` aborts with the caller's signal, or by `expire`. */
@@ -62,6 +63,8 @@ const refusalPausesMs = [1_000, 2_000, 4_000];
 export class Transport {
   /** Left by requests that ended in time, and used again: abort signals are slow to create. */
   readonly #spareLimits: Limit[] = [];
+  /** For the current credentials: by content type, or by verb without a body. */
+  #headers: { readonly of: Access; readonly byKind: Map<string, Headers> } | undefined;
 
   constructor(private readonly options: TransportOptions) {}
 
@@ -73,6 +76,11 @@ export class Transport {
   /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
     return this.#patiently(request, parse<T>);
+  }
+
+  /** For a request whose answer nobody reads: resolves with `result` if it succeeds. */
+  unread<T>(request: KubeRequest, result: T): Promise<T> {
+    return this.#patiently(request, () => result);
   }
 
   /** For answers that are not JSON, such as a Pod's log. */
@@ -150,19 +158,29 @@ export class Transport {
     return { caller, signal, expire: () => timeout.abort() };
   }
 
-  #init({ verb, body, contentType }: KubeRequest, access: Access, signal: AbortSignal): HttpRequest {
-    const { credentials, userAgent } = this.options;
-    const headers: Record<string, string> = {
+  #init(request: KubeRequest, access: Access, signal: AbortSignal): HttpRequest {
+    const { verb, body } = request;
+    const { proxy } = this.options.credentials;
+    const headers = this.#headersOf(request, access);
+    const init = { method: methods[verb] ?? verb, headers, body, signal, tls: access.tls };
+    return proxy ? { ...init, proxy } : init;
+  }
+
+  #headersOf({ verb, body, contentType = "application/json" }: KubeRequest, access: Access): Headers {
+    if (this.#headers?.of !== access) this.#headers = { of: access, byKind: new Map() };
+    const kind = body === undefined ? verb : contentType;
+    const known = this.#headers.byKind.get(kind);
+    if (known) return known;
+    const headers = {
       Accept: "application/json",
       // The API server compresses only answers above 128 kB.
       "Accept-Encoding": verb === "WATCH" ? "identity" : "gzip",
-      "User-Agent": userAgent,
+      "User-Agent": this.options.userAgent,
+      ...(body !== undefined && { "Content-Type": contentType }),
+      ...access.headers,
     };
-    if (body !== undefined) headers["Content-Type"] = contentType ?? "application/json";
-    for (const name in access.headers) headers[name] = access.headers[name] as string;
-    const init = { method: methods[verb] ?? verb, headers, signal, tls: access.tls };
-    const withBody = body === undefined ? init : { ...init, body };
-    return credentials.proxy ? { ...withBody, proxy: credentials.proxy } : withBody;
+    this.#headers.byKind.set(kind, headers);
+    return headers;
   }
 }
 

@@ -223,7 +223,8 @@ export interface KubeClient {
   create(
     resource: ResourceType,
     object: KubeObject,
-    options?: { fieldManager?: string; dryRun?: boolean } & CallLimits,
+    /** `ignoresAnswer`: the result may be the object as it was sent, which saves parsing the stored one. */
+    options?: { fieldManager?: string; dryRun?: boolean; ignoresAnswer?: boolean } & CallLimits,
   ): Promise<KubeObject>;
   patch(
     resource: ResourceType,

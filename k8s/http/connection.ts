@@ -26,10 +26,9 @@ const keepAliveMs = 60_000;
 
 interface Exchange {
   readonly head: PromiseWithResolvers<HttpAnswer>;
-  readonly signal: AbortSignal;
-  answer?: Answer;
-  isKeptAlive?: boolean;
-  isComplete?: boolean;
+  answer: Answer | undefined;
+  isKeptAlive: boolean;
+  isComplete: boolean;
 }
 
 /** One HTTP/1.1 connection. It connects at once, and sends nothing before the server's certificate is verified. */
@@ -45,7 +44,9 @@ export class Connection implements Source {
       if (this.#exchange) this.#exchange.isComplete = true;
     },
   });
-  readonly #abort = (): void => this.#fail(this.#exchange?.signal.reason);
+  readonly #abort = (): void => this.#exchange && this.#fail(this.#signal?.reason);
+  /** Of the last request. The next one mostly has the same, so its listener stays. */
+  #signal: AbortSignal | undefined;
   #socket: Socket | undefined;
   #state: "connecting" | "ready" | "closed" = "connecting";
   #exchange: Exchange | undefined;
@@ -61,9 +62,9 @@ export class Connection implements Source {
   /** Sends a whole request, and resolves with the head of its answer. */
   send(request: string, signal: AbortSignal): Promise<HttpAnswer> {
     const head = Promise.withResolvers<HttpAnswer>();
-    this.#exchange = { head, signal };
+    this.#exchange = { head, answer: undefined, isKeptAlive: false, isComplete: false };
     this.#unsent = request;
-    signal.addEventListener("abort", this.#abort);
+    this.#follow(signal);
     this.#socket?.timeout(0);
     this.#socket?.ref();
     this.#write();
@@ -172,6 +173,7 @@ export class Connection implements Source {
     if (this.#state === "closed") return;
     this.#state = "closed";
     this.#unsent = undefined;
+    this.#follow(undefined);
     const exchange = this.#takeExchange();
     if (exchange?.answer) exchange.answer.end(exchange.isComplete ? undefined : { error });
     else exchange?.head.reject(error);
@@ -183,8 +185,14 @@ export class Connection implements Source {
   #takeExchange(): Exchange | undefined {
     const exchange = this.#exchange;
     this.#exchange = undefined;
-    exchange?.signal.removeEventListener("abort", this.#abort);
     return exchange;
+  }
+
+  #follow(signal: AbortSignal | undefined): void {
+    if (signal === this.#signal) return;
+    this.#signal?.removeEventListener("abort", this.#abort);
+    signal?.addEventListener("abort", this.#abort);
+    this.#signal = signal;
   }
 }
 

@@ -104,7 +104,7 @@ export class ConnectionPool {
 
 /** Bun's own limit (360 s of silence) would end a quiet watch. */
 function byFetch(url: string, request: HttpRequest): Promise<HttpAnswer> {
-  const init = { ...request, redirect: "error", timeout: false } as const;
+  const init = { ...request, body: request.body ?? null, redirect: "error", timeout: false } as const;
   return fetch(url, init);
 }
 
@@ -125,14 +125,24 @@ function targetOf({ protocol, hostname, port }: URL, tls: TlsOptions = {}): Targ
 const headerName = /^[\w!#$%&'*+.^`|~-]+$/;
 const headerValue = /^[\t -~\u0080-\uffff]*$/;
 
-function encode({ origin, path }: Destination, { method, headers, body }: HttpRequest): string {
-  let text = `${method} ${path} HTTP/1.1\r\nHost: ${origin.host}\r\n`;
-  for (const name in headers) {
-    const value = (headers[name] as string).trim();
+const encodedHeaders = new WeakMap<HttpRequest["headers"], string>();
+
+function encodeHeaders(headers: HttpRequest["headers"]): string {
+  const known = encodedHeaders.get(headers);
+  if (known !== undefined) return known;
+  const lines = Object.entries(headers).map(([name, padded]) => {
+    const value = padded.trim();
     if (!headerName.test(name) || !headerValue.test(value))
       throw new Error(`the header ${JSON.stringify(name)} has a character that HTTP does not allow`);
-    text += `${name}: ${value}\r\n`;
-  }
+    return `${name}: ${value}\r\n`;
+  });
+  const text = lines.join("");
+  encodedHeaders.set(headers, text);
+  return text;
+}
+
+function encode({ origin, path }: Destination, { method, headers, body }: HttpRequest): string {
+  let text = `${method} ${path} HTTP/1.1\r\nHost: ${origin.host}\r\n${encodeHeaders(headers)}`;
   if (body !== undefined) text += `Content-Length: ${Buffer.byteLength(body)}\r\n`;
   return `${text}\r\n${body ?? ""}`;
 }

@@ -101,6 +101,24 @@ describe("requests", () => {
     expect(requests.join()).not.toContain("/aborted");
   });
 
+  test("end with their own signal, not with that of an earlier request on the connection", async () => {
+    const [earlier, own] = [new AbortController(), new AbortController()];
+    const abortEarlier = (socket: Socket) => [earlier.abort(), ok(socket)];
+    const { send, sockets } = await scripted(ok, abortEarlier, () => own.abort(new Error("own")));
+    expect(await textOf(send({ signal: earlier.signal }))).toBe("ok");
+    expect(await textOf(send({ signal: own.signal }))).toBe("ok");
+    expect(await textOf(send({ signal: own.signal }))).toBe("failed: own");
+    expect(sockets).toHaveLength(1);
+  });
+
+  test("that are answered leave their connection open if their signal aborts later", async () => {
+    const { send, sockets } = await scripted(ok, ok);
+    const late = new AbortController();
+    await textOf(send({ signal: late.signal }));
+    late.abort();
+    expect([await textOf(send({ method: "POST" })), sockets.length]).toEqual(["ok", 1]);
+  });
+
   test("go to fetch only while all connections are taken", async () => {
     const { host, requests } = await scripted(says(streamHead), ok, ok);
     const send = sender(`http://${host}`, new ConnectionPool({ connectionsMax: 1, env: {} }));

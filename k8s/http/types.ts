@@ -9,8 +9,9 @@ export interface TlsOptions {
 
 export interface HttpRequest {
   readonly method: string;
+  /** An object that is used again is encoded only once, so it must not change. */
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | undefined;
   readonly tls?: TlsOptions;
   readonly proxy?: string;
   /** Ends the request, also while its body is read. There is no other time limit. */
