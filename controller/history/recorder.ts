@@ -131,7 +131,8 @@ export class HistoryRecorder {
     this.#parts.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
-      const add = () => this.#add(waiting.map(allocationEntry));
+      const entries = waiting.map((each) => allocationEntry.bind(undefined, each));
+      const add = () => this.#write((store) => store.addWhenRead(entries));
       if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, add);
       else if (waiting.length > 0) add();
     });
@@ -312,10 +313,14 @@ export class HistoryRecorder {
     }
   }
 
+  #add(entry: Recorded): void {
+    this.#write((store) => store.add(entry));
+  }
+
   /** A full disk stops the history, not the controller. */
-  #add(entries: Recorded | Recorded[]): void {
+  #write(change: (store: HistoryStore) => void): void {
     try {
-      this.#parts.store.addAll([entries].flat());
+      change(this.#parts.store);
       this.#parts.changed();
     } catch (error) {
       this.#parts.log.warn("cannot write the history", { error: String(error) });

@@ -59,6 +59,8 @@ export class HistoryStore {
   readonly #limits: HistoryLimits;
   readonly #isLasting: boolean;
   #untilPrune = 0;
+  /** See {@link addWhenRead}; the oldest first. */
+  #unread: (() => Recorded)[] = [];
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
   constructor(file: string | undefined, limits = file === undefined ? memoryLimits : lastingLimits) {
@@ -90,6 +92,19 @@ export class HistoryStore {
     })();
   }
 
+  /**
+   * For a burst of entries with new keys. In memory they are built and stored only when the history is read, which in
+   * most clusters never happens. A file gets them at once.
+   */
+  addWhenRead(entries: readonly (() => Recorded)[]): void {
+    this.#unread = this.#unread.concat(entries).slice(-this.#limits.entriesMax);
+    if (this.#isLasting) this.#addUnread();
+  }
+
+  #addUnread(): void {
+    if (this.#unread.length > 0) this.addAll(this.#unread.splice(0).map((build) => build()));
+  }
+
   #insert({ key, ...row }: Recorded): void {
     const body = JSON.stringify({ ...row, subjects: row.subjects.slice(0, subjectsShownMax) });
     // An entry only grows, so its earlier subjects stay.
@@ -104,6 +119,7 @@ export class HistoryStore {
   }
 
   query(query: HistoryQuery): HistoryPage {
+    this.#addUnread();
     const { search, group, subject, node, namespaces, since = 0, until, page, pageSize } = query;
     const kinds = kindsIn(group);
     const conditions = ["at >= ?", `kind IN (${kinds.map(() => "?").join()})`];
