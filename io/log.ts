@@ -41,7 +41,7 @@ export function createLogger(options: LogOptions): Logger {
   function logger(bound: LogFields): Logger {
     const log = (level: MessageLevel) => (message: string, fields?: LogFields) => {
       if (logLevels.indexOf(level) < threshold) return;
-      const ts = new Date(clock.now()).toISOString();
+      const ts = timeText(clock.now());
       const line = { ts, level, caller: options.component, msg: message, ...bound, ...fields };
       // With a replacer it takes several times as long.
       write(`${JSON.stringify(line, Object.values(line).every(isSimple) ? undefined : plain)}\n`);
@@ -56,6 +56,17 @@ export function createLogger(options: LogOptions): Logger {
     };
   }
   return logger({});
+}
+
+let lastSecond = { startMs: Number.NaN, text: "" };
+
+/** RFC 3339 with milliseconds. */
+function timeText(epochMs: number): string {
+  const ms = Math.floor(epochMs) % 1_000;
+  const startMs = Math.floor(epochMs) - ms;
+  if (startMs !== lastSecond.startMs)
+    lastSecond = { startMs, text: new Date(startMs).toISOString().slice(0, -"000Z".length) };
+  return `${lastSecond.text}${ms < 10 ? "00" : ms < 100 ? "0" : ""}${ms}Z`;
 }
 
 /** Lines for standard output. Those of one turn of the event loop share a system call; a warning or error never waits. */

@@ -16,6 +16,17 @@ test("createLogger() writes MetalLB's keys first, then the fields, as one JSON l
   ]);
 });
 
+test("the time of each line is exact, also across seconds and after the clock is set back", () => {
+  const times = [5_007, 5_078, 5_999, 6_000, 5_000].map((ms) => Date.UTC(2026, 0, 2) + ms);
+  const [left, written]: [number[], string[]] = [[...times], []];
+  const log = createLogger({
+    ...{ level: "info", component: "speaker", clock: { now: () => left.shift() ?? 0 } },
+    write: (line) => written.push(JSON.parse(line).ts),
+  });
+  for (const _ of times) log.info("x");
+  expect(written).toEqual(times.map((ms) => new Date(ms).toISOString()));
+});
+
 test.each<[LogLevel, string]>([
   ["all", "debug info warn error"],
   ["debug", "debug info warn error"],
