@@ -55,12 +55,18 @@ const repeatsAtOnce = 16;
 const repeatPauseMs = 1;
 /** A refresh takes along those that are due within this share of the interval, which saves a wake-up for each. */
 const refreshEarlyShare = 1 / 12;
+/**
+ * Every host on the network receives each frame, and switches drop ARP above a rate. So while more addresses than this are
+ * in their burst, those that no host answered for repeat one frame at a time.
+ */
+const fullBurstsMax = 100;
 
 interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
   dueAt: number;
   burstEndsAt: number;
-  refreshes: number;
+  readonly isUnused: boolean;
+  singleFrames: number;
 }
 
 /**
@@ -83,15 +89,16 @@ export class GratuitousSchedule<Address> {
     this.#timing = timing;
   }
 
-  /** Starts a burst, or restarts the current one. */
-  start(address: Address, now: number): void {
+  /** Starts a burst, or restarts the current one. `isUnused`: no host answered the probes for the address. */
+  start(address: Address, now: number, isUnused = false): void {
     this.#remove(address);
     const burstEndsAt = now + this.#timing.burstMs;
     const entry = {
       address,
       dueAt: now,
       burstEndsAt,
-      refreshes: 0,
+      isUnused,
+      singleFrames: 0,
       queue: undefined,
       previous: undefined,
       next: undefined,
@@ -107,9 +114,9 @@ export class GratuitousSchedule<Address> {
     return queue === this.#fresh || queue === this.#burst;
   }
 
-  /** How often the address was due since its burst ended. */
-  refreshesOf(address: Address): number {
-    return this.#entries.get(address)?.refreshes ?? 0;
+  /** How often the address was due for one frame in place of all of an announcement; 0 while it gets all. */
+  singleFramesOf(address: Address): number {
+    return this.#entries.get(address)?.singleFrames ?? 0;
   }
 
   stop(address: Address): void {
@@ -146,7 +153,8 @@ export class GratuitousSchedule<Address> {
 
   #again(entry: Entry<Address>, now: number): void {
     const { burstIntervalMs, refreshIntervalMs } = this.#timing;
-    if (entry.queue === this.#refresh) entry.refreshes++;
+    const isCrowded = entry.isUnused && entry.queue === this.#burst && this.#burst.size > fullBurstsMax;
+    if (isCrowded || entry.singleFrames > 0 || entry.queue === this.#refresh) entry.singleFrames++;
     // Time that it waited for other addresses does not shorten its burst.
     if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;

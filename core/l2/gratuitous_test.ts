@@ -44,6 +44,20 @@ describe("GratuitousSchedule", () => {
     expect(run(schedule, 130_000).get(1)).toEqual([1_000, 2_100, 3_200, 4_300, 5_400, 65_400, 125_400]);
   });
 
+  test.each([
+    ["100 unused addresses", 100, true, [0, 0, 0, 0, 0, 1]],
+    ["101 unused addresses", 101, true, [0, 1, 2, 3, 4, 5]],
+    ["1,000 addresses that were taken over", 1_000, false, [0, 0, 0, 0, 0, 1]],
+  ])("single frames in the burst and the first refresh of %s", (_, count, isUnused, expected) => {
+    const schedule = new GratuitousSchedule<number>();
+    for (let address = 0; address < count; address++) schedule.start(address, 0, isUnused);
+    const turns = new Map<number, number[]>();
+    for (let now = 0; now < 70_000; now = Math.max(now, schedule.nextDeadline()))
+      for (const address of schedule.takeDue(now, 1_000))
+        turns.set(address, [...(turns.get(address) ?? []), schedule.singleFramesOf(address)]);
+    expect([...turns.values()]).toEqual(Array(count).fill(expected));
+  });
+
   test("addresses that came one by one are refreshed together", () => {
     const schedule = new GratuitousSchedule<number>();
     for (let address = 0; address < 100; address++) {

@@ -12,6 +12,11 @@ export interface Queued<Item extends Queued<Item>> {
 export class Queue<Item extends Queued<Item>> {
   #first: Item | undefined;
   #last: Item | undefined;
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
 
   get first(): Item | undefined {
     return this.#first;
@@ -25,6 +30,7 @@ export class Queue<Item extends Queued<Item>> {
     if (this.#last) this.#last.next = item;
     else this.#first = item;
     this.#last = item;
+    this.#size++;
   }
 
   /** Takes the item out of its queue, if it is in one. */
@@ -35,6 +41,7 @@ export class Queue<Item extends Queued<Item>> {
     else queue.#first = next;
     if (next) next.previous = previous;
     else queue.#last = previous;
+    queue.#size--;
     item.queue = undefined;
     item.previous = undefined;
     item.next = undefined;

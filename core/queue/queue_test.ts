@@ -26,6 +26,7 @@ test("items that move between two queues, or leave them, keep the order of array
         arrays = arrays.map((ids) => ids.filter((each) => each !== id));
         arrays[to]?.push(id);
         expect(queues.map(idsOf)).toEqual(arrays);
+        expect(queues.map(({ size }) => size)).toEqual(arrays.map(({ length }) => length));
       }
     }),
   );

@@ -70,14 +70,14 @@ export class Frames {
   }
 
   /**
-   * Returns true for the first announcement since the address was taken. A refresh sends only one of the protocol's
-   * frames, each in turn: a switch learns from any, and every host on the network has to receive them.
+   * Returns true for the first announcement since the address was taken. With `singleFrames` above 0 it sends only one of
+   * the protocol's frames, each in turn: a switch learns from any, and every host on the network has to receive them.
    */
-  announce(port: Port, entry: Owned, now: number, refreshes = 0): boolean {
+  announce(port: Port, entry: Owned, now: number, singleFrames = 0): boolean {
     this.#reports.counted(entry, "gratuitous");
     const { announcement } = port.protocol;
     for (const write of announcement) {
-      if (refreshes > 0 && write !== announcement[(refreshes - 1) % announcement.length]) continue;
+      if (singleFrames > 0 && write !== announcement[(singleFrames - 1) % announcement.length]) continue;
       write(port, entry, this.#sent.bytes);
       if (!this.#sendWritten(port, port.protocol.frameBytes, "announce", now)) return false;
       entry.gratuitous++;

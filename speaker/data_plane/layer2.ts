@@ -199,7 +199,7 @@ export class Layer2 implements Timed {
     for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
-    for (const entry of passed) this.#begin(entry, now);
+    for (const entry of passed) this.#begin(entry, now, true);
     this.#handover.expire(now);
     this.#settleDisputes(now);
     this.#reports.expire(this.#owned, now);
@@ -212,8 +212,8 @@ export class Layer2 implements Timed {
   /** Looks for a request after each address: that costs a fraction of sending its frames. */
   #announceDue(port: Port, now: number): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
-      const refreshes = port.schedule.refreshesOf(entry);
-      if (this.#frames.announce(port, entry, now, refreshes)) this.#handover.announced(entry, now);
+      const singleFrames = port.schedule.singleFramesOf(entry);
+      if (this.#frames.announce(port, entry, now, singleFrames)) this.#handover.announced(entry, now);
       this.#serve(port, 1, now);
       if (!this.#ports.has(port)) return;
     }
@@ -300,9 +300,9 @@ export class Layer2 implements Timed {
     if (!isCarried) this.#probing.hold(entry);
   }
 
-  #begin(entry: Owned, now: number): void {
+  #begin(entry: Owned, now: number, isUnused = false): void {
     entry.isAnswered = true;
-    this.#announce(entry, now);
+    this.#announce(entry, now, isUnused);
   }
 
   #probeAgain(entry: Owned, now: number): void {
@@ -318,8 +318,8 @@ export class Layer2 implements Timed {
     this.#begin(entry, now);
   }
 
-  #announce(entry: Owned, now: number): void {
-    for (const port of this.#ports.all) if (port.carries(entry)) port.schedule.start(entry, now);
+  #announce(entry: Owned, now: number, isUnused = false): void {
+    for (const port of this.#ports.all) if (port.carries(entry)) port.schedule.start(entry, now, isUnused);
   }
 
   #release(entry: Owned, to: string, why: "claimed" | "limit"): void {

@@ -133,6 +133,21 @@ describe.skipIf(skipReason !== undefined)(
       expect(asked(address)).toEqual([lan.mac(winner?.name ?? "")]);
     });
 
+    test("hundreds of new addresses repeat single frames, and a takeover among them both", async () => {
+      const node = await start("node1");
+      const unused = Array.from({ length: 300 }, (_, index) => `10.88.${index >> 8}.${index & 255}`);
+      const addresses = [vip, ...unused].map((address) => ({
+        address,
+        interfaces: [],
+        isProbed: address !== vip,
+      }));
+      node.command({ type: "own", addresses });
+      const sent = (address = ""): number => node.counters(address)?.gratuitous ?? 0;
+      await eventually("the takeover has more frames than a thin burst", () => sent(vip) > 6, 20_000);
+      await Bun.sleep(3_000);
+      expect(sent(unused.at(-1))).toBeWithin(3, 7);
+    });
+
     test("a takeover is announced without a probe", async () => {
       const node = await start("node1");
       const seen = await capture();

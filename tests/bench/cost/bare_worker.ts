@@ -12,8 +12,8 @@ import { arpFilter, interfaceIndex, MemoryBlock, PacketSocket } from "#io/mod.ts
 
 declare const self: Worker;
 
-/** Three probes, and five announcements of two frames. */
-const firstFrames = 13;
+/** Three probes, an announcement of two frames, and four repetitions of one. */
+const firstFrames = 9;
 const index = interfaceIndex("eth0") ?? 0;
 const socket = new PacketSocket("eth0", index, etherTypeArp, arpFilter(index, []));
 const mac = macToBytes(networkInterfaces().eth0?.[0]?.mac ?? "");
