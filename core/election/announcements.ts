@@ -14,7 +14,7 @@ import { AddressGroups } from "./groups.ts";
 import { KnownServices } from "./known_services.ts";
 import { Layer2Places } from "./layer2_places.ts";
 import { nodeChange } from "./nodes.ts";
-import { isTerminatingOn, readyNodes, servingNodes } from "./services.ts";
+import { isReadyOn, isServedOn, isTerminatingOn, readyNodes } from "./services.ts";
 import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
 import type {
   AnnouncedService,
@@ -208,7 +208,7 @@ export class Announcements {
 
   /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
   decide(nowMs: number): AnnouncementChanges {
-    for (const service of this.#history.advance(nowMs)) this.#markGroup(service);
+    for (const service of this.#history.advance(nowMs, this.#mayBeLocal)) this.#markGroup(service);
     for (const service of this.#readyAgain.advance(nowMs)) this.#marked.add(service);
     for (const service of this.#proofs.advance(nowMs)) this.#markGroup(service);
     for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
@@ -284,11 +284,14 @@ export class Announcements {
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
   #followProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksServing = false } = this.#options;
-    const isLocal = (this.#known.of(key).view?.externalTrafficPolicy ?? "Local") === "Local";
-    if (!checksServing || !this.#hasDecided || !isLocal) return;
-    if (!servingNodes(after).has(node)) this.#proofs.drop(key);
-    else if (!servingNodes(before).has(node) && readyNodes(after).has(node)) this.#proofs.require(key);
+    if (!checksServing || !this.#hasDecided || !this.#mayBeLocal(key)) return;
+    if (!isServedOn(after, node)) this.#proofs.drop(key);
+    else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proofs.require(key);
   }
+
+  /** Endpoints may arrive before their Service. */
+  readonly #mayBeLocal = (key: string): boolean =>
+    this.#known.of(key).view?.externalTrafficPolicy !== "Cluster";
 
   #isUnproven(key: string): boolean {
     return this.#proofs.isPending(key) && this.#known.of(key).view?.externalTrafficPolicy === "Local";

@@ -57,9 +57,9 @@ export class EndpointHistory {
 
   /**
    * Advances to `nowMs`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
-   * call.
+   * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
    */
-  advance(nowMs: number): Set<string> {
+  advance(nowMs: number, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
     const due = new Set<string>();
     const isFirst = this.#nowMs === Number.NEGATIVE_INFINITY;
     if (nowMs < this.#nowMs) {
@@ -68,7 +68,9 @@ export class EndpointHistory {
       this.#since.clear();
       this.#arrivals = [];
     }
-    for (const arrival of isFirst ? [] : this.#unstamped) this.#remember(arrival, nowMs);
+    // A delay orders the election, so all speakers must know the same ages after a change of the policy.
+    for (const arrival of isFirst ? [] : this.#unstamped)
+      if (this.#delays.length > 0 || mayBeLocal(arrival.service)) this.#remember(arrival, nowMs);
     this.#unstamped = [];
     for (const delay of this.#delays) {
       const to = this.#after(nowMs - delay);

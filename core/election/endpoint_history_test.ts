@@ -32,6 +32,18 @@ test("an endpoint that cannot serve is ignored, and one that disappears before a
   expect(young(ages)).toEqual([]);
 });
 
+test.each([
+  ["are not kept", [], []],
+  ["are kept while an advertisement has a delay", [5_000], [["node1", 1_000]]],
+])("the ages of a Service that is not Local %s", (_, delays, expected) => {
+  const ages = new EndpointHistory();
+  ages.setDelays(delays);
+  ages.advance(0);
+  for (const service of ["cluster", "local"]) ages.changed(service, [], on("node1"));
+  ages.advance(1_000, (service) => service === "local");
+  expect<unknown>([young(ages, "cluster"), young(ages, "local")]).toEqual([expected, [["node1", 1_000]]]);
+});
+
 test("a clock that is set back makes all endpoints old, and returns the young ones", () => {
   const ages = new EndpointHistory();
   ages.setDelays([60_000]);

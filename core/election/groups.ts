@@ -71,6 +71,10 @@ export class AddressGroups {
     };
   }
 
+  isHeld(address: string): boolean {
+    return this.#servicesOf.has(address);
+  }
+
   holdersOf(address: string): ReadonlySet<string> {
     const holders = this.#servicesOf.get(address);
     return typeof holders === "string" ? new Set<string>().add(holders) : (holders ?? noServices);

@@ -131,8 +131,8 @@ interface GroupPolicy {
 const noPolicy: GroupPolicy = { failbackAfterMs: 0, requiresConnectedRoute: false, endpointDelayMs: 0 };
 
 function policyOf(ads: readonly L2Advertisement[], isSplit: boolean): GroupPolicy {
+  if (!ads.some(({ policy }) => policy)) return noPolicy;
   const policies = ads.flatMap(({ policy }) => policy ?? []);
-  if (policies.length === 0) return noPolicy;
   const isSpread = !isSplit && ads.every(({ policy }) => policy?.isSpread);
   const [spreadBy] = ads.map(({ name }) => name).sort();
   return {
@@ -150,6 +150,16 @@ interface LocalEndpoints {
   readonly since?: ReadonlyMap<string, number>;
 }
 
+function localEndpoints({ endpoints, endpointsSince }: AnnouncedService): LocalEndpoints {
+  const serving = servingNodes(endpoints);
+  const ready = endpoints.some(({ isTerminating }) => isTerminating) ? readyNodes(endpoints) : serving;
+  return { serving, ready, ...(endpointsSince && { since: endpointsSince }) };
+}
+
+function namesOf({ ads }: SelectedService): string {
+  return ads.map(({ name }) => name).join(",");
+}
+
 /**
  * One address group with everything that decides its announcer. All its Services count, so that an address has one
  * announcer.
@@ -165,7 +175,7 @@ export class Election {
   /** `metallb.io/addresses` of its only Service. Above 1 the group is split: see several_addresses.ts. */
   readonly addressCount: number;
   facts: GroupFacts;
-  readonly #local: readonly LocalEndpoints[];
+  readonly #local: LocalEndpoints[] = [];
   readonly #addresses: readonly IpAddress[];
 
   constructor(selected: readonly SelectedService[], firstAddress: string, facts: GroupFacts) {
@@ -178,13 +188,9 @@ export class Election {
     this.facts = this.addressCount > 1 && !facts.spread ? {} : facts;
     this.ads = selected.length === 1 && only ? only.ads : [...new Set(selected.flatMap(({ ads }) => ads))];
     this.policy = policyOf(this.ads, this.addressCount > 1);
-    this.adsKey = selected.map(({ ads }) => ads.map(({ name }) => name).join(",")).join("|");
-    this.#local = selected.flatMap(({ service: { view, endpoints, endpointsSince } }) => {
-      if (view.externalTrafficPolicy !== "Local") return [];
-      const serving = servingNodes(endpoints);
-      const ready = endpoints.some(({ isTerminating }) => isTerminating) ? readyNodes(endpoints) : serving;
-      return [{ serving, ready, ...(endpointsSince && { since: endpointsSince }) }];
-    });
+    this.adsKey = selected.length === 1 && only ? namesOf(only) : selected.map(namesOf).join("|");
+    for (const { service } of selected)
+      if (service.view.externalTrafficPolicy === "Local") this.#local.push(localEndpoints(service));
     this.#addresses = this.policy.requiresConnectedRoute
       ? selected.flatMap(({ service }) => service.view.ingress.flatMap((text) => parseAddress(text) ?? []))
       : [];

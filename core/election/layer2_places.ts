@@ -161,9 +161,9 @@ export class Layer2Places {
   decide(services: Iterable<string>, leftAddresses: Iterable<string>) {
     const changes: Layer2Change[] = [];
     const { ledVersion } = this.#decided;
-    for (const open of this.#openGroups(services).values()) changes.push(...this.#decideGroup(open));
+    for (const open of this.#openGroups(services).values()) this.#decideGroup(open, changes);
     for (const address of leftAddresses) {
-      if (this.#options.groups.holdersOf(address).size > 0) continue;
+      if (this.#options.groups.isHeld(address)) continue;
       this.#known.delete(address);
       const before = this.#entries.get(address);
       if (!before) continue;
@@ -228,35 +228,36 @@ export class Layer2Places {
     }
   }
 
-  #decideGroup({ group, election }: OpenGroup): Layer2Change[] {
-    const parts = partsOf({ group, election }, this.#snapshot)?.map((part) => ({
+  /** Adds its changes to the list. */
+  #decideGroup(open: OpenGroup, changes: Layer2Change[]): void {
+    const { group, election } = open;
+    const parts = partsOf(open, this.#snapshot)?.map((part) => ({
       ...part,
       place: this.#placeIn(part.election, group),
     }));
     if (parts?.[0]) {
       this.#decided.set({ group, place: parts[0].place, parts });
-      return parts.flatMap((part) => this.#decideAddresses(part, part.place));
+      for (const part of parts) this.#decideAddresses(part, part.place, changes);
+      return;
     }
     const place = this.#placeIn(election, group);
     const isSpread = election instanceof Election && election.policy.spreadBy !== undefined;
     this.#decided.set(isSpread ? { group, place, election } : { group, place });
-    return this.#decideAddresses({ group, election }, place);
+    this.#decideAddresses(open, place, changes);
   }
 
-  #decideAddresses({ group, election }: OpenGroup, place: Place): Layer2Change[] {
-    const changes: Layer2Change[] = [];
-    for (const address of group.addresses) {
+  #decideAddresses(open: OpenGroup, place: Place, changes: Layer2Change[]): void {
+    for (const address of open.group.addresses) {
       const before = this.#entries.get(address);
       if (place.is === "first") this.#givenUpAtMs.delete(address);
       else if (before?.place === "first") this.#givenUpAtMs.set(address, this.#snapshot.nowMs);
-      const after = this.#entryOf(address, { group, election }, place, before);
+      const after = this.#entryOf(address, open, place, before);
       if (before && sameEntry(before, after)) continue;
       this.#entries.set(address, after);
       if (place.is === "first") this.#known.add(address);
-      const known = this.#withAnnouncer(before, { group, election }, place);
+      const known = this.#withAnnouncer(before, open, place);
       changes.push(known ? { address, after, before: known } : { address, after });
     }
-    return changes;
   }
 
   /**

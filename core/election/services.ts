@@ -23,14 +23,20 @@ export function hasEndpoint({ endpoints }: AnnouncedService): boolean {
 }
 
 export function hasEndpointOn({ endpoints }: AnnouncedService, node: string): boolean {
-  return endpoints.some((endpoint) => endpoint.nodeName === node && isServing(endpoint));
+  return isServedOn(endpoints, node);
+}
+
+export function isServedOn(endpoints: readonly EndpointView[], node: string): boolean {
+  return endpoints.some((each) => each.nodeName === node && isServing(each));
+}
+
+export function isReadyOn(endpoints: readonly EndpointView[], node: string): boolean {
+  return endpoints.some((each) => each.nodeName === node && isServing(each) && !each.isTerminating);
 }
 
 /** Under externalTrafficPolicy Local: the node has endpoints, and all of them are terminating. */
 export function isTerminatingOn({ view, endpoints }: AnnouncedService, node: string): boolean {
-  if (view.externalTrafficPolicy !== "Local" || !endpoints.some(({ isTerminating }) => isTerminating))
-    return false;
-  return servingNodes(endpoints).has(node) && !readyNodes(endpoints).has(node);
+  return view.externalTrafficPolicy === "Local" && isServedOn(endpoints, node) && !isReadyOn(endpoints, node);
 }
 
 function isServing({ canServe, addresses }: EndpointView): boolean {
