@@ -57,11 +57,12 @@ export interface ReconcilerOptions {
     Informer<StoredObject>,
     "subscribe" | "synced" | "whenAnswered" | "connected" | "get"
   >;
-  /** The caller's index of the objects of other owners in `stored`. With it, they cost nothing until their key is wanted. */
-  readonly foreign?: {
-    /** Undefined for an own object. */
+  /** The caller's index of `stored`. With it, the objects of other owners cost nothing until their key is wanted. */
+  readonly index?: {
+    /** Undefined for an object that is not in the form of `project`. */
     keyOf(object: StoredObject): string | undefined;
-    of(key: string): readonly StoredObject[];
+    isForeign(object: StoredObject): boolean;
+    foreignOf(key: string): readonly StoredObject[];
   };
   /** Reduces the answer to a write, if `stored` has a smaller form than {@link StoredObject}. */
   readonly project?: (object: KubeObject) => StoredObject;
@@ -193,13 +194,13 @@ export class ObjectReconciler {
 
   /** Undefined: the object must not exist. `keep`: an existing object stays, and none is created. */
   set(key: string, wanted: WantedObject | "keep" | undefined): void {
-    const own = this.#normal(key);
+    const own = this.#wanted.has(key) ? key : this.#normal(key);
     const before = this.#wanted.get(own);
     if (Bun.deepEquals(before, wanted)) return;
     if (wanted === undefined) this.#unset(own);
     else {
       this.#wanted.set(own, wanted);
-      if (!before) for (const object of this.#options.foreign?.of(own) ?? []) this.#learn(object);
+      if (!before) for (const object of this.#options.index?.foreignOf(own) ?? []) this.#learn(object);
       this.#touch(own);
     }
   }
@@ -245,7 +246,10 @@ export class ObjectReconciler {
     return normal === key ? key : normal;
   }
 
-  #keyOf({ metadata: { name, labels } }: StoredObject): string {
+  #keyOf(object: StoredObject): string {
+    const known = this.#options.index?.keyOf(object);
+    if (known !== undefined) return known;
+    const { name, labels } = object.metadata;
     const keyLabels = this.#options.creates?.generated?.keyLabels;
     if (!keyLabels) return name;
     let key = "";
@@ -254,8 +258,9 @@ export class ObjectReconciler {
   }
 
   #isIgnored(object: StoredObject): boolean {
-    const key = this.#options.foreign?.keyOf(object);
-    return key !== undefined && !this.#wanted.has(key) && !this.#stored.has(key);
+    if (!this.#options.index?.isForeign(object)) return false;
+    const key = this.#keyOf(object);
+    return !this.#wanted.has(key) && !this.#stored.has(key);
   }
 
   #learnAnswer(object: KubeObject): void {

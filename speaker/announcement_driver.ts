@@ -217,8 +217,8 @@ export class AnnouncementDriver {
     const services = new Set<string>();
     for (const update of updates) {
       this.#updated(update);
-      for (const each of [...(update.before?.services ?? []), ...(update.after?.services ?? [])])
-        services.add(each);
+      for (const each of update.before?.services ?? []) services.add(each);
+      for (const each of update.after?.services ?? []) services.add(each);
     }
     for (const change of changes) this.#changed(change);
     for (const service of services) this.writeStatus(service);

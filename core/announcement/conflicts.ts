@@ -33,7 +33,7 @@ export function openConflicts(
 
 /** When the next of them is over; Infinity if there is none. */
 export function conflictsOverAt(conflicts: readonly Conflict[]): number {
-  return Math.min(Infinity, ...conflicts.map(overAt));
+  return conflicts.reduce((first, each) => Math.min(first, overAt(each)), Infinity);
 }
 
 function overAt({ lastAt, phase }: Conflict): number {

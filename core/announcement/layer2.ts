@@ -13,7 +13,7 @@ import {
 /** If a node cannot announce and no other replaces it within this time, the address counts as lost. */
 export const replacedWithinMs = 2_000;
 
-/** One address at layer 2 on this node. */
+/** One address at layer 2 on this node. All records have all fields, so that the runtime copies them quickly. */
 export interface Layer2Address {
   readonly address: string;
   readonly family: Family;
@@ -29,16 +29,16 @@ export interface Layer2Address {
   /** Interfaces on which gratuitous frames were sent. */
   readonly sentOn: readonly SentOn[];
   /** Time of the last `sent`, epoch ms; undefined if this node never announced it. */
-  readonly sentAt?: number;
+  readonly sentAt: number | undefined;
   readonly conflicts: readonly Conflict[];
   /** The next announcer. */
-  readonly to?: string;
+  readonly to: string | undefined;
   /** Why it is handed over. */
-  readonly leaving?: Reason;
+  readonly leaving: Reason | undefined;
   /** Added to the history with the next gratuitous frame. */
-  readonly arrival?: AddressArrival;
+  readonly arrival: AddressArrival | undefined;
   /** Number of the loss for which the data plane took the address over, until the election has decided on it. */
-  readonly takenFor?: number;
+  readonly takenFor: number | undefined;
 }
 
 export interface SentOn {
@@ -121,7 +121,7 @@ export interface NodeSituation {
   readonly node: string;
   readonly now: number;
   /** Undefined until the data plane has listed them. */
-  readonly interfaces?: readonly NodeInterface[];
+  readonly interfaces: readonly NodeInterface[] | undefined;
   /** MACs of all speakers: two may answer for a moment while an address moves, which is no conflict. */
   readonly speakerMacs: ReadonlySet<string>;
   /** Nothing is sent, so a decision counts as an announcement. */
@@ -193,13 +193,21 @@ function elected(
   situation: NodeSituation,
 ): Step {
   const isNew = !is || is.state === "withdrawn";
-  const { to: _, leaving: __, takenFor, ...held } = isNew ? fresh(address, family, situation) : is;
-  const next = { ...held, services, allowed, isProbed: isNew ? isProbed : held.isProbed };
-  // A node that keeps its address neither takes it over nor reports a move.
-  const isArriving = arrival !== undefined && (isNew || takenFor !== undefined);
-  const isOther =
-    isNew || takenFor !== undefined || is.state === "handing-over" || !sameNames(is.allowed, allowed);
-  return judged(isArriving ? { ...next, arrival } : next, situation, isOther ? [{ do: "answer" }] : []);
+  const held = isNew ? fresh(address, family, situation) : is;
+  const isTaken = held.takenFor !== undefined;
+  const next: Layer2Address = {
+    ...held,
+    services,
+    allowed,
+    isProbed: isNew ? isProbed : held.isProbed,
+    to: undefined,
+    leaving: undefined,
+    // A node that keeps its address neither takes it over nor reports a move.
+    arrival: arrival && (isNew || isTaken) ? arrival : held.arrival,
+    takenFor: undefined,
+  };
+  const isOther = isNew || isTaken || is.state === "handing-over" || !sameNames(is.allowed, allowed);
+  return judged(next, situation, isOther ? [{ do: "answer" }] : []);
 }
 
 function taken(
@@ -219,16 +227,16 @@ function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSi
     return withdraw(is, { why, isUnwanted, ...(to !== undefined && { to }) }, situation);
   if (is.to === to) return [is, []];
   const { node, now } = situation;
-  // Under bounded spread the election may choose another node than the backup, which then hands over like any announcer.
-  const { takenFor: _, ...held } = is;
   return [
     {
-      ...held,
+      ...is,
       state: "handing-over",
       why: reason("state.handing-over", { node, to }),
       since: now,
       to,
       leaving: is.leaving ?? why,
+      // Under bounded spread the election may choose another node than the backup, which then hands over like any announcer.
+      takenFor: undefined,
     },
     [{ do: "hand-over", to }],
   ];
@@ -237,17 +245,14 @@ function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSi
 function withdraw(
   is: Layer2Address,
   { why, to, isUnwanted = false }: { why: Reason; to?: string; isUnwanted?: boolean },
-  { node, now }: NodeSituation,
+  situation: NodeSituation,
 ): Step {
+  const { node, now } = situation;
   const { address, family, services, allowed, sentAt } = is;
   const next: Layer2Address = {
-    ...{ address, family, services, allowed, why },
+    ...fresh(address, family, situation),
+    ...{ services, allowed, why, to },
     state: "withdrawn",
-    since: now,
-    isProbed: false,
-    sentOn: [],
-    conflicts: [],
-    ...(to !== undefined && { to }),
   };
   const kind = to !== undefined ? "moved" : isUnwanted ? "withdrawn" : "lost";
   // An address that this node never announced cannot be lost, and one that is lost already is not lost again.
@@ -263,6 +268,7 @@ function sent(is: Layer2Address, { on, at }: EventOf<"sent">, situation: NodeSit
   if (is.state === "withdrawn") return [is, []];
   const next = { ...is, sentOn: on, sentAt: at, isProbed: on.length === 0 };
   if (is.state === "handing-over") return [next, []];
+  if (is.conflicts.length === 0) return judged(next, situation);
   // The host that answered the probes has given the address up.
   return judged({ ...next, conflicts: is.conflicts.filter(({ phase }) => phase === "owned") }, situation);
 }
@@ -306,7 +312,7 @@ function isUnreplaced({ state, sentAt, arrival }: Layer2Address): boolean {
 
 /** Finds the state of an address that this node should announce; the first frame completes its arrival. */
 function judged(is: Layer2Address, situation: NodeSituation, actions: readonly Layer2Action[] = []): Step {
-  const { interfaces, now, node } = situation;
+  const { interfaces, now } = situation;
   const usable = interfaces?.filter(({ families }) => families.includes(is.family));
   const carrying = usable?.filter(
     ({ name }) => is.allowed.length === 0 || matchesInterface(is.allowed, name),
@@ -314,30 +320,50 @@ function judged(is: Layer2Address, situation: NodeSituation, actions: readonly L
   const sentOn = carrying
     ? is.sentOn.filter((on) => carrying.some(({ name, mac }) => name === on.name && mac === on.mac))
     : is.sentOn;
-  const { state, why } = judge({ ...is, sentOn }, { usable, carrying }, situation);
+  const { state, why } = judge(is, { usable, carrying, sentOn }, situation);
+  const isAnnounced = state === "announced";
+  const arrival = isAnnounced && is.takenFor === undefined ? is.arrival : undefined;
   const next: Layer2Address = {
     ...is,
     sentOn: sentOn.length === is.sentOn.length ? is.sentOn : sentOn,
     state,
     why: state === is.state && isSameReason(is.why, why) ? is.why : why,
     since: state === is.state ? is.since : now,
+    sentAt: isAnnounced ? (is.sentAt ?? now) : is.sentAt,
+    arrival: arrival ? undefined : is.arrival,
   };
-  if (state !== "announced") return [next, actions];
-  const { arrival, ...arrived } = { ...next, sentAt: is.sentAt ?? now };
-  if (!arrival || is.takenFor !== undefined) return [{ ...next, sentAt: arrived.sentAt }, actions];
-  const { startedAt, ...how } = arrival;
+  if (!arrival) return [next, actions];
+  return [next, [...actions, { do: "record", change: arrivalChange(is, arrival, situation) }]];
+}
+
+function arrivalChange(
+  is: Layer2Address,
+  { kind, from, why, startedAt }: AddressArrival,
+  { node, now }: NodeSituation,
+): AddressChange {
+  const { address, sentAt = now } = is;
   // If only the self-check failed, the address is back without another frame.
-  const at = startedAt === undefined || arrived.sentAt > startedAt ? arrived.sentAt : now;
-  const change: AddressChange = {
-    ...{ ...how, protocol: "layer2", at, address: is.address, to: node },
+  const at = startedAt === undefined || sentAt > startedAt ? sentAt : now;
+  return {
+    ...{ kind, protocol: "layer2", at, address, to: node, why },
+    ...(from !== undefined && { from }),
     ...(startedAt !== undefined && { tookMs: Math.max(0, Math.round(at - startedAt)) }),
   };
-  return [arrived, [...actions, { do: "record", change }]];
+}
+
+/** The node's interfaces for one address. */
+interface Reach {
+  /** For its family. */
+  readonly usable: readonly NodeInterface[] | undefined;
+  /** Those of them that the advertisements allow. */
+  readonly carrying: readonly NodeInterface[] | undefined;
+  /** Those of them on which it was announced. */
+  readonly sentOn: readonly SentOn[];
 }
 
 function judge(
-  { allowed, conflicts, sentOn, isProbed, family }: Layer2Address,
-  { usable, carrying }: Record<"usable" | "carrying", readonly NodeInterface[] | undefined>,
+  { allowed, conflicts, isProbed, family }: Layer2Address,
+  { usable, carrying, sentOn }: Reach,
   { node, isRecordOnly }: NodeSituation,
 ): Pick<Layer2Address, "state" | "why"> {
   if (isRecordOnly) return { state: "announced", why: reason("state.recorded", { node }) };
@@ -364,12 +390,25 @@ function judge(
   return { state: "announced", why: reason("state.announced", { node, interfaces: names(sentOn) }) };
 }
 
+const none: readonly never[] = [];
+
 function fresh(address: string, family: Family, { node, now }: NodeSituation): Layer2Address {
   return {
-    ...{ address, family, services: [], allowed: [], isProbed: false, sentOn: [], conflicts: [] },
+    address,
+    family,
+    services: none,
     state: "pending",
     why: reason("state.starting", { node }),
     since: now,
+    allowed: none,
+    isProbed: false,
+    sentOn: none,
+    sentAt: undefined,
+    conflicts: none,
+    to: undefined,
+    leaving: undefined,
+    arrival: undefined,
+    takenFor: undefined,
   };
 }
 

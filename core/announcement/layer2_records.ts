@@ -34,8 +34,8 @@ export interface Layer2Outcome {
 
 export interface Layer2Update {
   readonly address: string;
-  readonly before?: Layer2Address;
-  readonly after?: Layer2Address;
+  readonly before: Layer2Address | undefined;
+  readonly after: Layer2Address | undefined;
 }
 
 const noOutcome: Layer2Outcome = { areOrdersChanged: false, changes: [], updates: [] };
@@ -86,19 +86,19 @@ export class Layer2Records {
       changes: [] as AddressChange[],
       updates: [] as Layer2Update[],
     };
+    const situation = this.#situation(now);
     for (const [address, event] of events) {
       const before = this.#records.get(address);
       const family = before?.family ?? parseAddress(address)?.family;
       if (!family) continue;
-      const [after, actions] = transition({ address, family, is: before }, event, this.#situation(now));
+      const [after, actions] = transition({ address, family, is: before }, event, situation);
       for (const action of actions) {
         if (action.do === "record") outcome.changes.push(action.change);
         else outcome.areOrdersChanged = true;
       }
       if (after === before) continue;
       this.#set(address, before, after);
-      if (isNews(before, after))
-        outcome.updates.push({ address, ...(before && { before }), ...(after && { after }) });
+      if (isNews(before, after)) outcome.updates.push({ address, before, after });
     }
     return outcome;
   }
@@ -184,13 +184,12 @@ export class Layer2Records {
   }
 
   #situation(now: number): NodeSituation {
-    const interfaces = this.#interfaces;
     return {
       now,
       node: this.#node,
       speakerMacs: this.#speakerMacs,
       isRecordOnly: this.#isRecordOnly,
-      ...(interfaces && { interfaces }),
+      interfaces: this.#interfaces,
     };
   }
 

@@ -54,9 +54,10 @@ export class L2Statuses {
       ...options,
       resource: resources.serviceL2Statuses,
       stored: informer,
-      foreign: {
-        keyOf: (object) => ((object as Status).owner === owner ? undefined : (object as Status).service),
-        of: (service) => this.#incumbents.objectsOf(service).filter((status) => status.owner !== owner),
+      index: {
+        keyOf: (object) => (object as Partial<Status>).service,
+        isForeign: (object) => (object as Status).owner !== owner,
+        foreignOf: (service) => this.#incumbents.objectsOf(service).filter((each) => each.owner !== owner),
       },
       project: serviceL2StatusView,
       creates: {
@@ -112,10 +113,9 @@ export function wantedStatus(
   if (announced.length > 0) {
     const [serviceNamespace, serviceName] = service.split("/");
     // An advertisement without interfaces means all of them.
-    const isLimited = announced.every(({ allowed }) => allowed.length > 0);
-    const names = new Set(isLimited ? announced.flatMap(({ sentOn }) => sentOn.map(({ name }) => name)) : []);
-    const interfaces = [...names].sort().map((name) => ({ name }));
-    const status = { node, serviceName, serviceNamespace, ...(names.size > 0 && { interfaces }) };
+    const interfaces = announced.every(({ allowed }) => allowed.length > 0) ? interfacesOf(announced) : [];
+    const names = { node, serviceName, serviceNamespace };
+    const status = interfaces.length > 0 ? { ...names, interfaces } : names;
     if (!isSplit) return { status, annotations: allAddresses };
     const own = announced.map(({ address }) => address).sort();
     return {
@@ -128,4 +128,9 @@ export function wantedStatus(
     ({ state, to }) => state !== "blocked" && (state !== "withdrawn" || to !== undefined),
   );
   return isChanging ? "keep" : undefined;
+}
+
+function interfacesOf(addresses: readonly Layer2Address[]): { name: string }[] {
+  const names = new Set(addresses.flatMap(({ sentOn }) => sentOn.map(({ name }) => name)));
+  return [...names].sort().map((name) => ({ name }));
 }
