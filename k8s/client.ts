@@ -170,7 +170,7 @@ export class RestClient implements KubeClient {
   async *watch(
     resource: ResourceType,
     resourceVersion: string,
-    options: ListOptions & { signal: AbortSignal; timeoutSeconds: number; onOpen?: () => void },
+    options: Parameters<KubeClient["watch"]>[2],
   ): AsyncGenerator<WatchEvent> {
     const ended = new AbortController();
     const limitMs = options.timeoutSeconds * 1000 + overdueMs;
@@ -193,7 +193,7 @@ export class RestClient implements KubeClient {
       if (!response.body) throw new Error(`The watch of ${resource.plural} has no body`);
       options.onOpen?.();
       const decoder = new WatchDecoder();
-      for await (const chunk of batched(response.body, this.#clock, options.signal)) {
+      for await (const chunk of batched(response.body, this.#clock, options.signal, options.readPauseMs)) {
         silence.heard();
         this.#contact?.answered();
         let count = 0;

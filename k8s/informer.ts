@@ -22,6 +22,8 @@ export interface InformerOptions<T> extends ListOptions {
   /** Ends list and watch. */
   signal: AbortSignal;
   clock?: Clock;
+  /** See {@link KubeClient.watch}. */
+  readPauseMs?: number;
   /** Lists start only after this has resolved. */
   after?: Promise<unknown>;
 }
@@ -36,7 +38,9 @@ export function createInformer<T>(client: KubeClient, options: InformerOptions<T
     ...(fieldSelector !== undefined && { fieldSelector }),
   };
   const relist = () => store.relist;
-  const run = () => reflect({ client, resource, scope, sink: store, log, clock, signal, relist });
+  const { readPauseMs } = options;
+  const run = () =>
+    reflect({ client, resource, scope, sink: store, log, clock, signal, relist, readPauseMs });
   (options.after ? options.after.then(run) : run()).catch((error: unknown) => {
     log.error("the reflector ended by a fault of its own", {
       resource: resource.plural,

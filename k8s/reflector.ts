@@ -19,6 +19,7 @@ export interface ReflectorOptions {
   client: KubeClient;
   resource: ResourceType;
   scope: ListOptions;
+  readPauseMs?: number | undefined;
   sink: ReflectorSink;
   log: Logger;
   clock: Clock;
@@ -131,6 +132,7 @@ async function watchOn(options: ReflectorOptions, from: string, cursor: Cursor):
     ...scope,
     signal: AbortSignal.any([signal, options.relist()]),
     timeoutSeconds,
+    readPauseMs: options.readPauseMs,
     onOpen: () => {
       cursor.aliveAt = clock.steady();
       sink.connection(undefined, false);

@@ -27,14 +27,14 @@ export async function* batched(
   body: AsyncIterable<Uint8Array>,
   clock: Clock,
   signal: AbortSignal,
+  pauseMs: number = readPauseMs,
 ): AsyncGenerator<Uint8Array> {
   let readyAt = clock.steady();
-  const reads = new TokenBucket(promptReadsMax, 4 * readPauseMs, readyAt);
+  const reads = new TokenBucket(promptReadsMax, 4 * pauseMs, readyAt);
   for await (const chunk of body) {
     const now = clock.steady();
     yield chunk;
-    if (now > readyAt && chunk.length < batchBytes && !reads.take(now))
-      await sleep(clock, readPauseMs, signal);
+    if (now > readyAt && chunk.length < batchBytes && !reads.take(now)) await sleep(clock, pauseMs, signal);
     readyAt = clock.steady();
   }
 }

@@ -53,6 +53,24 @@ test.each([
   expect(pauses > 0).toBe(isPaused);
 });
 
+test("a busy watch waits as long as its caller asks", async () => {
+  const clock = new ManualClock();
+  const pauses = new Set<number>();
+  clock.after = (delayMs, callback) => {
+    pauses.add(delayMs);
+    queueMicrotask(callback);
+    return () => {};
+  };
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let count = 0; count < 150; count++) {
+      await clock.advance(1);
+      yield new Uint8Array(1);
+    }
+  }
+  await Array.fromAsync(batched(chunks(), clock, new AbortController().signal, 250));
+  expect([...pauses]).toEqual([250]);
+});
+
 test.each([1, 7, 30_000])(
   "events arrive whole in chunks of %d bytes, also large ones and those in Korean",
   (size) => {
