@@ -57,7 +57,7 @@ const repeatPauseMs = 1;
 const refreshEarlyShare = 1 / 12;
 /**
  * Every host on the network receives each frame, and switches drop ARP above a rate. So while more addresses than this are
- * in their burst, those that no host answered for repeat one frame at a time.
+ * in their burst, those that had no announcer before repeat one frame at a time.
  */
 const fullBurstsMax = 100;
 
@@ -89,7 +89,7 @@ export class GratuitousSchedule<Address> {
     this.#timing = timing;
   }
 
-  /** Starts a burst, or restarts the current one. `isUnused`: no host answered the probes for the address. */
+  /** Starts a burst, or restarts the current one. `isUnused`: the address had no announcer before. */
   start(address: Address, now: number, isUnused = false): void {
     this.#remove(address);
     const burstEndsAt = now + this.#timing.burstMs;

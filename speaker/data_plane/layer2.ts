@@ -64,6 +64,8 @@ export class Layer2 implements Timed {
   readonly #standby = new Map<string, StandbyAddress>();
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
+  /** Being probed for, and never announced by any node. */
+  readonly #unused = new Set<Owned>();
   #verdicts = 0;
   #doubtUntil = -Infinity;
   #isLeaving = false;
@@ -199,7 +201,7 @@ export class Layer2 implements Timed {
     for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
-    for (const entry of passed) this.#begin(entry, now, true);
+    for (const entry of passed) this.#begin(entry, now);
     this.#handover.expire(now);
     this.#settleDisputes(now);
     this.#reports.expire(this.#owned, now);
@@ -237,6 +239,7 @@ export class Layer2 implements Timed {
       else if (!wanted.isProbed && !this.#mayCountAsFailed(now)) this.#takeOver(entry, now);
       else {
         entry.isAnswered = false;
+        if (wanted.isProbed) this.#unused.add(entry);
         this.#probing.start(entry, now);
       }
       return;
@@ -251,6 +254,7 @@ export class Layer2 implements Timed {
     if (!entry) return;
     this.#owned.remove(entry.address);
     this.#taken.delete(entry);
+    this.#unused.delete(entry);
     this.#probing.stop(entry);
     this.#handover.forget(entry);
     this.#reports.forget(entry);
@@ -300,9 +304,9 @@ export class Layer2 implements Timed {
     if (!isCarried) this.#probing.hold(entry);
   }
 
-  #begin(entry: Owned, now: number, isUnused = false): void {
+  #begin(entry: Owned, now: number): void {
     entry.isAnswered = true;
-    this.#announce(entry, now, isUnused);
+    this.#announce(entry, now, this.#unused.delete(entry));
   }
 
   #probeAgain(entry: Owned, now: number): void {
@@ -315,6 +319,7 @@ export class Layer2 implements Timed {
 
   #takeOver(entry: Owned, now: number): void {
     entry.takenAt = now;
+    this.#unused.delete(entry);
     this.#begin(entry, now);
   }
 
