@@ -21,6 +21,8 @@ class Simulation {
   loss = 0;
   delayMsMax = 0;
   isCut = false;
+  /** BFD has no sequence numbers, so a packet that was overtaken brings back the intervals from before a change. */
+  keepsOrder = false;
   readonly sides: [BfdSession, BfdSession];
   readonly moves: { now: number; side: number; to: string }[] = [];
   #flying: { at: number; to: 0 | 1; payload: Uint8Array }[] = [];
@@ -108,8 +110,10 @@ class Simulation {
   }
 
   #fly(side: 0 | 1, packet: ControlPacket): void {
-    const at = this.now + this.random() * this.delayMsMax;
-    this.#flying.push({ at, to: side === 0 ? 1 : 0, payload: encodeControlPacket(packet) });
+    const to = side === 0 ? 1 : 0;
+    const ahead = this.keepsOrder ? this.#flying.findLast((each) => each.to === to) : undefined;
+    const at = Math.max(this.now + this.random() * this.delayMsMax, ahead?.at ?? 0);
+    this.#flying.push({ at, to, payload: encodeControlPacket(packet) });
   }
 }
 
@@ -218,7 +222,7 @@ describe("two sessions on virtual time", () => {
     );
   });
 
-  test("a change of parameters on a good link never ends the session", () => {
+  test("a change of parameters on a link without loss or reordering never ends the session", () => {
     const change = fc.tuple(
       fc.constantFrom(0 as const, 1 as const),
       anyParameters,
@@ -233,6 +237,7 @@ describe("two sessions on virtual time", () => {
         (seed, settings, delay, changes) => {
           const world = new Simulation(seed, settings);
           world.delayMsMax = delay;
+          world.keepsOrder = true;
           world.run(10_000);
           const moves = world.moves.length;
           for (const [side, next, forMs] of changes) {
