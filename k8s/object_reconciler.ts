@@ -475,9 +475,10 @@ export class ObjectReconciler {
     try {
       this.#learnAnswer(await client.create(resource, object));
     } catch (error) {
-      // If the kind cannot be listed, this error shows that the object exists.
-      if (generated || !(error instanceof KubeError) || error.reason !== "AlreadyExists") throw error;
-      this.#learn({ metadata: object.metadata });
+      if (!(error instanceof KubeError) || error.reason !== "AlreadyExists") throw error;
+      // Among thousands of generated names a few are drawn twice, and the next step draws another. Otherwise the kind
+      // cannot be listed, and this error shows that the object exists.
+      if (!generated) this.#learn({ metadata: object.metadata });
     }
   }
 

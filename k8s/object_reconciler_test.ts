@@ -64,6 +64,16 @@ describe("ObjectReconciler", () => {
     ]);
   });
 
+  test("draws another name without a warning if a generated one is taken", async () => {
+    const { clock, log, objects, stateOf } = await open([object("bgp-bbbbb", {}, "other", "node2")]);
+    let draws = 0;
+    clock.random = () => (draws++ < 5 ? 0 : 0.99);
+    objects.set("shop/web", { status: { peers: ["tor"] } });
+    await clock.advance(500);
+    expect(stateOf()).toContainEqual(["bgp-99999", { peers: ["tor"] }]);
+    expect(log.lines.filter((line) => line.startsWith("warn"))).toEqual([]);
+  });
+
   test.each(["deleted", "edited"])(
     "restores an object that was %s before the answer to its write arrived",
     async (what) => {
