@@ -131,8 +131,7 @@ export class HistoryRecorder {
     this.#parts.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
-      const entries = waiting.map((each) => allocationEntry.bind(undefined, each));
-      const add = () => this.#write((store) => store.addWhenRead(entries));
+      const add = () => this.#write((store) => store.addWhenRead(waiting, allocationEntry));
       if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, add);
       else if (waiting.length > 0) add();
     });

@@ -17,6 +17,12 @@ export interface Recorded extends HistoryRow {
   parts?: Record<string, number>;
 }
 
+/** An entry that is not built yet. */
+interface Unread<Change> {
+  readonly change: Change;
+  build(change: Change): Recorded;
+}
+
 export interface HistoryLimits {
   entriesMax: number;
   ageMaxMs: number;
@@ -60,7 +66,7 @@ export class HistoryStore {
   readonly #isLasting: boolean;
   #untilPrune = 0;
   /** See {@link addWhenRead}; the oldest first. */
-  #unread: (() => Recorded)[] = [];
+  #unread: Unread<unknown>[] = [];
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
   constructor(file: string | undefined, limits = file === undefined ? memoryLimits : lastingLimits) {
@@ -96,13 +102,15 @@ export class HistoryStore {
    * For a burst of entries with new keys. In memory they are built and stored only when the history is read, which in
    * most clusters never happens. A file gets them at once.
    */
-  addWhenRead(entries: readonly (() => Recorded)[]): void {
+  addWhenRead<Change>(changes: readonly Change[], build: (change: Change) => Recorded): void {
+    const entries = changes.map((change) => ({ change, build }));
     this.#unread = this.#unread.concat(entries).slice(-this.#limits.entriesMax);
     if (this.#isLasting) this.#addUnread();
   }
 
   #addUnread(): void {
-    if (this.#unread.length > 0) this.addAll(this.#unread.splice(0).map((build) => build()));
+    if (this.#unread.length > 0)
+      this.addAll(this.#unread.splice(0).map(({ change, build }) => build(change)));
   }
 
   #insert({ key, ...row }: Recorded): void {

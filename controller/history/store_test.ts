@@ -38,13 +38,12 @@ describe("HistoryStore", () => {
   test("in memory a burst is built when it is read, and only as much of it as is kept", () => {
     const store = new HistoryStore(undefined, { entriesMax: 3, ageMaxMs: 1_000 });
     const built: number[] = [];
-    const burst = (...times: number[]) =>
-      times.map((at) => () => {
-        built.push(at);
-        return entry(at);
-      });
-    store.addWhenRead(burst(1, 2));
-    store.addWhenRead(burst(3, 4));
+    const build = (at: number): Recorded => {
+      built.push(at);
+      return entry(at);
+    };
+    store.addWhenRead([1, 2], build);
+    store.addWhenRead([3, 4], build);
     expect(built).toEqual([]);
     for (const _ of ["first", "again"]) expect(store.query(all).rows.map(({ at }) => at)).toEqual([4, 3, 2]);
     expect(built).toEqual([2, 3, 4]);
@@ -52,7 +51,7 @@ describe("HistoryStore", () => {
 
   test("a file gets a burst at once", () => {
     const first = new HistoryStore(file);
-    first.addWhenRead([() => entry(1)]);
+    first.addWhenRead([1], entry);
     first.close();
     expect(new HistoryStore(file).query(all).total).toBe(1);
   });
