@@ -1,5 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
-import { listQuery, parameter, resourcePath } from "./paths.ts";
+import { listQuery, resourcePath } from "./paths.ts";
 import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
 import {
   type CallLimits,
@@ -246,11 +246,15 @@ function watchSilence(clock: Clock): { signal: AbortSignal; heard(): void; stop(
 }
 
 function writeQuery({ fieldManager, force, dryRun, gracePeriodSeconds, timeoutMs }: WriteOptions): string {
-  let query = parameter("fieldManager", fieldManager);
-  if (force) query += "&force=true";
-  if (dryRun) query += "&dryRun=All";
-  query += parameter("gracePeriodSeconds", gracePeriodSeconds);
-  // A Go duration.
-  if (timeoutMs !== undefined) query += `&timeout=${Math.ceil(timeoutMs)}ms`;
-  return query && `?${query.slice(1)}`;
+  return listQuery(
+    {},
+    {
+      fieldManager,
+      force: force ? "true" : undefined,
+      dryRun: dryRun ? "All" : undefined,
+      gracePeriodSeconds,
+      // A Go duration.
+      timeout: timeoutMs === undefined ? undefined : `${Math.ceil(timeoutMs)}ms`,
+    },
+  );
 }

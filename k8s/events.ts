@@ -59,7 +59,6 @@ const forgetEveryMs = 1_000;
 /** A repeated event that was forgotten becomes a new object instead of a higher count. client-go's limit is the same. */
 const rememberedMax = 4_096;
 const sendersMax = 4;
-const unread = { ignoresAnswer: true };
 /** Limits of the API server (core/v1 Event). */
 const messageBytesMax = 1024;
 const instanceBytesMax = 128;
@@ -189,7 +188,7 @@ export class EventRecorder {
       }
     }
     const object = this.#toObject(event);
-    await this.#client.create(resources.events, object, unread);
+    await this.#client.create(resources.events, object, { ignoresAnswer: true });
     event.series.name = object.metadata.name;
   }
 
@@ -205,7 +204,7 @@ export class EventRecorder {
       apiVersion: "v1",
       kind: "Event",
       metadata: { name: objectName(`${name}.${suffix.toString(16)}`), namespace: namespaceOf(event) },
-      involvedObject: { apiVersion, kind, name, namespace: namespace || undefined, uid: uid || undefined },
+      involvedObject: { apiVersion, kind, name, ...(namespace && { namespace }), ...(uid && { uid }) },
       type,
       reason,
       message: cut(message, messageBytesMax),
@@ -241,7 +240,7 @@ function iso(epochMs: number): string {
 
 /** The text, truncated to the limit. */
 function cut(text: string, bytesMax: number): string {
-  if (3 * text.length <= bytesMax || Buffer.byteLength(text) <= bytesMax) return text;
+  if (Buffer.byteLength(text) <= bytesMax) return text;
   const bytes = Buffer.from(text);
   let end = bytesMax;
   // Do not cut inside a character: its further bytes are 10xxxxxx.
@@ -251,9 +250,5 @@ function cut(text: string, bytesMax: number): string {
 
 /** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
 function trim(map: Map<number, unknown>, limit: number): void {
-  if (map.size <= limit) return;
-  for (const key of map.keys()) {
-    if (map.size <= limit - limit / 8 + 1) return;
-    map.delete(key);
-  }
+  if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
 }

@@ -25,7 +25,6 @@ export function listQuery(
   return query && `?${query.slice(1)}`;
 }
 
-/** `&name=value`; empty without a value. */
-export function parameter(name: string, value: string | number | undefined): string {
+function parameter(name: string, value: string | number | undefined): string {
   return value === undefined ? "" : `&${name}=${encodeURIComponent(String(value).toWellFormed())}`;
 }

@@ -2,13 +2,7 @@ import { type BgpAdvertisement, matchesAnySelector } from "#core/config/mod.ts";
 import { maskAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { nodeBarrier, sameEach } from "./nodes.ts";
-import {
-  hasEndpoint,
-  hasEndpointOn,
-  isTerminatingOn,
-  matchingAdvertisements,
-  readyNodes,
-} from "./services.ts";
+import { hasEndpoint, isServedOn, isTerminatingOn, matchingAdvertisements, readyNodes } from "./services.ts";
 import type { AnnouncedService, BgpAnnouncement, BgpRoute, NodeFacts, RouteChange } from "./types.ts";
 
 /**
@@ -97,7 +91,7 @@ function lengthFor(
 
 function endpointBarrier(service: AnnouncedService, node: NodeFacts): Reason | undefined {
   if (!hasEndpoint(service)) return reason("announce.no-endpoints");
-  if (service.view.externalTrafficPolicy === "Local" && !hasEndpointOn(service, node.name)) {
+  if (service.view.externalTrafficPolicy === "Local" && !isServedOn(service.endpoints, node.name)) {
     return reason("announce.no-local-endpoints", { node: node.name });
   }
   return undefined;

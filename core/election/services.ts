@@ -22,10 +22,6 @@ export function hasEndpoint({ endpoints }: AnnouncedService): boolean {
   return endpoints.some(isServing);
 }
 
-export function hasEndpointOn({ endpoints }: AnnouncedService, node: string): boolean {
-  return isServedOn(endpoints, node);
-}
-
 export function isServedOn(endpoints: readonly EndpointView[], node: string): boolean {
   return endpoints.some((each) => each.nodeName === node && isServing(each));
 }

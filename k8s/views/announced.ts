@@ -119,8 +119,7 @@ const perNodes = new Map<string, readonly EndpointView[]>();
 /** Services whose endpoints are on the same nodes share one list. */
 function sharedList(serving: ReadonlyMap<string | undefined, EndpointView>): readonly EndpointView[] {
   if (serving.size === 0) return none;
-  const views = Array.from(serving.values());
-  if (views.length > 1) views.sort(byNodeName);
+  const views = [...serving.values()].sort(byNodeName);
   let key = "";
   for (const { nodeName = "", isTerminating } of views)
     key += isTerminating ? `${nodeName}!` : `${nodeName},`;
