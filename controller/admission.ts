@@ -12,8 +12,8 @@ import {
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
+import type { ServiceBook } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import type { ServiceBook } from "#core/service/mod.ts";
 import { judgeObject } from "#k8s/schema/mod.ts";
 import type { AdmissionPort, AdmissionRequest, AdmissionVerdict } from "#server/ports.ts";
 import { fieldWarnings, servicesTouched } from "./admission_warnings.ts";

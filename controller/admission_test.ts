@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "bun:test";
 import type { ConfigResources, Resource } from "#core/config/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import { createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
 import { Admission } from "./admission.ts";
 import { configOf, serviceOf } from "./testing.ts";

@@ -1,6 +1,6 @@
 import { type Config, inPrefix, isUnresolved, policyAnnotations, type Resource } from "#core/config/mod.ts";
+import type { ServiceBook } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
-import type { ServiceBook } from "#core/service/mod.ts";
 
 /** How many names one warning lists; the others are counted. */
 const servicesMax = 5;

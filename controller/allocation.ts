@@ -1,6 +1,6 @@
 import type { Config } from "#core/config/mod.ts";
+import { type Decision, ServiceBook, type ServiceEvent, serviceKey } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { type Decision, ServiceBook, type ServiceEvent, serviceKey } from "#core/service/mod.ts";
 import type {
   Clock,
   ControllerCaches,

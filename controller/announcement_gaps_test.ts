@@ -1,7 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import type { AddressRecord } from "#core/announcement/mod.ts";
+import type { AddressRecord, BgpSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { BgpSessionRow, SpeakerState } from "#server/ports.ts";
 import { AnnouncerIndex } from "./announcers.ts";
 import { speakerState } from "./testing.ts";
 

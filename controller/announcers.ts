@@ -1,6 +1,7 @@
-import { type AddressRecord, withoutCommonEnds } from "#core/announcement/mod.ts";
+import type { AddressConflict, AddressRecord, SpeakerState } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { AddressConflict, MissingAnnouncement, SpeakerState } from "#server/ports.ts";
+import type { MissingAnnouncement } from "#core/report/mod.ts";
+import { withoutCommonEnds } from "#core/speaker/mod.ts";
 
 type Announcement = SpeakerState["announcements"][number];
 type Session = SpeakerState["sessions"][number];

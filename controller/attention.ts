@@ -1,13 +1,8 @@
+import type { AddressConflict, BgpSessionRow } from "#core/cluster/mod.ts";
 import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { AttentionItem, PoolRefusal, PoolSummary } from "#core/report/mod.ts";
 import { effectOf } from "#k8s/mod.ts";
-import type {
-  AddressConflict,
-  AttentionItem,
-  BgpSessionRow,
-  PoolRefusal,
-  PoolSummary,
-} from "#server/ports.ts";
 
 /** Input of the attention list. Each condition has the time since when it holds. */
 export interface Troubles {

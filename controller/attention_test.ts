@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import type { PoolSummary } from "#server/ports.ts";
+import type { PoolSummary } from "#core/report/mod.ts";
 import { attention, type Troubles } from "./attention.ts";
 import { missingRights } from "./missing_rights.ts";
 import { session } from "./testing.ts";

@@ -1,18 +1,14 @@
+import type { AddressConflict, BgpSessionRow, Move } from "#core/cluster/mod.ts";
 import { type ConfigFinding, type ConfigIssue, isIgnored } from "#core/config/mod.ts";
+import type { Decision, NodeView, ServiceBook, TraceStep } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { Decision, NodeView, ServiceBook, TraceStep } from "#core/service/mod.ts";
-import type { ApiContact, Clock, EndpointIndex, Informer, VersionedService } from "#k8s/mod.ts";
 import type {
-  AddressConflict,
-  BgpSessionRow,
-  ConsolePort,
   Contact,
   HistoryPage,
   HistoryQuery,
   Layer2Row,
   LeadershipView,
   MembershipSummary,
-  Move,
   Overview,
   Page,
   PeerRoutes,
@@ -25,7 +21,9 @@ import type {
   SpeakerDetail,
   SpeakerRow,
   Topic,
-} from "#server/ports.ts";
+} from "#core/report/mod.ts";
+import type { ApiContact, Clock, EndpointIndex, Informer, VersionedService } from "#k8s/mod.ts";
+import type { ConsolePort } from "#server/ports.ts";
 import { attention, whyForeign } from "./attention.ts";
 import { ApiWatch } from "./console/api_watch.ts";
 import { explain, findingSteps } from "./explain.ts";

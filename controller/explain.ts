@@ -1,7 +1,8 @@
+import { announceBgp } from "#core/bgp/routes/mod.ts";
 import { type Config, type ConfigFinding, concernsService, matchesAnySelector } from "#core/config/mod.ts";
-import { announceBgp, type Layer2Election } from "#core/election/mod.ts";
+import type { Decision, TraceStep } from "#core/ipam/mod.ts";
+import type { Layer2Election } from "#core/l2/election/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { Decision, TraceStep } from "#core/service/mod.ts";
 import type { World } from "./world.ts";
 
 type Candidate = Layer2Election["ranking"][number];

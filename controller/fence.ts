@@ -1,5 +1,5 @@
 import { addressCount } from "#core/config/mod.ts";
-import { poolAnnotation, takenOverAnnotation } from "#core/service/mod.ts";
+import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import {
   backoffMs,
   type Clock,

@@ -6,8 +6,8 @@ import {
   mayResolveItself,
   unreachableCodes,
 } from "#core/config/mod.ts";
+import type { ServiceBook } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import type { ServiceBook } from "#core/service/mod.ts";
 import type { Clock, ControllerCaches, EventRecorder, EventSubject, Logger } from "#k8s/mod.ts";
 
 interface Parts {

@@ -6,8 +6,8 @@ import {
   lint,
   networkCodes,
 } from "#core/config/mod.ts";
+import type { Decision, NodeView, ServiceBook } from "#core/ipam/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
-import type { Decision, NodeView, ServiceBook } from "#core/service/mod.ts";
 import type { Clock, ConfigObject, Informer, NamespaceView, VersionedService } from "#k8s/mod.ts";
 import type { Speakers } from "./speakers.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { parseConfig } from "#core/config/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
 import { Findings } from "./findings.ts";
 import { configOf, serviceOf } from "./testing.ts";

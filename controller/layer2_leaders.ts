@@ -1,4 +1,5 @@
-import type { Layer2Leader, Layer2Row, SpeakerState } from "#server/ports.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
+import type { Layer2Leader, Layer2Row } from "#core/report/mod.ts";
 import type { AnnouncerIndex } from "./announcers.ts";
 
 type Announcement = SpeakerState["announcements"][number];

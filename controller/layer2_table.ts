@@ -1,5 +1,5 @@
 import { compareAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
-import type { Layer2Row, Page } from "#server/ports.ts";
+import type { Layer2Row, Page } from "#core/report/mod.ts";
 import type { AnnouncerIndex } from "./announcers.ts";
 import { conflictsOf, leadersOf } from "./layer2_leaders.ts";
 import { pageOf } from "./pages.ts";

@@ -1,3 +1,4 @@
+import type { LeadershipView } from "#core/report/mod.ts";
 import {
   type Clock,
   type KubeClient,
@@ -11,7 +12,6 @@ import {
   sleep,
   timingOf,
 } from "#k8s/mod.ts";
-import type { LeadershipView } from "#server/ports.ts";
 import { LeaderClient } from "./leader_client.ts";
 
 export interface LeaderElection {

@@ -1,5 +1,5 @@
-import type { NodeFacts } from "#core/election/mod.ts";
-import type { MembershipSummary, SpeakerState } from "#server/ports.ts";
+import type { NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
+import type { MembershipSummary } from "#core/report/mod.ts";
 
 /** How the speakers watch each other, from their own reports. */
 export function membershipOf(nodes: readonly NodeFacts[], states: Iterable<SpeakerState>): MembershipSummary {

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { NodeFacts, SpeakerFacts } from "#core/election/mod.ts";
-import type { RingState } from "#server/ports.ts";
+import type { NodeFacts, RingSummary, SpeakerFacts } from "#core/cluster/mod.ts";
 import { membershipOf } from "./membership.ts";
 import { speakerState } from "./testing.ts";
 
@@ -20,7 +19,7 @@ const node = (name: string, more: Partial<NodeFacts> = {}): NodeFacts => ({
   ...more,
 });
 const { facts: _, ...silent } = node("node2");
-const ring: RingState = {
+const ring: RingSummary = {
   port: 7947,
   isBlocked: true,
   watchers: [],

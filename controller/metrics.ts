@@ -1,5 +1,5 @@
 import type { Config, ConfigIssue } from "#core/config/mod.ts";
-import type { Decision, ServiceBook } from "#core/service/mod.ts";
+import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
 
 interface Sources {

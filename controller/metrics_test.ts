@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
-import { type Decision, ServiceBook } from "#core/service/mod.ts";
+import { type Decision, ServiceBook } from "#core/ipam/mod.ts";
 import { isFailure } from "./allocation_failures.ts";
 import { ControllerMetrics } from "./metrics.ts";
 import { configOf, serviceOf } from "./testing.ts";

@@ -1,5 +1,5 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { Denial } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import type { Troubles } from "./attention.ts";
 
 const namedMax = 3;

@@ -1,5 +1,6 @@
 import { type Config, matchesAnySelector } from "#core/config/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
+import type { LeadershipView } from "#core/report/mod.ts";
 import {
   type ApiContact,
   type Clock,
@@ -10,7 +11,6 @@ import {
   type Logger,
   onAnyChange,
 } from "#k8s/mod.ts";
-import type { LeadershipView } from "#server/ports.ts";
 import { Allocation } from "./allocation.ts";
 import { Configuration } from "./configuration.ts";
 import { ConsoleView } from "./console_port.ts";

@@ -1,4 +1,4 @@
-import type { Move } from "#server/ports.ts";
+import type { Move } from "#core/cluster/mod.ts";
 
 const movesMax = 500;
 /** Two speakers report the same move at about the same time, each by its own clock. */

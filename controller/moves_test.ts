@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import type { Move } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { Move } from "#server/ports.ts";
 import { MoveHistory } from "./moves.ts";
 
 function move(at: number, from: string, to: string, tookMs?: number): Move {

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { ConfigFinding } from "#core/config/mod.ts";
+import type { TraceStep } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { TraceStep } from "#core/service/mod.ts";
 import {
   type Clock,
   eventView,

@@ -1,4 +1,4 @@
-import type { Page } from "#server/ports.ts";
+import type { Page } from "#core/report/mod.ts";
 
 /** One page of the results; a page beyond the end gives the last one. */
 export function pageOf<Found, Row>(

@@ -1,5 +1,6 @@
+import type { BgpRouteGroup, SpeakerState } from "#core/cluster/mod.ts";
 import { compareAddress, parsePrefix } from "#core/net/mod.ts";
-import type { BgpRouteGroup, PeerRoute, PeerRoutes, SpeakerState } from "#server/ports.ts";
+import type { PeerRoute, PeerRoutes } from "#core/report/mod.ts";
 
 /** Sorts node2 before node10. */
 const { compare: byName } = new Intl.Collator("en", { numeric: true });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import type { BgpRouteGroup, SpeakerState } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { BgpRouteGroup, SpeakerState } from "#server/ports.ts";
 import { peerRoutes } from "./peer_routes.ts";
 import { session, speakerState } from "./testing.ts";
 

@@ -8,11 +8,10 @@ import {
   sourceAnnotations,
   usableRanges,
 } from "#core/config/mod.ts";
-import { nodesOfPool } from "#core/election/mod.ts";
-import { choosePrefix, restorePrefix } from "#core/ipam/mod.ts";
+import { choosePrefix, dhcpRecordsOf, dhcpSeedOf, restorePrefix, type ServiceBook } from "#core/ipam/mod.ts";
+import { nodesOfPool } from "#core/l2/election/mod.ts";
 import { matchesInterface, parseAddress, rangesOverlap } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import { dhcpRecordsOf, dhcpSeedOf, type ServiceBook } from "#core/service/mod.ts";
 import type { Clock, ConfigObject, ControllerCaches, EventRecorder } from "#k8s/mod.ts";
 import type { Speakers } from "./speakers.ts";
 import type { World } from "./world.ts";

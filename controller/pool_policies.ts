@@ -1,6 +1,6 @@
 import type { LabelSelector, Pool, PoolPolicy } from "#core/config/mod.ts";
 import { formatAddress, formatRange } from "#core/net/mod.ts";
-import type { PoolAllocation, PoolPolicies } from "#server/ports.ts";
+import type { PoolAllocation, PoolPolicies } from "#core/report/mod.ts";
 import { splitKey } from "./service_name.ts";
 
 /** The policies that the pool's annotations set, for the console. */

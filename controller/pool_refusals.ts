@@ -1,6 +1,6 @@
+import type { TraceStep } from "#core/ipam/mod.ts";
 import type { ReasonCode } from "#core/reason/mod.ts";
-import type { TraceStep } from "#core/service/mod.ts";
-import type { PoolRefusal } from "#server/ports.ts";
+import type { PoolRefusal } from "#core/report/mod.ts";
 
 const full: readonly ReasonCode[] = ["pool.exhausted", "pool.exhausted-kept-back"];
 const lacking: readonly ReasonCode[] = [...full, "pool.quota", "pool.held"];

@@ -1,6 +1,6 @@
 import type { Allocator, PoolUse } from "#core/ipam/mod.ts";
 import { type Family, formatAddress, formatRange } from "#core/net/mod.ts";
-import type { PoolCounts, PoolDetail, PoolSummary } from "#server/ports.ts";
+import type { PoolCounts, PoolDetail, PoolSummary } from "#core/report/mod.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
 import { splitKey } from "./service_name.ts";
 import type { World } from "./world.ts";

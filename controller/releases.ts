@@ -1,4 +1,4 @@
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import type { Clock, Informer, VersionedService } from "#k8s/mod.ts";
 
 interface Parts {

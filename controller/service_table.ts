@@ -1,7 +1,7 @@
+import type { Decision } from "#core/ipam/mod.ts";
 import { compareAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { ServiceCounts, ServicePage, ServiceQuery, ServiceRow } from "#core/report/mod.ts";
 import type { VersionedService } from "#k8s/mod.ts";
-import type { ServiceCounts, ServicePage, ServiceQuery, ServiceRow } from "#server/ports.ts";
 import { pageOf } from "./pages.ts";
 import { poolRefusals } from "./pool_refusals.ts";
 

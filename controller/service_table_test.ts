@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
+import type { Decision } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { MissingAnnouncement, ServiceQuery, ServiceRow } from "#core/report/mod.ts";
 import type { VersionedService } from "#k8s/mod.ts";
-import type { MissingAnnouncement, ServiceQuery, ServiceRow } from "#server/ports.ts";
 import { ServiceTable } from "./service_table.ts";
 import { serviceOf } from "./testing.ts";
 

@@ -1,6 +1,5 @@
-import type { SpeakerFacts } from "#core/election/mod.ts";
+import type { SpeakerFacts, SpeakerFactsState } from "#core/cluster/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
-import type { SpeakerFactsState } from "#server/ports.ts";
 
 /**
  * The facts that a speaker sends to the others, in the form that the election needs. A route that cannot be parsed is

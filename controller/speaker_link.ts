@@ -1,7 +1,7 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { HttpAnswer, PodView } from "#k8s/mod.ts";
 import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { ManualClock, settle } from "#k8s/testing/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { followSpeaker } from "./speaker_link.ts";
 import { speakerPod, speakerState } from "./testing.ts";
 

@@ -1,15 +1,8 @@
+import type { BgpSessionRow, Move, SpeakerFactsState, SpeakerState } from "#core/cluster/mod.ts";
 import type { BgpPeer, ConfigIssue, NodeNetwork } from "#core/config/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
+import type { SpeakerDetail, SpeakerRow, Topic } from "#core/report/mod.ts";
 import { type Clock, type Informer, type Logger, type PodView, sleep } from "#k8s/mod.ts";
-import type {
-  BgpSessionRow,
-  Move,
-  SpeakerDetail,
-  SpeakerFactsState,
-  SpeakerRow,
-  SpeakerState,
-  Topic,
-} from "#server/ports.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import { AnnouncerIndex } from "./announcers.ts";
 import { MoveHistory } from "./moves.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { Informer, PodView } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { speakerFetch } from "./speaker_link.ts";
 import { Speakers } from "./speakers.ts";
 import { speakerPod, speakerState } from "./testing.ts";

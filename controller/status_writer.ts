@@ -4,7 +4,7 @@ import {
   onRemovalAnnotation,
   poolAnnotation,
   takenOverAnnotation,
-} from "#core/service/mod.ts";
+} from "#core/ipam/mod.ts";
 import {
   backoffMs,
   type Clock,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import { KubeError, type VersionedService } from "#k8s/mod.ts";
 import { FakeClient, keptLog, ManualClock, settle } from "#k8s/testing/mod.ts";
 import { StatusWriter } from "./status_writer.ts";

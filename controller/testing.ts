@@ -1,6 +1,7 @@
 /** Builders for the input of the controller's tests. */
+
+import type { BgpSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import type { ConfigObject, PodView, VersionedService } from "#k8s/mod.ts";
-import type { BgpSessionRow, SpeakerState } from "#server/ports.ts";
 
 export function speakerState(parts: Partial<SpeakerState> = {}): SpeakerState {
   return {

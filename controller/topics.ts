@@ -1,4 +1,4 @@
-import type { Topic } from "#server/ports.ts";
+import type { Topic } from "#core/report/mod.ts";
 
 /** Notifies subscribers when a topic has changed. */
 export class Topics {

@@ -1,8 +1,9 @@
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
+import type { ServiceBook } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { ServiceBook } from "#core/service/mod.ts";
+import type { Overview, PoolSummary } from "#core/report/mod.ts";
 import type { ApiContact, Clock, Informer, VersionedService } from "#k8s/mod.ts";
-import type { BgpSessionRow, Overview, PoolSummary } from "#server/ports.ts";
 import type { Troubles } from "./attention.ts";
 import { membershipOf } from "./membership.ts";
 import { missingRights } from "./missing_rights.ts";

@@ -1,23 +1,20 @@
-import type { Config } from "#core/config/mod.ts";
+import { announceBgp } from "#core/bgp/routes/mod.ts";
 import {
   type AddressGroup,
   AddressGroups,
   type AnnouncedService,
-  announceBgp,
   type Cluster,
-  electEachAddress,
-  type Layer2Election,
   matchingAdvertisements,
   NodeAddresses,
   type NodeFacts,
   parseDrain,
-  type SpreadPlace,
-  spreadOf,
-} from "#core/election/mod.ts";
+} from "#core/cluster/mod.ts";
+import type { Config } from "#core/config/mod.ts";
+import type { Decision, NodeView, ServiceBook } from "#core/ipam/mod.ts";
+import { electEachAddress, type Layer2Election, type SpreadPlace, spreadOf } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { Decision, NodeView, ServiceBook } from "#core/service/mod.ts";
+import type { MissingAnnouncement } from "#core/report/mod.ts";
 import type { Clock, EndpointIndex, Informer, VersionedService } from "#k8s/mod.ts";
-import type { MissingAnnouncement } from "#server/ports.ts";
 import { speakerFacts } from "./speaker_facts.ts";
 import type { Speakers } from "./speakers.ts";
 

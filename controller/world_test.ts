@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { parseConfig } from "#core/config/mod.ts";
-import type { EndpointView, NodeView } from "#core/service/mod.ts";
-import { ServiceBook } from "#core/service/mod.ts";
+import type { EndpointView, NodeView } from "#core/ipam/mod.ts";
+import { ServiceBook } from "#core/ipam/mod.ts";
 import type { VersionedService } from "#k8s/mod.ts";
 import { AnnouncerIndex } from "./announcers.ts";
 import { explain } from "./explain.ts";

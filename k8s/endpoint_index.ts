@@ -1,4 +1,4 @@
-import type { EndpointView } from "#core/service/mod.ts";
+import type { EndpointView } from "#core/ipam/mod.ts";
 import type { Informer } from "./types.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { EndpointView } from "#core/service/mod.ts";
+import type { EndpointView } from "#core/ipam/mod.ts";
 import { EndpointIndex } from "./endpoint_index.ts";
 import type { InformerHandler } from "./types.ts";
 import { countedSliceView, type EndpointSliceView } from "./views/mod.ts";

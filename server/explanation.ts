@@ -1,8 +1,8 @@
 import { unreachableCodes } from "#core/config/mod.ts";
+import type { TraceStep } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { TraceStep } from "#core/service/mod.ts";
+import type { MissingAnnouncement, PoolRefusal, ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
-import type { MissingAnnouncement, PoolRefusal, ServiceDetail } from "./ports.ts";
 import { serviceState } from "./service_state.ts";
 
 /** Answer of `GET /api/v1/services/{namespace}/{name}/explain`; reasons have their English `text` beside the code. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
+import type { ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "./explanation.ts";
 import { words } from "./i18n/mod.ts";
-import type { ServiceDetail } from "./ports.ts";
 
 const web: ServiceDetail = {
   namespace: "shop",

@@ -1,5 +1,5 @@
+import type { ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
-import type { ServiceRow } from "./ports.ts";
 import type { Tone } from "./views/parts/mark.tsx";
 
 export type ServiceState = "pending" | "unannounced" | "partial" | "announced";

@@ -1,4 +1,6 @@
-import type { BgpSessionRow, ConsolePort, HistoryRow, Instant, SessionPast, SessionPeriod } from "./ports.ts";
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
+import type { HistoryRow, SessionPast, SessionPeriod } from "#core/report/mod.ts";
+import type { ConsolePort } from "./ports.ts";
 
 /** Reads at most this many entries; the time before them counts as unknown. */
 const entriesMax = 5_000;

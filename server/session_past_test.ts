@@ -1,5 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import type { BgpSessionRow, ConsolePort, HistoryKind, HistoryRow } from "./ports.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
+import type { ConsolePort } from "./ports.ts";
 import { sessionPasts } from "./session_past.ts";
 
 const now = 1_000_000;

@@ -1,8 +1,7 @@
 import * as v from "valibot";
-import type { AddressRecord } from "#core/announcement/mod.ts";
+import type { AddressRecord, SpeakerState } from "#core/cluster/mod.ts";
 import { dhcpProblems } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, reasonTexts } from "#core/reason/mod.ts";
-import type { SpeakerState } from "./ports.ts";
 
 /** Limits, so that a broken speaker cannot fill the controller's memory. */
 const addressesMax = 65_536;
@@ -230,6 +229,7 @@ export const speakerStateSchema = v.object({
   build: text,
   startedAt: instant,
   recordOnly: v.boolean(),
+  flags: v.optional(v.object({ ignoreExcludeLabel: v.boolean(), loadBalancerClass: text })),
   addresses: v.exactOptional(list(addressRecord, 2 * addressesMax)),
   history: v.exactOptional(list(historyEntry, movesMax)),
   announcements: list(

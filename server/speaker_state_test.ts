@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { SpeakerState } from "./ports.ts";
 import { parseSpeakerState } from "./speaker_state.ts";
 
 const state: SpeakerState = {

@@ -1,4 +1,4 @@
-import type { Topic } from "./ports.ts";
+import type { Topic } from "#core/report/mod.ts";
 
 export type { Topic };
 

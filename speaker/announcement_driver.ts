@@ -1,17 +1,12 @@
+import { type AddressChange, decodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import {
-  type AddressChange,
   electionEvent,
   type Layer2Event,
   type Layer2Outcome,
   type Layer2Update,
   type NodeInterface,
-} from "#core/announcement/mod.ts";
-import {
-  decodeSpeakerFacts,
-  type Layer2Change,
-  type Layer2Entry,
-  type SpeakerFacts,
-} from "#core/election/mod.ts";
+} from "#core/l2/announcement/mod.ts";
+import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import { type Clock, sharedValue } from "#k8s/mod.ts";

@@ -1,8 +1,8 @@
 import { networkInterfaces } from "node:os";
+import type { BfdSessionRow } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import type { Logger } from "#io/mod.ts";
-import type { BfdSessionRow } from "#server/ports.ts";
 import type { BfdState, BgpSpeaker } from "./bgp/mod.ts";
 import type { BfdSessionReport, BfdSessionSettings } from "./data_plane/mod.ts";
 

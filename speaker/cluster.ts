@@ -1,3 +1,4 @@
+import { drainAnnotation, parseDrain } from "#core/cluster/mod.ts";
 import {
   type BgpPeer,
   type ConfigIssue,
@@ -5,8 +6,7 @@ import {
   overridePeers,
   selectsNode,
 } from "#core/config/mod.ts";
-import { drainAnnotation, parseDrain } from "#core/election/mod.ts";
-import type { NodeView } from "#core/service/mod.ts";
+import type { NodeView } from "#core/ipam/mod.ts";
 import {
   type ConfigKind,
   type ConfigObject,

@@ -1,3 +1,4 @@
+import { isDraining, type NodeFacts, nodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
 import {
   type BfdProfile,
   type BgpPeer,
@@ -5,9 +6,9 @@ import {
   matchesAnySelector,
   overridePeers,
 } from "#core/config/mod.ts";
-import { Announcements, type NodeFacts, parseDrain, ReportedFacts } from "#core/election/mod.ts";
+import { type EndpointView, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import type { AddressRange } from "#core/net/mod.ts";
-import { type EndpointView, type ServiceView, serviceKey } from "#core/service/mod.ts";
+import { Announcements } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { AnnouncementDriver } from "./announcement_driver.ts";
@@ -250,23 +251,14 @@ export class Decisions {
 
   #nodes(now: number): NodeFacts[] {
     const { cluster, members } = this.#parts;
-    return [...cluster.nodes.values()].map(
-      ({ name, labels, networkUnavailable, internalIPs, annotations = {} }) => {
-        const isAlive = members.isAlive(name);
-        const { state, by } = members.get(name) ?? {};
-        const hasFailed = state === "dead" && by !== "pod";
-        const facts = this.#facts.of(name, { isAlive, hasFailed, isCapable: members.isCapable(name) }, now);
-        return {
-          name,
-          labels,
-          networkUnavailable,
-          addresses: internalIPs,
-          hasSpeaker: isAlive,
-          ...(isDraining(annotations) && { isDraining: true }),
-          ...(facts && { facts }),
-        };
-      },
-    );
+    return [...cluster.nodes.values()].map((node) => {
+      const { name } = node;
+      const isAlive = members.isAlive(name);
+      const { state, by } = members.get(name) ?? {};
+      const hasFailed = state === "dead" && by !== "pod";
+      const facts = this.#facts.of(name, { isAlive, hasFailed, isCapable: members.isCapable(name) }, now);
+      return nodeFacts(node, { hasSpeaker: isAlive, facts });
+    });
   }
 
   #applyMarks(now: number): void {
@@ -294,15 +286,10 @@ export class Decisions {
     const { peers: configured = [], bfdProfiles = [] } = this.#configuration.inForce ?? {};
     const { peers } = overridePeers(configured, { name, annotations });
     routes.setPeers(peerSettings(peers, labels));
-    routes.setDraining(isDraining(annotations));
+    routes.setDraining(isDraining({ annotations }));
     watchPeers(
       peers.filter((peer) => matchesAnySelector(peer.nodeSelectors, labels)),
       bfdProfiles,
     );
   }
-}
-
-function isDraining(annotations: Readonly<Record<string, string>>): boolean {
-  const drain = parseDrain(annotations);
-  return "isDraining" in drain && drain.isDraining;
 }

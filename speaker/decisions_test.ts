@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "bun:test";
-import { encodeSpeakerFacts } from "#core/election/mod.ts";
+import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import {
   type KubeObject,
   ownPod,

@@ -1,7 +1,7 @@
+import type { AddressConflict } from "#core/cluster/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import type { ServiceView } from "#core/service/mod.ts";
 import { type Clock, type EventRecorder, TokenBucket } from "#k8s/mod.ts";
-import type { AddressConflict } from "#server/ports.ts";
 
 interface Options {
   readonly recorder: Pick<EventRecorder, "record">;

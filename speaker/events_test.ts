@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { ServiceView } from "#core/service/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
 import { SpeakerEvents } from "./events.ts";
 

@@ -1,6 +1,6 @@
+import { announcedAgainAnnotation } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
-import { announcedAgainAnnotation } from "#core/election/mod.ts";
-import { type ServiceView, serviceKey } from "#core/service/mod.ts";
+import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import { EndpointIndex, onAnyChange, type SpeakerCaches } from "#k8s/mod.ts";
 import type { AnnouncementDriver } from "./announcement_driver.ts";
 import { onConfigChange, onRelabelled } from "./cluster.ts";

@@ -1,5 +1,5 @@
+import type { MemberlistState } from "#core/cluster/mod.ts";
 import type { Logger } from "#io/mod.ts";
-import type { MemberlistState } from "#server/ports.ts";
 import { Gossip, gossipSettings, settingsFile } from "./gossip/mod.ts";
 import type { Members } from "./members.ts";
 import type { SpeakerOptions } from "./options.ts";

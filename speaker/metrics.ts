@@ -1,8 +1,7 @@
-import type { AddressChange } from "#core/announcement/mod.ts";
+import type { AddressChange, BfdSessionRow } from "#core/cluster/mod.ts";
 import type { RingState as RingReport } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
-import type { BfdSessionRow } from "#server/ports.ts";
 import type { BfdPeers } from "./bfd.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
 import type { Members } from "./members.ts";

@@ -1,8 +1,8 @@
-import { decodeSpeakerFacts, type SpeakerFacts } from "#core/election/mod.ts";
+import type { SpeakerFactsState, SpeakerState } from "#core/cluster/mod.ts";
+import { decodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import type { RingState as RingReport } from "#core/membership/ring/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
-import type { SpeakerFactsState, SpeakerState } from "#server/ports.ts";
 import type { InterfaceState } from "./data_plane/mod.ts";
 import type { Members } from "./members.ts";
 import { membersView, ringView } from "./ring_view.ts";

@@ -1,12 +1,12 @@
+import { BgpRecords } from "#core/bgp/routes/mod.ts";
+import type { Move, SpeakerState } from "#core/cluster/mod.ts";
 import {
-  BgpRecords,
   type DerivedRows,
-  History,
   isAnswered,
   type Layer2Address,
   Layer2Records,
-} from "#core/announcement/mod.ts";
-import type { Move, SpeakerState } from "#server/ports.ts";
+} from "#core/l2/announcement/mod.ts";
+import { History } from "#core/speaker/mod.ts";
 import type { AddressCounters } from "./data_plane/mod.ts";
 
 /** The latest changes are listed one by one; the history has all of them. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import type { Layer2Entry } from "#core/election/mod.ts";
+import type { Layer2Entry } from "#core/l2/election/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
 import { AnnouncementDriver } from "./announcement_driver.ts";
 import type { OwnedAddress, Report, StandbyAddress } from "./data_plane/mod.ts";

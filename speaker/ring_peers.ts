@@ -1,4 +1,4 @@
-import type { NodeView } from "#core/service/mod.ts";
+import type { NodeView } from "#core/ipam/mod.ts";
 import type { Informer } from "#k8s/mod.ts";
 import type { HeartbeatPeer } from "./data_plane/mod.ts";
 import type { Members } from "./members.ts";

@@ -1,12 +1,12 @@
+import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { RingState as RingReport } from "#core/membership/ring/mod.ts";
-import type { RingState, SpeakerMember } from "#server/ports.ts";
 import type { Member } from "./members.ts";
 
 /**
  * The ring as shown to users. Its port counts as blocked if all speakers had time to send a heartbeat, others of ours
  * are alive, and none of them is reached over the ring. If only one is missing, the problem is on that node.
  */
-export function ringView(report: RingReport, members: readonly Member[], port: number): RingState {
+export function ringView(report: RingReport, members: readonly Member[], port: number): RingSummary {
   const { isSettled, watchers, targets, awareness, verdicts } = report;
   const expected = members.filter(
     ({ state, by, isCapable }) => state === "alive" && (isCapable || by === "pod"),

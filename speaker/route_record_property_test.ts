@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import fc from "fast-check";
-import type { BgpRoute } from "#core/election/mod.ts";
+import type { BgpRoute } from "#core/bgp/routes/mod.ts";
 import { formatAddress, parsePrefix } from "#core/net/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
 import { AnnouncementDriver } from "./announcement_driver.ts";

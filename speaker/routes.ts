@@ -1,5 +1,5 @@
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
-import { type MergedRoute, type RouteChange, RouteTable } from "#core/election/mod.ts";
+import { type MergedRoute, type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
 import { formatPrefix, type IpAddress, type Prefix, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import type { BgpSpeaker, PeerSettings, RouteDelivery } from "./bgp/mod.ts";
 

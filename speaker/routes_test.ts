@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
-import type { BgpRoute, RouteChange } from "#core/election/mod.ts";
+import type { BgpRoute, RouteChange } from "#core/bgp/routes/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { FakeRouter } from "./bgp/fake_router.ts";

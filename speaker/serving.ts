@@ -1,7 +1,7 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { type Clock, type KubeClient, PathAccess, TokenReviewer } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { createSpeakerServer, registryMetrics, serve, serveHealth } from "#server/speaker/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";

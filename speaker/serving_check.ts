@@ -1,5 +1,5 @@
 import { connect } from "node:net";
-import type { ServingCheck, ServingCheckResult } from "#core/election/mod.ts";
+import type { ServingCheck, ServingCheckResult } from "#core/speaker/mod.ts";
 import { type Clock, systemClock } from "#k8s/mod.ts";
 
 const intervalMs = 50;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "bun:test";
-import type { ServingCheckResult } from "#core/election/mod.ts";
+import type { ServingCheckResult } from "#core/speaker/mod.ts";
 import { checkServing, ServingChecks } from "./serving_check.ts";
 
 const servers: { stop(isAbrupt: boolean): unknown }[] = [];

@@ -1,5 +1,5 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { whenAnswered } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { followCluster } from "./follow_cluster.ts";
 import type { SpeakerOptions, Surroundings } from "./options.ts";
 import { openParts, type SpeakerParts } from "./parts.ts";
@@ -131,6 +131,7 @@ class Speaker {
     const { podName: pod, version: build, recordOnly } = options;
     return {
       ...{ version: this.#version.number, node, pod, build, startedAt: this.#startedAt, recordOnly },
+      flags: { ignoreExcludeLabel: options.ignoreExcludeLabel, loadBalancerClass: options.loadBalancerClass },
       ...record.state(),
       sessions: bgp.sessionsWithRoutes(),
       bfd: bfd.list(),

@@ -1,5 +1,5 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 
 const refreshPerServiceMs = 20;

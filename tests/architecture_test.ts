@@ -38,11 +38,11 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   schema: ["net", "bytes"],
   config: ["input", "schema", "net", "bytes", "reason", "duration"],
   ipam: ["config", "net", "bytes", "reason"],
-  service: ["ipam", "config", "net", "bytes", "reason"],
-  election: ["config", "service", "net", "bytes", "reason"],
-  announcement: ["election", "net", "bytes", "reason"],
-  l2: ["net", "bytes", "queue"],
-  bgp: ["net", "bytes", "queue"],
+  cluster: ["ipam", "config", "net", "bytes", "reason"],
+  l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
+  bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
+  speaker: ["l2", "bgp", "cluster", "ipam", "config", "net", "bytes", "reason"],
+  report: ["l2", "bgp", "cluster", "ipam", "config", "net", "bytes", "reason"],
   bfd: ["net", "bytes"],
   dhcp: ["net", "bytes"],
   membership: ["net", "bytes", "duration"],
@@ -178,7 +178,7 @@ describe("architecture", () => {
 
   test("a speaker loads no module that it never uses", () => {
     const loaded = loadedBy("main.ts", "speaker/mod.ts", "speaker/data_plane/worker.ts");
-    expect([...loaded]).toContain("core/election/mod.ts");
+    expect([...loaded]).toContain("core/l2/election/mod.ts");
     expect([...loaded]).toContain("hono");
     const unused =
       /^(controller|sandbox|api_server|server\/(views|i18n|webhooks|live))\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;

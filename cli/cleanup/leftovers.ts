@@ -1,4 +1,4 @@
-import { poolAnnotation, takenOverAnnotation } from "#core/service/mod.ts";
+import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import { type KubeClient, KubeError, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import type { Detail } from "./texts.ts";
 

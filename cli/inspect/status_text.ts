@@ -1,7 +1,8 @@
 import type { ClusterReading } from "#controller/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
+import type { PoolSummary } from "#core/report/mod.ts";
 import type { Words } from "#server/mod.ts";
-import type { BgpSessionRow, PoolSummary } from "#server/ports.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
 import type { TextKey, Translate } from "./texts.ts";

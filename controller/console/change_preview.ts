@@ -1,14 +1,14 @@
+import { announceBgp } from "#core/bgp/routes/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { announceBgp } from "#core/election/mod.ts";
 import {
   type EndpointView,
   type NodeView,
   ServiceBook,
   type ServiceView,
   serviceKey,
-} from "#core/service/mod.ts";
+} from "#core/ipam/mod.ts";
+import type { AddressMove, Effects, NodeFailure, ServiceRow } from "#core/report/mod.ts";
 import type { Clock, EndpointIndex, Informer, NamespaceView, VersionedService } from "#k8s/mod.ts";
-import type { AddressMove, Effects, NodeFailure, ServiceRow } from "#server/ports.ts";
 import type { Speakers } from "../speakers.ts";
 import { World } from "../world.ts";
 

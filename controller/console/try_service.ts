@@ -1,9 +1,9 @@
+import { announceBgp } from "#core/bgp/routes/mod.ts";
 import { lint } from "#core/config/mod.ts";
-import { announceBgp } from "#core/election/mod.ts";
+import { type EndpointView, type NodeView, serviceKey } from "#core/ipam/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
-import { type EndpointView, type NodeView, serviceKey } from "#core/service/mod.ts";
+import type { ServiceTrial, TrialRoute } from "#core/report/mod.ts";
 import { type Clock, type Informer, resources, serviceView, type VersionedService } from "#k8s/mod.ts";
-import type { ServiceTrial, TrialRoute } from "#server/ports.ts";
 import { explain } from "../explain.ts";
 import { lintFacts } from "../findings.ts";
 import { poolRefusals } from "../pool_refusals.ts";

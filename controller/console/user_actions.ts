@@ -1,4 +1,5 @@
 import { type ConfigResources, listOfKind, parseConfig, type Resource } from "#core/config/mod.ts";
+import type { Effects, NodeFailure, ServiceTrial } from "#core/report/mod.ts";
 import {
   type Connection,
   configObject,
@@ -13,13 +14,10 @@ import {
 import type {
   ActionPort,
   Change,
-  Effects,
-  NodeFailure,
   ObjectName,
   Outcome,
   Preview,
   Refusal,
-  ServiceTrial,
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";

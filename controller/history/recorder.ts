@@ -1,9 +1,9 @@
-import type { HistoryEntry } from "#core/announcement/mod.ts";
+import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import type { ConfigResources, Resource } from "#core/config/mod.ts";
 import { poolStateAnnotations } from "#core/config/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
+import type { HistoryKind, HistorySubject } from "#core/report/mod.ts";
 import type { Clock, Logger, VersionedService } from "#k8s/mod.ts";
-import type { HistoryKind, HistorySubject, SpeakerState } from "#server/ports.ts";
 import { fullAt } from "./forecast.ts";
 import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 

@@ -1,10 +1,9 @@
 import { beforeEach, describe, expect, test } from "bun:test";
-import type { HistoryEntry } from "#core/announcement/mod.ts";
+import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import type { ConfigResources } from "#core/config/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { Decision } from "#core/service/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 import { configOf, serviceOf, session, speakerState } from "../testing.ts";
 import { HistoryRecorder } from "./recorder.ts";
 import { HistoryStore } from "./store.ts";

@@ -6,7 +6,7 @@ import {
   type HistoryRow,
   type HistorySubject,
   kindsIn,
-} from "#server/ports.ts";
+} from "#core/report/mod.ts";
 
 import type { UseSample } from "./forecast.ts";
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { HistoryQuery } from "#server/ports.ts";
+import type { HistoryQuery } from "#core/report/mod.ts";
 import { HistoryStore, type Recorded } from "./store.ts";
 
 const all: HistoryQuery = { search: "", group: "all", page: 1, pageSize: 50 };

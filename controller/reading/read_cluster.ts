@@ -1,4 +1,4 @@
-import type { Decision } from "#core/service/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import {
   type Connection,
   connectKubernetes,

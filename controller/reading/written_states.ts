@@ -1,3 +1,4 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import {
   announcedAddresses,
   type KubeClient,
@@ -6,7 +7,6 @@ import {
   type ResourceType,
   resources,
 } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/ports.ts";
 
 interface Sources {
   client: Pick<KubeClient, "list">;

@@ -1,5 +1,5 @@
-import { poolAnnotation, type ServiceView, serviceKey } from "#core/service/mod.ts";
-import type { ShadowChoice } from "#server/ports.ts";
+import { poolAnnotation, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import type { ShadowChoice } from "#core/report/mod.ts";
 import { mainReason } from "./main_reason.ts";
 import { type TakeoverFacts, takeover } from "./takeover.ts";
 

@@ -1,15 +1,10 @@
+import { AddressGroups, type AnnouncedService, type NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import {
-  AddressGroups,
-  type AnnouncedService,
-  electLayer2,
-  type Layer2Election,
-  type NodeFacts,
-} from "#core/election/mod.ts";
-import type { EndpointView, NodeView, ServiceBook, ServiceView, TraceStep } from "#core/service/mod.ts";
-import { serviceKey } from "#core/service/mod.ts";
+import type { EndpointView, NodeView, ServiceBook, ServiceView, TraceStep } from "#core/ipam/mod.ts";
+import { serviceKey } from "#core/ipam/mod.ts";
+import { electLayer2, type Layer2Election } from "#core/l2/election/mod.ts";
+import type { ShadowElection } from "#core/report/mod.ts";
 import type { ServiceL2StatusView } from "#k8s/mod.ts";
-import type { ShadowElection } from "#server/ports.ts";
 import { mainReason } from "./main_reason.ts";
 
 export interface ElectionFacts {

@@ -1,5 +1,5 @@
+import type { TraceStep } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { TraceStep } from "#core/service/mod.ts";
 
 /**
  * The step of a trace that explains the decision best: the reason against the current state, or else the reason for the

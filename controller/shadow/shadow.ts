@@ -1,6 +1,7 @@
 import type { Config } from "#core/config/mod.ts";
+import type { EndpointView } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import type { EndpointView } from "#core/service/mod.ts";
+import type { ShadowReport } from "#core/report/mod.ts";
 import {
   type Clock,
   type ControllerCaches,
@@ -12,7 +13,6 @@ import {
   serviceL2StatusView,
   whenAllocatable,
 } from "#k8s/mod.ts";
-import type { ShadowReport } from "#server/ports.ts";
 import type { SpeakerFetch } from "../speaker_link.ts";
 import { NewAllocations, otherChoices } from "./choices.ts";
 import { compareElections } from "./elections.ts";

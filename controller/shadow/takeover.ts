@@ -1,13 +1,7 @@
 import type { Config } from "#core/config/mod.ts";
-import {
-  type Decision,
-  poolAnnotation,
-  ServiceBook,
-  type ServiceView,
-  serviceKey,
-} from "#core/service/mod.ts";
+import { type Decision, poolAnnotation, ServiceBook, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import type { ShadowChange, ShadowChangeKind } from "#core/report/mod.ts";
 import type { NamespaceView } from "#k8s/mod.ts";
-import type { ShadowChange, ShadowChangeKind } from "#server/ports.ts";
 import { mainReason } from "./main_reason.ts";
 
 /** The cluster as a controller finds it at startup. */

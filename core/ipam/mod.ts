@@ -20,5 +20,24 @@
 export { Allocator } from "./allocator.ts";
 export { familyNames } from "./family_names.ts";
 export { choosePrefix, restorePrefix } from "./prefix_choice.ts";
+export { hostNameOf } from "./service/dhcp_identity.ts";
+export { type DhcpReport, dhcpRecordsOf, dhcpSeedOf } from "./service/dhcp_records.ts";
+export { ServiceBook } from "./service/service_book.ts";
+export {
+  dhcpClientAnnotation,
+  onRemovalAnnotation,
+  poolAnnotation,
+  serviceKey,
+  takenOverAnnotation,
+} from "./service/service_key.ts";
+export type {
+  Decision,
+  EndpointView,
+  ExternalAddresses,
+  NodeView,
+  ServiceEvent,
+  ServiceView,
+  TraceStep,
+} from "./service/types.ts";
 export { notShared, sameSharing } from "./sharing.ts";
 export type * from "./types.ts";

@@ -32,7 +32,7 @@ export interface FamilyDemand {
   readonly bothRequired: boolean;
 }
 
-/** One pool that was considered; used in traces of `core/service`. */
+/** One pool that was considered; used in traces of `core/ipam/service`. */
 export interface PoolStep {
   readonly stage: "pool";
   readonly subject: string;

@@ -3,7 +3,7 @@
  * it does not need are empty, and equal values are shared.
  */
 import * as v from "valibot";
-import type { EndpointView, ServiceView } from "#core/service/mod.ts";
+import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { KubeObject } from "../types.ts";
 import {
   type EndpointSliceView,

@@ -1,11 +1,6 @@
 import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
-import {
-  type EndpointView,
-  type NodeView,
-  onRemovalAnnotation,
-  type ServiceView,
-} from "#core/service/mod.ts";
+import { type EndpointView, type NodeView, onRemovalAnnotation, type ServiceView } from "#core/ipam/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, type Mutable, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
 import { sharedField, sharedKey, sharedText, sharedValue } from "./shared.ts";

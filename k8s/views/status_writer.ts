@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { ServiceView } from "#core/service/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import type { KubeObject } from "../types.ts";
 
 /** The field managers of this controller and of MetalLB's, which has the name of its program. */

@@ -1,4 +1,5 @@
-import type { AttentionItem, ConsolePort, HistoryPage, Identity, Overview } from "../ports.ts";
+import type { AttentionItem, HistoryPage, Overview } from "#core/report/mod.ts";
+import type { ConsolePort, Identity } from "../ports.ts";
 
 /**
  * The port for a user who may list Services in some namespaces only: these Services, their history, and whether the

@@ -1,9 +1,10 @@
 /** The paths of `/api/v1`: parameters, answers, and where the answers come from. */
 import * as v from "valibot";
 import type { Reason } from "#core/reason/mod.ts";
+import type { ShadowReport } from "#core/report/mod.ts";
 import { explanationOf } from "../explanation.ts";
 import { words } from "../i18n/mod.ts";
-import type { ConsolePort, ShadowReport } from "../ports.ts";
+import type { ConsolePort } from "../ports.ts";
 import { findRoutes, peerSessions } from "../routes/peer_page.ts";
 import {
   clampPage,

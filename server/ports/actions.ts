@@ -1,5 +1,4 @@
-import type { Reason } from "#core/reason/mod.ts";
-import type { ServiceDetail, ServiceRow } from "./services.ts";
+import type { Effects, NodeFailure, ServiceTrial } from "#core/report/mod.ts";
 
 /** The kinds that the console can write. Those of metallb.io are in the product's namespace. */
 export const writableKinds = [
@@ -44,45 +43,6 @@ export interface StoredObject {
   owner?: Owner;
 }
 
-/** The state of one Service before and after a change. */
-export interface Effect<Has> {
-  /** `namespace/name` */
-  service: string;
-  before: Has[];
-  after: Has[];
-}
-
-export interface Effects {
-  /** Services that lose or change their address. */
-  addresses: Effect<string>[];
-  /** Services whose announcers change. */
-  announcers: Effect<ServiceRow["announcers"][number]>[];
-  /** Affected Services that are not listed. */
-  more: number;
-  /** There are too many Services to compare all of them. */
-  isPartial?: true;
-}
-
-/** An address that another node would take over on layer 2. */
-export interface AddressMove {
-  address: string;
-  services: string[];
-  /** Absent: no node would take over; `why` has the reason. */
-  to?: string;
-  why?: Reason;
-}
-
-export interface NodeFailure {
-  /** Addresses without a new node first; at most 500. */
-  moves: AddressMove[];
-  total: number;
-  takenBy: { node: string; addresses: number }[];
-  /** Services whose routes the node announces; `alone`: the first of those that only this node announces. */
-  bgp: { total: number; alone: string[] };
-  /** There are too many Services to check all of them. */
-  isPartial?: true;
-}
-
 export interface Preview {
   target: ObjectName;
   /** The object as the API server would store it, in YAML; empty after a deletion. */
@@ -94,31 +54,6 @@ export interface Preview {
   owner?: Owner;
   /** Version of the previewed object; the write is refused if the object has changed since. Absent: a new object. */
   resourceVersion?: string;
-}
-
-/** A route that nodes would announce, the same on all of them. */
-export interface TrialRoute {
-  prefix: string;
-  /** Name of the BGPAdvertisement. */
-  advertisement: string;
-  nodes: string[];
-  peers: string[];
-  communities: string[];
-  localPref?: number;
-}
-
-/** The result for a Service that is only written in the playground, not created. */
-export interface ServiceTrial {
-  /** The Service as its page would show it. */
-  service: ServiceDetail;
-  /** A Service with this name exists; the result is for changing it. */
-  exists: boolean;
-  /** On layer 2: the backups in their order. */
-  backups: string[];
-  routes: TrialRoute[];
-  /** Other Services with the same address. */
-  sharedWith: string[];
-  warnings: Reason[];
 }
 
 /** Why nothing was done, with the API server's message, which names the missing right or the wrong field. */

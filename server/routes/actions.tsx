@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
 import { type Context, Hono } from "hono";
+import type { Effects, ServiceTrial } from "#core/report/mod.ts";
 import { nameIn } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, Effects, ObjectName, Refusal, ServiceTrial } from "../ports.ts";
+import type { ActionPort, Change, ObjectName, Refusal } from "../ports.ts";
 import { Editor, EditorPage } from "../views/actions/editor.tsx";
 import { NodeFailurePage } from "../views/actions/node_failure.tsx";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";

@@ -1,4 +1,4 @@
-import type { BgpSessionRow } from "../ports.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { BgpProps } from "../views/bgp.tsx";
 import { byName } from "../views/parts/order.ts";
 import type { ListQuery } from "../views/paths.ts";

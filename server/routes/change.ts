@@ -1,8 +1,9 @@
 /** Parses the changes that forms submit. */
 import * as v from "valibot";
+import type { PoolPolicies } from "#core/report/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
 import { type EditorKind, type FormKind, isFormKind } from "../editor/fields.ts";
-import { type Change, type PoolPolicies, writableKinds } from "../ports.ts";
+import { type Change, writableKinds } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
 const podNodesMax = 1_000;

@@ -1,8 +1,9 @@
+import type { ShadowReport } from "#core/report/mod.ts";
 import type { Session, Sessions } from "../access/sessions.ts";
 import type { TokenCheck } from "../access/token_check.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { Hub } from "../live/hub.ts";
-import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, ShadowReport } from "../ports.ts";
+import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort } from "../ports.ts";
 import type { Theme } from "../views/frame.ts";
 
 /** Shared by all routes of the console. */

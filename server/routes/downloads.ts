@@ -1,16 +1,16 @@
 import type { Context } from "hono";
-import { type CsvColumn, toCsv } from "../csv.ts";
-import { words } from "../i18n/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type {
-  BgpSessionRow,
-  ConsolePort,
   HistoryRow,
   Layer2Row,
   PeerRoute,
   PoolSummary,
   ServiceRow,
   SpeakerRow,
-} from "../ports.ts";
+} from "#core/report/mod.ts";
+import { type CsvColumn, toCsv } from "../csv.ts";
+import { words } from "../i18n/mod.ts";
+import type { ConsolePort } from "../ports.ts";
 import { sortPools } from "../views/pool_order.ts";
 import { findRoutes } from "./peer_page.ts";
 import {

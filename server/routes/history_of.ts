@@ -1,4 +1,5 @@
-import type { ConsolePort, HistoryRow, HistorySubject } from "../ports.ts";
+import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
+import type { ConsolePort } from "../ports.ts";
 
 const shownMax = 10;
 

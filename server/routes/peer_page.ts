@@ -1,5 +1,7 @@
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
-import type { BgpSessionRow, ConsolePort, Page, PeerRoute, SessionPast } from "../ports.ts";
+import type { Page, PeerRoute, SessionPast } from "#core/report/mod.ts";
+import type { ConsolePort } from "../ports.ts";
 import { sessionPasts } from "../session_past.ts";
 import { byName } from "../views/parts/order.ts";
 import type { RouteQuery } from "../views/paths.ts";

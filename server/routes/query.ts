@@ -6,7 +6,7 @@ import {
   historyKinds,
   type Page,
   type ServiceQuery,
-} from "../ports.ts";
+} from "#core/report/mod.ts";
 import {
   type ListQuery,
   type PoolQuery,

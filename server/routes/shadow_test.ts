@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
+import type { ShadowReport } from "#core/report/mod.ts";
 import { fragmentHeaders, openConsole, seen } from "#tests/console/client.ts";
 import { makeWorld, smallSize } from "#tests/console/world/mod.ts";
-import type { ShadowReport } from "../ports.ts";
 
 const world = makeWorld(smallSize);
 const calm: ShadowReport = {

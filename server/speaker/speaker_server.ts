@@ -1,9 +1,10 @@
 import { Hono } from "hono";
 import * as v from "valibot";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
 import { TokenCheck } from "../access/token_check.ts";
 import { createHealth, type Readiness } from "../health.ts";
-import type { AuthPort, MetricsPort, SpeakerState } from "../ports.ts";
+import type { AuthPort, MetricsPort } from "../ports.ts";
 import { serveMetrics } from "../routes/metrics.ts";
 import { keepOpen } from "../serve.ts";
 import { baseHeader, StateSnapshots } from "./state_changes.ts";

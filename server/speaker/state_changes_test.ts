@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { SpeakerState } from "../ports.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { parseSpeakerState } from "../speaker_state.ts";
 import { type ReceivedState, receiveState, StateSnapshots } from "./state_changes.ts";
 

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { AttentionItem } from "#core/report/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
-import type { AttentionItem, Instant } from "../ports.ts";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { BfdSessionRow, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { BfdSessionRow, BgpSessionRow, Instant } from "../ports.ts";
 import { Mark, type Tone } from "./parts/mark.tsx";
 
 /** The state names of RFC 5880 are the same in both languages, as are the diagnostics. */

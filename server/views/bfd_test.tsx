@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { expect, test } from "bun:test";
+import type { BfdSessionRow, BgpSessionRow } from "#core/cluster/mod.ts";
 import { words } from "../i18n/mod.ts";
-import type { BfdSessionRow, BgpSessionRow } from "../ports.ts";
 import { Bfd } from "./bfd.tsx";
 
 const bfdSession: BfdSessionRow = {

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { BgpSessionRow, Instant } from "../ports.ts";
 import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { Contact } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Contact, Instant } from "../ports.ts";
 import { topics } from "../topics.ts";
 import { region } from "./hx.ts";
 import { Mark } from "./parts/mark.tsx";

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Overview } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { ConsolePort, ObjectName, Overview } from "../ports.ts";
+import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";

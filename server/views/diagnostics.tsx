@@ -1,14 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { AttentionItem, Overview } from "#core/report/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
-import type {
-  AttentionItem,
-  Instant,
-  Overview,
-  ProbeOutcome,
-  ProbeQuestion,
-  ProbeResult,
-  Surroundings,
-} from "../ports.ts";
+import type { ProbeOutcome, ProbeQuestion, ProbeResult, Surroundings } from "../ports.ts";
 import { Heading } from "./layout.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";

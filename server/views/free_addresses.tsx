@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { PoolDetail } from "../ports.ts";
 
 /** At most this many ranges are listed; the map above shows all. */
 const rangesMax = 50;

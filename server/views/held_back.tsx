@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, PoolDetail } from "../ports.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Table } from "./parts/table.tsx";

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import { type HistoryPage as Found, type HistoryGroup, historyKinds } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import { type HistoryPage as Found, type HistoryGroup, historyKinds, type Instant } from "../ports.ts";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { HistoryList } from "./parts/history_list.tsx";

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { AttentionItem, HistoryRow, Layer2Row, Page } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { AttentionItem, HistoryRow, Instant, Layer2Row, Page } from "../ports.ts";
 import { AttentionList } from "./attention.tsx";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";

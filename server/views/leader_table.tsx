@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { Layer2Leader, Layer2Row } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, Layer2Leader, Layer2Row } from "../ports.ts";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Succession } from "./parts/succession.tsx";

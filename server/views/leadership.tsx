@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { LeadershipView } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { LeadershipView } from "../ports.ts";
 import { Mark } from "./parts/mark.tsx";
 
 interface LeadershipProps {

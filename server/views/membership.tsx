@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { MembershipSummary } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { MembershipSummary } from "../ports.ts";
 import { Mark } from "./parts/mark.tsx";
 
 /** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { HistoryRow, Overview } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { HistoryRow, Instant, Overview } from "../ports.ts";
 import { topics } from "../topics.ts";
 import { AttentionList } from "./attention.tsx";
 import { region } from "./hx.ts";

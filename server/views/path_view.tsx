@@ -1,6 +1,6 @@
 /** @jsxImportSource hono/jsx */
 import { isFinding } from "#core/config/mod.ts";
-import type { TraceStep } from "#core/service/mod.ts";
+import type { TraceStep } from "#core/ipam/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { poolPath } from "./paths.ts";

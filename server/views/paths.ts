@@ -1,5 +1,7 @@
 /** All paths of the console, with names escaped for the URL. */
-import type { ObjectName, ServiceQuery } from "../ports.ts";
+
+import type { ServiceQuery } from "#core/report/mod.ts";
+import type { ObjectName } from "../ports.ts";
 
 export function servicePath(namespace: string, name: string): string {
   return `/services/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}`;

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { PeerRoute } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, PeerRoute } from "../ports.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
 import { Bfd } from "./bfd.tsx";
 import { SessionStrip } from "./chart/session_strip.tsx";

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { AddressHolder, Instant, MapCell, PoolDetail } from "../ports.ts";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { AddressMap, MapLegend } from "./chart/address_map.tsx";
 import { FreeAddresses } from "./free_addresses.tsx";

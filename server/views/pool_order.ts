@@ -1,4 +1,4 @@
-import type { PoolCounts, PoolSummary } from "../ports.ts";
+import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
 import { byName } from "./parts/order.ts";
 import type { PoolQuery } from "./paths.ts";
 

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { PoolPolicies } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, PoolPolicies } from "../ports.ts";
 import { ServiceLink } from "./parts/service_link.tsx";
 
 /** List entries beyond this number are only counted. */

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, PoolAllocation, PoolSummary } from "../ports.ts";
 import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";

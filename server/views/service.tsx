@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "../explanation.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { HistoryRow, Instant, ServiceDetail } from "../ports.ts";
 import { serviceMark } from "../service_state.ts";
 import { ServiceActions } from "./actions/service_actions.tsx";
 import { region } from "./hx.ts";

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
-import type { Instant, ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "../ports.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { region, regionLink } from "./hx.ts";
 import { Heading } from "./layout.tsx";

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { BgpMessageCounts, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { BgpMessageCounts, BgpSessionRow, Instant } from "../ports.ts";
 import { Quoted } from "./parts/quoted.tsx";
 import { Clock } from "./parts/time.tsx";
 

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { describe, expect, test } from "bun:test";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { words as wordsOf } from "../i18n/mod.ts";
-import type { BgpSessionRow } from "../ports.ts";
 import { SessionDetails } from "./session_details.tsx";
 import { SessionTable } from "./sessions.tsx";
 

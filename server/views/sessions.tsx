@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { BgpSessionRow, Instant } from "../ports.ts";
 import { Bfd } from "./bfd.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";

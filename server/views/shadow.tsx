@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "../ports.ts";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { HistoryRow, Instant, SpeakerDetail } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";

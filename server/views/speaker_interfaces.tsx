@@ -1,7 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
+import type { SpeakerInterface } from "#core/cluster/mod.ts";
+import type { SpeakerDetail } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/en.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
-import type { SpeakerDetail, SpeakerInterface } from "../ports.ts";
 import { Mark } from "./parts/mark.tsx";
 import { Table } from "./parts/table.tsx";
 

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant, SpeakerMember } from "#core/cluster/mod.ts";
+import type { SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, SpeakerDetail, SpeakerMember } from "../ports.ts";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Table } from "./parts/table.tsx";

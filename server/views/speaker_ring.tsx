@@ -1,12 +1,13 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant, RingSummary } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, RingState } from "../ports.ts";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Age } from "./parts/time.tsx";
 
 interface RingProps {
-  ring: RingState | undefined;
+  ring: RingSummary | undefined;
   now: Instant;
   words: Words;
 }
@@ -77,7 +78,7 @@ function Nodes({ names, words }: { names: readonly string[]; words: Words }) {
   );
 }
 
-function Verdicts({ ring, now, words }: { ring: RingState; now: Instant; words: Words }) {
+function Verdicts({ ring, now, words }: { ring: RingSummary; now: Instant; words: Words }) {
   const { t } = words;
   if (ring.verdicts.length === 0) return <p class="muted">{t("speaker.verdictsNone")}</p>;
   return (

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import type { Instant, MembershipSummary, Page, SpeakerRow } from "../ports.ts";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { Membership } from "./membership.tsx";

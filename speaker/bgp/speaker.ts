@@ -1,8 +1,8 @@
 import { systemClock, type TimeSource } from "#clock/mod.ts";
 import type { JournalEntry, Route } from "#core/bgp/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#io/mod.ts";
-import type { BgpSessionRow } from "#server/ports.ts";
 import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
 import { type InterfaceAddress, interfaceAddresses } from "./next_hops.ts";

@@ -10,9 +10,9 @@ import {
   type Obstacle,
   type SendState,
 } from "#core/bgp/mod.ts";
+import type { BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { type Family, formatAddress, formatPrefix, type IpAddress, type Prefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { BgpRouteGroup, BgpSessionRow, Instant } from "#server/ports.ts";
 import { isLinkLocal } from "./next_hops.ts";
 import type { PeerSession } from "./peer_session.ts";
 import type { MessageCounters, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";

@@ -1,3 +1,4 @@
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import {
   type Clock,
   type KubeClient,
@@ -8,7 +9,6 @@ import {
   systemClock,
   type WantedObject,
 } from "#k8s/mod.ts";
-import type { BgpSessionRow } from "#server/ports.ts";
 import type { SpeakerOptions } from "../options.ts";
 
 /** MetalLB's fields. */

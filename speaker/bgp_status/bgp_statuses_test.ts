@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "bun:test";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
-import type { BgpSessionRow } from "#server/ports.ts";
 import { BgpStatuses, openBgpStatuses } from "./mod.ts";
 
 const namespace = "metallb-system";

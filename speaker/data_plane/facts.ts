@@ -1,4 +1,4 @@
-import { encodeSpeakerFacts, type SpeakerFacts } from "#core/election/mod.ts";
+import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import { isLinkLocalPrefix } from "#core/l2/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { decodeSpeakerFacts } from "#core/election/mod.ts";
+import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { type Prefix, parsePrefix } from "#core/net/mod.ts";
 import { Facts } from "./facts.ts";
 

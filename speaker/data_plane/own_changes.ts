@@ -1,4 +1,4 @@
-import { withoutCommonEnds } from "#core/announcement/mod.ts";
+import { withoutCommonEnds } from "#core/speaker/mod.ts";
 import type { OwnedAddress, WireCommand } from "./protocol.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */

@@ -1,9 +1,9 @@
 import type { Clock } from "#clock/mod.ts";
 import type { DhcpLease, DhcpRecord, DhcpRecords } from "#core/config/mod.ts";
 import { DhcpClient, type DhcpRequest } from "#core/dhcp/mod.ts";
+import { type DhcpReport, hostNameOf } from "#core/ipam/mod.ts";
 import { type Mac, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { type DhcpReport, hostNameOf } from "#core/service/mod.ts";
 import { type Logger, SystemError } from "#io/mod.ts";
 import { type DhcpInterface, DhcpLink } from "./link.ts";
 

@@ -1,6 +1,7 @@
+import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { electDhcpNode, type NodeFacts } from "#core/election/mod.ts";
-import type { DhcpReport } from "#core/service/mod.ts";
+import type { DhcpReport } from "#core/ipam/mod.ts";
+import { electDhcpNode } from "#core/l2/election/mod.ts";
 import { type DhcpParts, PoolClients } from "./pool_clients.ts";
 
 /** Starts and ends the clients of each pool, as pools and nodes come and go. */

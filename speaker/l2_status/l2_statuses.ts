@@ -1,4 +1,4 @@
-import type { Layer2Address } from "#core/announcement/mod.ts";
+import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import {
   announcedAddresses,
   announcedAddressesAnnotation,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { type Layer2Address, type Layer2Event, Layer2Records } from "#core/announcement/mod.ts";
+import { type Layer2Address, type Layer2Event, Layer2Records } from "#core/l2/announcement/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { createInformer, resources, serviceL2StatusView } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";

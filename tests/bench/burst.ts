@@ -2,7 +2,7 @@
  * 10,000 Services wait; then a pool is applied. For comparison, a bare client writes the same statuses, as
  * many at a time as the controller does.
  */
-import { poolAnnotation } from "#core/service/mod.ts";
+import { poolAnnotation } from "#core/ipam/mod.ts";
 import { type KubeClient, resources } from "#k8s/mod.ts";
 import { BenchCluster, inParallel } from "./cluster.ts";
 import { readOptions } from "./cost/options.ts";

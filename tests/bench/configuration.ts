@@ -2,7 +2,7 @@
  * Cost of checking the configuration as it grows: the controller and each speaker do it after each change.
  */
 import { type Config, type ConfigResources, parseConfig, type Resource } from "#core/config/mod.ts";
-import { ServiceBook } from "#core/service/mod.ts";
+import { ServiceBook } from "#core/ipam/mod.ts";
 import { view } from "./examples.ts";
 import { costOf, median, table } from "./measure.ts";
 

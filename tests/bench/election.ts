@@ -3,8 +3,10 @@
  * returns.
  */
 
+import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { Announcements, type NodeFacts, spreadOf } from "#core/election/mod.ts";
+import { spreadOf } from "#core/l2/election/mod.ts";
+import { Announcements } from "#core/speaker/mod.ts";
 import { nthAddress, pool, view } from "./examples.ts";
 import { costOf, heapBytes, table } from "./measure.ts";
 

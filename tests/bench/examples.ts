@@ -1,7 +1,6 @@
 import type { Pool } from "#core/config/mod.ts";
-import type { Claimant } from "#core/ipam/mod.ts";
+import type { Claimant, ServiceView } from "#core/ipam/mod.ts";
 import { parseAddress, parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import type { ServiceView } from "#core/service/mod.ts";
 
 /** A pool of CIDRs without special settings. */
 export function pool(name: string, ...cidrs: string[]): Pool {

@@ -2,8 +2,13 @@
  * Cost of one allocation as pools fill: by the Allocator alone, and through the ServiceBook with its
  * explanation.
  */
-import { Allocator, type Claimant, type FamilyDemand } from "#core/ipam/mod.ts";
-import { ServiceBook, type ServiceView } from "#core/service/mod.ts";
+import {
+  Allocator,
+  type Claimant,
+  type FamilyDemand,
+  ServiceBook,
+  type ServiceView,
+} from "#core/ipam/mod.ts";
 import { claimant, pool, view } from "./examples.ts";
 import { costOf, heapBytes, median, table } from "./measure.ts";
 

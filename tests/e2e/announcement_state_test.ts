@@ -1,7 +1,7 @@
 /** `metallb status`, `explain` and the console show the same state of Services as the network. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
-import type { HistoryPage, Overview, ServiceRow } from "#server/ports.ts";
+import type { HistoryPage, Overview, ServiceRow } from "#core/report/mod.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";

@@ -1,7 +1,7 @@
 /** What a controller and a speaker ask of the API server, counted on virtual time. `bun run bench rest scale` has the times. */
 import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
+import type { ServiceDetail } from "#core/report/mod.ts";
 import { defaultLeaseMs, resources } from "#k8s/mod.ts";
-import type { ServiceDetail } from "#server/ports.ts";
 import { Accounts } from "../simulation/virtual/accounts.ts";
 import { ownNamespace, VirtualCluster } from "../simulation/virtual/mod.ts";
 

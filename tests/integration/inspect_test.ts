@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import type { AttentionItem } from "#core/report/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
-import type { AttentionItem } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
 
 const main = join(import.meta.dir, "..", "..", "main.ts");

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeSpeakerFacts } from "#core/election/mod.ts";
+import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { run } from "#sandbox/lab/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { L2Capture } from "./harness/l2_capture.ts";

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { decodeSpeakerFacts } from "#core/election/mod.ts";
+import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";

@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { checkUpgrade } from "#cli/check/upgrade/check_upgrade.ts";
 import { type Finding, verdictOf } from "#cli/check/upgrade/finding.ts";
+import type { ShadowReport } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import type { ShadowReport } from "#server/ports.ts";
 import { eventually } from "./controller_support.ts";
 import { MetallbCluster, namespace, nodes } from "./migration_support.ts";
 

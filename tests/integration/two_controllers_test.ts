@@ -4,8 +4,8 @@
  */
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { type RunningController, runController } from "#controller/mod.ts";
+import type { LeadershipView, Overview, ServiceDetail } from "#core/report/mod.ts";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
-import type { LeadershipView, Overview, ServiceDetail } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
 
 const leaseMs = 3_000;

@@ -19,8 +19,8 @@ interface Options {
 const root = join(import.meta.dir, "../..");
 const defaultFolders = [
   "core/ipam",
-  "core/election",
-  "core/announcement",
+  "core/l2/election",
+  "core/l2/announcement",
   "core/bgp/fsm",
   "core/membership/ring",
   "core/membership/memberlist",

@@ -1,4 +1,4 @@
-/** Why a Service gets an address or not (core/service, core/ipam). */
+/** Why a Service gets an address or not (core/ipam/service, core/ipam). */
 export const addressesTexts = {
   "service.not-load-balancer": 'spec.type is "{type}", not LoadBalancer',
   "service.other-class": 'spec.loadBalancerClass is "{class}"; this controller serves "{served}"',

@@ -1,4 +1,4 @@
-/** Elections, moves and conflicts of addresses (core/election, core/announcement, the speaker). */
+/** Elections, moves and conflicts of addresses (core/l2/election, core/l2/announcement, the speaker). */
 export const announcementsTexts = {
   "announce.no-advertisement": 'no {protocol} advertisement selects pool "{pool}"',
   "announce.selected": 'this {protocol} advertisement selects pool "{pool}" and the Service',

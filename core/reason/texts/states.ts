@@ -1,4 +1,4 @@
-/** States of an address on a node, and their changes (core/announcement). */
+/** States of an address on a node, and their changes (core/l2/announcement). */
 export const statesTexts = {
   "state.starting": "node {node} should announce it, but has not sent the first gratuitous frame yet",
   "state.probing": "node {node} asks the network whether another host uses the address",

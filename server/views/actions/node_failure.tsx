@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { AddressMove, NodeFailure } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { AddressMove, NodeFailure } from "../../ports.ts";
 import { Heading } from "../layout.tsx";
 import { LeaderBars } from "../parts/leader_bars.tsx";
 import { Mark } from "../parts/mark.tsx";

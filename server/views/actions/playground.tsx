@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { ServiceTrial, TrialRoute } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { ObjectName, ServiceTrial, TrialRoute } from "../../ports.ts";
+import type { ObjectName } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";

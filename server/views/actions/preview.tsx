@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import type { Effect, Effects } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Change, Effect, Effects, Preview } from "../../ports.ts";
+import type { Change, Preview } from "../../ports.ts";
 import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { Mark } from "../parts/mark.tsx";

@@ -1,7 +1,10 @@
 /** @jsxImportSource hono/jsx */
-import { announcedAgainAnnotation } from "#core/election/mod.ts";
+
+import type { Instant } from "#core/cluster/mod.ts";
+import { announcedAgainAnnotation } from "#core/cluster/mod.ts";
+import type { ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Change, Instant, ServiceDetail } from "../../ports.ts";
+import type { Change } from "../../ports.ts";
 import { ChangeButton } from "./change_button.tsx";
 
 interface ServiceActionsProps {

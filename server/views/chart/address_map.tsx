@@ -5,8 +5,9 @@
  * thousands of elements would be slow. States differ in shape, not only in colour. The list of holders below the map
  * has the same data as text, for keyboards and screen readers.
  */
+
+import type { MapCell } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { MapCell } from "../../ports.ts";
 import { servicePath } from "../paths.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
 import { CellGlyph, CellShape } from "./cell_shape.tsx";

@@ -1,5 +1,5 @@
 import { parseAddress } from "#core/net/mod.ts";
-import type { MapCell } from "../../ports.ts";
+import type { MapCell } from "#core/report/mod.ts";
 
 /** One line of the map: consecutive cells, the first of them `indent` columns from the left. */
 export interface CellRow {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
-import type { MapCell } from "../../ports.ts";
+import type { MapCell } from "#core/report/mod.ts";
 import { cellGrid, shortLabel } from "./cell_rows.ts";
 
 function cellsFrom(first: bigint, count: number, size = 1n, family: "ipv4" | "ipv6" = "ipv4"): MapCell[] {

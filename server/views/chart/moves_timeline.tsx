@@ -4,9 +4,11 @@
  * the old announcer failed, a dot that the move was planned. Positions are per cent of the width, so that the drawing
  * fits any screen without scaling its strokes. The table below it has the same data as text.
  */
+
+import type { Instant } from "#core/cluster/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { HistoryRow } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { HistoryRow, Instant } from "../../ports.ts";
 import { byName } from "../parts/order.ts";
 
 const laneHeight = 22;

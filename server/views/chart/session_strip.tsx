@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { SessionPast, SessionPeriod } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { SessionPast, SessionPeriod } from "../../ports.ts";
 
 const height = 14;
 /** Makes a short outage visible in a long period. */

@@ -1,5 +1,5 @@
 /** @jsxImportSource hono/jsx */
-import type { PoolCounts } from "../../ports.ts";
+import type { PoolCounts } from "#core/report/mod.ts";
 
 interface UseBarProps {
   counts: PoolCounts;

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { ServiceRow } from "../../ports.ts";
 
 type Announcers = ServiceRow["announcers"];
 

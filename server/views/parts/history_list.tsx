@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { HistoryRow, HistorySubject, Instant } from "../../ports.ts";
 import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
 import { Mark, type Tone } from "./mark.tsx";
 import { Quoted } from "./quoted.tsx";

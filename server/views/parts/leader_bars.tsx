@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Overview } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Overview } from "../../ports.ts";
 import { byName } from "./order.ts";
 
 const shownMax = 12;

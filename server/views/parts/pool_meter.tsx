@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Instant, PoolCounts, PoolSummary } from "../../ports.ts";
 import { CellGlyph } from "../chart/cell_shape.tsx";
 import { UseBar } from "../chart/use_bar.tsx";
 import { Mark } from "./mark.tsx";

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Reason } from "#core/reason/mod.ts";
+import type { PoolRefusal } from "#core/report/mod.ts";
 import { partsOf } from "../../explanation.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { PoolRefusal } from "../../ports.ts";
 import { poolPath } from "../paths.ts";
 
 interface ReasonListProps {

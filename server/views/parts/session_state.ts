@@ -1,4 +1,4 @@
-import type { BgpSessionRow, Instant } from "../../ports.ts";
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Tone } from "./mark.tsx";
 
 /** The state names of RFC 4271 are the same in both languages; the shape distinguishes up, connecting and down. */

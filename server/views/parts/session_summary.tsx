@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { BgpSessionRow, Instant } from "../../ports.ts";
 import { Mark } from "./mark.tsx";
 import { Quoted } from "./quoted.tsx";
 import { sessionTone, stateSince } from "./session_state.ts";

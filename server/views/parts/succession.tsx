@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Layer2Row } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Layer2Row } from "../../ports.ts";
 
 /** More are on the Service's page. */
 const shownMax = 4;

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Instant } from "../../ports.ts";
 
 interface TimeProps {
   at: Instant;

@@ -9,7 +9,7 @@ const stories: Readonly<Record<string, StoryTests>> = {
   "4: partition, both sides answer": [own("partition", "story 4: after a partition one node answers")],
   "5: shared address announced by two nodes": [
     own("partition", "story 5: an address that two Services share"),
-    ["core/election/announce_test.ts", "Services that share an address have one winner"],
+    ["core/speaker/announce_test.ts", "Services that share an address have one winner"],
   ],
   "6: no node announces after an endpoint change": [
     own("return", "story 6: a rolling update from node to node"),
@@ -82,7 +82,7 @@ const stories: Readonly<Record<string, StoryTests>> = {
   ],
   "18: announced before kube-proxy is ready": [
     own("return", "story 18: a node with its first local endpoint takes the address only after the delay"),
-    ["core/election/announcements_test.ts", "a node that just got its first local endpoint"],
+    ["core/speaker/announcements_test.ts", "a node that just got its first local endpoint"],
   ],
   "21: an event storm": [
     ["tests/simulation/quiet_hour_test.ts", "story 21: an hour of endpoint churn"],

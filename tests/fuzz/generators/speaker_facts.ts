@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { SpeakerFacts } from "#core/election/mod.ts";
+import type { SpeakerFacts } from "#core/cluster/mod.ts";
 import { macFromBytes, type Prefix, parsePrefix } from "#core/net/mod.ts";
 
 const prefix = (text: string): Prefix => parsePrefix(text) as Prefix;

@@ -1,5 +1,5 @@
+import type { BfdSessionRow, BgpSessionRow } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
-import type { BfdSessionRow, BgpSessionRow } from "#server/ports.ts";
 import { eventually } from "./eventually.ts";
 import { LineProcess } from "./line_process.ts";
 

@@ -1,4 +1,4 @@
-import type { BgpSessionRow } from "#server/ports.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { PeerMetrics, PeerSettings } from "#speaker/bgp/mod.ts";
 import { LineProcess } from "./line_process.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import type { Resource } from "#core/config/mod.ts";
-import type { ServiceView } from "#core/service/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 
 /** `team/…` is the other namespace. The number is the creation time, if that does not matter. */
 export const names = ["s1", "s2", "s3", "s4", "s5", "team/t1", "team/t2", "team/t3"];

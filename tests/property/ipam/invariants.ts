@@ -1,7 +1,7 @@
 import { expect } from "bun:test";
 import type { Pool } from "#core/config/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import type { ServiceView } from "#core/service/mod.ts";
 import type { World } from "./world.ts";
 
 /** State that is compared from one step to the next. */

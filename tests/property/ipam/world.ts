@@ -7,7 +7,7 @@ import {
   ServiceBook,
   type ServiceView,
   serviceKey,
-} from "#core/service/mod.ts";
+} from "#core/ipam/mod.ts";
 import type { PoolObjects, Spec } from "./generators.ts";
 
 const kinds = { l2Advertisements: [], bgpAdvertisements: [], peers: [], bfdProfiles: [], communities: [] };

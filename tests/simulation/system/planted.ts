@@ -53,7 +53,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "trusted-status": {
     breaks: "only-allocated",
     seed: 4,
-    file: "core/election/allocated_addresses.ts",
+    file: "core/cluster/allocated_addresses.ts",
     find: "const address = parseAddress(text);",
     replace: "if (name !== undefined) return true; $&",
   },
@@ -61,7 +61,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unprobed-move": {
     breaks: "stranger-first",
     seed: 16,
-    file: "core/election/layer2_places.ts",
+    file: "core/l2/election/places.ts",
     find: "return this.#announced.has(address) ?",
     replace: `return this.#announced.has(address) || (place.is === "first" && this.#entries.get(address)?.place === "second") ?`,
   },

@@ -1,4 +1,4 @@
-import type { SpeakerState } from "#server/ports.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { Fail } from "../os/scheduler.ts";
 import { adminToken } from "../world/api.ts";
 import type { World } from "../world/world.ts";

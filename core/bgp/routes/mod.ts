@@ -1,0 +1,6 @@
+/** The routes that a node announces for Services, and which peers were sent them. */
+
+export { BgpRecords } from "./route_records.ts";
+export { type MergedRoute, RouteTable } from "./route_table.ts";
+export { announceBgp, NodeRoutes } from "./service_routes.ts";
+export type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";

@@ -1,0 +1,97 @@
+import { type AddressChange, type AddressRecord, withdrawnMs } from "#core/cluster/mod.ts";
+import {
+  type BgpRouteEvent,
+  type BgpRouteRecord,
+  type PeerDelivery,
+  routeTransition,
+} from "./route_record.ts";
+
+/** The state of each prefix that this node announces over BGP. */
+export class BgpRecords {
+  readonly #node: string;
+  readonly #isRecordOnly: boolean;
+  readonly #records = new Map<string, BgpRouteRecord>();
+  /** Prefixes by Service. */
+  readonly #prefixes = new Map<string, readonly string[]>();
+  /** Services by prefix. Thousands may share an aggregate. */
+  readonly #services = new Map<string, Set<string>>();
+  readonly #withdrawnAt = new Map<string, number>();
+
+  constructor(node: string, { isRecordOnly = false }: { isRecordOnly?: boolean } = {}) {
+    this.#node = node;
+    this.#isRecordOnly = isRecordOnly;
+  }
+
+  /** Sets all current routes of one Service. Returns changes for the history. */
+  setService(
+    service: string,
+    routes: readonly { readonly prefix: string; readonly peers: readonly PeerDelivery[] }[],
+    { now, isStarting = false }: { now: number; isStarting?: boolean },
+  ): AddressChange[] {
+    const changes: AddressChange[] = [];
+    const before = this.#prefixes.get(service) ?? [];
+    const after = routes.map(({ prefix }) => prefix);
+    if (after.length > 0) this.#prefixes.set(service, after);
+    else this.#prefixes.delete(service);
+    for (const { prefix, peers } of routes) {
+      const isNew = this.#records.get(prefix)?.state === "withdrawn";
+      const services = isNew ? undefined : this.#services.get(prefix);
+      this.#services.set(prefix, (services ?? new Set()).add(service));
+      changes.push(...this.#apply(prefix, { type: "delivered", peers, isStarting }, now));
+    }
+    for (const prefix of before) {
+      const services = this.#services.get(prefix);
+      if (after.includes(prefix) || !services) continue;
+      // The last Service stays with the withdrawn route.
+      if (services.size > 1) services.delete(service);
+      else changes.push(...this.#apply(prefix, { type: "withdrawn" }, now));
+    }
+    return changes;
+  }
+
+  /** Call it at {@link nextDeadline}. */
+  advance(now: number): void {
+    for (const [prefix, at] of this.#withdrawnAt)
+      if (at + withdrawnMs <= now) this.#apply(prefix, { type: "look" }, now);
+  }
+
+  /** Epoch ms; Infinity if no change depends on time alone. */
+  nextDeadline(): number {
+    // The entries are in order of time.
+    for (const at of this.#withdrawnAt.values()) return at + withdrawnMs;
+    return Infinity;
+  }
+
+  /** Whether any route of the Service was sent to a router. */
+  isAnnounced(service: string): boolean {
+    const prefixes = this.#prefixes.get(service) ?? [];
+    return prefixes.some((prefix) => this.#records.get(prefix)?.state === "announced");
+  }
+
+  list(): AddressRecord[] {
+    return [...this.#records.values()].map(({ prefix, state, why, since, peers }) => {
+      const services = [...(this.#services.get(prefix) ?? [])].sort();
+      const missing = peers.filter((each) => each.state !== "sent");
+      return {
+        ...{ address: prefix, protocol: "bgp", services, state, why, since },
+        peers: peers.flatMap((each) => (each.state === "sent" ? each.peer : [])),
+        ...(missing.length > 0 && {
+          missingPeers: missing.map(({ peer, why: cause = why }) => ({ peer, why: cause })),
+        }),
+      };
+    });
+  }
+
+  #apply(prefix: string, event: BgpRouteEvent, now: number): readonly AddressChange[] {
+    const situation = { node: this.#node, now, isRecordOnly: this.#isRecordOnly };
+    const [after, changes] = routeTransition(prefix, this.#records.get(prefix), event, situation);
+    if (after) this.#records.set(prefix, after);
+    else {
+      this.#records.delete(prefix);
+      this.#services.delete(prefix);
+    }
+    if (after?.state !== "withdrawn") this.#withdrawnAt.delete(prefix);
+    else if (!this.#withdrawnAt.has(prefix)) this.#withdrawnAt.set(prefix, now);
+    return changes;
+  }
+}

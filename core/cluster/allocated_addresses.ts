@@ -1,0 +1,92 @@
+import { isUnresolved, type Pool, prefixOf } from "#core/config/mod.ts";
+import { onRemovalAnnotation, poolAnnotation, type ServiceView } from "#core/ipam/mod.ts";
+import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+
+/** What is known of the earlier addresses of a Service. */
+interface Past {
+  /** Those that were the controller's, the newest first; undefined if another program wrote the first status seen. */
+  readonly allocated: readonly string[] | undefined;
+  /** Those of that first status. */
+  readonly foreign: readonly string[];
+}
+
+/** Twice the addresses that a Service can have. */
+const rememberedMax = 64;
+const none: readonly string[] = [];
+
+/**
+ * Tells the controller's addresses in the status of a Service from those of other programs, such as the load balancer
+ * of K3s. The controller allocates only from pools, and adopts an address of a pool that it finds in a status. So an
+ * address outside the pools is its own only if the Service had it before it left its pool.
+ *
+ * A speaker that starts has not seen that past. It relies on the status's field manager, which only a list delivers.
+ */
+export class AllocatedAddresses {
+  /** Only of Services whose present addresses do not tell it. */
+  readonly #pasts = new Map<string, Past>();
+  #pools: readonly Pool[] = [];
+
+  setPools(pools: readonly Pool[]): void {
+    this.#pools = pools;
+  }
+
+  /** The Service with only the controller's addresses. `previous` is the last result. */
+  filter(
+    key: string,
+    view: ServiceView | undefined,
+    previous: ServiceView | undefined,
+  ): ServiceView | undefined {
+    const known = view?.uid === previous?.uid ? (this.#pasts.get(key) ?? seen(previous)) : undefined;
+    this.#pasts.delete(key);
+    if (view?.type !== "LoadBalancer") return view;
+    const past = known ?? firstSight(view);
+    const ingress = view.ingress.filter((address) => this.#isAllocated(address, view, past));
+    // The controller removes its annotation with the last address; another program that empties the status does not.
+    if (view.annotations[poolAnnotation] !== undefined) this.#remember(key, past, ingress);
+    return ingress.length === view.ingress.length ? view : { ...view, ingress };
+  }
+
+  /** The pool that has all of the Service's addresses, or else the one that they came from. */
+  poolOf({ ingress, annotations }: ServiceView): string | undefined {
+    const addresses = ingress.map(parseAddress);
+    const holding = this.#pools.find((pool) => addresses.every((each) => each && isInPool(pool, each)));
+    return holding?.name ?? annotations[poolAnnotation];
+  }
+
+  /** Keeps addresses that are missing from the status, because the controller may write them back. */
+  #remember(key: string, past: Past, ingress: readonly string[]): void {
+    const missing = past.allocated?.filter((address) => !ingress.includes(address));
+    if (!missing && ingress.length === 0) this.#pasts.set(key, past);
+    else if (missing?.length)
+      this.#pasts.set(key, { allocated: [...ingress, ...missing].slice(0, rememberedMax), foreign: none });
+  }
+
+  #isAllocated(text: string, { annotations, statusWriter }: ServiceView, past: Past): boolean {
+    const name = annotations[poolAnnotation];
+    if (name !== undefined && (statusWriter === "controller" || past.allocated?.includes(text))) return true;
+    const address = parseAddress(text);
+    if (!address) return false;
+    if (this.#pools.some((pool) => isInPool(pool, address))) return true;
+    if (name === undefined) return false;
+    const pool = this.#pools.find((each) => each.name === name);
+    if (address.family === "ipv6" && pool?.prefix?.state?.former[prefixOf(address)] !== undefined)
+      return true;
+    // The controller may be writing back an address that it keeps, and that this speaker has never seen.
+    const mayBeKept = !pool || isUnresolved(pool) || annotations[onRemovalAnnotation] === "keep";
+    return mayBeKept && past.allocated === undefined && !past.foreign.includes(text);
+  }
+}
+
+function seen(previous: ServiceView | undefined): Past | undefined {
+  return previous && { allocated: previous.ingress, foreign: none };
+}
+
+function firstSight({ ingress, statusWriter }: ServiceView): Past {
+  return statusWriter === "other"
+    ? { allocated: undefined, foreign: ingress }
+    : { allocated: ingress, foreign: none };
+}
+
+function isInPool({ ranges }: Pool, address: IpAddress): boolean {
+  return ranges.some((range) => rangeContains(range, address));
+}

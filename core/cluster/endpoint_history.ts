@@ -1,0 +1,139 @@
+import type { EndpointView } from "#core/ipam/mod.ts";
+import { servingNodes } from "./services.ts";
+
+interface Arrival {
+  readonly service: string;
+  readonly node: string;
+  /** NaN until the next decision. */
+  sinceMs: number;
+  /** The Service's next arrival, on another node. */
+  next: Arrival | undefined;
+}
+
+/** The longest `metallb.io/endpoint-delay`; beyond it the age makes no difference. */
+const rememberedMs = 60_000;
+/** More arrivals than this are worth a wake-up to forget them; fewer go with the next decision. */
+const lingeringMax = 256;
+const noNodes: ReadonlySet<string> = new Set();
+
+/**
+ * Since when each node has had an endpoint of a Service without a gap, as seen by this speaker, because EndpointSlices
+ * have no times. Endpoints that existed when the speaker started count as old, so that a restart moves no address.
+ */
+export class EndpointHistory {
+  /** By Service: a chain with one for each node. */
+  readonly #since = new Map<string, Arrival>();
+  /** Seen since the last decision; the next one sets the time. */
+  #unstamped: Arrival[] = [];
+  /** Oldest first. */
+  #arrivals: Arrival[] = [];
+  #delays: readonly number[] = [];
+  #nowMs = Number.NEGATIVE_INFINITY;
+
+  /** `nodesOf` picks the nodes whose endpoints count. */
+  constructor(
+    private readonly nodesOf: (endpoints: readonly EndpointView[]) => ReadonlySet<string> = servingNodes,
+  ) {}
+
+  /** The values of `metallb.io/endpoint-delay`, ms. */
+  setDelays(delays: Iterable<number>): void {
+    this.#delays = [...new Set(delays)].filter((ms) => ms > 0);
+  }
+
+  changed(service: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
+    const had = before.length === 0 ? noNodes : this.nodesOf(before);
+    const has = this.nodesOf(after);
+    for (const node of has)
+      if (!had.has(node)) this.#unstamped.push({ service, node, sinceMs: Number.NaN, next: undefined });
+    for (const node of had) if (!has.has(node)) this.#forget(service, node);
+  }
+
+  /** By node, epoch ms; without old endpoints. */
+  of(service: string): ReadonlyMap<string, number> | undefined {
+    const since = new Map<string, number>();
+    for (let each = this.#since.get(service); each; each = each.next) since.set(each.node, each.sinceMs);
+    return since.size > 0 ? since : undefined;
+  }
+
+  /**
+   * Advances to `nowMs`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
+   * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
+   */
+  advance(nowMs: number, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
+    const due = new Set<string>();
+    const isFirst = this.#nowMs === Number.NEGATIVE_INFINITY;
+    if (nowMs < this.#nowMs) {
+      // The clock was set back, so the ages are wrong.
+      for (const service of this.#since.keys()) due.add(service);
+      this.#since.clear();
+      this.#arrivals = [];
+    }
+    // A delay orders the election, so all speakers must know the same ages after a change of the policy.
+    for (const arrival of isFirst ? [] : this.#unstamped)
+      if (this.#delays.length > 0 || mayBeLocal(arrival.service)) this.#remember(arrival, nowMs);
+    this.#unstamped = [];
+    for (const delay of this.#delays) {
+      const to = this.#after(nowMs - delay);
+      for (let at = this.#after(this.#nowMs - delay); at < to; at++) {
+        const arrival = this.#arrivals[at];
+        if (arrival) due.add(arrival.service);
+      }
+    }
+    for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs))) this.#unlink(old);
+    this.#nowMs = nowMs;
+    return due;
+  }
+
+  /** When the next endpoint passes a delay, or many have become old, epoch ms. */
+  get next(): number | undefined {
+    const moments = this.#delays.flatMap((delay) => {
+      const next = this.#arrivals[this.#after(this.#nowMs - delay)];
+      return next ? [next.sinceMs + delay] : [];
+    });
+    const last = this.#arrivals.at(-1);
+    if (last && this.#arrivals.length > lingeringMax) moments.push(last.sinceMs + rememberedMs);
+    return moments.length > 0 ? Math.min(...moments) : undefined;
+  }
+
+  #remember(arrival: Arrival, sinceMs: number): void {
+    const { service, node } = arrival;
+    this.#unlink(this.#find(service, node));
+    arrival.sinceMs = sinceMs;
+    arrival.next = this.#since.get(service);
+    this.#since.set(service, arrival);
+    this.#arrivals.push(arrival);
+  }
+
+  #forget(service: string, node: string): void {
+    this.#unstamped = this.#unstamped.filter((each) => each.service !== service || each.node !== node);
+    this.#unlink(this.#find(service, node));
+  }
+
+  #find(service: string, node: string): Arrival | undefined {
+    let each = this.#since.get(service);
+    while (each && each.node !== node) each = each.next;
+    return each;
+  }
+
+  /** It may have left its chain already. */
+  #unlink(arrival: Arrival | undefined): void {
+    if (!arrival) return;
+    const { service, next } = arrival;
+    let each = this.#since.get(service);
+    if (each === arrival && next) this.#since.set(service, next);
+    else if (each === arrival) this.#since.delete(service);
+    while (each && each.next !== arrival) each = each.next;
+    if (each) each.next = next;
+  }
+
+  /** Index of the first arrival after the moment. */
+  #after(moment: number): number {
+    let [low, high] = [0, this.#arrivals.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#arrivals[middle]?.sinceMs ?? 0) > moment) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+}

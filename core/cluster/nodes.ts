@@ -1,0 +1,195 @@
+import { type BgpPeer, matchesAnySelector, overridePeers, parseFlag } from "#core/config/mod.ts";
+import type { NodeView } from "#core/ipam/mod.ts";
+import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import type { AddressOwner, NodeFacts, SpeakerFacts } from "./types.ts";
+
+const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
+
+/** What elections and routes know about a node: its object, and what is known of its speaker. */
+export function nodeFacts(node: NodeView, speaker: Pick<NodeFacts, "hasSpeaker" | "facts">): NodeFacts {
+  const { name, labels, networkUnavailable, internalIPs: addresses } = node;
+  return { name, labels, networkUnavailable, addresses, isDraining: isDraining(node), ...speaker };
+}
+
+/** The BGPPeers that select the node, with the values of the node's annotations. */
+export function peersOf(
+  node: Pick<NodeView, "name" | "labels" | "annotations">,
+  peers: readonly BgpPeer[],
+): BgpPeer[] {
+  return overridePeers(peers, node).peers.filter((peer) =>
+    matchesAnySelector(peer.nodeSelectors, node.labels),
+  );
+}
+
+export function isDraining({ annotations = {} }: Pick<NodeView, "annotations">): boolean {
+  const drain = parseDrain(annotations);
+  return "isDraining" in drain && drain.isDraining;
+}
+
+/** Why the node may not announce anything, whatever the Service and the protocol; undefined if it may. */
+export function nodeBarrier(node: NodeFacts, ignoreExcludeLabel: boolean): Reason | undefined {
+  if (node.networkUnavailable) return reason("announce.node-network-unavailable", { node: node.name });
+  if (!ignoreExcludeLabel && excludeLabel in node.labels)
+    return reason("announce.node-excluded", { node: node.name });
+  return undefined;
+}
+
+/** The nodes' own addresses, which a pool may contain. */
+export class NodeAddresses {
+  readonly #owners = new Map<string, AddressOwner>();
+
+  constructor(nodes: readonly NodeFacts[]) {
+    for (const { name, addresses = [] } of nodes)
+      for (const address of addresses)
+        this.#owners.set(address, {
+          address,
+          nodes: [...(this.#owners.get(address)?.nodes ?? []), name].sort(),
+        });
+  }
+
+  /** Undefined if none of them is a node's. */
+  ownersOf(addresses: readonly string[]): AddressOwner[] | undefined {
+    if (!addresses.some((address) => this.#owners.has(address))) return undefined;
+    return addresses.flatMap((address) => this.#owners.get(address) ?? []);
+  }
+}
+
+/** Why the node must not announce: it would draw the traffic of another node. */
+export function ownerBarrier(owners: readonly AddressOwner[] | undefined, node: string): Reason | undefined {
+  const other = owners?.find(({ nodes }) => !nodes.includes(node));
+  return (
+    other && reason("announce.address-of-node", { address: other.address, owner: other.nodes.join(", ") })
+  );
+}
+
+/** Annotation of a Node whose addresses other nodes should announce, as long as there are others that can. */
+export const drainAnnotation = "metallb.io/drain";
+
+/** Whether the Node should be drained; a message if the annotation's value is not allowed, which drains nothing. */
+export function parseDrain(
+  annotations: Readonly<Record<string, string>>,
+): { readonly isDraining: boolean } | { readonly wrong: string } {
+  const text = annotations[drainAnnotation];
+  if (text === undefined) return { isDraining: false };
+  const isDraining = parseFlag(text, true);
+  if (isDraining !== undefined) return { isDraining };
+  const wrong = `${drainAnnotation} is ${JSON.stringify(text.slice(0, 80))}; write "true" to drain the node, or remove the annotation`;
+  return { wrong };
+}
+
+/**
+ * Whether elections use more than MetalLB's criteria: only while every live speaker sends its {@link SpeakerFacts}.
+ * MetalLB's speakers do not, and would elect another node.
+ */
+export function areExtrasInForce(nodes: readonly NodeFacts[]): boolean {
+  return nodes.every((node) => !node.hasSpeaker || node.facts !== undefined);
+}
+
+/** Whether every live speaker puts ready endpoints before terminating ones. The first release did not. */
+export function isReadinessRanked(nodes: readonly NodeFacts[]): boolean {
+  return nodes.every((node) => !node.hasSpeaker || node.facts?.ranksReadiness === true);
+}
+
+/** Flap damping starts with this many failures within ten minutes. */
+const flapsMin = 3;
+const dampingFirstMs = 60_000;
+const dampingMaxMs = 3_600_000;
+
+/**
+ * Until when a node that failed several times comes after others, epoch ms; undefined if it does not. It must have been
+ * stable for a minute after the third failure, and twice as long after each further one, an hour at most.
+ */
+export function dampedUntilMs({ flaps, stableSince }: SpeakerFacts): number | undefined {
+  if (flaps < flapsMin) return undefined;
+  return stableSince * 1000 + Math.min(dampingMaxMs, dampingFirstMs * 2 ** Math.min(flaps - flapsMin, 32));
+}
+
+/** When a node has been stable for as long as a failback policy requires, epoch ms. */
+export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: number): number {
+  return stableSince * 1000 + failbackAfterMs;
+}
+
+/** The interfaces on which the speaker can answer, among those that an advertisement names (none: all). */
+function usableInterfaces(facts: SpeakerFacts, named: readonly string[]): SpeakerFacts["interfaces"] {
+  return named.length === 0
+    ? facts.interfaces
+    : facts.interfaces.filter(({ name }) => matchesInterface(named, name));
+}
+
+export function hasInterface(facts: SpeakerFacts, named: readonly string[]): boolean {
+  return facts.isTruncated || usableInterfaces(facts, named).length > 0;
+}
+
+/** The first address to which no usable interface has a connected route. */
+export function unroutedAddress(
+  facts: SpeakerFacts,
+  named: readonly string[],
+  addresses: readonly IpAddress[],
+): IpAddress | undefined {
+  if (facts.isTruncated) return undefined;
+  const connected = usableInterfaces(facts, named).flatMap((each) => each.connected);
+  return addresses.find((address) => !connected.some((prefix) => prefixContains(prefix, address)));
+}
+
+/**
+ * The nodes whose speaker, condition or facts changed, if nothing else did; "any" if a node was added, removed,
+ * relabelled or renumbered, which may change every election.
+ */
+export function nodeChange(
+  before: readonly NodeFacts[],
+  after: readonly NodeFacts[],
+): readonly NodeFacts[] | "any" {
+  if (before.length !== after.length) return "any";
+  const known = new Map(before.map((node) => [node.name, node]));
+  const changed: NodeFacts[] = [];
+  for (const node of after) {
+    const was = known.get(node.name);
+    if (!was || !sameLabels(was.labels, node.labels)) return "any";
+    if (!sameEach(was.addresses ?? [], node.addresses ?? [], Object.is)) return "any";
+    const isSame =
+      was.hasSpeaker === node.hasSpeaker &&
+      was.networkUnavailable === node.networkUnavailable &&
+      (was.isDraining ?? false) === (node.isDraining ?? false) &&
+      sameFacts(was.facts, node.facts);
+    if (!isSame) changed.push(node);
+  }
+  return changed;
+}
+
+function sameLabels(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
+  if (a === b) return true;
+  const keys = Object.keys(a);
+  return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
+}
+
+/** Whether both have the same effect on every election; MACs have none. */
+export function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): boolean {
+  if (a === b) return true;
+  return (
+    a !== undefined &&
+    b !== undefined &&
+    a.isTruncated === b.isTruncated &&
+    a.stableSince === b.stableSince &&
+    a.flaps === b.flaps &&
+    a.isAnswering === b.isAnswering &&
+    a.ranksReadiness === b.ranksReadiness &&
+    sameEach(a.interfaces, b.interfaces, (one, other) => {
+      if (one.name !== other.name) return false;
+      return sameEach(
+        one.connected,
+        other.connected,
+        (left, right) =>
+          left.length === right.length &&
+          left.address.family === right.address.family &&
+          left.address.value === right.address.value,
+      );
+    })
+  );
+}
+
+export function sameEach<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (!isSame(a[at] as T, b[at] as T)) return false;
+  return true;
+}

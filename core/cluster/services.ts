@@ -1,0 +1,70 @@
+import { matchesAnySelector } from "#core/config/mod.ts";
+import type { EndpointView } from "#core/ipam/mod.ts";
+import type { AnnouncedService } from "./types.ts";
+
+/** Annotation of a Service with a time as its value: after each change its announcer sends gratuitous frames again. */
+export const announcedAgainAnnotation = "metallb.io/announced-again";
+
+/** Nodes with an endpoint that can serve; `terminating` makes no difference, as in MetalLB. */
+export function servingNodes(endpoints: readonly EndpointView[]): Set<string> {
+  const nodes = new Set<string>();
+  for (const endpoint of endpoints)
+    if (isServing(endpoint) && endpoint.nodeName !== undefined) nodes.add(endpoint.nodeName);
+  return nodes;
+}
+
+/** Nodes with a ready endpoint, not one that only serves until its Pod is gone. */
+export function readyNodes(endpoints: readonly EndpointView[]): Set<string> {
+  return servingNodes(endpoints.filter(({ isTerminating }) => !isTerminating));
+}
+
+export function hasEndpoint({ endpoints }: AnnouncedService): boolean {
+  return endpoints.some(isServing);
+}
+
+export function isServedOn(endpoints: readonly EndpointView[], node: string): boolean {
+  return endpoints.some((each) => each.nodeName === node && isServing(each));
+}
+
+export function isReadyOn(endpoints: readonly EndpointView[], node: string): boolean {
+  return endpoints.some((each) => each.nodeName === node && isServing(each) && !each.isTerminating);
+}
+
+/** Under externalTrafficPolicy Local: the node has endpoints, and all of them are terminating. */
+export function isTerminatingOn({ view, endpoints }: AnnouncedService, node: string): boolean {
+  return view.externalTrafficPolicy === "Local" && isServedOn(endpoints, node) && !isReadyOn(endpoints, node);
+}
+
+function isServing({ canServe, addresses }: EndpointView): boolean {
+  return canServe && addresses.length > 0;
+}
+
+interface Selection {
+  readonly pools: ReadonlySet<string>;
+  readonly ipAddressPools?: readonly string[];
+  readonly ipAddressPoolSelectors?: readonly unknown[];
+  readonly serviceSelectors: Parameters<typeof matchesAnySelector>[0];
+}
+
+/** The advertisements of the Service's pool that select the Service; the given list itself if all do. */
+export function matchingAdvertisements<Advertisement extends Selection>(
+  service: AnnouncedService,
+  advertisements: readonly Advertisement[],
+): readonly Advertisement[] {
+  const matching = advertisements.filter(
+    (advertisement) =>
+      selectsPool(advertisement, service.pool) &&
+      matchesAnySelector(advertisement.serviceSelectors, service.view.labels),
+  );
+  return matching.length === advertisements.length ? advertisements : matching;
+}
+
+/**
+ * Whether the advertisement selects the pool. A deleted pool whose Services keep their addresses is selected by its
+ * name, or by an advertisement for all pools; its labels are unknown.
+ */
+function selectsPool({ pools, ipAddressPools, ipAddressPoolSelectors }: Selection, pool: string): boolean {
+  if (pools.has(pool)) return true;
+  if (ipAddressPools) return ipAddressPools.includes(pool);
+  return ipAddressPoolSelectors === undefined;
+}

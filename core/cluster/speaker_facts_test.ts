@@ -1,0 +1,138 @@
+import { describe, expect, test } from "bun:test";
+import fc from "fast-check";
+import { macFromBytes, type Prefix, parsePrefix } from "#core/net/mod.ts";
+import { factsOf, macsOf } from "#tests/fuzz/generators/speaker_facts.ts";
+import { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
+import type { SpeakerFacts } from "./types.ts";
+
+const prefix = (text: string) => parsePrefix(text) as Prefix;
+const facts: SpeakerFacts = {
+  interfaces: [
+    { name: "eth0", connected: [prefix("192.168.1.0/24"), prefix("fd00:1::/64")] },
+    { name: "eth1", connected: [] },
+  ],
+  isTruncated: false,
+  stableSince: 1_700_000_000,
+  flaps: 2,
+  isAnswering: true,
+  ranksReadiness: true,
+};
+
+describe("SpeakerFacts as bytes", () => {
+  test("are encoded as the format describes", () => {
+    const bytes = encodeSpeakerFacts(facts);
+    const head = "01066553f100000202";
+    const eth0 = "0465746830020418c0a801" + "0640fd00000100000000";
+    const eth1 = "046574683100";
+    expect(Buffer.from(bytes).toString("hex")).toBe(head + eth0 + eth1);
+  });
+
+  test("come back as they went", () => {
+    fc.assert(
+      fc.property(factsOf({ maxLength: 6 }), (one) => {
+        expect(decodeSpeakerFacts(encodeSpeakerFacts(one))).toEqual(one);
+      }),
+    );
+  });
+
+  test("carry the MACs after the interfaces, as many as fit", () => {
+    fc.assert(
+      fc.property(factsOf({ maxLength: 6 }), macsOf, (one, macs) => {
+        expect(decodeSpeakerFacts(encodeSpeakerFacts({ ...one, macs }))).toEqual({ ...one, macs });
+      }),
+    );
+    const many = Array.from({ length: 300 }, (_, index) =>
+      macFromBytes(Uint8Array.of(2, 0, 0, 0, index >> 8, index)),
+    );
+    const { macs = [] } = decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, macs: many })) as SpeakerFacts;
+    expect(macs.length).toBeGreaterThan(150);
+    expect(macs).toEqual(many.slice(0, macs.length));
+  });
+
+  test("of a speaker before MACs and the ranking of ready endpoints are read without them", () => {
+    const { ranksReadiness: _, ...older } = facts;
+    const bytes = encodeSpeakerFacts(facts);
+    bytes[1] = 2;
+    expect(decodeSpeakerFacts(bytes)).toEqual(older);
+  });
+
+  test("never exceed a thousand bytes, and mark omissions", () => {
+    fc.assert(
+      fc.property(factsOf({ minLength: 20, maxLength: 300 }), (one) => {
+        const bytes = encodeSpeakerFacts(one);
+        expect(bytes.length).toBeLessThanOrEqual(1_000);
+        const decoded = decodeSpeakerFacts(bytes) as SpeakerFacts;
+        const isWhole = Bun.deepEquals(decoded.interfaces, one.interfaces);
+        expect(decoded.isTruncated).toBe(one.isTruncated || !isWhole);
+        for (const { name } of decoded.interfaces) {
+          expect(one.interfaces.some((each) => each.name === name)).toBe(true);
+        }
+      }),
+      { numRuns: 50 },
+    );
+  });
+
+  test("of any kind are read or refused with a fault, never thrown over", () => {
+    const faults = ["version", "too-long", "short", "name", "prefix"];
+    const anything = fc.uint8Array({ maxLength: 1_100 });
+    const nearly = fc
+      .tuple(factsOf({ maxLength: 4 }), fc.nat(200), fc.nat(255))
+      .map(([one, at, value]) => encodeSpeakerFacts(one).map((byte, index) => (index === at ? value : byte)));
+    fc.assert(
+      fc.property(fc.oneof(anything, nearly), (bytes) => {
+        const decoded = decodeSpeakerFacts(bytes);
+        if (typeof decoded === "string") expect(faults).toContain(decoded);
+        else expect(decodeSpeakerFacts(encodeSpeakerFacts(decoded))).toEqual(decoded);
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+
+  test.each<[string, string, string]>([
+    ["another version", "02026553f10000020000", "version"],
+    ["nothing", "", "short"],
+    ["fewer MACs than it counts", "01026553f1000002000202000000000102", "short"],
+    ["an end within an interface", "01026553f1000002010465", "short"],
+    ["an interface without a name", "01026553f1000002010000", "name"],
+    ["a name that is not UTF-8", "01026553f10000020102fffe00", "name"],
+    ["a family that there is not", "01026553f100000201046574683001051800", "prefix"],
+    ["an IPv4 prefix of 33 bits", "01026553f1000002010465746830010421c0a8010000", "prefix"],
+  ])("are refused with %s", (_, hex, fault) => {
+    expect(decodeSpeakerFacts(new Uint8Array(Buffer.from(hex, "hex")))).toBe(fault as never);
+  });
+
+  test("of a later speaker may go on after the MACs", () => {
+    const known = { ...facts, macs: ["02:00:00:00:00:01"] };
+    const longer = new Uint8Array([...encodeSpeakerFacts(known), 7, 7, 7]);
+    expect(decodeSpeakerFacts(longer)).toEqual(known);
+  });
+});
+
+test.each([
+  // 9 bytes of head, 6 for eth0, and 5 for each prefix.
+  [195, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
+  [197, { isTruncated: false }],
+  [198, { isTruncated: true }],
+])("of 1,000 bytes, %d prefixes leave %j", (count, expected) => {
+  const eth0 = (length: number) => [
+    { name: "eth0", connected: Array<Prefix>(length).fill(prefix("10.0.0.0/24")) },
+  ];
+  const bytes = encodeSpeakerFacts({
+    ...facts,
+    interfaces: eth0(count),
+    macs: ["02:00:00:00:00:01", "02:00:00:00:00:02"],
+  });
+  expect(decodeSpeakerFacts(bytes)).toEqual({
+    ...facts,
+    interfaces: eth0(Math.min(count, 197)),
+    ...expected,
+  } as SpeakerFacts);
+});
+
+test("an interface with a longer name than Linux allows is left out", () => {
+  const interfaces = [15, 16].map((length) => ({ name: "e".repeat(length), connected: [] }));
+  expect(decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, interfaces }))).toMatchObject({
+    interfaces: interfaces.slice(0, 1),
+    isTruncated: true,
+  });
+});

@@ -1,0 +1,62 @@
+import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
+import type { Mac, Prefix } from "#core/net/mod.ts";
+
+/** A Service with addresses, and the facts that decide which nodes may announce it. */
+export interface AnnouncedService {
+  readonly view: ServiceView;
+  /** Pool of its addresses. */
+  readonly pool: string;
+  readonly endpoints: readonly EndpointView[];
+  /** Since when a node has had one of them, epoch ms; without nodes that have had theirs for more than a minute. */
+  readonly endpointsSince?: ReadonlyMap<string, number> | undefined;
+  /** Those of its addresses that are a node's own. No other node announces the Service. */
+  readonly owners?: readonly AddressOwner[] | undefined;
+}
+
+export interface AddressOwner {
+  readonly address: string;
+  /** Nearly always one; sorted. */
+  readonly nodes: readonly string[];
+}
+
+/** The nodes at the moment of a decision. */
+export interface Cluster {
+  readonly nodes: readonly NodeFacts[];
+  /** `--ignore-exclude-lb`: nodes with the exclude label may announce. */
+  readonly ignoreExcludeLabel: boolean;
+}
+
+export interface NodeFacts {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly networkUnavailable: boolean;
+  /** Its InternalIPs. */
+  readonly addresses?: readonly string[];
+  /** A speaker on it is alive, as the other speakers see it. */
+  readonly hasSpeaker: boolean;
+  /** `metallb.io/drain` on the Node. */
+  readonly isDraining?: boolean;
+  /** Facts that its speaker reports; absent for MetalLB's speakers and for one that the ring does not reach. */
+  readonly facts?: SpeakerFacts;
+}
+
+/**
+ * Facts that a speaker reports about itself to all others, over the ring. Elections use them only while every live
+ * speaker reports its own.
+ */
+export interface SpeakerFacts {
+  /** The usable ones: up, with carrier, not excluded. */
+  readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
+  /** The message was too short for all of them, so the node may have any interface and any route. */
+  readonly isTruncated: boolean;
+  /** Since when it has run without a failure, epoch seconds by its own clock. */
+  readonly stableSince: number;
+  /** Failures within the last ten minutes, as reported by its watchers. */
+  readonly flaps: number;
+  /** False while its self-check fails. */
+  readonly isAnswering: boolean;
+  /** Its elections put ready endpoints before terminating ones; absent in older releases. */
+  readonly ranksReadiness?: true;
+  /** MACs of the interfaces on which it may announce; absent in older releases. */
+  readonly macs?: readonly Mac[];
+}

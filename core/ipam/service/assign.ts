@@ -1,0 +1,242 @@
+import { dhcpHostName } from "#core/config/mod.ts";
+import { formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { type Reason, type ReasonCode, reason, reasonText } from "#core/reason/mod.ts";
+import { familyNames } from "../family_names.ts";
+import type { Allocation, FamilyDemand, Grace, HeldPart, Refusal } from "../types.ts";
+import { hostNameOf } from "./dhcp_identity.ts";
+import type { Draft } from "./draft.ts";
+import type { ServiceRequest } from "./request.ts";
+import { familyCount, giveUp, includes, type Settled } from "./settle.ts";
+
+/** The second half of a decision: allocates the addresses that a settled Service requests and does not hold yet. */
+export function assign({ draft, request, kept, lostFamily }: Settled): void {
+  if (!request) return;
+  const { addresses, pool, families } = request;
+  const isInPool =
+    pool === undefined || draft.allocator.holdingOf(draft.key).every((held) => held.pool === pool);
+  if (request.wrong) {
+    rejectRequest(draft, request.wrong, kept);
+  } else if (kept.length === 0 || !isInPool || !addresses.every((address) => includes(kept, address))) {
+    allocateRequested(draft, request, kept);
+  } else if (familyCount(kept) === 1 && families.secondary) {
+    complete(draft, request, kept[0] as IpAddress, lostFamily);
+  } else {
+    keep(draft);
+  }
+  if (request.count !== undefined && request.count > 1) addFurther(draft, request.count);
+}
+
+/** Replaces the addresses that the Service holds, if any, in one step. If that fails, it keeps them and waits. */
+function allocateRequested(draft: Draft, request: ServiceRequest, kept: readonly IpAddress[]): void {
+  const { allocator, claimant } = draft;
+  const { addresses, families, pool } = request;
+  const actual = allocator.holdingOf(draft.key)[0]?.pool ?? "";
+  const result =
+    addresses.length > 0
+      ? allocator.allocateExactly(claimant, addressesAfterMove(draft, request, kept), pool)
+      : (allocatePreferred(draft, request) ?? allocator.allocate(claimant, families, pool));
+  if ("why" in result && kept.length > 0) {
+    draft.steps(result.trace);
+    rejectRequest(draft, result.why, kept);
+    draft.waitsFor = result.waitsFor;
+    return;
+  }
+  const now = allocator.addressesOf(draft.key);
+  const left = kept.filter((address) => !includes(now, address)).map(formatAddress);
+  if (pool !== undefined && pool !== actual) {
+    for (const address of left)
+      giveUp(draft, address, reason("service.other-pool-asked", { wanted: pool, address, actual }));
+  } else if (left.length > 0) {
+    const [wanted, held] = [addresses.map(formatAddress).join(", "), left.join(", ")];
+    giveUp(draft, held, reason("service.other-addresses-asked", { wanted, held }));
+  }
+  take(draft, result);
+  if (now.length === 1 && families.secondary) complete(draft, request, now[0] as IpAddress, false);
+}
+
+/** A requested address replaces the first one of its family. Further addresses stay if they are in the same pool. */
+export function addressesAfterMove(
+  { allocator }: Draft,
+  { addresses }: ServiceRequest,
+  kept: readonly IpAddress[],
+): IpAddress[] {
+  const further = addresses.flatMap((wanted) => {
+    const others = kept.filter(
+      (address) => address.family === wanted.family && !sameAddress(address, wanted),
+    );
+    return others
+      .slice(includes(kept, wanted) ? 0 : 1)
+      .filter((address) => allocator.poolOf(address) === allocator.poolOf(wanted));
+  });
+  return [...addresses, ...further];
+}
+
+/** `metallb.io/addresses`: adds addresses from the Service's pool, until it has `count` of each of its families. */
+function addFurther(draft: Draft, count: number): void {
+  const { allocator, holder, key } = draft;
+  for (const [family, held] of Map.groupBy(allocator.addressesOf(key), (address) => address.family)) {
+    for (let has = held.length; has < count; has++) {
+      const extended = allocator.extend(holder, family);
+      if ("why" in extended) {
+        const why = reason("service.further-missing", { has, count, family: familyNames[family] });
+        draft.warn("AdditionalAssignFailed", reasonText(why), extended.why);
+        draft.steps(extended.trace);
+        draft.note("blocked", why);
+        const { pools = [], addresses = [] } = draft.waitsFor ?? {};
+        draft.waitsFor = { pools: [...new Set([...pools, ...extended.waitsFor.pools])], addresses };
+        break;
+      }
+      const address = formatAddress(extended.addresses.at(-1) as IpAddress);
+      draft.note("chosen", reason("service.assigned", { address, pool: extended.pool }), "address", address);
+      draft.events.push({
+        type: "Normal",
+        reason: "IPAllocated",
+        message: `Assigned additional IP "${address}"`,
+      });
+    }
+  }
+}
+
+function allocatePreferred({ allocator, claimant }: Draft, request: ServiceRequest): Allocation | undefined {
+  if (request.preferred.length === 0) return undefined;
+  const possible = allocator.among(request.preferred, request.pool);
+  const isFirst = ({ family }: IpAddress, at: number) =>
+    possible.findIndex((other) => other.family === family) === at;
+  const addresses = possible.filter(isFirst);
+  if (addresses.length === 0) return undefined;
+  const result = allocator.allocateExactly(claimant, addresses, request.pool);
+  return "why" in result ? undefined : result;
+}
+
+/** A request that cannot be met does not take an address away. */
+function rejectRequest(draft: Draft, why: Reason, kept: readonly IpAddress[]): void {
+  if (kept.length > 0) {
+    if (!isUnderWay(why)) draft.warn("LoadBalancerFailed", "Invalid requested loadBalancer IPs", why);
+    draft.note("blocked", why);
+    keep(draft);
+  } else {
+    failed(draft, why);
+  }
+}
+
+/** Dual stack with one address: adds the other from the same pool; if that fails, the policy decides. */
+function complete(draft: Draft, request: ServiceRequest, held: IpAddress, lostFamily: boolean): void {
+  const { allocator, claimant } = draft;
+  const { families } = request;
+  const extended = allocator.extend(draft.holder, held.family === "ipv4" ? "ipv6" : "ipv4");
+  if (!("why" in extended)) {
+    taken(draft, extended, extended.addresses.slice(-1));
+  } else if (families.bothRequired || lostFamily) {
+    // The pool lost a family: as in MetalLB, another pool with both is better than a single address.
+    const both: FamilyDemand = { ...families, bothRequired: true };
+    const moved = allocator.allocate(claimant, both, request.pool);
+    if ("why" in moved && !families.bothRequired) lackSecond(draft, held, extended);
+    else {
+      if ("why" in moved) draft.release();
+      take(draft, moved);
+    }
+  } else {
+    lackSecond(draft, held, extended);
+  }
+}
+
+function lackSecond(draft: Draft, held: IpAddress, { why, trace, waitsFor }: Refusal): void {
+  if (!draft.trace.some(({ stage, verdict }) => stage === "address" && verdict === "chosen")) keep(draft);
+  draft.steps(trace);
+  const missing = reason("service.second-address-missing", {
+    address: formatAddress(held),
+    details: reasonText(why),
+  });
+  draft.warn("AdditionalAssignFailed", `Cannot assign an additional IP to "${draft.key}"`, missing, "Normal");
+  draft.note("blocked", missing);
+  draft.waitsFor = waitsFor;
+}
+
+function take(draft: Draft, result: Allocation | Refusal): void {
+  if ("why" in result) {
+    draft.steps(result.trace);
+    failed(draft, result.why, result.waitsFor);
+  } else {
+    taken(draft, result, result.addresses);
+  }
+}
+
+function taken(draft: Draft, allocation: Allocation, added: readonly IpAddress[]): void {
+  draft.openings.push(...allocation.openings);
+  if (added.length === allocation.addresses.length) draft.holder = draft.claimant;
+  draft.steps(allocation.trace);
+  const texts: string[] = [];
+  for (const { text, address, pool } of draft.allocator.holdingOf(draft.key)) {
+    const isNew = added.some((each) => sameAddress(each, address));
+    if (isNew) texts.push(text);
+    const why = reason(isNew ? "service.assigned" : "service.kept", { address: text, pool });
+    draft.note("chosen", why, "address", text);
+    noteLease(draft, pool);
+  }
+  const quoted = texts.map((text) => `"${text}"`).join(" ");
+  // Formatted like Go's %q for a list and for a single address, as in MetalLB's events.
+  const isAdditional = added.length < allocation.addresses.length;
+  const message = isAdditional ? `Assigned additional IP ${quoted}` : `Assigned IP [${quoted}]`;
+  draft.events.push({ type: "Normal", reason: "IPAllocated", message });
+}
+
+/** Notes all addresses that it holds now. */
+function keep(draft: Draft): void {
+  for (const part of draft.allocator.holdingOf(draft.key)) {
+    const { text, pool } = part;
+    draft.note("chosen", reason("service.kept", { address: text, pool }), "address", text);
+    noteLease(draft, pool);
+    const grace = draft.allocator.grace(part, draft.key);
+    if (grace) keptBy(draft, part, grace);
+  }
+}
+
+/**
+ * The Service would not get this address now. The trace has the reason, and an event if the Service's owner should act.
+ */
+function keptBy(draft: Draft, { text, pool, address }: HeldPart, grace: Grace): void {
+  const service = draft.allocator.reservedFor(address).join(", ");
+  const why = reason(graceCodes[grace], { address: text, pool, ...(service !== "" && { service }) });
+  // A rejected pool concerns all its Services at once, so the console and the log report it instead.
+  if (draft.context.previous && grace !== "pool-held") {
+    draft.warn("AddressKept", `Address ${text} of "${draft.key}" is kept`, why);
+  }
+  draft.note("noted", why, "address", text);
+}
+
+const graceCodes = {
+  excluded: "address.kept-excluded",
+  reserved: "address.kept-reserved",
+  external: "external.kept",
+  removed: "address.kept-removed",
+  "pool-held": "address.kept-pool-held",
+} as const satisfies Record<Grace, ReasonCode>;
+
+function failed(draft: Draft, why: Reason, waitsFor?: Refusal["waitsFor"]): void {
+  if (!isUnderWay(why)) draft.warn("AllocationFailed", `Failed to allocate IP for "${draft.key}"`, why);
+  draft.fail(why, waitsFor);
+}
+
+/** Waiting for the first answer of a DHCP server is no failure. */
+function isUnderWay({ code }: Reason): boolean {
+  return code === "dhcp.waiting";
+}
+
+function noteLease(draft: Draft, pool: string): void {
+  const clients = draft.allocator.pool(pool)?.dhcp?.clients;
+  const record = clients?.[draft.key];
+  if (!record?.lease) return;
+  const { address, server } = record.lease;
+  const note = (why: Reason) => draft.note("noted", why, "address", address);
+  note(reason("service.leased", { address, server, mac: record.mac }));
+  const hostName = hostNameOf(draft.key, record);
+  note(reason("dhcp.host-name", { hostName }));
+  const chosen = dhcpHostName(draft.view.annotations);
+  if (typeof chosen !== "string" || chosen === hostName) return;
+  const [holder] = Object.entries(clients ?? {}).find((entry) => hostNameOf(...entry) === chosen) ?? [];
+  if (holder === undefined) return;
+  const why = reason("dhcp.host-name-taken", { hostName: chosen, holder });
+  if (draft.context.previous)
+    draft.warn("DHCPHostNameTaken", `Annotation of "${draft.key}" without effect`, why);
+  note(why);
+}

@@ -1,0 +1,207 @@
+import { isFormerAnnotation } from "#core/config/mod.ts";
+import { type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import type { Allocator } from "../allocator.ts";
+import type { Claimant, Opening, WaitsFor } from "../types.ts";
+import { assign } from "./assign.ts";
+import { formatIdentity } from "./dhcp_identity.ts";
+import { type ConvergeContext, Draft } from "./draft.ts";
+import { decideExternal } from "./external_ips.ts";
+import { formerAddresses } from "./renumber.ts";
+import { deprecatedPrefix, sharingOf } from "./request.ts";
+import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
+import { isServed, type Settled, settle } from "./settle.ts";
+import { noteFormerTerms } from "./sharing_grace.ts";
+import type { Decision, ServiceView } from "./types.ts";
+
+/** A decision, and its effects on other Services. */
+export interface Converged {
+  readonly decision: Decision;
+  /** Addresses that became available for waiting Services. */
+  readonly openings: readonly Opening[];
+  /** Set if the Service did not get everything it requested. */
+  readonly waitsFor?: WaitsFor;
+  /**
+   * Identifies everything else that the result depends on: Services that wait for the same with equal terms get the
+   * same result.
+   */
+  readonly terms: string;
+  /** It conflicts with Services that share its address, and waits for them to change too. */
+  readonly hasFormerTerms?: boolean;
+}
+
+/**
+ * Decides one Service: it keeps the addresses that it may keep, releases the others, and gets the missing ones. A
+ * second run on the same state changes nothing. Phases other than "allocating" only register the addresses of the
+ * status.
+ */
+export function converge(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
+  if (context.phase !== "allocating") return adopt(view, allocator, context);
+  const settled = begin(view, allocator, context);
+  const converged = finish(settled);
+  return {
+    ...converged,
+    openings: converged.openings.filter(({ address }) => isNews(settled.draft, address)),
+  };
+}
+
+/**
+ * Returns both halves, for callers that settle many Services before the first allocation. An address that was taken
+ * from a status and released again counts as an opening here, because another Service may have been refused in between.
+ */
+export function begin(view: ServiceView, allocator: Allocator, context: ConvergeContext): Settled {
+  return settle(new Draft(view, allocator, context, claimantOf(view, context)));
+}
+
+export function finish(settled: Settled): Converged {
+  assign(settled);
+  const { draft } = settled;
+  const holding = draft.allocator.holdingOf(draft.key);
+  const addresses = holding.map(({ text }) => text).concat(formerAddresses(draft));
+  const hasFormerTerms = noteFormerTerms(draft);
+  const external = decideExternal(draft);
+  const pool = holding[0]?.pool;
+  const outlivesPool = pool !== undefined && draft.allocator.outlives(pool);
+  const dhcpClient = formatIdentity(draft.key, draft.allocator.pool(pool));
+  const needsWrite = differs(draft, { addresses, pool, outlivesPool, dhcpClient });
+  if (needsWrite && draft.events.length > 0) warnOfDeprecated(draft);
+  const { key: service, events, trace, pending } = draft;
+  return {
+    decision: {
+      service,
+      addresses,
+      events,
+      trace,
+      needsWrite,
+      ...(pool !== undefined && { pool }),
+      ...(pending && { pending }),
+      ...(outlivesPool && { outlivesPool }),
+      ...(dhcpClient && { dhcpClient }),
+      ...(external && { external }),
+    },
+    openings: draft.openings,
+    ...(draft.waitsFor && { waitsFor: draft.waitsFor }),
+    terms: draft.waitsFor ? termsOf(settled) : "",
+    hasFormerTerms,
+  };
+}
+
+/** An address that was taken from the status and released in one step was equally free before. */
+function isNews({ heldBefore, allocator, key }: Draft, address: IpAddress): boolean {
+  return [...heldBefore, ...allocator.holdingOf(key)].some((held) => sameAddress(held.address, address));
+}
+
+function termsOf({ draft, request }: Settled): string {
+  const { sharing } = draft.claimant;
+  const held = draft.allocator.addressesOf(draft.key).map(({ family }) => family);
+  const own = draft.allocator.distinction(draft.claimant);
+  return JSON.stringify([
+    request?.families,
+    request?.count,
+    draft.view.externalIPs,
+    held,
+    sharing.key === "" ? "" : sharing,
+    own,
+  ]);
+}
+
+function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
+  const draft = new Draft(view, allocator, context, claimantOf(view, context));
+  const pool = view.annotations[poolAnnotation];
+  const isOurs = view.type === "LoadBalancer" && isServed(draft);
+  if (context.phase === "following" && (!isOurs || view.ingress.length === 0)) {
+    allocator.adopt(draft.claimant, []);
+    if (isOurs) return foresee(view, allocator, context);
+  }
+  if (isOurs) {
+    const status = view.ingress.map(parseAddress).filter((address) => address !== undefined);
+    allocator.adopt(draft.claimant, status, pool);
+    draft.note("noted", reason(`service.${context.phase === "following" ? "following" : "adopting"}`));
+  }
+  const external = decideExternal(draft);
+  return {
+    decision: {
+      service: draft.key,
+      addresses: view.ingress,
+      ...(external && { external }),
+      ...(pool !== undefined && { pool }),
+      events: [],
+      trace: draft.trace,
+      needsWrite: false,
+    },
+    openings: [],
+    terms: "",
+  };
+}
+
+/** Predicts why the deciding process would allocate nothing to the Service; allocates nothing itself. */
+function foresee(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
+  const { previous: _, ...fresh } = context;
+  const { decision } = finish(begin(view, allocator, { ...fresh, phase: "allocating", previous: undefined }));
+  allocator.release(decision.service, false);
+  const following = reason("service.following");
+  const step = { stage: "service", subject: decision.service, verdict: "noted", why: following } as const;
+  return {
+    decision: {
+      service: decision.service,
+      addresses: [],
+      events: [],
+      trace: [step, ...(decision.pending ? decision.trace : [])],
+      needsWrite: false,
+      pending: decision.pending ?? following,
+    },
+    openings: [],
+    terms: "",
+  };
+}
+
+function claimantOf(view: ServiceView, context: ConvergeContext): Claimant {
+  return {
+    service: context.key ?? serviceKey(view),
+    namespace: view.namespace,
+    namespaceLabels: context.namespaceLabels(view.namespace),
+    labels: view.labels,
+    sharing: sharingOf(view),
+  };
+}
+
+/** The part of a decision that is written to the Service. */
+interface Written {
+  readonly addresses: readonly string[];
+  readonly pool?: string | undefined;
+  readonly outlivesPool?: boolean;
+  readonly dhcpClient?: string | undefined;
+}
+
+/**
+ * Whether the object must be written. A status that is not ours is left alone; only our annotation marks it as ours.
+ */
+export function differs(
+  { view, allocator, context }: Pick<Draft, "view" | "allocator" | "context">,
+  { addresses, pool, outlivesPool, dhcpClient }: Written,
+): boolean {
+  const annotated = view.annotations[poolAnnotation];
+  const isSame =
+    annotated === pool &&
+    view.annotations[onRemovalAnnotation] === (outlivesPool ? "keep" : undefined) &&
+    (dhcpClient === undefined || view.annotations[dhcpClientAnnotation] === dhcpClient) &&
+    !view.hasIngressHostname &&
+    view.ingress.length === addresses.length &&
+    view.ingress.every((text, at) => text === addresses[at]);
+  if (isSame) return false;
+  if (view.type !== "LoadBalancer") {
+    const gaveUp = (context.previous?.addresses.length ?? 0) > 0 && view.ingress.length > 0;
+    return annotated !== undefined || gaveUp;
+  }
+  if ((view.loadBalancerClass ?? "") !== (context.loadBalancerClass ?? "")) return false;
+  return allocator.hasPools || annotated !== undefined || addresses.length > 0;
+}
+
+function warnOfDeprecated({ view, events }: Draft): void {
+  for (const name of Object.keys(view.annotations).sort()) {
+    if (!isFormerAnnotation(name)) continue;
+    const present = name.replace(deprecatedPrefix, "metallb.io/");
+    const message = `Annotation "${name}" is deprecated; write it as "${present}"`;
+    events.push({ type: "Warning", reason: "deprecatedAnnotation", message });
+  }
+}

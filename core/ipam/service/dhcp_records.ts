@@ -1,0 +1,152 @@
+import { type DhcpLease, type DhcpRecord, type DhcpRecords, limits, type Pool } from "#core/config/mod.ts";
+import { formatAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import type { Allocator } from "../allocator.ts";
+import { type DhcpIdentity, macOf, nameClients, readIdentity, seedOf } from "./dhcp_identity.ts";
+import type { ServiceBook } from "./service_book.ts";
+
+/** What a speaker reports about one DHCP client. */
+export type DhcpReport = Pick<DhcpRecord, "mac" | "lease" | "problem">;
+
+export interface DhcpFacts {
+  /** See {@link dhcpSeedOf}. */
+  readonly seed: string;
+  /** They send a DUID whatever the record says. A server would take the next speaker for another client. */
+  readonly hasOlderSpeakers?: boolean;
+  readonly reports: readonly DhcpReport[];
+  /** The MAC of a host that answered when the address was probed before its first use. */
+  strangerAt(address: string): Mac | undefined;
+  /** Epoch milliseconds. */
+  readonly nowMs: number;
+}
+
+/** Time for the DHCP server to confirm an address that a Service holds, if the record of its lease was removed. */
+const confirmMs = 600_000;
+
+/** The seed for the MACs of new clients. A pool that 104f22a4 has served keeps its own uid as the seed. */
+export function dhcpSeedOf(
+  pool: Pool,
+  book: ServiceBook,
+  uids: { pool: string; cluster: string | undefined },
+): string {
+  if (pool.dhcp?.seed) return pool.dhcp.seed;
+  const usesUid =
+    pool.dhcp?.clients !== undefined ||
+    leaseHolders(pool, book).some(({ identity }) => !identity || identity.seed === uids.pool);
+  return usesUid || uids.cluster === undefined ? uids.pool : seedOf(uids.cluster, pool.name);
+}
+
+/** The DHCP clients that a pool needs now, with the speakers' latest news about each. */
+export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): DhcpRecords {
+  const reports = Map.groupBy(facts.reports, ({ mac }) => mac);
+  const records = neededRecords(pool, book, facts);
+  const owners = new Map<string, string>();
+  for (const [service, { lease }] of records) if (lease) owners.set(lease.address, service);
+  for (const [service, before] of records) {
+    const record = updated(before, reports.get(before.mac) ?? []);
+    const address = record.lease?.address;
+    records.set(service, record);
+    if (address === undefined) continue;
+    const owner = owners.get(address) ?? service;
+    const problem = whyDeclined(
+      address,
+      owner === service ? facts.strangerAt(address) : owner,
+      pool,
+      book.allocator,
+    );
+    if (problem) records.set(service, { ...clientOf(record), problem, decline: address });
+    else owners.set(address, service);
+  }
+  nameClients(records, (service) => book.view(service));
+  return Object.fromEntries(records);
+}
+
+/** The stored records whose address is in use or reserved, and one for each Service that waits for a lease. */
+function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<string, DhcpRecord> {
+  const stored = pool.dhcp?.clients ?? restoredRecords(pool, book, facts);
+  const held = new Set(book.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)));
+  const reserved = new Set(pool.policy?.recorded.map(({ service }) => service));
+  const waiting = new Set<string>();
+  for (const { service, trace } of book.decisions()) {
+    const waits = trace.some(
+      ({ stage, subject, why }) => stage === "pool" && subject === pool.name && why.code.startsWith("dhcp."),
+    );
+    if (waits) waiting.add(service);
+  }
+  const records = new Map(
+    Object.entries(stored).filter(
+      ([service, { lease }]) =>
+        waiting.has(service) || (lease && (held.has(lease.address) || reserved.has(service))),
+    ),
+  );
+  for (const service of waiting) {
+    if (records.has(service) || records.size >= limits.leasesMax) continue;
+    records.set(service, readIdentity(service, book.view(service), pool.name) ?? newIdentity(service, facts));
+  }
+  return records;
+}
+
+function newIdentity(service: string, { seed, hasOlderSpeakers }: DhcpFacts): DhcpIdentity {
+  return { mac: macOf(seed, service), seed, ...(!hasOlderSpeakers && { clientId: "mac" }) };
+}
+
+/** The record without the state of its lease. */
+function clientOf({
+  lease: _lease,
+  problem: _problem,
+  decline: _decline,
+  ...client
+}: DhcpRecord): DhcpRecord {
+  return client;
+}
+
+/** For a pool without its annotation: the clients ask for the addresses that the Services have. */
+function restoredRecords(pool: Pool, book: ServiceBook, { seed, nowMs }: DhcpFacts): DhcpRecords {
+  const records: Record<string, DhcpRecord> = {};
+  for (const { address, service, identity } of leaseHolders(pool, book)) {
+    const lease: DhcpLease = { address, server: "0.0.0.0", expiresAt: Math.floor(nowMs) + confirmMs };
+    records[service] ??= { ...(identity ?? { mac: macOf(seed, service) }), lease };
+  }
+  return records;
+}
+
+/** Of Services that share an address, the one with an identity has taken the lease. 104f22a4 stored none. */
+function leaseHolders(
+  { name }: Pool,
+  book: ServiceBook,
+): { address: string; service: string; identity: DhcpIdentity | undefined }[] {
+  const held = book.allocator.heldIn(name).filter(({ address }) => address.family === "ipv4");
+  return held.slice(0, limits.leasesMax).flatMap(({ address, services }) => {
+    const holders = services.map((service) => ({
+      ...{ address: formatAddress(address), service },
+      identity: readIdentity(service, book.view(service), name),
+    }));
+    return holders.find(({ identity }) => identity) ?? holders[0] ?? [];
+  });
+}
+
+/** Without a report the record stays: a speaker that the controller cannot reach still renews the lease. */
+function updated(record: DhcpRecord, reports: readonly DhcpReport[]): DhcpRecord {
+  const { decline } = record;
+  const client = clientOf(record);
+  const [lease] = reports.flatMap((each) => each.lease ?? []).sort((a, b) => b.expiresAt - a.expiresAt);
+  if (lease) return lease.address === decline ? record : { ...client, lease };
+  const problem = reports.find((each) => each.problem)?.problem;
+  if (problem) return { ...client, problem };
+  // The address was declined. If the server gives it again, it is checked again.
+  return decline !== undefined && record.problem && reports.length > 0
+    ? { ...client, problem: record.problem }
+    : record;
+}
+
+function whyDeclined(
+  address: string,
+  user: string | undefined,
+  { name }: Pool,
+  allocator: Allocator,
+): Reason | undefined {
+  const parsed = parseAddress(address);
+  const other = parsed && (allocator.poolOf(parsed)?.name ?? allocator.holdersOf(parsed)?.pool);
+  if (other !== undefined && other !== name) return reason("dhcp.address-of-pool", { address, other });
+  return user === undefined ? undefined : reason("dhcp.address-in-use", { address, other: user });
+}

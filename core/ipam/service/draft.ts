@@ -1,0 +1,103 @@
+import { type Reason, reasonText } from "#core/reason/mod.ts";
+import type { Allocator } from "../allocator.ts";
+import type { Claimant, HeldPart, Opening, PoolStep, Sharing, WaitsFor } from "../types.ts";
+import { poolAnnotation } from "./service_key.ts";
+import type { ServiceDecision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
+
+/**
+ * Adopting: registers the addresses of listed Services. Following: another process decides, and this book shows its
+ * decisions. Allocating: this book decides.
+ */
+export type Phase = "adopting" | "following" | "allocating";
+
+/** What a decision about one Service needs besides the Service itself. */
+export interface ConvergeContext {
+  /**
+   * `namespace/name` as the caller stores it. Reusing one string avoids hashing it again if there are many Services.
+   */
+  readonly key?: string;
+  readonly phase: Phase;
+  readonly loadBalancerClass: string | undefined;
+  namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
+  /** The decision in force; its events are not repeated. */
+  readonly previous: ServiceDecision | undefined;
+  /** The terms that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
+  readonly wantedSharing?: ((service: string) => Sharing) | undefined;
+}
+
+/** A decision that is being made. */
+export class Draft {
+  readonly key: string;
+  readonly events: ServiceEvent[] = [];
+  readonly trace: TraceStep[] = [];
+  readonly openings: Opening[] = [];
+  /** Before the decision. */
+  readonly heldBefore: readonly HeldPart[];
+  /** The claimant for the addresses that it keeps: with its former terms during the grace period for a conflict. */
+  holder: Claimant;
+  pending: Reason | undefined;
+  waitsFor: WaitsFor | undefined;
+
+  constructor(
+    readonly view: ServiceView,
+    readonly allocator: Allocator,
+    readonly context: ConvergeContext,
+    readonly claimant: Claimant,
+  ) {
+    this.key = claimant.service;
+    this.holder = claimant;
+    const held = allocator.holdingOf(this.key);
+    this.heldBefore = held.length === 0 ? held : [...held];
+  }
+
+  /** The pool of the addresses that the Service had before this decision. */
+  get lastPool(): string | undefined {
+    return this.context.previous?.pool ?? this.view.annotations[poolAnnotation];
+  }
+
+  /** Uses MetalLB's event reasons and texts if it has them; an unchanged Warning is not repeated. */
+  warn(eventReason: string, message: string, why: Reason, type: ServiceEvent["type"] = "Warning"): void {
+    const { previous } = this.context;
+    const text = withoutCounts(why);
+    const stands = (other: Reason | undefined) => other !== undefined && withoutCounts(other) === text;
+    if (stands(previous?.pending) || previous?.trace.some((step) => stands(step.why))) return;
+    this.events.push({ type, reason: eventReason, message: `${message}: ${reasonText(why)}` });
+  }
+
+  note(
+    verdict: TraceStep["verdict"],
+    why: Reason,
+    stage: TraceStep["stage"] = "service",
+    subject = this.key,
+  ) {
+    this.trace.push({ stage, subject, verdict, why });
+  }
+
+  steps(steps: readonly PoolStep[]): void {
+    this.trace.push(...steps);
+  }
+
+  release(): void {
+    this.openings.push(...this.allocator.release(this.key));
+  }
+
+  /** The Service gets no address, and waits for a change that may help. */
+  fail(why: Reason, waitsFor: WaitsFor = { pools: [], addresses: [] }): void {
+    this.pending = why;
+    this.waitsFor = waitsFor;
+    this.note("blocked", why);
+  }
+}
+
+const exhaustion: ReadonlySet<Reason["code"]> = new Set([
+  "pool.exhausted",
+  "pool.exhausted-kept-back",
+  "pool.all-failed",
+]);
+
+/** A full pool with other counts is no new reason. */
+function withoutCounts(why: Reason): string {
+  if (!exhaustion.has(why.code)) return reasonText(why);
+  if (why.code === "pool.all-failed") return reasonText(why).replace(/[0-9]+/g, "");
+  return `exhausted ${why.params.pool} ${why.params.family}`;
+}

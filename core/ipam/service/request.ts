@@ -1,0 +1,167 @@
+import { addressCount, parseFlag, serviceAnnotations, whyNoAddress } from "#core/config/mod.ts";
+import { type Family, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { familyNames } from "../family_names.ts";
+import { notShared } from "../sharing.ts";
+import type { FamilyDemand, Sharing } from "../types.ts";
+import type { Draft } from "./draft.ts";
+import type { ServiceView } from "./types.ts";
+
+/** The prefix of annotations before MetalLB 0.15; still read, with an event about it. */
+export const deprecatedPrefix = "metallb.universe.tf/";
+
+/** The addresses that a Service requests, from its spec and its annotations in both spellings. */
+export interface ServiceRequest {
+  readonly families: FamilyDemand;
+  /** Addresses of each family. Undefined if the annotation is wrong: then it keeps as many as it has. */
+  readonly count: number | undefined;
+  /** The first address of each family; an empty list means any. */
+  readonly addresses: readonly IpAddress[];
+  /** `spec.externalIPs` of the wanted families; allocated if they are in a pool and free. */
+  readonly preferred: readonly IpAddress[];
+  /** The fault in the requested addresses. */
+  readonly wrong?: Reason;
+  /** Only from this pool. */
+  readonly pool?: string;
+}
+
+/** The current spelling takes precedence, even if it is empty. */
+export function annotation({ annotations }: ServiceView, name: keyof typeof spellings): string {
+  const [present, deprecated] = spellings[name];
+  return annotations[present] ?? annotations[deprecated] ?? "";
+}
+
+const spellings = {
+  "address-pool": ["metallb.io/address-pool", `${deprecatedPrefix}address-pool`],
+  "allow-shared-ip": ["metallb.io/allow-shared-ip", `${deprecatedPrefix}allow-shared-ip`],
+  loadBalancerIPs: ["metallb.io/loadBalancerIPs", `${deprecatedPrefix}loadBalancerIPs`],
+} as const;
+
+export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest {
+  const { view, allocator } = draft;
+  const named = annotation(view, "address-pool").trim() || undefined;
+  const { single, pool = named } = loadBalancerIpOf(draft, named);
+  const requested = requestedAddresses(view, single);
+  const wrong = Array.isArray(requested) ? familyMismatch(requested, families) : requested;
+  const count = addressCount(view.annotations);
+  const placed = (address: IpAddress) => allocator.inCurrentPrefix(address, pool ?? draft.lastPool);
+  return {
+    families,
+    count: typeof count === "number" ? count : undefined,
+    addresses: Array.isArray(requested) ? requested.map(placed) : [],
+    preferred: preferredAddresses(view, families),
+    ...(wrong && { wrong }),
+    ...(pool && { pool }),
+  };
+}
+
+/**
+ * `spec.loadBalancerIP`, or "" if the Service or its pool says to ignore it. A Service that has no pool yet gets its
+ * address from the `pool` that ignores the field, so that the result is the same afterwards.
+ */
+function loadBalancerIpOf(draft: Draft, named: string | undefined): { single: string; pool?: string } {
+  const { view, allocator } = draft;
+  const single = view.loadBalancerIP ?? "";
+  if (single === "") return { single };
+  const flag = view.annotations[serviceAnnotations.ignoreLoadBalancerIp];
+  const isIgnored = flag === undefined ? undefined : parseFlag(flag);
+  if (isIgnored) draft.note("noted", reason("service.ip-ignored", { address: single }));
+  if (isIgnored !== undefined) return { single: isIgnored ? "" : single };
+  const own = allocator.pool(named ?? draft.heldBefore[0]?.pool ?? draft.lastPool);
+  const [first = ""] = (annotation(view, "loadBalancerIPs") || single).split(",");
+  const address = parseAddress(first.trim());
+  const home = own ?? (address && allocator.poolOf(address));
+  const pool = (home ? [home] : allocator.automaticPools(draft.claimant)).find(
+    ({ policy }) => policy?.ignoresLoadBalancerIp,
+  );
+  if (!pool) return { single };
+  draft.note("noted", reason("service.ip-ignored-by-pool", { address: single, pool: pool.name }));
+  return { single: "", ...(!own && named === undefined && { pool: pool.name }) };
+}
+
+const none: readonly IpAddress[] = [];
+
+/** A gateway's controller writes the address that it wants to `spec.externalIPs`. */
+function preferredAddresses(view: ServiceView, { primary, secondary }: FamilyDemand): readonly IpAddress[] {
+  if (!view.externalIPs) return none;
+  return view.externalIPs.flatMap((text) => {
+    const address = parseAddress(text);
+    return address && [primary, secondary].includes(address.family) ? [address] : [];
+  });
+}
+
+/** The conditions for sharing an address (MetalLB's allow-shared-ip). */
+export function sharingOf(view: ServiceView): Sharing {
+  const key = annotation(view, "allow-shared-ip");
+  if (key === "") return notShared;
+  // Under Local a node without a backend drops the traffic, so only Services with the same backends may share.
+  const backend =
+    view.externalTrafficPolicy === "Local"
+      ? Object.entries(view.selector)
+          .map(([label, value]) => `${label}=${value}`)
+          .sort()
+          .join()
+      : "";
+  return { key, backend, ports: view.ports.map(({ port, protocol }) => `${port}/${protocol}`) };
+}
+
+/** The families of the clusterIPs that the policy wants, or why they are not known. */
+export function familiesOf(view: ServiceView): FamilyDemand | Reason {
+  const families = view.clusterIPs.map((each) => parseAddress(each)?.family);
+  const [first, second, ...more] = families;
+  if (!first || first === second || more.length > 0 || (families.length > 1 && !second)) {
+    return reason("service.cluster-ips-malformed", { text: JSON.stringify(view.clusterIPs) });
+  }
+  if (view.ipFamilyPolicy === "SingleStack") return { primary: first, bothRequired: false };
+  const bothRequired = view.ipFamilyPolicy === "RequireDualStack";
+  if (!second) {
+    if (bothRequired)
+      return reason("service.not-enough-cluster-ips", { text: JSON.stringify(view.clusterIPs) });
+    return { primary: first, bothRequired: false };
+  }
+  const primary: Family = view.ipFamilies[0] === "IPv6" ? "ipv6" : "ipv4";
+  return { primary, secondary: primary === "ipv4" ? "ipv6" : "ipv4", bothRequired };
+}
+
+/** Some users write a single address as a prefix. */
+const fullLength = /(?<=^[0-9.]+)\/32$|(?<=:.*)\/128$/;
+
+function requestedAddresses(view: ServiceView, single: string): IpAddress[] | Reason {
+  const listed = annotation(view, "loadBalancerIPs");
+  if (listed === "" && single === "") return [];
+  if (listed !== "" && single !== "") return reason("address.two-requests");
+  const texts = (listed || single)
+    .split(",")
+    .map((text) => text.trim())
+    .filter((text) => text !== "");
+  const addresses: IpAddress[] = [];
+  for (const text of texts) {
+    const address = parseAddress(text.replace(fullLength, ""));
+    if (!address) return whyNoAddress(text);
+    addresses.push(address);
+  }
+  const [first, second] = addresses;
+  if (addresses.length > 2) return reason("address.too-many", { count: addresses.length });
+  if (first && second && first.family === second.family) {
+    const [a, b] = [formatAddress(first), formatAddress(second)];
+    return reason("address.same-family", { first: a, second: b, family: familyNames[first.family] });
+  }
+  return addresses;
+}
+
+/** A single-stack Service requests one address of its family, a dual-stack Service one of each. */
+function familyMismatch(requested: readonly IpAddress[], families: FamilyDemand): Reason | undefined {
+  if (requested.length === 0) return undefined;
+  const wanted = families.secondary ? 2 : 1;
+  if (requested.length === wanted && (wanted === 2 || requested[0]?.family === families.primary))
+    return undefined;
+  return reason("address.family", {
+    wanted: wantedFamilies(families),
+    address: requested.map(formatAddress).join(", "),
+    actual: requested.map(({ family }) => familyNames[family]).join(" and "),
+  });
+}
+
+export function wantedFamilies({ primary, secondary }: FamilyDemand): string {
+  return secondary ? "one IPv4 and one IPv6 address" : `one ${familyNames[primary]} address`;
+}

@@ -1,0 +1,468 @@
+/**
+ * Decides the status, annotation and events of each Service, with the reasons.
+ *
+ * A driver passes changes to {@link ServiceBook} and carries out the returned decisions:
+ *
+ * ```ts
+ * const book = new ServiceBook({ loadBalancerClass });          // or {} for Services without a class
+ * book.setPools(config.pools);                                   // whenever the configuration changes
+ * book.setNamespace("shop", { tier: "gold" });                   // labels of namespaces; undefined removes one
+ * for (const view of services.values()) book.upsert(view);       // phase "adopting": registers, decides nothing
+ * for (const decision of book.startAllocating()) carryOut(decision); // once ALL caches are complete
+ *
+ * for (const decision of book.upsert(view)) carryOut(decision);  // a Service was added or changed
+ * for (const decision of book.remove("shop/web")) carryOut(decision); // a Service is gone
+ *
+ * function carryOut(decision: Decision) {
+ *   for (const event of decision.events) record(decision.service, event);   // record each once
+ *   if (decision.needsWrite) writeStatus(decision.service, decision.addresses, decision.pool);
+ * }
+ * ```
+ *
+ * - Every call returns the decisions that it changed, the oldest Service first. These may concern other Services, such
+ *   as a pending one that gets an address which this call released.
+ * - `needsWrite`: the last known object differs from the decision. Set status.loadBalancer.ingress to exactly
+ *   `addresses` and the annotation `metallb.io/ip-allocated-from-pool` to `pool` (remove it if undefined), in one PUT
+ *   to services/status. After a conflict read `decision(key)` again and retry: it is always current. The caller still
+ *   compares with ipMode normalised, because the view has only `ingress[].ip`.
+ * - A Service of another class, and any Service while adopting, never has `needsWrite`.
+ * - If another process decides, call `follow()` instead of `startAllocating()`: then every decision matches the status,
+ *   and a Service without an address has a predicted reason. Both can be called alternately.
+ * - `decision(key)` has no events: only the call that caused them returns them.
+ * - Time is an argument: call `tick(now)` before anything else that happens at a later time, and again at
+ *   `nextDeadline()`; it returns decisions like any other call. Without it cool-downs never end.
+ * - `recordedIn(pool)`: the value that the IPAddressPool's annotation `metallb.io/reserved-by-services` should have.
+ * - `heldPools`: names of IPAddressPools that were rejected, or that may have been deleted by accident. A Service keeps
+ *   its address from such a pool, but gets no new one.
+ * - `lostPools`: the same for pools that were lost with their kind. Without any other pool the book `isHolding`.
+ */
+import { assert } from "#core/bytes/mod.ts";
+import type { Pool } from "#core/config/mod.ts";
+import { type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { Allocator } from "../allocator.ts";
+import type { Opening } from "../types.ts";
+import { addressesAfterMove } from "./assign.ts";
+import { begin, type Converged, converge, differs, finish } from "./converge.ts";
+import type { ConvergeContext, Phase } from "./draft.ts";
+import { cycleThrough } from "./exchange.ts";
+import { externalIpsOf, withExternal } from "./external_ips.ts";
+import { PoolsInForce } from "./pools_in_force.ts";
+import { RecordedReservations } from "./recorded_reservations.ts";
+import { annotation, sharingOf } from "./request.ts";
+import { sameDecision } from "./same_decision.ts";
+import { sameRequest } from "./same_request.ts";
+import { serviceKey } from "./service_key.ts";
+import { lacksRequiredFamily } from "./settle.ts";
+import { SharingGrace } from "./sharing_grace.ts";
+import type { Decision, ServiceBookOptions, ServiceEvent, ServiceView } from "./types.ts";
+import { compareWaiters, Line, type Waiter, type WaitingGroup, WaitingList } from "./waiting.ts";
+
+interface Entry {
+  view: ServiceView;
+  decision?: Decision;
+}
+
+type Labels = Readonly<Record<string, string>>;
+type Changes = Map<string, Decision>;
+
+const noEvents: readonly ServiceEvent[] = [];
+
+/** All Services with their decisions. See mod.ts for how a driver uses it. */
+export class ServiceBook {
+  readonly allocator = new Allocator();
+  #phase: Phase = "adopting";
+  readonly #options: ServiceBookOptions;
+  /** While it does not allocate, by address: Services that could not keep all addresses of their status. */
+  readonly #unadopted = new Map<string, Set<string>>();
+  readonly #entries = new Map<string, Entry>();
+  readonly #namespaces = new Map<string, Labels>();
+  readonly #waiting = new WaitingList();
+  readonly #pools: PoolsInForce;
+  readonly #recorded = new RecordedReservations(this.allocator);
+  /** Services that were just refused the addresses which they request in place of their own. */
+  readonly #refusedMoves = new Set<string>();
+  readonly #sharingGrace: SharingGrace;
+  /** Services to decide again, because the holders of their external IP or shared address have just changed. */
+  readonly #outdated = new Set<string>();
+  #now = 0;
+  readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
+  readonly #wantedSharing = (service: string) => sharingOf(this.#view(service));
+  #selectsNamespaces = false;
+
+  constructor(options: ServiceBookOptions = {}) {
+    this.#options = options;
+    this.#pools = new PoolsInForce(this.allocator, options.restoreMs ?? 0);
+    this.#sharingGrace = new SharingGrace(options.sharingGraceMs ?? 0);
+  }
+
+  get phase(): Phase {
+    return this.#phase;
+  }
+
+  setPools(
+    pools: readonly Pool[],
+    heldPools: ReadonlySet<string> = new Set(),
+    lostPools: ReadonlySet<string> = new Set(),
+  ): Decision[] {
+    this.#pools.set(pools, heldPools, lostPools, this.#now);
+    this.#selectsNamespaces = pools.some(
+      ({ serviceAllocation }) => serviceAllocation?.namespaceSelectors.length,
+    );
+    const isAllocating = this.#phase === "allocating";
+    return this.#applyPools(isAllocating ? this.#recorded.read(pools, (key) => this.view(key)) : []);
+  }
+
+  /** Sets the current time, epoch milliseconds: ends cool-downs, grace periods, and the wait for missing pools. */
+  tick(now: number): Decision[] {
+    this.#now = Math.max(now, this.#now);
+    const opened = this.allocator.advance(this.#now);
+    if (this.#pools.expire(this.#now)) return this.#applyPools(opened);
+    const expired = this.#sharingGrace.expired(this.#now);
+    const isDue = opened.length + expired.length > 0 && this.#phase === "allocating";
+    return isDue ? this.#reconsider(expired, opened) : [];
+  }
+
+  /** When `tick` has something to do; undefined if nothing depends on time. */
+  nextDeadline(): number | undefined {
+    const deadlines = [this.allocator, this.#pools, this.#sharingGrace].flatMap(
+      (part) => part.nextDeadline() ?? [],
+    );
+    return deadlines.length === 0 ? undefined : Math.min(...deadlines);
+  }
+
+  get isHolding(): boolean {
+    return this.#pools.isHolding;
+  }
+
+  /**
+   * The value that the pool's annotation `metallb.io/reserved-by-services` should have; undefined if it should be
+   * absent.
+   */
+  recordedIn(pool: string): string | undefined {
+    return this.#recorded.textOf(pool);
+  }
+
+  #applyPools(opened: readonly Opening[]): Decision[] {
+    const change = this.#pools.apply();
+    if (this.#phase !== "allocating")
+      return change.changed ? this.#adopt(this.#inOrder(this.#entries.keys())) : [];
+    if (!change.changed) return opened.length > 0 ? this.#reconsider([], opened) : [];
+    return this.#reconsider(new Set([...change.touched, ...this.#waiting.services()]));
+  }
+
+  /** Sets the labels of a namespace; undefined if it was deleted. */
+  setNamespace(name: string, labels: Labels | undefined): Decision[] {
+    if (labels) this.#namespaces.set(name, labels);
+    else this.#namespaces.delete(name);
+    // Adopted Services are judged again at the start, when all labels are known.
+    if (!this.#selectsNamespaces || this.#phase !== "allocating") return [];
+    const inside = [...this.#entries].filter(([, { view }]) => view.namespace === name).map(([key]) => key);
+    return this.#reconsider(inside);
+  }
+
+  /** A caller that keeps the key too passes its copy, which saves memory. */
+  upsert(view: ServiceView, key: string = serviceKey(view)): Decision[] {
+    const known = this.#entries.get(key);
+    // The Service was deleted and recreated in between, so the new one does not get the addresses of the old one.
+    const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];
+    const entry = this.#entries.get(key) ?? { view };
+    const isNews = !entry.decision || !sameRequest(entry.view, view);
+    if (isNews && (view.externalIPs || entry.view.externalIPs))
+      openings.push(...this.#setExternal(key, externalIpsOf(view)));
+    const rivals = this.#takeRivals(known?.view);
+    entry.view = view;
+    this.#entries.set(key, entry);
+    if (this.#phase !== "allocating") return this.#adopt([key, ...rivals]);
+    if (isNews && !known && this.#pools.meet(view, this.#now)) this.#pools.apply();
+    return isNews ? this.#reconsider([key], openings) : this.#refresh(entry);
+  }
+
+  /** Removes a Service; the returned decisions concern others. */
+  remove(service: string): Decision[] {
+    const view = this.view(service);
+    const openings = this.#forget(service);
+    return this.#phase === "allocating"
+      ? this.#reconsider([], openings)
+      : this.#adopt(this.#takeRivals(view));
+  }
+
+  /**
+   * Starts allocating. All caches must be complete, so that every address of a Service is registered. If several
+   * Services have one address, the one that requests it comes first, then the oldest.
+   */
+  startAllocating(): Decision[] {
+    if (this.#phase === "allocating") return [];
+    this.#beginAnew("allocating");
+    for (const { view } of this.#entries.values()) this.#pools.meet(view, this.#now);
+    this.#recorded.read(this.#pools.declared, (key) => this.view(key));
+    this.#pools.apply();
+    const isPinned = ({ view }: Entry) => Boolean(view.loadBalancerIP || annotation(view, "loadBalancerIPs"));
+    const pinned = [...this.#entries].filter(([, entry]) => isPinned(entry)).map(([key]) => key);
+    for (const key of this.#inOrder(pinned)) begin(this.#view(key), this.allocator, this.#context(key));
+    return this.#reconsider(this.#entries.keys());
+  }
+
+  /** Another process decides from now on: Services hold the addresses of their status, whatever was decided here. */
+  follow(): Decision[] {
+    if (this.#phase !== "following") this.#beginAnew("following");
+    return this.#adopt(this.#inOrder(this.#entries.keys()));
+  }
+
+  decision(service: string): Decision | undefined {
+    return this.#entries.get(service)?.decision;
+  }
+
+  /** The decision with all addresses that are announced: also the external IPs, which are not in the status. */
+  announced(service: string): Decision | undefined {
+    const decision = this.decision(service);
+    return decision && withExternal(decision);
+  }
+
+  /** In no particular order. */
+  *decisions(): IterableIterator<Decision> {
+    for (const { decision } of this.#entries.values()) if (decision) yield decision;
+  }
+
+  view(service: string): ServiceView | undefined {
+    return this.#entries.get(service)?.view;
+  }
+
+  /** Services that want an address and have none, in the order in which they will be served. */
+  pendingInOrder(): string[] {
+    return this.#inOrder([...this.#waiting.services()].filter((key) => this.decision(key)?.pending));
+  }
+
+  #beginAnew(phase: Phase): void {
+    this.#phase = phase;
+    this.#unadopted.clear();
+    for (const [key, entry] of this.#entries) {
+      this.#waiting.remove(key);
+      this.#sharingGrace.end(key);
+      this.allocator.release(key, false);
+      delete entry.decision;
+    }
+  }
+
+  #adopt(services: readonly string[]): Decision[] {
+    const changes: Changes = new Map();
+    for (const key of services) {
+      this.#record(key, converge(this.#view(key), this.allocator, this.#context(key)), changes);
+      const { ingress } = this.#view(key);
+      if (this.allocator.holdingOf(key).length === ingress.length) continue;
+      for (const address of ingress)
+        this.#unadopted.set(address, (this.#unadopted.get(address) ?? new Set<string>()).add(key));
+    }
+    return this.#sorted(changes);
+  }
+
+  /** The Services that may be able to keep an address once this one has changed. */
+  #takeRivals(view: ServiceView | undefined): string[] {
+    return (view?.ingress ?? []).flatMap((address) => {
+      const rivals = [...(this.#unadopted.get(address) ?? [])];
+      this.#unadopted.delete(address);
+      return rivals.filter((key) => this.#entries.has(key));
+    });
+  }
+
+  /** Decides the Services, and then those that the results concern. */
+  #reconsider(services: Iterable<string>, freed: readonly Opening[] = []): Decision[] {
+    const changes: Changes = new Map();
+    // Services that already waited come before new ones.
+    this.#serve(freed, changes);
+    this.#decide(services, changes);
+    for (const key of this.#refusedMoves) this.#exchange(key, changes);
+    for (const key of this.#outdated) if (this.#entries.has(key)) this.#decide([key], changes);
+    this.#refusedMoves.clear();
+    this.#outdated.clear();
+    return this.#sorted(changes);
+  }
+
+  /** Moves Services that request each other's addresses, if this is one of them. */
+  #exchange(first: string, changes: Changes): void {
+    const cycle = cycleThrough(first, this.#waiting, this.allocator);
+    if (!cycle) return;
+    const settled = cycle.map((key) => begin(this.#view(key), this.allocator, this.#context(key)));
+    const requests = settled.flatMap(({ draft, request, kept }) =>
+      request
+        ? { ...request, claimant: draft.claimant, addresses: addressesAfterMove(draft, request, kept) }
+        : [],
+    );
+    const openings = this.allocator.exchange(requests);
+    if (!openings) return;
+    for (const each of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
+    this.#serve(openings, changes);
+  }
+
+  /** Settles all of them before the first allocation, then serves the Services that can use the released addresses. */
+  #decide(services: Iterable<string>, changes: Changes): void {
+    if (Array.isArray(services) && services.length === 1) {
+      const [key] = services as [string];
+      const settled = begin(this.#view(key), this.allocator, this.#context(key));
+      this.#serve(this.#record(key, finish(settled), changes), changes);
+      return;
+    }
+    const openings: Opening[] = [];
+    const settled = this.#inOrder(services).map((key) => {
+      const each = begin(this.#view(key), this.allocator, this.#context(key));
+      return { each, isAtRisk: lacksRequiredFamily(each), waiter: this.#waiter(key, each.kept.length > 0) };
+    });
+    settled.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || compareWaiters(a.waiter, b.waiter));
+    for (const { each } of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
+    this.#serve(openings, changes);
+  }
+
+  /** Allocates available addresses to waiting Services, in order, until no more of them can be helped. */
+  #serve(openings: readonly Opening[], changes: Changes): void {
+    if (openings.length === 0) return;
+    const line = new Line(this.#waiting.concernedBy(openings));
+    for (let failures = 0; failures <= this.#waiting.groupCount; failures++) {
+      const group = line.take();
+      const key = group?.waiters[0]?.service;
+      if (!group || key === undefined) return;
+      const result = converge(this.#view(key), this.allocator, this.#context(key));
+      const more = this.#record(key, result, changes);
+      if (this.#waiting.groupOf(key) === group) this.#restate(group, key, changes);
+      else line.add(group);
+      // The Service got an address or released one, such as a reservation of an earlier address.
+      if (this.#waiting.groupOf(key) !== group || more.length > 0) failures = -1;
+      if (more.length > 0) for (const other of this.#waiting.concernedBy(more)) line.add(other);
+    }
+    assert(false, "a group that got nothing is not asked again before somebody got something");
+  }
+
+  /** Updates the reason of Services that wait for one address when its holder changes. */
+  #restate(group: WaitingGroup, first: string, changes: Changes): void {
+    if (group.waitsFor.addresses.length === 0) return;
+    for (const { service } of [...group.waiters]) {
+      if (service === first) continue;
+      this.#record(service, converge(this.#view(service), this.allocator, this.#context(service)), changes);
+    }
+  }
+
+  /** Puts a decision into force; returns the addresses that became available. */
+  #record(
+    key: string,
+    { decision: converged, openings, waitsFor, terms, hasFormerTerms }: Converged,
+    changes: Changes,
+  ): readonly Opening[] {
+    const entry = this.#entries.get(key);
+    if (!entry) return openings;
+    const reopened =
+      this.#phase === "allocating"
+        ? this.#recorded.decided(key, entry.view, this.allocator.holdingOf(key))
+        : [];
+    const decision = this.#recorded.takeRefusal(key)
+      ? { ...converged, events: [...converged.events, reservationFailed(key, converged.pool)] }
+      : converged;
+    if (waitsFor) this.#waiting.add(this.#waiter(key, decision.addresses.length > 0), waitsFor, terms);
+    else this.#waiting.remove(key);
+    if (waitsFor?.addresses.length && decision.addresses.length > 0) this.#refusedMoves.add(key);
+    if (hasFormerTerms) this.#sharingGrace.begin(key, this.#now);
+    else this.#termsChanged(key);
+    if (!sameDecision(entry.decision, decision)) {
+      this.#holdersChanged(key, entry.decision, decision);
+      const earlier = changes.get(key)?.events ?? [];
+      changes.set(
+        key,
+        earlier.length > 0 ? { ...decision, events: [...earlier, ...decision.events] } : decision,
+      );
+    }
+    entry.decision = decision.events.length > 0 ? { ...decision, events: noEvents } : decision;
+    return reopened.length > 0 ? [...openings, ...reopened] : openings;
+  }
+
+  /** Only the status changed: checks whether it matches the decision. */
+  #refresh(entry: Entry): Decision[] {
+    const { view, decision } = entry;
+    if (!decision) return [];
+    const context = this.#context(decision.service);
+    const needsWrite = differs({ view, allocator: this.allocator, context }, decision);
+    if (needsWrite !== decision.needsWrite) entry.decision = { ...decision, needsWrite };
+    return needsWrite && entry.decision ? [entry.decision] : [];
+  }
+
+  #forget(key: string): readonly Opening[] {
+    this.#holdersChanged(key, this.decision(key));
+    this.#termsChanged(key);
+    this.#entries.delete(key);
+    this.#waiting.remove(key);
+    return [...this.#setExternal(key, []), ...this.allocator.release(key)];
+  }
+
+  /** Reserves the Service's external IPs. Other Services that hold one of them are told so. */
+  #setExternal(service: string, addresses: readonly IpAddress[]): Opening[] {
+    const openings = this.allocator.setExternal({ service, addresses });
+    for (const address of [...addresses, ...openings.map((each) => each.address)]) {
+      this.#markOutdated(this.allocator.holdersOf(address)?.services ?? [], service);
+    }
+    return openings;
+  }
+
+  /** Whether an external IP is announced depends on who holds it. */
+  #holdersChanged(service: string, ...decisions: (Decision | undefined)[]): void {
+    if (!this.allocator.hasExternalIps) return;
+    for (const text of decisions.flatMap((decision) => decision?.addresses ?? [])) {
+      const address = parseAddress(text);
+      if (address) this.#markOutdated(this.allocator.externalUsers(address), service);
+    }
+  }
+
+  /** Services that conflict with this one on its last addresses may fit now. */
+  #termsChanged(service: string): void {
+    this.#sharingGrace.end(service);
+    if (this.#sharingGrace.isEmpty) return;
+    for (const address of this.decision(service)?.addresses.flatMap((text) => parseAddress(text) ?? []) ??
+      []) {
+      const holders = this.allocator.holdersOf(address)?.services ?? [];
+      this.#markOutdated(
+        holders.filter((holder) => this.#sharingGrace.has(holder)),
+        service,
+      );
+    }
+  }
+
+  #markOutdated(services: readonly string[], except: string): void {
+    if (this.#phase !== "allocating") return;
+    for (const service of services) if (service !== except) this.#outdated.add(service);
+  }
+
+  #context(key: string): ConvergeContext {
+    const { loadBalancerClass } = this.#options;
+    return {
+      key,
+      phase: this.#phase,
+      loadBalancerClass,
+      namespaceLabels: this.#namespaceLabels,
+      previous: this.#entries.get(key)?.decision,
+      wantedSharing:
+        this.#phase === "allocating" && this.#sharingGrace.allows(key, this.#now)
+          ? this.#wantedSharing
+          : undefined,
+    };
+  }
+
+  #view(key: string): ServiceView {
+    const view = this.view(key);
+    assert(view, `Service ${key} is in the book`);
+    return view;
+  }
+
+  #waiter(service: string, holdsSome: boolean): Waiter {
+    return { service, holdsSome, createdMs: this.#entries.get(service)?.view.creationTimestampMs ?? 0 };
+  }
+
+  #inOrder(services: Iterable<string>): string[] {
+    const waiters = [...services].map((key) => this.#waiter(key, false));
+    return waiters.sort(compareWaiters).map(({ service }) => service);
+  }
+
+  #sorted(changes: Changes): Decision[] {
+    if (changes.size < 2) return [...changes.values()];
+    return this.#inOrder(changes.keys()).map((key) => changes.get(key) as Decision);
+  }
+}
+
+function reservationFailed(service: string, pool: string | undefined): ServiceEvent {
+  const message = `The address of "${service}" is not reserved: pool "${pool}" has no room for more reservations by Services; delete entries of metallb.io/reserved-by-services, or use several pools`;
+  return { type: "Warning", reason: "ReservationFailed", message };
+}

@@ -1,0 +1,85 @@
+import { formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
+import { sameSharing } from "../sharing.ts";
+import type { Draft } from "./draft.ts";
+
+/*
+ * One apply changes the Services that share an address one after the other, so in between their keys, ports, policies
+ * or selectors conflict. For a grace period the changed Service keeps the address under its former terms. As soon as
+ * the new terms of all holders fit, they take effect together.
+ */
+
+/** Sets the terms under which the Service keeps the addresses that it had. */
+export function chooseTerms(draft: Draft, had: readonly IpAddress[]): void {
+  const { allocator, claimant, context, key } = draft;
+  const { wantedSharing } = context;
+  const conflict = wantedSharing && allocator.sharingConflict(claimant, had);
+  if (!conflict) return;
+  const openings = allocator.reshareTogether(key, wantedSharing);
+  if (openings) {
+    draft.openings.push(...openings);
+    return;
+  }
+  // After a start the former terms are not known. Those of the other holder stand in for them.
+  const wasShared = !context.previous && claimant.sharing.key !== "" && conflict.sharing.key !== "";
+  const sharing = allocator.sharingOf(key) ?? (wasShared ? { ...conflict.sharing, ports: [] } : undefined);
+  if (sharing) draft.holder = { ...claimant, sharing };
+}
+
+/** Whether the decided Service holds its addresses under former terms. Notes why. */
+export function noteFormerTerms(draft: Draft): boolean {
+  const { allocator, claimant, holder, key } = draft;
+  if (holder === claimant || sameSharing(allocator.sharingOf(key) ?? claimant.sharing, claimant.sharing))
+    return false;
+  const conflict = allocator.sharingConflict(claimant, allocator.addressesOf(key));
+  if (!conflict) return true;
+  const address = formatAddress(conflict.address);
+  const why = reason("address.kept-sharing", { address, details: reasonText(conflict.why) });
+  draft.note("noted", why, "address", address);
+  return true;
+}
+
+/** The Services that are in the grace period. */
+export class SharingGrace {
+  readonly #graceMs: number;
+  /** The nearest end comes first. */
+  readonly #endsAt = new Map<string, number>();
+
+  constructor(graceMs: number) {
+    this.#graceMs = graceMs;
+  }
+
+  get isEmpty(): boolean {
+    return this.#endsAt.size === 0;
+  }
+
+  has(service: string): boolean {
+    return this.#endsAt.has(service);
+  }
+
+  allows(service: string, now: number): boolean {
+    return (this.#endsAt.get(service) ?? now + this.#graceMs) > now;
+  }
+
+  /** A period that has begun is not extended. */
+  begin(service: string, now: number): void {
+    if (!this.has(service)) this.#endsAt.set(service, now + this.#graceMs);
+  }
+
+  end(service: string): void {
+    this.#endsAt.delete(service);
+  }
+
+  expired(now: number): string[] {
+    const services: string[] = [];
+    for (const [service, endsAt] of this.#endsAt) {
+      if (endsAt > now) break;
+      services.push(service);
+    }
+    return services;
+  }
+
+  nextDeadline(): number | undefined {
+    return this.#endsAt.values().next().value;
+  }
+}

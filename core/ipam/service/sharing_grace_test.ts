@@ -1,0 +1,146 @@
+import { describe, expect, test } from "bun:test";
+import fc from "fast-check";
+import {
+  apply,
+  asks,
+  dualStack,
+  events,
+  objects,
+  pool,
+  restart,
+  settleWrites,
+  state,
+  view,
+} from "./fixtures.ts";
+import { sharingOf } from "./request.ts";
+import type { ServiceBook } from "./service_book.ts";
+import type { Decision, ServiceView } from "./types.ts";
+
+const sharingGraceMs = 30_000;
+const pools = [
+  pool("p", ["10.0.0.1-10.0.0.4", "fd00::1-fd00::4"]),
+  pool("q", ["10.0.1.1/32"], { autoAssign: false }),
+];
+const ports = (...numbers: number[]) => ({
+  ports: numbers.map((port) => ({ name: "", protocol: "TCP", port })),
+});
+const key = (text: string) => asks({ "allow-shared-ip": text });
+const local = { externalTrafficPolicy: "Local" } as const;
+const together = { a1: "10.0.0.1 (p)", b2: "10.0.0.1 (p)" };
+
+function sharing(more: Partial<ServiceView> = {}): ServiceBook {
+  const book = restart(pools, [], { sharingGraceMs });
+  const common = { ...key("dns"), selector: { app: "dns" }, ...more };
+  apply(book, view("a1", { ...common, ...ports(1) }), view("b2", { ...common, ...ports(2) }));
+  return book;
+}
+
+function edit(book: ServiceBook, name: string, change: Partial<ServiceView>): Decision[] {
+  const before = book.view(`default/${name}`) as ServiceView;
+  return apply(book, { ...before, ...change, annotations: { ...before.annotations, ...change.annotations } });
+}
+
+const tick = (book: ServiceBook, now: number) => settleWrites(book, book.tick(now));
+
+describe("Services that share an address", () => {
+  const selector = { selector: { app: "new" } };
+  test.each<[string, Partial<ServiceView>, Partial<ServiceView>, Partial<ServiceView>]>([
+    ["the policy", {}, local, local],
+    ["the policy of two families", dualStack, local, local],
+    ["the selector", local, selector, selector],
+    ["the key", {}, key("new"), key("new")],
+    ["who has which port", {}, ports(2), ports(1)],
+    ["who has a port", {}, ports(1, 2), ports(3)],
+  ])("keep it when one apply changes %s", (_, common, first, second) => {
+    const book = sharing(common);
+    const before = state(book);
+    expect(events([...edit(book, "a1", first), ...tick(book, 29_999), ...edit(book, "b2", second)])).toEqual(
+      [],
+    );
+    expect(book.nextDeadline()).toBeUndefined();
+    expect(state(book)).toEqual(before);
+    apply(
+      book,
+      view("c3", { ...(book.view("default/b2") as ServiceView), name: "c3", ingress: [], ...ports(9) }),
+    );
+    expect(state(book).c3).toBe(before.a1 as string);
+  });
+
+  test("keep it when the controller restarts between the two changes", () => {
+    const before = sharing();
+    edit(before, "a1", local);
+    const book = restart(pools, objects(before), { sharingGraceMs });
+    expect(state(book)).toEqual(together);
+    edit(book, "b2", local);
+    expect([state(book), book.nextDeadline()]).toEqual([together, undefined]);
+  });
+
+  test("get the second family together while the policy changes", () => {
+    const book = sharing();
+    for (const name of ["a1", "b2"]) edit(book, name, { ...local, ...dualStack });
+    expect(state(book)).toEqual({ a1: "10.0.0.1 fd00::1 (p)", b2: "10.0.0.1 fd00::1 (p)" });
+  });
+
+  test("one keeps it when it takes over the port of the other, which is then deleted", () => {
+    const book = sharing();
+    edit(book, "a1", { ...key(""), ...ports(1, 2) });
+    book.remove("default/b2");
+    expect([state(book), book.nextDeadline()]).toEqual([{ a1: "10.0.0.1 (p)" }, undefined]);
+  });
+
+  test("one that changes alone leaves after the grace period, which further edits do not extend", () => {
+    const book = sharing();
+    edit(book, "a1", local);
+    expect(book.decision("default/a1")?.trace.at(-1)?.why.code).toBe("address.kept-sharing");
+    tick(book, 20_000);
+    edit(book, "a1", ports(7));
+    expect(book.nextDeadline()).toBe(sharingGraceMs);
+    expect(events(tick(book, sharingGraceMs))[0]).toMatch(
+      /a1: Normal ClearAssignment.*externalTrafficPolicy/,
+    );
+    expect([state(book), book.nextDeadline()]).toEqual([{ ...together, a1: "10.0.0.2 (p)" }, undefined]);
+  });
+
+  test("one that asks for another pool moves at once, under its new terms", () => {
+    const book = sharing();
+    for (const name of ["a1", "b2"]) edit(book, name, { ...local, ...asks({ "address-pool": "q" }) });
+    expect([state(book), book.nextDeadline()]).toEqual([
+      { a1: "10.0.1.1 (q)", b2: "10.0.1.1 (q)" },
+      undefined,
+    ]);
+  });
+
+  test("after any changes no conflict outlasts the grace period", () => {
+    const change = fc.constantFrom<Partial<ServiceView>>(
+      ...[local, { externalTrafficPolicy: "Cluster" } as const, selector, dualStack],
+      ...[key(""), key("dns"), key("new"), ports(1), ports(2), ports(2, 3)],
+      ...["", "q"].map((name) => asks({ "address-pool": name })),
+      ...["", "10.0.0.1", "10.0.0.2"].map((loadBalancerIP) => ({ loadBalancerIP })),
+    );
+    const step = fc.tuple(fc.constantFrom("a1", "b2", "c3"), change, fc.constantFrom(0, 0, 20_000));
+    fc.assert(
+      fc.property(fc.array(step, { size: "medium" }), (steps) => {
+        const book = sharing();
+        apply(book, view("c3", { ...key("dns"), ...ports(3) }));
+        let now = 0;
+        for (const [name, each, pauseMs] of steps) {
+          now += pauseMs;
+          tick(book, now);
+          edit(book, name, each);
+        }
+        tick(book, now + sharingGraceMs);
+        expect(book.nextDeadline()).toBeUndefined();
+        const held = objects(book).flatMap((each) =>
+          each.ingress.map((address) => ({ address, ...sharingOf(each) })),
+        );
+        for (const [at, one] of held.entries()) {
+          for (const other of held.slice(at + 1).filter(({ address }) => address === one.address)) {
+            expect([other.key || "none", other.backend]).toEqual([one.key, one.backend]);
+            expect(one.ports.filter((port) => other.ports.includes(port))).toEqual([]);
+          }
+        }
+      }),
+      { numRuns: 100, seed: 1 },
+    );
+  });
+});

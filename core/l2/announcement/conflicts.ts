@@ -1,0 +1,41 @@
+import type { Conflict } from "#core/cluster/mod.ts";
+
+/**
+ * A conflict is over when the other host was silent for this long. A host that uses the address only sends when it is
+ * asked, and neighbour caches can delay a request for a minute or more. An address that is probed is requested at least
+ * once a minute.
+ */
+const silenceMs = { owned: 300_000, probe: 180_000 } as const;
+/** Other hosts remembered for one address. */
+const hostsMax = 16;
+
+/** `isNews`: the first conflict with this host, or the first since the address is announced. */
+export function addConflict(
+  conflicts: readonly Conflict[],
+  reported: Conflict,
+): { conflicts: readonly Conflict[]; isNews: boolean } {
+  const known = conflicts.find(({ mac }) => mac === reported.mac);
+  if (!known && conflicts.length >= hostsMax) return { conflicts, isNews: false };
+  const isNews = known?.phase !== reported.phase;
+  const next = isNews ? reported : { ...reported, since: known.since };
+  return { conflicts: [...conflicts.filter((each) => each !== known), next], isNews };
+}
+
+/** Conflicts that are not over. A host that turns out to be a speaker does not count. */
+export function openConflicts(
+  conflicts: readonly Conflict[],
+  speakerMacs: ReadonlySet<string>,
+  now: number,
+): readonly Conflict[] {
+  const open = conflicts.filter((conflict) => overAt(conflict) > now && !speakerMacs.has(conflict.mac));
+  return open.length === conflicts.length ? conflicts : open;
+}
+
+/** When the next of them is over; Infinity if there is none. */
+export function conflictsOverAt(conflicts: readonly Conflict[]): number {
+  return conflicts.reduce((first, each) => Math.min(first, overAt(each)), Infinity);
+}
+
+function overAt({ lastAt, phase }: Conflict): number {
+  return lastAt + silenceMs[phase];
+}

@@ -1,0 +1,102 @@
+import { describe, expect, test } from "bun:test";
+import { reason } from "#core/reason/mod.ts";
+import type { Layer2Entry } from "../election/types.ts";
+import { type Circumstances, electionEvent } from "./election_event.ts";
+
+const address = "192.0.2.1";
+const entry = (
+  place: Layer2Entry["place"],
+  winner?: string,
+  more: Partial<Layer2Entry> = {},
+): Layer2Entry => ({
+  ...{ address, place, services: ["shop/web"], interfaces: [], hashed: address, ...more },
+  ...(winner !== undefined && { winner }),
+});
+const circumstances: Circumstances = {
+  ...{ node: "node1", now: 1_000, isStarting: false, is: undefined, lost: undefined },
+  incumbentOf: () => undefined,
+  member: () => ({ state: "alive", lastHeardAt: 990 }),
+  canTake: () => true,
+};
+
+describe("electionEvent()", () => {
+  const here = entry("first", "node1");
+  test.each<[string, Layer2Entry | undefined, Partial<Circumstances>, object | undefined]>([
+    ["nobody had it", undefined, {}, { kind: "started", startedAt: 1_000 }],
+    [
+      "nobody has had it since a loss",
+      undefined,
+      { lost: { from: "node2", at: 400 } },
+      { kind: "returned", from: "node2", startedAt: 400 },
+    ],
+    [
+      "its announcer failed",
+      entry("second", "node2"),
+      { member: () => ({ state: "dead", lastHeardAt: 380 }) },
+      { kind: "moved", from: "node2", why: { code: "move.node-lost" }, startedAt: 380 },
+    ],
+    [
+      "its announcer left",
+      entry("second", "node2"),
+      { member: () => ({ state: "left", lastHeardAt: 380 }) },
+      { kind: "moved", from: "node2", why: { code: "move.left" } },
+    ],
+    ["its announcer lives, and reports the move", entry("second", "node2"), {}, undefined],
+    [
+      "the speaker restarts, and had it before",
+      undefined,
+      { isStarting: true, incumbentOf: () => "node1" },
+      { kind: "returned" },
+    ],
+    [
+      "the speaker restarts, and another had it",
+      undefined,
+      { isStarting: true, incumbentOf: () => "node2" },
+      undefined,
+    ],
+  ])("this node is elected: %s", (_, before, more, arrival) => {
+    const event = electionEvent(
+      { address, after: here, ...(before && { before }) },
+      { ...circumstances, ...more },
+    );
+    expect(event).toMatchObject({ type: "elected", services: ["shop/web"], isProbed: false });
+    if (arrival) expect(event).toMatchObject({ arrival });
+    else expect(event).not.toHaveProperty("arrival");
+  });
+
+  const is = { address, state: "announced" } as Circumstances["is"];
+  const noEndpoints = reason("announce.no-endpoints");
+  test.each<[string, Layer2Entry | undefined, object]>([
+    [
+      "another comes first",
+      entry("second", "node2"),
+      { to: "node2", canTake: true, isUnwanted: false, why: { code: "move.preferred" } },
+    ],
+    [
+      "nobody can",
+      entry("none", undefined, { blocked: noEndpoints }),
+      { canTake: false, isUnwanted: false, why: noEndpoints },
+    ],
+    ["the Service is gone", undefined, { canTake: false, isUnwanted: true, why: { code: "move.withdrawn" } }],
+  ])("this node had it: %s", (_, after, expected) => {
+    const change = { address, before: here, ...(after && { after }) };
+    expect(electionEvent(change, { ...circumstances, is })).toMatchObject({ type: "deposed", ...expected });
+    expect(electionEvent(change, circumstances)).toBeUndefined();
+  });
+});
+
+test("a restarted speaker returns to a shared address if it announced any of its Services", () => {
+  const after = entry("first", "node1", { services: ["shop/new", "shop/web"] });
+  const incumbentOf = (service: string) => (service === "shop/web" ? "node1" : undefined);
+  const event = electionEvent({ address, after }, { ...circumstances, isStarting: true, incumbentOf });
+  expect(event).toHaveProperty("arrival.kind", "returned");
+});
+
+test("an address does not move from this node to itself", () => {
+  const own = entry("first", "node1");
+  const event = electionEvent(
+    { address, before: own, after: own },
+    { ...circumstances, member: () => undefined },
+  );
+  expect(event).not.toHaveProperty("arrival");
+});

@@ -1,0 +1,103 @@
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import type { NodeFacts } from "#core/cluster/mod.ts";
+import { annotated, none, pools } from "#core/config/fixtures.ts";
+import { parseConfig } from "#core/config/mod.ts";
+import { asks, view } from "#core/ipam/service/fixtures.ts";
+import { Announcements } from "#core/speaker/mod.ts";
+import { electEachAddress } from "./several_addresses.ts";
+
+const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
+const endpoints = [{ addresses: ["10.244.0.2"], canServe: true }];
+
+/** Speakers with one Service. The returned function decides with some of them dead, and checks that all agree. */
+function cluster(nodeCount: number, ingress: string[], policy: Record<string, string> = {}, hasFacts = true) {
+  const { config } = parseConfig({
+    ...none,
+    pools,
+    l2Advertisements: [annotated("L2Advertisement", policy, {})],
+  });
+  const addresses = `${ingress.filter((address) => !address.includes(":")).length}`;
+  const service = view("web", { ingress, ...asks({ addresses, "ip-allocated-from-pool": "v4" }) });
+  const speakers = Array.from({ length: nodeCount }, (_, index) => {
+    const name = `node${index}`;
+    const election = new Announcements({ node: name, ignoreExcludeLabel: false });
+    election.setConfig(config);
+    election.setService("default/web", service);
+    election.setEndpoints("default/web", endpoints);
+    election.setIncumbent("default/web", "node0");
+    return { name, election };
+  });
+  return (dead?: string) => {
+    const nodes = speakers.map(
+      ({ name }): NodeFacts => ({
+        name,
+        labels: {},
+        networkUnavailable: false,
+        hasSpeaker: name !== dead,
+        ...(hasFacts && { facts }),
+      }),
+    );
+    const entries = speakers.flatMap(({ name, election }) => {
+      election.setNodes(nodes);
+      election.decide(1_000);
+      return [...election.layer2()].map((entry) => ({ ...entry, name }));
+    });
+    const at = (place: string) =>
+      ingress.map((address) =>
+        entries
+          .filter((each) => each.address === address && each.place === place)
+          .map(({ name }) => name)
+          .join(),
+      );
+    const explained = electEachAddress(
+      ingress,
+      [{ view: service, pool: "v4", endpoints }],
+      ingress[0] ?? "",
+      config.l2Advertisements,
+      { nodes, ignoreExcludeLabel: false },
+      { incumbent: "node0" },
+      1_000,
+    );
+    expect(at("first")).toEqual(ingress.map((address) => explained.get(address)?.winner ?? "none"));
+    return { announcers: at("first"), backups: at("second") };
+  };
+}
+
+test("addresses are on different nodes, and a failure moves only those of the failed node, to their backups", () => {
+  const hosts = fc.uniqueArray(fc.integer({ min: 1, max: 254 }), { minLength: 2, maxLength: 5 });
+  const policies = fc.constantFrom<Record<string, string>>(
+    {},
+    { "metallb.io/failback": "never" },
+    { "metallb.io/spread": "bounded" },
+  );
+  fc.assert(
+    fc.property(fc.integer({ min: 2, max: 6 }), hosts, policies, fc.nat(), (nodes, hosts, policy, victim) => {
+      const decide = cluster(
+        nodes,
+        hosts.map((host) => `10.0.0.${host}`),
+        policy,
+      );
+      const dead = `node${victim % nodes}`;
+      const [before, during, after] = [decide(), decide(dead), decide()];
+      expect(new Set(before.announcers).size).toBe(Math.min(nodes, hosts.length));
+      expect(new Set(during.announcers).size).toBe(Math.min(nodes - 1, hosts.length));
+      expect(during.announcers).toEqual(
+        before.announcers.map((node, at) => (node === dead ? (before.backups[at] ?? "") : node)),
+      );
+      expect(after).toEqual(before);
+    }),
+  );
+});
+
+test("beside MetalLB's speakers all addresses have the announcer of the first", () => {
+  const [announcer = ""] = cluster(3, ["10.0.0.1"], {}, false)().announcers;
+  expect(cluster(3, ["10.0.0.1", "10.0.0.2"], {}, false)().announcers).toEqual([announcer, announcer]);
+});
+
+test("the nth addresses of both families have one announcer, also in a former prefix", () => {
+  const { announcers } = cluster(6, ["10.0.0.1", "10.0.0.2", "fd0b::1", "fd0b::2", "fd0a::1", "fd0a::2"])();
+  const [one = "", other = ""] = announcers;
+  expect(one).not.toBe(other);
+  expect(announcers).toEqual([one, other, one, other, one, other]);
+});

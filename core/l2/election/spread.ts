@@ -1,0 +1,247 @@
+import type { AnnouncedService, Cluster } from "#core/cluster/mod.ts";
+import type { L2Advertisement } from "#core/config/mod.ts";
+import {
+  type Candidate,
+  Election,
+  type EligibleNodes,
+  electionOf,
+  eligibleNodes,
+  type Snapshot,
+  setbacksBeforeSpread,
+  snapshotOf,
+} from "./elect.ts";
+import type { SpreadPlace } from "./types.ts";
+
+/** How many more groups than the average a node may announce. */
+const slack = 1.25;
+
+/** An address group that needs a node. */
+interface Seeker {
+  readonly key: string;
+  readonly hash: number;
+  /** Its best candidates: those equal in all criteria before spread. */
+  readonly among: readonly Candidate[];
+  at?: Candidate;
+  /** Its preference for the node that refused it last. */
+  refusedAt?: number;
+}
+
+/**
+ * Bounded-load rendezvous hashing: every group goes to the node it prefers by hash, unless that node already has
+ * {@link capacityOf} groups that match it better; then to the next. That is a stable matching, found by deferred
+ * acceptance (Gale and Shapley 1962), whose outcome does not depend on the order of the proposals, so every speaker with
+ * the same facts finds the same. When a node fails, its groups move, and a few that the bound then pushes on.
+ *
+ * Preferred nodes come first up to the bound. A group with a single candidate goes there, whatever the bound says; a
+ * group that all nodes refuse goes to the one it prefers.
+ */
+export function planSpread(
+  elections: Iterable<Election>,
+  nodesOf: (election: Election) => EligibleNodes,
+  snapshot: Snapshot,
+): Map<string, SpreadPlace> {
+  const domains = new Map<string, Election[]>();
+  for (const election of elections) {
+    const by = election.policy.spreadBy;
+    if (by === undefined) continue;
+    const domain = domains.get(by);
+    if (domain) domain.push(election);
+    else domains.set(by, [election]);
+  }
+  const places = new Map<string, SpreadPlace>();
+  for (const domain of domains.values())
+    for (const [key, place] of match(domain, nodesOf, snapshot)) places.set(key, place);
+  return places;
+}
+
+/** {@link planSpread} for a given set of groups, as the controller and the tests use it. */
+export function spreadOf(
+  groups: Iterable<{ services: readonly AnnouncedService[]; firstAddress: string; incumbent?: string }>,
+  advertisements: readonly L2Advertisement[],
+  cluster: Cluster,
+  nowMs: number,
+): Map<string, SpreadPlace> {
+  const snapshot = snapshotOf(cluster, nowMs);
+  if (!snapshot.areExtrasInForce || !advertisements.some(({ policy }) => policy?.isSpread)) return new Map();
+  const elections: Election[] = [];
+  for (const { services, firstAddress, incumbent } of groups) {
+    const facts = incumbent === undefined ? {} : { incumbent };
+    const election = electionOf(services, firstAddress, advertisements, facts);
+    if (election instanceof Election) elections.push(election);
+  }
+  const known = new Map<string, EligibleNodes>();
+  const nodesOf = (election: Election) => {
+    const nodes = known.get(election.adsKey) ?? eligibleNodes(election, snapshot);
+    known.set(election.adsKey, nodes);
+    return nodes;
+  };
+  return planSpread(elections, nodesOf, snapshot);
+}
+
+export function capacityOf(groups: number, candidates: number): number {
+  return Math.ceil((slack * groups) / Math.max(1, candidates));
+}
+
+function match(
+  domain: readonly Election[],
+  nodesOf: (election: Election) => EligibleNodes,
+  snapshot: Snapshot,
+) {
+  const best = new BestCandidates(nodesOf, snapshot);
+  const seekers = domain.map((election): Seeker => {
+    const among = best.of(election);
+    const [only] = among;
+    const key = election.firstAddress;
+    return { key, hash: hash32(key), among, ...(among.length === 1 && only && { at: only }) };
+  });
+  const capacity = capacityOf(domain.length, best.nodeCount);
+  const weights = new Weights();
+  const held = new Map<Candidate, Seeker[]>();
+  const room = new Map<Candidate, number>();
+  for (const { at } of seekers) if (at) room.set(at, (room.get(at) ?? capacity) - 1);
+
+  let free = seekers.filter(({ at, among }) => !at && among.length > 0);
+  while (free.length > 0) {
+    const asked = new Set<Candidate>();
+    for (const seeker of free) {
+      const next = weights.best(seeker, seeker.refusedAt);
+      // All candidates have refused it, so it goes to its preferred one, over the bound.
+      const at = next ?? (weights.best(seeker) as Candidate);
+      seeker.at = at;
+      if (!next) continue;
+      asked.add(at);
+      const holders = held.get(at);
+      if (holders) holders.push(seeker);
+      else held.set(at, [seeker]);
+    }
+    free = [];
+    for (const candidate of asked) {
+      const holders = held.get(candidate) ?? [];
+      const most = Math.max(0, room.get(candidate) ?? capacity);
+      if (holders.length <= most) continue;
+      holders.sort(
+        (a, b) => weights.fit(b, candidate) - weights.fit(a, candidate) || (a.key < b.key ? -1 : 1),
+      );
+      for (const refused of holders.splice(most)) {
+        refused.refusedAt = weights.preference(refused, candidate);
+        free.push(refused);
+      }
+    }
+  }
+  const isFull = (candidate: Candidate) =>
+    (held.get(candidate)?.length ?? 0) >= (room.get(candidate) ?? capacity);
+  return seekers.flatMap((seeker): [string, SpreadPlace][] => {
+    const { at, key } = seeker;
+    if (!at) return [];
+    const second = weights.second(seeker, at, isFull);
+    return [[key, { first: at.node.name, ...(second && { second: second.node.name }) }]];
+  });
+}
+
+/** Preferences as numbers: the weight of preferredNodeSelectors, then the hash of node and group. */
+class Weights {
+  readonly #nodes = new Map<Candidate, number>();
+
+  /** How well node and group match; the same for both. */
+  fit({ hash }: Seeker, candidate: Candidate): number {
+    let node = this.#nodes.get(candidate);
+    if (node === undefined) {
+      node = hash32(candidate.node.name);
+      this.#nodes.set(candidate, node);
+    }
+    return mixed(hash ^ node);
+  }
+
+  preference(seeker: Seeker, candidate: Candidate): number {
+    return candidate.weight * 2 ** 32 + this.fit(seeker, candidate);
+  }
+
+  /**
+   * The preferred node among those with a preference below `below`. If hashes are equal the first name counts, so that
+   * no node is asked twice.
+   */
+  best(seeker: Seeker, below = Number.POSITIVE_INFINITY): Candidate | undefined {
+    let found: Candidate | undefined;
+    let most = -1;
+    for (const candidate of seeker.among) {
+      const preference = this.preference(seeker, candidate);
+      if (preference >= below || preference < most) continue;
+      if (preference === most && found && found.node.name < candidate.node.name) continue;
+      found = candidate;
+      most = preference;
+    }
+    return found;
+  }
+
+  /** The next node for the group: one that has room, else the preferred one. */
+  second(seeker: Seeker, first: Candidate, isFull: (candidate: Candidate) => boolean): Candidate | undefined {
+    let found: Candidate | undefined;
+    let most = -1;
+    for (const candidate of seeker.among) {
+      if (candidate === first) continue;
+      const preference = this.preference(seeker, candidate) + (isFull(candidate) ? 0 : 2 ** 50);
+      if (preference <= most) continue;
+      found = candidate;
+      most = preference;
+    }
+    return found;
+  }
+}
+
+/** The best candidates of each group, computed once for all groups with the same {@link Election.placementKey}. */
+class BestCandidates {
+  readonly #nodesOf: (election: Election) => EligibleNodes;
+  readonly #snapshot: Snapshot;
+  readonly #shared = new Map<string, readonly Candidate[]>();
+  readonly #names = new Set<string>();
+
+  constructor(nodesOf: (election: Election) => EligibleNodes, snapshot: Snapshot) {
+    this.#nodesOf = nodesOf;
+    this.#snapshot = snapshot;
+  }
+
+  /** The number of nodes over which the groups so far are spread. */
+  get nodeCount(): number {
+    return this.#names.size;
+  }
+
+  of(election: Election): readonly Candidate[] {
+    const key = election.placementKey;
+    let best = key === undefined ? undefined : this.#shared.get(key);
+    if (!best) {
+      best = this.#find(election);
+      if (key !== undefined) this.#shared.set(key, best);
+      for (const { node } of best) this.#names.add(node.name);
+    }
+    return best;
+  }
+
+  #find(election: Election): Candidate[] {
+    let best: Candidate[] = [];
+    let least = Number.POSITIVE_INFINITY;
+    for (const candidate of this.#nodesOf(election).candidates) {
+      if (!election.admits(candidate.node.name)) continue;
+      const setbacks = setbacksBeforeSpread(election.rank(candidate, this.#snapshot));
+      if (setbacks > least) continue;
+      if (setbacks < least) best = [];
+      least = setbacks;
+      best.push(candidate);
+    }
+    return best;
+  }
+}
+
+/** FNV-1a over the text's UTF-16 units, made even by {@link mixed}. */
+function hash32(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return mixed(hash);
+}
+
+/** The finalizer of MurmurHash3 (Appleby, public domain), unsigned. */
+function mixed(value: number): number {
+  let hash = value;
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return (hash ^ (hash >>> 16)) >>> 0;
+}

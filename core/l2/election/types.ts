@@ -1,0 +1,76 @@
+import type { Reason } from "#core/reason/mod.ts";
+
+/** A node in an election: rank 1 announces, 2 is the backup, 0 is no candidate. */
+export interface RankedNode {
+  readonly node: string;
+  readonly rank: number;
+  readonly why: Reason;
+}
+
+/** Facts about an address group besides its Services. */
+export interface GroupFacts {
+  /** The last announcer, from the ServiceL2Status of its Services. */
+  readonly incumbent?: string;
+  /** Its place in the bounded spread. */
+  readonly spread?: SpreadPlace;
+}
+
+export interface SpreadPlace {
+  readonly first: string;
+  /** The node that would take it next. */
+  readonly second?: string;
+  /** Set if this is one of the several addresses of a Service, and not bounded spread. */
+  readonly address?: string;
+}
+
+export interface Layer2Election {
+  readonly winner?: string;
+  /** Interfaces the winner answers on; empty means every usable one. */
+  readonly interfaces: readonly string[];
+  /** Every node: the candidates, best first, then the others by name. */
+  readonly ranking: readonly RankedNode[];
+  /** Why the group has no announcer. */
+  readonly blocked?: Reason;
+  /** Set where extras are configured but not in force. */
+  readonly note?: Reason;
+}
+
+/**
+ * This node's place for an address: it announces ("first"), it is the backup ("second"), at least two others come
+ * before it ("later"), or this node or every node is no candidate ("none").
+ */
+export type Layer2Place = "first" | "second" | "later" | "none";
+
+/** The decision for one address at layer 2, as far as this node needs it. */
+export interface Layer2Entry {
+  readonly address: string;
+  /** `namespace/name` of every Service in the address's group. */
+  readonly services: readonly string[];
+  readonly place: Layer2Place;
+  /**
+   * The announcer: this node if it is first, the other node if this one is second, and the current announcer if this
+   * node just gave the address up or waits to take it. Otherwise it is not computed. Also undefined if there is no
+   * announcer.
+   */
+  readonly winner?: string;
+  /**
+   * The interfaces on which this node answers if it is first, or would answer if it is second; empty means every usable
+   * one.
+   */
+  readonly interfaces: readonly string[];
+  /** The address whose hash orders the candidates. */
+  readonly hashed: string;
+  /** Why this node is no candidate; undefined if it is one. */
+  readonly barrier?: Reason;
+  /** Why there is no announcer, if known. */
+  readonly blocked?: Reason;
+  /** No node is known to have announced it, so this one probes for it first (RFC 5227 §2.1.1, RFC 4862 §5.4). */
+  readonly isProbed?: true;
+}
+
+export interface Layer2Change {
+  readonly address: string;
+  /** Its `winner` is the old announcer, if this node takes the address and the old one is known. */
+  readonly before?: Layer2Entry;
+  readonly after?: Layer2Entry;
+}

@@ -1,0 +1,66 @@
+import type { Reason } from "#core/reason/mod.ts";
+import type { ServiceDetail, ServiceRow } from "./services.ts";
+
+/** The state of one Service before and after a change. */
+export interface Effect<Has> {
+  /** `namespace/name` */
+  service: string;
+  before: Has[];
+  after: Has[];
+}
+
+export interface Effects {
+  /** Services that lose or change their address. */
+  addresses: Effect<string>[];
+  /** Services whose announcers change. */
+  announcers: Effect<ServiceRow["announcers"][number]>[];
+  /** Affected Services that are not listed. */
+  more: number;
+  /** There are too many Services to compare all of them. */
+  isPartial?: true;
+}
+
+/** An address that another node would take over on layer 2. */
+export interface AddressMove {
+  address: string;
+  services: string[];
+  /** Absent: no node would take over; `why` has the reason. */
+  to?: string;
+  why?: Reason;
+}
+
+export interface NodeFailure {
+  /** Addresses without a new node first; at most 500. */
+  moves: AddressMove[];
+  total: number;
+  takenBy: { node: string; addresses: number }[];
+  /** Services whose routes the node announces; `alone`: the first of those that only this node announces. */
+  bgp: { total: number; alone: string[] };
+  /** There are too many Services to check all of them. */
+  isPartial?: true;
+}
+
+/** A route that nodes would announce, the same on all of them. */
+export interface TrialRoute {
+  prefix: string;
+  /** Name of the BGPAdvertisement. */
+  advertisement: string;
+  nodes: string[];
+  peers: string[];
+  communities: string[];
+  localPref?: number;
+}
+
+/** The result for a Service that is only written in the playground, not created. */
+export interface ServiceTrial {
+  /** The Service as its page would show it. */
+  service: ServiceDetail;
+  /** A Service with this name exists; the result is for changing it. */
+  exists: boolean;
+  /** On layer 2: the backups in their order. */
+  backups: string[];
+  routes: TrialRoute[];
+  /** Other Services with the same address. */
+  sharedWith: string[];
+  warnings: Reason[];
+}

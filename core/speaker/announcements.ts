@@ -1,0 +1,317 @@
+import type { BgpAnnouncement, RouteChange } from "#core/bgp/routes/mod.ts";
+import { announceBgp, NodeRoutes } from "#core/bgp/routes/mod.ts";
+import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
+import {
+  AddressGroups,
+  AllocatedAddresses,
+  allowedExternalIps,
+  EndpointHistory,
+  isReadyOn,
+  isServedOn,
+  isTerminatingOn,
+  KnownServices,
+  NodeAddresses,
+  nodeChange,
+  readyNodes,
+  withExternalIps,
+} from "#core/cluster/mod.ts";
+import type { BgpAdvertisement, Config } from "#core/config/mod.ts";
+import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
+import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
+import { Layer2Places } from "#core/l2/election/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
+
+/**
+ * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the
+ * terminating endpoint withdraws its own.
+ */
+const routeOverlapMs = 2_000;
+
+export interface AnnouncementsOptions {
+  /** This node. */
+  readonly node: string;
+  readonly ignoreExcludeLabel: boolean;
+  /** The caller runs {@link Announcements.servingChecks}; otherwise a new endpoint counts as served at once. */
+  readonly checksServing?: boolean;
+}
+
+export interface AnnouncementChanges {
+  readonly layer2: readonly Layer2Change[];
+  readonly routes: readonly RouteChange[];
+  /** {@link Announcements.backups} may have changed. */
+  readonly areBackupsChanged: boolean;
+}
+
+/**
+ * A check whether kube-proxy on this node serves a Service, by the health check port or by a connection to the Service.
+ */
+export interface ServingCheck {
+  /** `namespace/name`. */
+  readonly service: string;
+  readonly healthCheckNodePort?: number;
+  readonly address: string;
+  /** A TCP port of the Service, if it has one. */
+  readonly port?: number;
+}
+
+/**
+ * The announcements of one node, updated as facts change. Each setter marks the affected Services; {@link decide}
+ * decides these and returns the changes. A change of one Service costs its address group. A node that fails or returns
+ * costs the groups in which this node is first, second or next. A change of the configuration, or of this node, costs
+ * one pass over all Services.
+ */
+export class Announcements {
+  readonly #options: AnnouncementsOptions;
+  readonly #known = new KnownServices();
+  readonly #allocated = new AllocatedAddresses();
+  /** Services whose announced addresses depend on the pools and are not those of the status, as they are stored. */
+  readonly #stored = new Map<string, ServiceView>();
+  #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
+  readonly #history = new EndpointHistory();
+  /** When nodes with only terminating endpoints got a ready one. They announce their route again only then. */
+  readonly #readyAgain = new EndpointHistory(readyNodes);
+  readonly #proofs = new ServingProofs();
+  readonly #groups = new AddressGroups();
+  readonly #layer2: Layer2Places;
+  readonly #routes = new NodeRoutes();
+  /**
+   * Services whose Pods on this node are terminating, so that their routes depend on other nodes. The value is when one
+   * of these nodes will have had its endpoint for long enough, epoch ms, or Infinity.
+   */
+  readonly #terminating = new Map<string, number>();
+  /** The nodes to which this one left such a Service: it withdrew its routes, though its Pods still serve. */
+  readonly #leftTo = new Map<string, ReadonlySet<string>>();
+  readonly #marked = new Set<string>();
+  /** Addresses that a Service may have given up. */
+  readonly #leftAddresses = new Set<string>();
+  #nodes: readonly NodeFacts[] = [];
+  #nodeAddresses = new NodeAddresses([]);
+  #bgpAdvertisements: readonly BgpAdvertisement[] = [];
+  #hasDecided = false;
+
+  constructor(options: AnnouncementsOptions) {
+    this.#options = options;
+    this.#layer2 = new Layer2Places({
+      ...options,
+      groups: this.#groups,
+      incumbents: this.#known,
+      announced: (key) => this.#announced(key),
+      isUnproven: (key) => this.#isUnproven(key),
+    });
+  }
+
+  setConfig(config: Config): void {
+    this.#history.setDelays(config.l2Advertisements.map(({ policy }) => policy?.endpointDelayMs ?? 0));
+    this.#allocated.setPools(config.pools);
+    this.#allowedExternalIps = allowedExternalIps(config.pools);
+    for (const [key, view] of this.#stored) this.setService(key, view);
+    this.#bgpAdvertisements = config.bgpAdvertisements;
+    this.#layer2.setAdvertisements(config.l2Advertisements);
+    this.#markAll();
+  }
+
+  setNodes(nodes: readonly NodeFacts[]): void {
+    const change = nodeChange(this.#nodes, nodes);
+    this.#nodes = nodes;
+    if (change === "any") this.#nodeAddresses = new NodeAddresses(nodes);
+    else if (change.length === 0) return;
+    const isEverything = this.#layer2.setNodes(nodes, change);
+    for (const service of this.#terminating.keys()) this.#marked.add(service);
+    if (isEverything || change === "any" || change.some(({ name }) => name === this.#options.node))
+      this.#markAll();
+  }
+
+  /** Sets a Service; undefined if it was deleted or belongs to another load balancer. */
+  setService(key: string, stored: ServiceView | undefined): void {
+    const allocated = this.#allocated.filter(key, stored, this.#known.of(key).view);
+    if (stored && (stored.externalIPs || allocated !== stored)) this.#stored.set(key, stored);
+    else this.#stored.delete(key);
+    const view = allocated?.externalIPs
+      ? withExternalIps(allocated, this.#allowedExternalIps.get(key))
+      : allocated;
+    const before = this.#known.setView(key, view);
+    for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
+    // Endpoints that arrived before the Service started a check, which only the policy Local needs.
+    if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
+    const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
+    if (addresses.length === 0 && !before?.ingress.length) return;
+    for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);
+  }
+
+  setEndpoints(key: string, endpoints: readonly EndpointView[]): void {
+    const before = this.#known.setEndpoints(key, endpoints);
+    this.#history.changed(key, before, endpoints);
+    if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
+    this.#followProof(key, before, endpoints);
+    this.#markGroup(key);
+  }
+
+  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. If it returns true, call {@link decide}. */
+  setIncumbent(key: string, node: string | undefined): boolean {
+    if (this.#known.setIncumbent(key, node) === node || !this.#layer2.followsIncumbents) return false;
+    this.#markGroup(key);
+    return true;
+  }
+
+  /**
+   * A node has announced these addresses of the Service, or all of them, so the next one need not probe. If it returns
+   * true, call {@link decide}.
+   */
+  setAnnounced(key: string, addresses?: readonly string[]): boolean {
+    const held = this.#groups.addressesOf(key);
+    const isChanged = this.#layer2.setAnnounced(held.filter((each) => addresses?.includes(each) ?? true));
+    if (isChanged) this.#markGroup(key);
+    return isChanged;
+  }
+
+  layer2(): IterableIterator<Layer2Entry> {
+    return this.#layer2.entries();
+  }
+
+  /** The nodes that take over from this one, those with the most addresses first, at most 32. */
+  backups(): string[] {
+    return this.#layer2.backups();
+  }
+
+  /**
+   * The layer 2 announcer of a Service, whatever this node's place is, or why there is none; undefined for a Service
+   * without an address. It costs a pass over the nodes, so call it for single Services only.
+   */
+  announcerOf(key: string): { readonly node: string } | { readonly blocked: Reason } | undefined {
+    return this.#layer2.announcerOf(key);
+  }
+
+  /** The checks to repeat on this node until {@link setServingCheck} or a limit ends them. */
+  servingChecks(): ServingCheck[] {
+    return [...this.#proofs.services()].flatMap((service) => {
+      const { healthCheckNodePort, ingress = [], ports = [] } = this.#known.of(service).view ?? {};
+      const [address] = ingress;
+      if (address === undefined || !this.#isUnproven(service)) return [];
+      const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
+      return [
+        {
+          service,
+          address,
+          ...(healthCheckNodePort !== undefined && { healthCheckNodePort }),
+          ...(port !== undefined && { port }),
+        },
+      ];
+    });
+  }
+
+  /** Returns true if the result changes an announcement: then call {@link decide}. */
+  setServingCheck(service: string, result: ServingCheckResult): boolean {
+    const isProven = this.#proofs.checked(service, result);
+    if (isProven) this.#markGroup(service);
+    return isProven;
+  }
+
+  /** When to decide again without another change, epoch ms. */
+  nextDeadline(): number | undefined {
+    const moments = [
+      this.#layer2.nextDeadline(),
+      this.#history.next,
+      this.#proofs.next,
+      ...this.#terminating.values(),
+    ].filter((at) => at !== undefined);
+    const next = Math.min(...moments);
+    return next === Number.POSITIVE_INFINITY ? undefined : next;
+  }
+
+  /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
+  decide(nowMs: number): AnnouncementChanges {
+    for (const service of this.#history.advance(nowMs, this.#mayBeLocal)) this.#markGroup(service);
+    for (const service of this.#readyAgain.advance(nowMs)) this.#marked.add(service);
+    for (const service of this.#proofs.advance(nowMs)) this.#markGroup(service);
+    for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
+    const { isEverything, touched } = this.#layer2.begin(nowMs);
+    if (isEverything) this.#markAll();
+    const node = this.#nodes.find(({ name }) => name === this.#options.node);
+    const routes: RouteChange[] = [];
+    const isBgpInUse =
+      this.#bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
+    for (const key of isBgpInUse ? this.#marked : []) {
+      const change = this.#routes.set(key, this.#bgp(key, node, nowMs));
+      if (change) routes.push(change);
+    }
+    for (const key of touched) this.#marked.add(key);
+    const layer2 = this.#layer2.decide(this.#marked, this.#leftAddresses);
+    this.#marked.clear();
+    this.#leftAddresses.clear();
+    this.#hasDecided = true;
+    return { ...layer2, routes };
+  }
+
+  #bgp(key: string, node: NodeFacts | undefined, nowMs: number): BgpAnnouncement {
+    const leftTo = this.#leftTo.get(key);
+    this.#leftTo.delete(key);
+    this.#terminating.delete(key);
+    const service = this.#announced(key);
+    if (!service || !node) return { routes: [] };
+    if (this.#isUnproven(key))
+      return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
+    const { ignoreExcludeLabel } = this.#options;
+    const ads = this.#bgpAdvertisements;
+    if (!isTerminatingOn(service, node.name)) return announceBgp(service, ads, node, ignoreExcludeLabel);
+    const successors = this.#successorsFor(key, service, leftTo, nowMs);
+    const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
+    if (announcement.blocked?.code === "announce.endpoint-terminating") this.#leftTo.set(key, successors);
+    return announcement;
+  }
+
+  /**
+   * The nodes whose ready endpoint is old enough for their route to be in use. A node that left the Service does not
+   * take it back when the Pod moves on, because its own Pod stops first.
+   */
+  #successorsFor(
+    key: string,
+    { endpoints, endpointsSince }: AnnouncedService,
+    leftTo: ReadonlySet<string> | undefined,
+    nowMs: number,
+  ): ReadonlySet<string> {
+    this.#terminating.set(key, Number.POSITIVE_INFINITY);
+    const ready = readyNodes(endpoints);
+    if (leftTo) return new Set([...ready, ...leftTo]);
+    const readySince = this.#readyAgain.of(key);
+    const inUseAtMs = (name: string) =>
+      Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
+    const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > nowMs);
+    this.#terminating.set(key, Math.min(Number.POSITIVE_INFINITY, ...young));
+    return new Set([...ready].filter((name) => inUseAtMs(name) <= nowMs));
+  }
+
+  /** The Service with its pool; undefined if it has no address. */
+  #announced(key: string): AnnouncedService | undefined {
+    const { view, endpoints } = this.#known.of(key);
+    if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
+    const pool = this.#allocated.poolOf(view);
+    if (pool === undefined) return undefined;
+    const endpointsSince = view.externalTrafficPolicy === "Local" ? this.#history.of(key) : undefined;
+    return { view, pool, endpoints, endpointsSince, owners: this.#nodeAddresses.ownersOf(view.ingress) };
+  }
+
+  /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
+  #followProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
+    const { node, checksServing = false } = this.#options;
+    if (!checksServing || !this.#hasDecided || !this.#mayBeLocal(key)) return;
+    if (!isServedOn(after, node)) this.#proofs.drop(key);
+    else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proofs.require(key);
+  }
+
+  /** Endpoints may arrive before their Service. */
+  readonly #mayBeLocal = (key: string): boolean =>
+    this.#known.of(key).view?.externalTrafficPolicy !== "Cluster";
+
+  #isUnproven(key: string): boolean {
+    return this.#proofs.isPending(key) && this.#known.of(key).view?.externalTrafficPolicy === "Local";
+  }
+
+  #markGroup(key: string): void {
+    for (const member of this.#groups.groupOf(key)?.services ?? []) this.#marked.add(member);
+  }
+
+  #markAll(): void {
+    for (const key of this.#groups.services()) this.#marked.add(key);
+  }
+}

@@ -1,0 +1,99 @@
+import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
+
+/** Changes within this time after the last one join its entry. */
+const togetherMs = 2_000;
+/** Maximum duration of one entry. */
+const entryMaxMs = 30_000;
+const entriesMax = 500;
+/** For all entries together. An entry that does not fit keeps only its count. */
+const addressesMax = 16_384;
+
+interface Entry {
+  readonly id: number;
+  readonly startedAt: number;
+  last: AddressChange;
+  /** By address, the newest last. */
+  readonly changes: Map<string, AddressChange>;
+  count: number;
+  tookMs: number | undefined;
+  /** Undefined after a change. */
+  listed?: HistoryEntry | undefined;
+}
+
+/** The history of addresses, newest first: bounded, with related changes as one entry. */
+export class History {
+  readonly #entries: Entry[] = [];
+  #nextId = 1;
+  #addresses = 0;
+
+  add(change: AddressChange): void {
+    let entry = this.#entries.find((each) => belongsTo(each, change));
+    if (!entry) {
+      entry = {
+        id: this.#nextId++,
+        startedAt: change.at,
+        last: change,
+        changes: new Map(),
+        count: 0,
+        tookMs: undefined,
+      };
+      this.#entries.unshift(entry);
+    }
+    const { tookMs = change.tookMs } = entry;
+    entry.last = change;
+    entry.listed = undefined;
+    entry.changes.set(change.address, change);
+    entry.count++;
+    entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
+    this.#addresses++;
+    this.#trim();
+  }
+
+  list(): HistoryEntry[] {
+    return this.#entries.map((entry) => (entry.listed ??= listed(entry)));
+  }
+
+  /** Each change of an address separately, newest first. */
+  changes(max: number): AddressChange[] {
+    const newest: AddressChange[] = [];
+    for (const { changes } of this.#entries) {
+      if (newest.length >= max) break;
+      newest.push(...[...changes.values()].slice(newest.length - max).reverse());
+    }
+    return newest.sort((a, b) => b.at - a.at);
+  }
+
+  #trim(): void {
+    while (this.#entries.length > entriesMax) this.#addresses -= this.#entries.pop()?.changes.size ?? 0;
+    for (let index = this.#entries.length - 1; this.#addresses > addressesMax && index >= 0; index--) {
+      const entry = this.#entries[index] as Entry;
+      const { changes } = entry;
+      for (const oldest of changes.keys()) {
+        if (this.#addresses <= addressesMax || changes.size === 1) break;
+        changes.delete(oldest);
+        entry.listed = undefined;
+        this.#addresses--;
+      }
+    }
+  }
+}
+
+function listed({ id, startedAt, last, changes, count, tookMs }: Entry): HistoryEntry {
+  const { address: _, tookMs: __, ...shared } = last;
+  const addresses = [...changes.keys()];
+  return { ...shared, id, startedAt, count, addresses, ...(tookMs !== undefined && { tookMs }) };
+}
+
+function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): boolean {
+  return (
+    Math.abs(change.at - last.at) <= togetherMs &&
+    change.at - startedAt <= entryMaxMs &&
+    last.kind === change.kind &&
+    last.protocol === change.protocol &&
+    last.from === change.from &&
+    last.to === change.to &&
+    last.why.code === change.why.code &&
+    // A second change of the same address starts a new entry.
+    !changes.has(change.address)
+  );
+}
