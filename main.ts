@@ -1,7 +1,9 @@
 #!/usr/bin/env bun
+import { feature } from "bun:bundle";
 import { basename } from "node:path";
 import { Command } from "commander";
 import {
+  absentSandboxCommand,
   appletCalled,
   appletCommands,
   bundleCommand,
@@ -12,7 +14,6 @@ import {
   errorText,
   explainCommand,
   runApplet,
-  sandboxCommand,
   speakerCommand,
   statusCommand,
   strictArpCommand,
@@ -24,7 +25,7 @@ const isPlugin: boolean = basename(process.argv0).startsWith("kubectl-metallb");
 if (isPlugin) process.env.METALLB_COMMAND = "kubectl metallb";
 
 /** Each part is imported only when it runs: a speaker never loads the console, nor the controller a packet socket. */
-function program(): Command {
+async function program(): Promise<Command> {
   const metallb = new Command(isPlugin ? "kubectl metallb" : "metallb")
     .description("Load balancing for Kubernetes clusters that have no cloud")
     .version(manifest.version)
@@ -32,7 +33,9 @@ function program(): Command {
     .showHelpAfterError("(add --help for what is allowed)");
   metallb.addCommand(controllerCommand(manifest.version));
   metallb.addCommand(speakerCommand(manifest.version));
-  metallb.addCommand(sandboxCommand(manifest.version));
+  // The bundler drops the branch that is not taken, with everything that it imports.
+  if (feature("NO_SANDBOX")) metallb.addCommand(absentSandboxCommand());
+  else metallb.addCommand((await import("#cli/sandbox/mod.ts")).sandboxCommand(manifest.version));
   metallb.addCommand(statusCommand(manifest.version));
   metallb.addCommand(explainCommand(manifest.version));
   metallb.addCommand(bundleCommand(manifest.version));
@@ -47,7 +50,7 @@ function program(): Command {
 try {
   const applet = appletCalled(process.argv0);
   if (applet) process.exit(await runApplet(applet, process.argv.slice(2)));
-  await program().parseAsync();
+  await (await program()).parseAsync();
 } catch (error) {
   // Startup errors print one line; METALLB_TRACE adds the stack.
   console.error(`metallb: ${errorText(error instanceof Error ? error.message : String(error))}`);

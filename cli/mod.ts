@@ -1,6 +1,8 @@
 /**
  * The command line: the parts' flags and the administrator's commands. Each command loads its code only when it runs.
  */
+
+export { absentSandboxCommand } from "./absent_sandbox.ts";
 export { appletCalled, appletCommands, runApplet } from "./applets/mod.ts";
 export { bundleCommand } from "./bundle.ts";
 export { checkCommand } from "./check.ts";
@@ -9,5 +11,4 @@ export { convertCommand } from "./convert.ts";
 export { explainCommand, statusCommand } from "./inspect.ts";
 export { errorText } from "./layout.ts";
 export { controllerCommand, speakerCommand } from "./parts/mod.ts";
-export { sandboxCommand } from "./sandbox.ts";
 export { strictArpCommand } from "./strictarp.ts";

@@ -16,9 +16,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   "main.ts": ["cli", "package.json"],
   controller: ["core", "clock", "io", "k8s", "server"],
   speaker: ["core", "clock", "io", "k8s", "server"],
-  sandbox: ["core", "io", "k8s", "server", "api_server"],
-  api_server: ["core", "k8s", "yaml"],
-  cli: ["core", "io", "k8s", "server", "controller", "speaker", "sandbox", "api_server"],
+  sandbox: ["core", "io", "k8s", "server", "yaml"],
+  cli: ["core", "io", "k8s", "server", "controller", "speaker", "sandbox"],
+  tools: ["k8s"],
   server: ["core", "public", "yaml"],
   k8s: ["core", "clock", "yaml"],
   io: ["core", "clock"],
@@ -53,10 +53,11 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
  * processes.
  */
 const sandboxArrows: Readonly<Record<string, readonly string[]>> = {
+  api_server: [],
   lab: [],
   workload: [],
   agent: ["workload"],
-  cluster: ["lab", "workload", "agent"],
+  cluster: ["api_server", "lab", "workload", "agent"],
   processes: ["lab", "cluster"],
 };
 
@@ -163,11 +164,14 @@ describe("architecture", () => {
   test("the API server does not depend on MetalLB, and on little else of the product", () => {
     // Only the files at the API server's edge may import the client's types and certificates.
     const allowed = [
-      { by: /^api_server\/[^/]+$/, target: /^k8s\/(certificates\/)?mod\.ts$/ },
-      { by: /^api_server\//, target: /^api_server\/|^(core\/(schema|net|bytes|input)|yaml)\/mod\.ts$/ },
+      { by: /^sandbox\/api_server\/(testing\/)?[^/]+$/, target: /^k8s\/(certificates\/)?mod\.ts$/ },
+      {
+        by: /^sandbox\/api_server\//,
+        target: /^sandbox\/api_server\/|^(k8s\/built_in|core\/(schema|net|bytes|input)|yaml)\/mod\.ts$/,
+      },
     ];
     const broken = sources
-      .filter((source) => source.path.startsWith("api_server/"))
+      .filter((source) => source.path.startsWith("sandbox/api_server/"))
       .flatMap((source) =>
         source.imports
           .filter((target) => !allowed.some((rule) => rule.by.test(source.path) && rule.target.test(target)))
@@ -181,7 +185,7 @@ describe("architecture", () => {
     expect([...loaded]).toContain("core/l2/election/mod.ts");
     expect([...loaded]).toContain("hono");
     const unused =
-      /^(controller|sandbox|api_server|server\/(views|i18n|webhooks|live))\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
+      /^(controller|sandbox|server\/(views|i18n|webhooks|live))\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
     expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
   });
 
@@ -229,7 +233,7 @@ describe("the pages for newcomers", () => {
     "ARCHITECTURE.md",
     "CONTRIBUTING.md",
     "SECURITY.md",
-    "api_server/README.md",
+    "sandbox/api_server/README.md",
   ])("%s names only files that exist", async (page) => {
     const root = join(import.meta.dir, "..");
     const text = await Bun.file(join(root, page)).text();

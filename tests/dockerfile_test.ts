@@ -2,8 +2,8 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { parsePlatforms } from "#tools/image/platform.ts";
 import { runtimeEnvironment } from "../k8s/image/mod.ts";
-import { parsePlatforms } from "../k8s/image/platform.ts";
 import manifest from "../package.json" with { type: "json" };
 
 const root = join(import.meta.dir, "..");
@@ -65,7 +65,7 @@ describe("the Dockerfile", () => {
   });
 
   test("the build context has all sources and no build output", () => {
-    for (const path of ["run", "package.json", "bun.lock", "main.ts", "k8s/image/build.ts"]) {
+    for (const path of ["run", "package.json", "bun.lock", "main.ts", "tools/image/build.ts"]) {
       expect(existsSync(join(root, path))).toBe(true);
       expect(ignored.some((pattern) => path.startsWith(pattern))).toBe(false);
     }

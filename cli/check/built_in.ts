@@ -1,8 +1,8 @@
 /** The objects of Kubernetes' own kinds that decide whether a Service gets an address and a peer its password. */
-import { validateNewService } from "#api_server/kinds/service/mod.ts";
-import { builtInSchema } from "#api_server/schema/mod.ts";
+
 import type { Resource, SecretFacts } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import { builtInSchema, validateNewService } from "#k8s/built_in/mod.ts";
 import { judgeBySchema } from "#k8s/schema/mod.ts";
 
 type Manifest = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { chance, type Faults, SimulatedWorld } from "./simulated_world.ts";
+import { chance, type Faults, SimulatedWorld } from "./testing/simulation.ts";
 
 /** More with `MLBT_SEEDS=20000 bun test k8s/lease`; one with `MLBT_SEED=17`. */
 const seeds = Number(process.env.MLBT_SEEDS ?? 400);

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { createApiServer } from "#api_server/mod.ts";
 import { resources } from "#k8s/mod.ts";
+import { createApiServer } from "../api_server/mod.ts";
 import { metallbNamespace } from "../options.ts";
 import { leases, nodeLeaseNamespace } from "../workload/mod.ts";
 import { removeStale } from "./base_objects.ts";

@@ -9,7 +9,7 @@ import {
   type PodRuntime,
   type ServingApiServer,
   serveApiServer,
-} from "#api_server/mod.ts";
+} from "../api_server/mod.ts";
 import { SandboxError } from "../error.ts";
 import type { Paths } from "../lab/mod.ts";
 import { serviceCidr, serviceCidr6 } from "../lab/mod.ts";

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DataFile } from "#api_server/mod.ts";
+import { DataFile } from "../api_server/mod.ts";
 import type { Paths } from "../lab/mod.ts";
 import { openClusterApi } from "./cluster_api.ts";
 

@@ -7,7 +7,7 @@ import {
   createCertificates,
   type DataFile,
   writeKubeconfig,
-} from "#api_server/mod.ts";
+} from "../api_server/mod.ts";
 import { metallbNamespace } from "../options.ts";
 
 export interface User {

@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, setDefaultTimeout, 
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
+import { type ApiServer, createApiServer } from "../api_server/mod.ts";
 import { Child, Ledger } from "../lab/mod.ts";
 import { metallbNamespace } from "../options.ts";
 import { startWorkload } from "../workload/mod.ts";

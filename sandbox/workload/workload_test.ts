@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, test } from "bun:test";
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
 import {
   createInformer,
   type Informer,
@@ -8,6 +7,7 @@ import {
   type ResourceType,
   resources,
 } from "#k8s/mod.ts";
+import { type ApiServer, createApiServer } from "../api_server/mod.ts";
 import { leases, nodeLeaseNamespace, startWorkload } from "./mod.ts";
 import { replicaSets } from "./objects.ts";
 

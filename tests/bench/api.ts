@@ -3,8 +3,8 @@
  * machine.
  */
 
-import { createApiServer } from "#api_server/mod.ts";
 import { resources } from "#k8s/mod.ts";
+import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { apiToken, BenchCluster, exampleService, inParallel } from "./cluster.ts";
 import { cost, median, memoryOf, quantile, table } from "./measure.ts";
 

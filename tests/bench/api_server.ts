@@ -4,8 +4,8 @@
  */
 import { readdirSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
-import { createApiServer, createCertificates, serveApiServer } from "#api_server/mod.ts";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
+import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { type ApiCommand, apiToken, exampleService, ownNamespace } from "./cluster.ts";
 import { nthAddress } from "./examples.ts";
 

@@ -1,9 +1,9 @@
 import { mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeKubeconfig } from "#api_server/mod.ts";
 import { connectKubernetes, type KubeClient, type KubeObject } from "#k8s/mod.ts";
-import { compileProgram } from "../../k8s/image/build.ts";
+import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
+import { compileProgram } from "#tools/image/build.ts";
 import { runtimeEnvironment } from "../../k8s/image/mod.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { cpuMsOf } from "./measure.ts";

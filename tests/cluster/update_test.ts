@@ -58,10 +58,8 @@ onCluster(
       tree = await checkOutRelease(previous);
       oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
       // Its ./run would download the development tools.
-      const install = documented(`${tree}/README.md`, "Install it").replace(
-        "./run image",
-        `bun ${tree}/k8s/image/build.ts`,
-      );
+      const [builder] = new Bun.Glob("{k8s,tools}/image/build.ts").scanSync({ cwd: tree, absolute: true });
+      const install = documented(`${tree}/README.md`, "Install it").replace("./run image", `bun ${builder}`);
       await terminal({ tree }).run(install);
       await untilRolledOut();
       await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml -f docs/examples/bgp.yaml");

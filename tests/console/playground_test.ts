@@ -1,7 +1,7 @@
 /** Predictions by a real controller, which writes nothing for them. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import type { ApiServer } from "#api_server/mod.ts";
 import { resources } from "#k8s/mod.ts";
+import type { ApiServer } from "#sandbox/api_server/mod.ts";
 import { words } from "#server/mod.ts";
 import { seen } from "./client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";

@@ -1,10 +1,11 @@
 /** The console of a real controller with an API server in the same process; only the speakers' reports are made up. */
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
+
 import { consoleOptions, prepareConsole } from "#controller/console/mod.ts";
 import { openModel } from "#controller/model.ts";
 import { Topics } from "#controller/topics.ts";
 import { type KubeObject, resources, systemClock, watchForController } from "#k8s/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
+import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 import { createConsole, type SpeakerState } from "#server/mod.ts";
 import { installDefinitions, ownNamespace } from "../integration/controller_support.ts";
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
 import { sharedSessionKey } from "#controller/console/mod.ts";
 import { type KubeClient, KubeError, resources } from "#k8s/mod.ts";
 import { FastClock, keptLog } from "#k8s/testing/mod.ts";
+import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 
 const namespace = "metallb-system";
 const secretName = "metallb-webhook-cert";

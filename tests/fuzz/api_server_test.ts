@@ -1,11 +1,11 @@
 /** The sandbox's Kubernetes API, without a socket: a bad request gets a 4xx and leaves the objects readable. */
 import { expect } from "bun:test";
-import { createApiServer } from "#api_server/mod.ts";
-import { decodeProtobuf } from "#api_server/protobuf/mod.ts";
-import { builtInSchema } from "#api_server/schema/mod.ts";
-import { StatusError } from "#api_server/status_error.ts";
-import * as spdy from "#api_server/streams/spdy/frames.ts";
-import { ManualScheduler } from "#api_server/testing.ts";
+import { createApiServer } from "#sandbox/api_server/mod.ts";
+import { decodeProtobuf } from "#sandbox/api_server/protobuf/mod.ts";
+import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
+import { StatusError } from "#sandbox/api_server/status_error.ts";
+import * as spdy from "#sandbox/api_server/streams/spdy/frames.ts";
+import { ManualScheduler } from "#sandbox/api_server/testing/mod.ts";
 import { damageBytes } from "./damage.ts";
 import { accepts, fuzz } from "./fuzz.ts";
 import { anyRequests } from "./generators/api_requests.ts";

@@ -1,6 +1,5 @@
 /** What arrives from the API server: objects, watches and reviews. */
 import { expect } from "bun:test";
-import { builtInSchema } from "#api_server/schema/mod.ts";
 import { Admission } from "#controller/admission.ts";
 import { none } from "#core/config/fixtures.ts";
 import {
@@ -16,6 +15,7 @@ import type { KubeObject } from "#k8s/mod.ts";
 import { configKinds } from "#k8s/schema/definitions.ts";
 import * as views from "#k8s/views/mod.ts";
 import { WatchDecoder } from "#k8s/watch_stream.ts";
+import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
 import { conversionPath, createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
 import { damageBytes, damageJson, damageText, inChunks } from "./damage.ts";
 import { accepts, fuzz } from "./fuzz.ts";

@@ -14,7 +14,7 @@ const decoders: Readonly<Record<string, string>> = {
   "speaker states": "server/speaker_state.ts",
   kubeconfig: "k8s/kubeconfig.ts",
   "console forms": "server/{editor/*,routes/change.ts,routes/query.ts}",
-  "the sandbox's API": "api_server/{http,operations,patch,protobuf,schema,selectors}/**",
+  "the sandbox's API": "sandbox/api_server/{http,operations,patch,protobuf,schema,selectors}/**",
 };
 
 interface FileCoverage {

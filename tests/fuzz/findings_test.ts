@@ -1,10 +1,6 @@
 /** What fuzzing has found, reduced to the input that matters. */
 
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { createApiServer } from "#api_server/mod.ts";
-import { decodeProtobuf } from "#api_server/protobuf/mod.ts";
-import { builtInSchema } from "#api_server/schema/mod.ts";
-import { type TestApi, testApi, widgetDefinition } from "#api_server/testing.ts";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import { convertText } from "#cli/convert/convert_text.ts";
 import { convertObject } from "#core/config/conversion/mod.ts";
@@ -12,6 +8,10 @@ import { none } from "#core/config/fixtures.ts";
 import { validateResource } from "#core/config/mod.ts";
 import { BrokenWatchError, WatchDecoder } from "#k8s/watch_stream.ts";
 import { readDocuments, readYaml, withStrictArp } from "#k8s/yaml/mod.ts";
+import { createApiServer } from "#sandbox/api_server/mod.ts";
+import { decodeProtobuf } from "#sandbox/api_server/protobuf/mod.ts";
+import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
+import { type TestApi, testApi, widgetDefinition } from "#sandbox/api_server/testing/mod.ts";
 import { parseText, readFields, writeFields } from "#server/editor/edit_text.ts";
 import { parseExcludedInterfaces } from "#speaker/excluded_interfaces.ts";
 import { openConsole } from "../console/client.ts";

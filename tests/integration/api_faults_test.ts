@@ -5,9 +5,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createApiServer, writeKubeconfig } from "#api_server/mod.ts";
 import { connectKubernetes, createInformer, resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
+import { createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import type { Overview } from "#server/mod.ts";
 import { eventually } from "./controller_support.ts";
 import { FaultyCluster, token } from "./harness/api_faults/cluster.ts";

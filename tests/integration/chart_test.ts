@@ -492,7 +492,7 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
 });
 
 test("the templates made from the manifests are up to date", async () => {
-  const { madeTemplates } = await import("../../k8s/chart/build.ts");
+  const { madeTemplates } = await import("#tools/chart/build.ts");
   for (const [path, text] of madeTemplates()) {
     const stored = readFileSync(join(chart, "templates", path), "utf8");
     if (stored !== text) throw new Error(`k8s/chart/templates/${path} is stale: run "bun run rendered"`);

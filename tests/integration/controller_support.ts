@@ -1,15 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  type ApiServer,
-  type Certificates,
-  createApiServer,
-  createCertificates,
-  type ServingApiServer,
-  serveApiServer,
-  writeKubeconfig,
-} from "#api_server/mod.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import {
   connectKubernetes,
@@ -18,6 +9,15 @@ import {
   type ResourceType,
   resources,
 } from "#k8s/mod.ts";
+import {
+  type ApiServer,
+  type Certificates,
+  createApiServer,
+  createCertificates,
+  type ServingApiServer,
+  serveApiServer,
+  writeKubeconfig,
+} from "#sandbox/api_server/mod.ts";
 
 export const ownNamespace = "metallb-system";
 const customResourceDefinitions: ResourceType = {

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Certificates, createCertificates } from "#api_server/mod.ts";
 import { connectKubernetes, createInformer, type KubeObject, resources } from "#k8s/mod.ts";
+import { type Certificates, createCertificates } from "#sandbox/api_server/mod.ts";
 import { eventually } from "./controller_support.ts";
 
 let directory = "";

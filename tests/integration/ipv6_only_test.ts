@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { writeKubeconfig } from "#api_server/mod.ts";
+import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { manifestContainer, probeUrl } from "./harness/manifest.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";

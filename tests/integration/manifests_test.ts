@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
-import { renderedFiles, renderOverlay } from "../../k8s/manifests/render.ts";
+import { renderedFiles, renderOverlay } from "#tools/manifests.ts";
 import { ApiOnLoopback, hasKubectl } from "./sandbox_api_support.ts";
 
 const root = join(import.meta.dir, "..", "..");

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { createApiServer } from "#api_server/mod.ts";
 import { type KubeObject, resources, systemClock } from "#k8s/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
+import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { provideMemberlistSecret } from "../../controller/memberlist_secret.ts";
 
 const namespace = "default";

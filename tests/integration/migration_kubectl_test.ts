@@ -3,7 +3,7 @@
  * kubectl.
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { metallbController, metallbSpeaker, namespace } from "#cli/check/upgrade/fixtures.ts";
+import { metallbController, metallbSpeaker, namespace } from "#cli/check/upgrade/testing/fixtures.ts";
 import { ApiOnLoopback, hasKubectl } from "./sandbox_api_support.ts";
 
 const overlay = `${import.meta.dir}/../../docs/examples/migration`;

@@ -2,8 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
-import { createApiServer, createCertificates, serveApiServer, writeKubeconfig } from "#api_server/mod.ts";
-import { metallbController, metallbSpeaker, namespace } from "#cli/check/upgrade/fixtures.ts";
+import { metallbController, metallbSpeaker, namespace } from "#cli/check/upgrade/testing/fixtures.ts";
 import { type ControllerOptions, type RunningController, runController } from "#controller/mod.ts";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
 import {
@@ -15,6 +14,12 @@ import {
   resources,
   systemClock,
 } from "#k8s/mod.ts";
+import {
+  createApiServer,
+  createCertificates,
+  serveApiServer,
+  writeKubeconfig,
+} from "#sandbox/api_server/mod.ts";
 import { eventually } from "./controller_support.ts";
 
 export { namespace };

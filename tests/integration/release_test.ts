@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { renderedFiles } from "#k8s/manifests/render.ts";
+import { renderedFiles } from "#tools/manifests.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { ControlPlane, missingPrograms } from "../cluster/harness/control_plane.ts";
 import { type Finished, must, run } from "../e2e/support/run.ts";
@@ -128,7 +128,7 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
     const filesOf = async (folder: string): Promise<string[]> =>
       (await must(["tar", "-tzf", path(folder, `metallb-${version}.tgz`)]))
         .split("\n")
-        .filter((name) => !/\/$|\.helmignore$/.test(name))
+        .filter((name) => !name.endsWith("/"))
         .sort();
     expect(await filesOf("dist")).toEqual(await filesOf("packaged"));
   });

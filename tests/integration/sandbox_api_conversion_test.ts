@@ -1,9 +1,9 @@
 /** Two versions of BGPPeer on the sandbox's API, converted by the controller's own webhook over HTTPS. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { parse } from "yaml";
-import { type Certificates, createCertificates } from "#api_server/mod.ts";
-import { type Caller, type TestApi, testApi } from "#api_server/testing.ts";
 import type { KubeObject } from "#k8s/mod.ts";
+import { type Certificates, createCertificates } from "#sandbox/api_server/mod.ts";
+import { type Caller, type TestApi, testApi } from "#sandbox/api_server/testing/mod.ts";
 import { createWebhooks } from "#server/webhooks/mod.ts";
 
 const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";

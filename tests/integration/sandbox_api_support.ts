@@ -9,7 +9,7 @@ import {
   type ServingApiServer,
   serveApiServer,
   writeKubeconfig,
-} from "#api_server/mod.ts";
+} from "#sandbox/api_server/mod.ts";
 
 export const hasKubectl = Bun.which("kubectl") !== null;
 

@@ -1,8 +1,8 @@
 /** Webhooks as kubernetes.io "Dynamic Admission Control" describes them, answered by a real HTTPS server. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { type Certificates, createCertificates } from "#api_server/mod.ts";
-import { type Caller, type TestApi, testApi, widgetDefinition } from "#api_server/testing.ts";
 import type { KubeObject } from "#k8s/mod.ts";
+import { type Certificates, createCertificates } from "#sandbox/api_server/mod.ts";
+import { type Caller, type TestApi, testApi, widgetDefinition } from "#sandbox/api_server/testing/mod.ts";
 
 interface Review {
   apiVersion: string;

@@ -1,5 +1,5 @@
 import { join, resolve } from "node:path";
-import { unpackDebianPackage } from "../../k8s/image/debian_package.ts";
+import { unpackDebianPackage } from "#tools/image/debian_package.ts";
 
 const prefix = resolve(import.meta.dir, "../../.tools/kubectl");
 /** The directory that {@link provideKubectl} fills, for PATH. */

@@ -4,10 +4,10 @@
  * `k8s/crds`, as `kubectl apply` does.
  */
 import { beforeAll, describe, expect, test } from "bun:test";
-import { type Caller, testApi } from "#api_server/testing.ts";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import type { Schema } from "#core/schema/mod.ts";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
+import { type Caller, testApi } from "#sandbox/api_server/testing/mod.ts";
 
 type Value = Record<string, unknown>;
 

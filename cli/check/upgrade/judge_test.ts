@@ -12,7 +12,7 @@ import {
   metallbObject,
   metallbSpeaker,
   namespace,
-} from "./fixtures.ts";
+} from "./testing/fixtures.ts";
 import type { FindingCode } from "./texts.ts";
 
 /** Each finding has a value for every placeholder in its sentences. */

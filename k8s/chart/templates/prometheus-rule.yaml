@@ -1,4 +1,4 @@
-{{- /* Generated from k8s/monitoring/alerts.ts by k8s/chart/build.ts: change that file and run "bun run rendered". */ -}}
+{{- /* Generated from tools/monitoring/alerts.ts by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
 {{- with .Values.prometheus.prometheusRule }}
 {{- if .enabled }}
 apiVersion: monitoring.coreos.com/v1

@@ -1,4 +1,4 @@
-{{- /* Generated from k8s/manifests/base/rbac.yaml by k8s/chart/build.ts: change that file and run "bun run rendered". */ -}}
+{{- /* Generated from k8s/manifests/base/rbac.yaml by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
 {{- if .Values.rbac.create }}
 {{- if .Values.controller.enabled }}
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- /* Generated from k8s/manifests/base/webhook.yaml by k8s/chart/build.ts: change that file and run "bun run rendered". */ -}}
+{{- /* Generated from k8s/manifests/base/webhook.yaml by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
 {{- if include "metallb.hasWebhooks" . }}
 apiVersion: v1
 kind: Service

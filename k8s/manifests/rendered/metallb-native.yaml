@@ -1,4 +1,4 @@
-# Generated from k8s/manifests/native by k8s/manifests/render.ts: change that and run "bun run rendered".
+# Generated from k8s/manifests/native by tools/manifests.ts: change that and run "bun run rendered".
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,4 +1,4 @@
-# Generated from k8s/monitoring/alerts.ts: change that file and run "bun run rendered".
+# Generated from tools/monitoring/alerts.ts: change that file and run "bun run rendered".
 groups:
   - name: metallb.rules
     rules:

@@ -10,7 +10,7 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ContainerLog, LogLine } from "#api_server/mod.ts";
+import type { ContainerLog, LogLine } from "../../api_server/mod.ts";
 
 /** The logs of a container's current and previous run, as a kubelet keeps them. */
 interface Runs {

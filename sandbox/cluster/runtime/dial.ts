@@ -1,5 +1,5 @@
 import { createConnection, type Socket } from "node:net";
-import { type PodConnection, RuntimeError } from "#api_server/mod.ts";
+import { type PodConnection, RuntimeError } from "../../api_server/mod.ts";
 
 const connectLimitMs = 10_000;
 

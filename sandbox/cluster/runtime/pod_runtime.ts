@@ -1,3 +1,4 @@
+import { appletNames } from "#k8s/image/mod.ts";
 import {
   type ContainerLog,
   type ContainerRef,
@@ -6,8 +7,7 @@ import {
   type PodConnection,
   type PodRuntime,
   RuntimeError,
-} from "#api_server/mod.ts";
-import { appletNames } from "#k8s/image/mod.ts";
+} from "../../api_server/mod.ts";
 import { exitCode, type RunningPod } from "../own_pods.ts";
 import type { PodLogs } from "./container_logs.ts";
 import { dialByAgent, dialHere } from "./dial.ts";

@@ -1,6 +1,7 @@
 /** The sandbox's API as a station of the LAN. Counts its requests, and answers each {@link ApiQuestion} with a JSON line. */
-import { createApiServer, createCertificates, serveApiServer } from "#api_server/mod.ts";
+
 import { resources } from "#k8s/mod.ts";
+import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
 import { exampleService, ownNamespace } from "../cluster.ts";
 

@@ -1,7 +1,7 @@
 import { openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeKubeconfig } from "#api_server/mod.ts";
-import { compileProgram } from "../../../k8s/image/build.ts";
+import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
+import { compileProgram } from "#tools/image/build.ts";
 import { runtimeEnvironment } from "../../../k8s/image/mod.ts";
 import { eventually } from "../../integration/harness/eventually.ts";
 import { LineProcess } from "../../integration/harness/line_process.ts";

@@ -3,8 +3,8 @@
  * prints `{url, ca, token}`, then reads one JSON command per line on stdin and answers each with a line.
  */
 
-import { createApiServer, createCertificates, serveApiServer } from "#api_server/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
+import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
 
 export interface Held {

@@ -1,6 +1,6 @@
 import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeKubeconfig } from "#api_server/mod.ts";
+import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { Witness } from "../../e2e/support/witness.ts";
 import { eventually } from "../../integration/harness/eventually.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";

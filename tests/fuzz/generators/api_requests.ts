@@ -1,7 +1,7 @@
-import type { builtInRoots } from "#api_server/schema/kubernetes/roots.ts";
-import { builtInSchema } from "#api_server/schema/mod.ts";
-import { service, widgetDefinition } from "#api_server/testing.ts";
+import type { builtInRoots } from "#k8s/built_in/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
+import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
+import { service, widgetDefinition } from "#sandbox/api_server/testing/mod.ts";
 import type { Choices } from "../choices.ts";
 import { damageJson, damageText, inheritedNames, pathsIn } from "../damage.ts";
 import { damagedDocument, valueOfSchema } from "./objects.ts";

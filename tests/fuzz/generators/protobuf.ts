@@ -1,5 +1,5 @@
-import { wireFields } from "#api_server/protobuf/field_numbers.ts";
 import type { Schema } from "#core/schema/mod.ts";
+import { wireFields } from "#sandbox/api_server/protobuf/field_numbers.ts";
 import type { Choices } from "../choices.ts";
 import { edgeNumbers, edgeTexts } from "../damage.ts";
 

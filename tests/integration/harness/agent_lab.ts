@@ -1,14 +1,14 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type KubeClient, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import {
   type ApiServer,
   createApiServer,
   createCertificates,
   serveApiServer,
   writeKubeconfig,
-} from "#api_server/mod.ts";
-import { type KubeClient, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
+} from "#sandbox/api_server/mod.ts";
 import {
   createNetwork,
   type LabPlan,

@@ -1,5 +1,5 @@
 /** The sandbox's API on the data file of the first argument, a process that tests kill. Prints its port. */
-import { createApiServer, DataFile } from "#api_server/mod.ts";
+import { createApiServer, DataFile } from "#sandbox/api_server/mod.ts";
 
 const api = createApiServer({ now: Date.now, dataFile: DataFile.open(process.argv[2] ?? "") });
 api.addToken("t", { username: "admin", groups: ["system:masters"] });

@@ -1,7 +1,7 @@
-import type { ApiServer } from "#api_server/mod.ts";
 import type { HttpRequest } from "#k8s/http/mod.ts";
 import type { Connection, ConnectOptions, KubeObject } from "#k8s/mod.ts";
 import { KubeError } from "#k8s/mod.ts";
+import type { ApiServer } from "#sandbox/api_server/mod.ts";
 import { RestClient } from "../../../k8s/client.ts";
 import { readManifest, resourceOf } from "../objects.ts";
 

@@ -1,11 +1,11 @@
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import type { Connection, ConnectOptions, KubeClient, KubeError } from "#k8s/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { ManualClock, settle } from "#k8s/testing/mod.ts";
+import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 import type { AttentionItem, Overview } from "#server/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
 import { installDefinitions } from "../../integration/controller_support.ts";

@@ -1,4 +1,4 @@
-{{- /* Generated from k8s/crds/bgppeers.yaml by k8s/chart/build.ts: change that file and run "bun run rendered". */ -}}
+{{- /* Generated from k8s/crds/bgppeers.yaml by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
 {{- if .Values.crds.enabled }}
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

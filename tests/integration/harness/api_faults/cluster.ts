@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiServer, createApiServer, writeKubeconfig } from "#api_server/mod.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import { type KubeClient, resources } from "#k8s/mod.ts";
 import { FastClock } from "#k8s/testing/mod.ts";
+import { type ApiServer, createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
 import { eventually, installDefinitions, ownNamespace } from "../../controller_support.ts";
 import { FaultyProxy } from "./faulty_proxy.ts";

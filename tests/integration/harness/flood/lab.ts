@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { writeKubeconfig } from "#api_server/mod.ts";
 import { runtimeEnvironment } from "#k8s/image/mod.ts";
+import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { nthAddress } from "../../../bench/examples.ts";
 import type { Held } from "../../../bench/failover/api_server.ts";
 import { Bird } from "../bird.ts";

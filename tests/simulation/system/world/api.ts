@@ -1,4 +1,4 @@
-import { type ApiServer, createApiServer } from "#api_server/mod.ts";
+import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 import { type HttpRequest, type HttpSocket, listenHttp, respond } from "../os/http.ts";
 import type { Scheduler } from "../os/scheduler.ts";
 

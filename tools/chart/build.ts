@@ -1,0 +1,34 @@
+/**
+ * `bun run rendered` generates the chart's templates for definitions, rights, webhooks and alerts from the manifests and
+ * tools/monitoring. Git keeps them, because charts are also installed from a checkout; a test fails when they are stale.
+ */
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { alertTemplate } from "./alerts.ts";
+import { definitionTemplate } from "./definitions.ts";
+import { rightsTemplate } from "./rights.ts";
+import { webhookTemplate } from "./webhooks.ts";
+
+const k8s = join(import.meta.dir, "..", "..", "k8s");
+const templates = join(k8s, "chart", "templates");
+
+/** Path under templates/ -> text. */
+export function madeTemplates(): Map<string, string> {
+  const read = (...path: string[]) => readFileSync(join(k8s, ...path), "utf8");
+  const definitions = readdirSync(join(k8s, "crds")).filter((name) => /s\.yaml$/.test(name));
+  return new Map([
+    ...definitions.sort().map((name): [string, string] => {
+      const path = join("crds", name);
+      return [path, definitionTemplate(read(path), `k8s/${path}`)];
+    }),
+    ["rbac.yaml", rightsTemplate(read("manifests", "base", "rbac.yaml"))],
+    ["prometheus-rule.yaml", alertTemplate()],
+    ["webhooks.yaml", webhookTemplate(read("manifests", "base", "webhook.yaml"))],
+  ]);
+}
+
+if (import.meta.main) {
+  rmSync(join(templates, "crds"), { recursive: true, force: true });
+  mkdirSync(join(templates, "crds"));
+  for (const [path, text] of madeTemplates()) writeFileSync(join(templates, path), text);
+}

@@ -1,0 +1,59 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { type Alert, alertGroups } from "./alerts.ts";
+import { dashboard } from "./dashboard.ts";
+import { koreanAlerts, koreanDashboard } from "./korean.ts";
+
+const origin = '# Generated from tools/monitoring/alerts.ts: change that file and run "bun run rendered".\n';
+const yaml = (value: object) => origin + stringify(value, { lineWidth: 0 });
+
+const json = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
+
+/** The files of `k8s/monitoring/rendered`, by name. */
+export function monitoringFiles(): Record<string, string> {
+  return {
+    "alerts.yaml": yaml(ruleFile()),
+    "alerts.ko.yaml": yaml(ruleFile(koreanAlerts)),
+    "prometheus-rule.yaml": yaml(prometheusRule()),
+    "dashboard.json": json(dashboard()),
+    "dashboard.ko.json": json(dashboard(koreanDashboard)),
+  };
+}
+
+type Words = Pick<Alert, "summary" | "description">;
+
+function rule({ name, severity, expr, for: duration, summary, description }: Alert) {
+  return {
+    alert: name,
+    expr,
+    ...(duration && { for: duration }),
+    labels: { severity },
+    annotations: { summary, description },
+  };
+}
+
+/** A rule file for Prometheus; alerts without a translation stay English. */
+function ruleFile(words: Readonly<Record<string, Words>> = {}) {
+  return {
+    groups: Object.entries(alertGroups).map(([name, alerts]) => ({
+      name,
+      rules: alerts.map((alert) => rule({ ...alert, ...words[alert.name] })),
+    })),
+  };
+}
+
+/** The same rules for the Prometheus operator. */
+function prometheusRule() {
+  return {
+    apiVersion: "monitoring.coreos.com/v1",
+    kind: "PrometheusRule",
+    metadata: { name: "metallb", namespace: "metallb-system", labels: { app: "metallb" } },
+    spec: ruleFile(),
+  };
+}
+
+if (import.meta.main) {
+  for (const [name, text] of Object.entries(monitoringFiles()))
+    writeFileSync(join(import.meta.dir, "../../k8s/monitoring/rendered", name), text);
+}
