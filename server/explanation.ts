@@ -1,31 +1,11 @@
 import { unreachableCodes } from "#core/config/mod.ts";
-import type { TraceStep } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { MissingAnnouncement, PoolRefusal, ServiceDetail } from "#core/report/mod.ts";
+import type { PoolRefusal, ServiceDetail, ServiceExplanation } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 import { serviceState } from "./service_state.ts";
 
-/** Answer of `GET /api/v1/services/{namespace}/{name}/explain`; reasons have their English `text` beside the code. */
-export interface Explanation {
-  namespace: string;
-  name: string;
-  /** "announced" even if something is `missing`. */
-  state: "pending" | "unannounced" | "announced";
-  /** The outcome in a sentence or two. */
-  summary: string;
-  addresses: string[];
-  pool?: string;
-  /** Nodes and peers that should announce it but do not. */
-  missing?: MissingAnnouncement[];
-  /**
-   * While it waits: the pools that serve it but have no free address, or if there are none, those that do not serve it.
-   */
-  refusals?: PoolRefusal[];
-  /** Every step in order: pools, addresses, advertisements, nodes, announcers. */
-  trace: TraceStep[];
-}
-
-export function explanationOf(service: ServiceDetail, words: Words): Explanation {
+/** The answer of `GET /api/v1/services/{namespace}/{name}/explain`. */
+export function explanationOf(service: ServiceDetail, words: Words): ServiceExplanation {
   const { namespace, name, addresses, pool, missing, refusals, trace } = service;
   const state = serviceState(service).key;
   return {
@@ -34,9 +14,9 @@ export function explanationOf(service: ServiceDetail, words: Words): Explanation
     state: state === "partial" ? "announced" : state,
     summary: summaryOf(service, words),
     addresses,
-    ...(pool !== undefined && { pool }),
-    ...(missing && { missing }),
-    ...(refusals && { refusals }),
+    pool,
+    missing,
+    refusals,
     trace,
   };
 }

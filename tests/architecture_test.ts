@@ -185,7 +185,7 @@ describe("architecture", () => {
     expect([...loaded]).toContain("core/l2/election/mod.ts");
     expect([...loaded]).toContain("hono");
     const unused =
-      /^(controller|sandbox|server\/(views|i18n|webhooks|live))\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
+      /^(controller|sandbox|server\/(views|i18n|webhooks|live)|core\/\w+\/shapes)\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
     expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
   });
 
@@ -220,8 +220,10 @@ describe("architecture", () => {
     expect([...files].filter(([, places]) => places.length > 1)).toEqual([]);
   });
 
-  test("core imports nothing from npm", () => {
-    const broken = sources.filter((source) => source.path.startsWith("core/") && source.packages.length > 0);
+  test("core imports nothing from npm but valibot", () => {
+    const broken = sources.filter(
+      (source) => source.path.startsWith("core/") && source.packages.some((name) => name !== "valibot"),
+    );
     expect(broken.map((source) => `${source.path} imports ${source.packages}`)).toEqual([]);
   });
 });

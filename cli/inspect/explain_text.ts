@@ -1,5 +1,6 @@
 import { isFinding } from "#core/config/mod.ts";
-import type { Explanation, Words } from "#server/mod.ts";
+import type { ServiceExplanation } from "#core/report/mod.ts";
+import type { Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import type { Translate } from "./texts.ts";
 
@@ -7,7 +8,7 @@ const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·" } as 
 
 /** The result in a sentence, then every step with its reason, in order. */
 export function explainText(
-  { summary, trace }: Explanation,
+  { summary, trace }: ServiceExplanation,
   notes: readonly string[],
   words: Words,
   translate: Translate,

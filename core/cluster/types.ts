@@ -60,3 +60,9 @@ export interface SpeakerFacts {
   /** MACs of the interfaces on which it may announce; absent in older releases. */
   readonly macs?: readonly Mac[];
 }
+
+/**
+ * How long a record is kept after the node stopped announcing: the ServiceL2Status stays until the next announcer has
+ * written its own, and the record shows where the address went.
+ */
+export const withdrawnMs = 15_000;

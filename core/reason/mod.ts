@@ -7,5 +7,5 @@
  * ```
  */
 export type { Reason, ReasonCode, ReasonParams } from "./reason.ts";
-export { reason, reasonText } from "./reason.ts";
+export { isReasonCode, reason, reasonText } from "./reason.ts";
 export { reasonTexts } from "./texts/mod.ts";

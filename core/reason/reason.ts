@@ -13,6 +13,10 @@ export function reason(code: ReasonCode, params: ReasonParams = {}): Reason {
   return { code, params };
 }
 
+export function isReasonCode(code: string): code is ReasonCode {
+  return Object.hasOwn(reasonTexts, code);
+}
+
 /** The English message, without a full stop; `{name}` in the template is replaced by the parameter. */
 export function reasonText(why: Reason): string {
   return reasonTexts[why.code].replace(/\{(\w+)\}/g, (whole, name: string) =>

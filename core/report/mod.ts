@@ -37,6 +37,7 @@ export type {
   PoolRefusal,
   ServiceCounts,
   ServiceDetail,
+  ServiceExplanation,
   ServicePage,
   ServiceQuery,
   ServiceRow,

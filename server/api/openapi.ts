@@ -1,47 +1,53 @@
-import { toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
+import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import * as v from "valibot";
+import * as cluster from "#core/cluster/shapes/mod.ts";
+import * as report from "#core/report/shapes/mod.ts";
 import { downloadLists, downloadTypes } from "../routes/downloads.ts";
-import * as addresses from "./addresses.ts";
-import * as cluster from "./cluster.ts";
-import * as common from "./common.ts";
-import * as network from "./network.ts";
 import { type Operation, operations, type Query } from "./operations.ts";
 
 type JsonSchema = ReturnType<typeof toJsonSchema>;
 
 /** Schemas that have a name in the document. */
 const components: Record<string, v.GenericSchema> = {
-  Reason: common.reason,
-  TraceStep: common.traceStep,
-  Announcer: common.announcer,
-  Overview: cluster.overview,
-  Pool: addresses.pool,
-  PoolDetail: addresses.poolDetail,
-  PoolRefusal: addresses.refusal,
-  Service: addresses.service,
-  ServicePage: addresses.servicePage,
-  ServiceDetail: addresses.serviceDetail,
-  Explanation: addresses.explanation,
-  Layer2Address: network.layer2,
-  Layer2Page: network.layer2Page,
-  Move: network.move,
-  Session: network.session,
-  PeerSession: network.peerSession,
-  RoutePage: network.routePage,
-  Issue: cluster.issue,
-  Finding: cluster.finding,
-  Speaker: network.speaker,
-  SpeakerDetail: network.speakerDetail,
-  Membership: network.membership,
-  HistoryPage: cluster.historyPage,
-  ShadowReport: cluster.shadow,
-  Error: v.object({ error: common.about("What is wrong, and what is allowed", common.text) }),
+  Reason: cluster.reasonSchema,
+  TraceStep: report.traceStepSchema,
+  Announcer: report.announcerSchema,
+  Overview: report.overviewSchema,
+  Pool: report.poolSchema,
+  PoolDetail: report.poolDetailSchema,
+  PoolRefusal: report.refusalSchema,
+  Service: report.serviceSchema,
+  ServicePage: report.servicePageSchema,
+  ServiceDetail: report.serviceDetailSchema,
+  Explanation: report.explanationSchema,
+  Layer2Address: report.layer2Schema,
+  Layer2Page: report.layer2PageSchema,
+  Move: cluster.moveSchema,
+  Session: cluster.sessionSchema,
+  PeerSession: report.peerSessionSchema,
+  RoutePage: report.routePageSchema,
+  Issue: cluster.issueSchema,
+  Finding: report.findingSchema,
+  Speaker: report.speakerSchema,
+  SpeakerDetail: report.speakerDetailSchema,
+  Membership: report.membershipSchema,
+  HistoryPage: report.historyPageSchema,
+  ShadowReport: report.shadowSchema,
+  Error: v.object({ error: cluster.about("What is wrong, and what is allowed", cluster.text) }),
 };
 
-const conversion = {
+/** `shaped` adds the sentence to every reason. */
+const servedReason = cluster.about(
+  "Why something is as it is. The code and the parameters stay the same in later releases.",
+  v.object({ ...cluster.reasonSchema.entries, text: cluster.about("The English sentence", cluster.text) }),
+);
+
+const conversion: ConversionConfig = {
   target: "draft-2020-12",
-  overrideRef: ({ referenceId }: { referenceId: string }) => `#/components/schemas/${referenceId}`,
-} as const;
+  // These limit what is read from a speaker, not what the API serves.
+  ignoreActions: ["max_length", "finite", "check", "transform"],
+  overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
+};
 
 /** `/api/v1` as OpenAPI 3.1, generated from the server's own schemas. */
 export function openApiDocument(version: string) {
@@ -63,7 +69,7 @@ export function openApiDocument(version: string) {
     security: [{ token: [] }, { session: [] }],
     paths: Object.fromEntries([...described, ...lists]),
     components: {
-      schemas: toJsonSchemaDefs(components, conversion),
+      schemas: { ...toJsonSchemaDefs(components, conversion), Reason: schemaOf(servedReason) },
       responses: {
         401: error("No token, or one that is not valid"),
         403: error("The account may not see this"),

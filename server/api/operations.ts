@@ -1,7 +1,8 @@
 /** The paths of `/api/v1`: parameters, answers, and where the answers come from. */
 import * as v from "valibot";
-import type { Reason } from "#core/reason/mod.ts";
+import { issueSchema, moveSchema, sessionSchema } from "#core/cluster/shapes/mod.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
+import * as shapes from "#core/report/shapes/mod.ts";
 import { explanationOf } from "../explanation.ts";
 import { words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
@@ -22,19 +23,6 @@ import {
   serviceSchema,
 } from "../routes/query.ts";
 import { sortPools } from "../views/pool_order.ts";
-import { explanation, pool, poolDetail, serviceDetail, servicePage } from "./addresses.ts";
-import { finding, historyPage, issue, overview, shadow } from "./cluster.ts";
-import type { reason } from "./common.ts";
-import {
-  layer2Page,
-  membership,
-  move,
-  peerSession,
-  routePage,
-  session,
-  speaker,
-  speakerDetail,
-} from "./network.ts";
 
 const layer2PageSize = 500;
 const movesMax = 500;
@@ -63,42 +51,12 @@ export interface Operation {
 
 export type Query = v.ObjectSchema<v.ObjectEntries, undefined>;
 
-/** The port's value before it is shaped; reasons get their text later. */
-type Source<Answer> =
-  Answer extends v.InferOutput<typeof reason>
-    ? Reason
-    : Answer extends readonly (infer Item)[]
-      ? readonly Source<Item>[]
-      : Answer extends object
-        ? { readonly [Name in keyof Answer]: Source<Answer[Name]> }
-        : Answer;
-
-/** Fields of a port's value that the answer does not name. */
-type Unnamed<Given, Answer> = Given extends Reason
-  ? never
-  : Given extends readonly (infer Item)[]
-    ? Answer extends readonly (infer Part)[]
-      ? Unnamed<Item, Part>
-      : never
-    : Given extends object
-      ? {
-          [Name in keyof Given]-?: Name extends keyof Answer
-            ? Unnamed<NonNullable<Given[Name]>, NonNullable<Answer[Name]>>
-            : Name;
-        }[keyof Given]
-      : never;
-
-/** A new field of a port must also be in the answer's schema, or the API would not show it. */
-type AllNamed<Given, Answer> = [Unnamed<Given, Answer>] extends [never]
-  ? unknown
-  : { missingInServerApi: Unnamed<Given, Answer> };
-
-/** Checks the port's types against the answer's. */
-function operation<Answer extends v.GenericSchema, Given extends Source<v.InferOutput<Answer>> | undefined>(
-  one: Omit<Operation, "answer" | "read"> & { answer: Answer; read(request: ApiRequest): Given } & AllNamed<
-      NonNullable<Given>,
-      v.InferOutput<Answer>
-    >,
+/** Checks the type of what is read against the answer's schema. */
+function operation<Answer extends v.GenericSchema>(
+  one: Omit<Operation, "answer" | "read"> & {
+    answer: Answer;
+    read(request: ApiRequest): v.InferOutput<Answer> | undefined;
+  },
 ): Operation {
   return one;
 }
@@ -110,21 +68,21 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/overview",
     summary: "What needs attention, with all pools, sessions and speakers",
-    answer: overview,
+    answer: shapes.overviewSchema,
     read: ({ port }) => port.overview(),
   }),
   operation({
     path: "/pools",
     summary: "All pools",
     query: poolSchema,
-    answer: v.array(pool),
+    answer: v.array(shapes.poolSchema),
     read: ({ port, query }) =>
       Object.keys(query).length === 0 ? port.pools() : sortPools(port.pools(), parsePoolQuery(query)),
   }),
   operation({
     path: "/pools/{name}",
     summary: "A pool with its addresses and who holds them",
-    answer: poolDetail,
+    answer: shapes.poolDetailSchema,
     read: ({ port, params }) => port.pool(params.name ?? ""),
     missing: ({ name }) => `there is no pool "${name}"`,
   }),
@@ -132,7 +90,7 @@ export const operations: readonly Operation[] = [
     path: "/services",
     summary: "Services of type LoadBalancer",
     query: serviceSchema,
-    answer: servicePage,
+    answer: shapes.servicePageSchema,
     read: ({ port, query }) => {
       const parsed = parseServiceQuery(query);
       return clampPage(parsed.page, (page) => port.services({ ...parsed, page }));
@@ -141,7 +99,7 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/services/{namespace}/{name}",
     summary: "A Service with its events and every step of the decision",
-    answer: serviceDetail,
+    answer: shapes.serviceDetailSchema,
     load: (port, { namespace = "", name = "" }) => port.loadEvents?.(namespace, name),
     read: ({ port, params: { namespace = "", name = "" } }) => port.service(namespace, name),
     missing: noService,
@@ -149,7 +107,7 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/services/{namespace}/{name}/explain",
     summary: "Why a Service has its address or none, and who announces it",
-    answer: explanation,
+    answer: shapes.explanationSchema,
     read: ({ port, params: { namespace = "", name = "" } }) => {
       const service = port.service(namespace, name);
       return service && explanationOf(service, words("en"));
@@ -160,7 +118,7 @@ export const operations: readonly Operation[] = [
     path: "/layer2",
     summary: "Addresses on layer 2 with their announcers and candidates",
     query: listSchema,
-    answer: layer2Page,
+    answer: shapes.layer2PageSchema,
     read: ({ port, query }) => {
       const { search, page } = parseListQuery(query);
       return clampPage(page, (shown) => port.layer2({ search, page: shown, pageSize: layer2PageSize }));
@@ -169,20 +127,20 @@ export const operations: readonly Operation[] = [
   operation({
     path: "/moves",
     summary: "The last 500 moves of addresses from node to node",
-    answer: v.array(move),
+    answer: v.array(moveSchema),
     read: ({ port }) => port.moves(movesMax),
   }),
   operation({
     path: "/bgp",
     summary: "All BGP sessions, with their BFD sessions and routes",
-    answer: v.array(session),
+    answer: v.array(sessionSchema),
     read: ({ port }) => port.sessions(),
   }),
   operation({
     path: "/bgp/{peer}",
     summary: "The sessions with a BGPPeer, and when they were down",
     query: pastSchema,
-    answer: v.array(peerSession),
+    answer: v.array(shapes.peerSessionSchema),
     read: ({ port, params: { peer = "" }, query }) => {
       const sessions = peerSessions(port, peer, parsePast(query).hours);
       return sessions.length > 0 ? sessions : undefined;
@@ -193,38 +151,38 @@ export const operations: readonly Operation[] = [
     path: "/routes",
     summary: "Routes for the BGP peers: what was sent, and what was not and why",
     query: routeSchema,
-    answer: routePage,
+    answer: shapes.routePageSchema,
     read: ({ port, query }) => findRoutes(port, parseRouteQuery(query)),
   }),
   operation({
     path: "/configuration",
     summary: "Rejected objects",
-    answer: v.array(issue),
+    answer: v.array(issueSchema),
     read: ({ port }) => port.issues(),
   }),
   operation({
     path: "/configuration/findings",
     summary: "Objects in force that may not do what was meant",
-    answer: v.array(finding),
+    answer: v.array(shapes.findingSchema),
     read: ({ port }) => port.findings?.() ?? [],
   }),
   operation({
     path: "/speakers",
     summary: "All speakers",
-    answer: v.array(speaker),
+    answer: v.array(shapes.speakerSchema),
     read: ({ port }) => port.speakers(),
   }),
   operation({
     path: "/speakers/{node}",
     summary: "A speaker with its interfaces and how it sees the others",
-    answer: speakerDetail,
+    answer: shapes.speakerDetailSchema,
     read: ({ port, params }) => port.speaker?.(params.node ?? ""),
     missing: ({ node }) => `there is no speaker on node "${node}"`,
   }),
   operation({
     path: "/membership",
     summary: "How the speakers watch each other",
-    answer: membership,
+    answer: shapes.membershipSchema,
     read: ({ port }) => port.membership?.(),
     missing: () => "this server knows of no speakers",
   }),
@@ -232,14 +190,14 @@ export const operations: readonly Operation[] = [
     path: "/history",
     summary: "What happened, the latest first",
     query: historySchema,
-    answer: historyPage,
+    answer: shapes.historyPageSchema,
     read: ({ port, query }) => port.history?.(parseHistoryQuery(query, port.now())),
     missing: () => "this server keeps no history",
   }),
   operation({
     path: "/shadow",
     summary: "What a controller with --shadow would do differently",
-    answer: shadow,
+    answer: shapes.shadowSchema,
     read: ({ shadow }) => shadow?.(),
     missing: () => "this controller acts itself; only one with --shadow has this",
   }),

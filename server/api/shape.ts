@@ -1,12 +1,11 @@
 import type * as v from "valibot";
+import { reasonSchema } from "#core/cluster/shapes/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
-import { reason } from "./common.ts";
 
 type Part = v.GenericSchema & {
   entries?: Record<string, Part>;
   item?: Part;
   wrapped?: Part;
-  pipe?: readonly unknown[];
 };
 
 /**
@@ -16,7 +15,7 @@ type Part = v.GenericSchema & {
 export function shaped(schema: v.GenericSchema, value: unknown): unknown {
   const { entries, item, wrapped } = schema as Part;
   if (value === undefined || value === null) return value;
-  if (schema === reason) return withText(value as Reason);
+  if (schema === reasonSchema) return withText(value as Reason);
   if (wrapped) return shaped(wrapped, value);
   if (item) return (value as readonly unknown[]).map((one) => shaped(item, one));
   if (!entries) return value;
@@ -28,6 +27,6 @@ export function shaped(schema: v.GenericSchema, value: unknown): unknown {
   return shape;
 }
 
-function withText({ code, params }: Reason): v.InferOutput<typeof reason> {
-  return { code, params, text: reasonText({ code, params } as Reason) };
+function withText({ code, params }: Reason): Reason & { text: string } {
+  return { code, params, text: reasonText({ code, params }) };
 }

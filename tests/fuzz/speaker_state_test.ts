@@ -2,9 +2,10 @@
 import { afterAll, expect } from "bun:test";
 import { toJsonSchema } from "@valibot/to-json-schema";
 import { Hono } from "hono";
+import { speakerStateSchema } from "#core/cluster/shapes/mod.ts";
 import { reasonTexts } from "#core/reason/mod.ts";
 import type { Schema } from "#sandbox/api_server/schema/mod.ts";
-import { parseSpeakerState, speakerStateSchema } from "#server/speaker_state.ts";
+import { parseSpeakerState } from "#server/speaker_state.ts";
 import { origin } from "../console/client.ts";
 import { fillCluster, openRealConsole, realToken } from "../console/real_console.ts";
 import type { Choices } from "./choices.ts";

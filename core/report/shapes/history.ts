@@ -1,11 +1,23 @@
-import type { Instant } from "#core/cluster/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
-import type { Page } from "./common.ts";
+import * as v from "valibot";
+import {
+  about,
+  changeKinds,
+  count,
+  durationMs,
+  flag,
+  type Instant,
+  instant,
+  protocol,
+  reasonSchema,
+  text,
+  texts,
+} from "#core/cluster/shapes/mod.ts";
+import { type Column, pageOf } from "./common.ts";
 
 /** The kinds of events, grouped by what they are about. */
 export const historyKinds = {
   addresses: ["allocated", "released"],
-  announcements: ["started", "moved", "lost", "returned", "withdrawn", "conflict"],
+  announcements: changeKinds,
   sessions: ["session-up", "session-down"],
   speakers: ["speaker-silent", "speaker-back"],
   configuration: ["created", "changed", "deleted"],
@@ -21,36 +33,43 @@ export function kindsIn(group: "all" | HistoryGroup | HistoryKind): readonly His
 }
 
 /** An object that an entry is about. */
-export interface HistorySubject {
-  is: "service" | "address" | "node" | "pool" | "peer" | "object";
-  /** `namespace/name` of a Service, `node/peer` of a session, `Kind/name` of an object. */
-  name: string;
-}
+const subjectSchema = v.object({
+  is: v.picklist(["service", "address", "node", "pool", "peer", "object"]),
+  name: about("`namespace/name`, `node/peer` or `Kind/name`, where one name is not enough", text),
+});
+export type HistorySubject = v.InferOutput<typeof subjectSchema>;
 
-/** One event, or several with the same cause at the same time. */
-export interface HistoryRow {
-  kind: HistoryKind;
-  /** The time of the last event, if there are several. */
-  at: Instant;
-  startedAt: Instant;
-  /** Number of addresses; 1 if the event is not about addresses. */
-  count: number;
-  /** The first addresses, and their Services. */
-  subjects: HistorySubject[];
-  /** For a move: the node before and the nodes after. For an address: the pool. */
-  from?: string;
-  /** How the addresses are announced. */
-  protocol?: "layer2" | "bgp";
-  to?: string[];
-  why?: Reason;
-  /** The original text of the component that reported it. */
-  text?: string;
-  /** The user who wrote the object, as the API server names them. */
-  user?: string;
-  tookMs?: number;
-  /** For a session that ended: when it came up. */
-  upSince?: Instant;
-}
+export const historyRowSchema = about(
+  "One change, or many with the same cause",
+  v.object({
+    kind: v.picklist(kindsIn("all")),
+    at: about("Of the last of them", instant),
+    startedAt: instant,
+    count: about("Addresses; 1 if the change is not about addresses", count),
+    subjects: about("The first addresses, and their Services", v.array(subjectSchema)),
+    from: v.optional(about("The node before, or the pool", text)),
+    to: v.optional(about("The nodes after a move", texts)),
+    protocol: v.optional(protocol),
+    why: v.optional(reasonSchema),
+    text: v.optional(about("In the words of the component that reported it", text)),
+    user: v.optional(about("Who changed the object", text)),
+    tookMs: v.optional(durationMs),
+    upSince: v.optional(about("Of a session that ended: since when it was up", instant)),
+  }),
+);
+export type HistoryRow = v.InferOutput<typeof historyRowSchema>;
+
+export const historyColumns: readonly Column<HistoryRow>[] = [
+  "at",
+  "kind",
+  "count",
+  ["about", (row) => row.subjects.map(({ name }) => name)],
+  "from",
+  "to",
+  ["why", (row) => row.why ?? row.text],
+  "user",
+  "tookMs",
+];
 
 export interface HistoryQuery {
   /** Part of the name of any subject. */
@@ -71,7 +90,15 @@ export interface HistoryQuery {
   pageSize: number;
 }
 
-export interface HistoryPage extends Page<HistoryRow> {
-  /** How far back the history goes at most, and whether it survives a restart. */
-  kept: { entriesMax: number; ageMaxMs: number; isLasting: boolean };
-}
+export const historyPageSchema = v.object({
+  ...pageOf(historyRowSchema),
+  kept: about(
+    "How far back the history goes at most",
+    v.object({
+      entriesMax: count,
+      ageMaxMs: durationMs,
+      isLasting: about("Kept over a restart of the controller", flag),
+    }),
+  ),
+});
+export type HistoryPage = v.InferOutput<typeof historyPageSchema>;

@@ -1,39 +1,60 @@
-import type { AddressConflict, Instant } from "#core/cluster/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import * as v from "valibot";
+import {
+  about,
+  announcementSchema,
+  conflictSchema,
+  count,
+  frameCountsSchema,
+  reasonSchema,
+  text,
+  texts,
+} from "#core/cluster/shapes/mod.ts";
+import { type Column, pageOf, serviceName } from "./common.ts";
 
-export interface Layer2Candidate {
-  node: string;
-  /** 1 is the announcer; 0 means that the node is not a candidate. */
-  rank: number;
-  why: Reason;
-}
-
-export interface Layer2Row {
-  address: string;
-  services: { namespace: string; name: string }[];
-  /** As the speakers report: two are a conflict; with none, no node answers. */
-  leaders: Layer2Leader[];
-  candidates: Layer2Candidate[];
-  /** Other hosts that use the address, and the node that detected them. */
-  conflicts?: (AddressConflict & { node: string })[];
-  /** A setting that has no effect. */
-  note?: Reason;
-}
+const { since, gratuitousAt, phase, yieldingTo } = announcementSchema.entries;
 
 /** A node that announces an address or is about to, as its speaker reports. */
-export interface Layer2Leader {
-  node: string;
-  interfaces: string[];
-  /** MAC of the first interface. */
-  mac: string;
-  /** MAC of each interface, in the order of `interfaces`. */
-  macs?: string[];
-  since: Instant;
-  gratuitousAt?: Instant;
-  /** Frames received for the address and sent for it since then. */
-  counters?: { requests: number; responses: number; gratuitous: number };
-  /** "probing": it checks whether another host has the address and does not answer yet. Absent: it answers. */
-  phase?: "probing";
-  /** The next announcer; this node answers until the next one does. */
-  yieldingTo?: string;
-}
+const leaderSchema = v.object({
+  node: text,
+  interfaces: texts,
+  mac: about("Of the first interface", text),
+  macs: v.optional(about("Of each interface, in the order of `interfaces`", texts)),
+  since,
+  gratuitousAt,
+  counters: v.optional(frameCountsSchema),
+  phase,
+  yieldingTo,
+});
+export type Layer2Leader = v.InferOutput<typeof leaderSchema>;
+
+const candidateSchema = v.object({
+  node: text,
+  rank: about("1 announces, 2 is the backup; 0 is no candidate", count),
+  why: reasonSchema,
+});
+export type Layer2Candidate = v.InferOutput<typeof candidateSchema>;
+
+export const layer2Schema = v.object({
+  address: text,
+  services: v.array(v.object(serviceName)),
+  leaders: about("The announcers. Two are a conflict; with none nobody answers.", v.array(leaderSchema)),
+  candidates: v.array(candidateSchema),
+  conflicts: v.optional(
+    about(
+      "Other hosts that use the address, and the node that detected them",
+      v.array(v.object({ ...conflictSchema.entries, node: text })),
+    ),
+  ),
+  /** A setting that has no effect. */
+  note: v.optional(reasonSchema),
+});
+export type Layer2Row = v.InferOutput<typeof layer2Schema>;
+
+export const layer2Columns: readonly Column<Layer2Row>[] = [
+  "address",
+  ["services", (row) => row.services.map(({ namespace, name }) => `${namespace}/${name}`)],
+  ["announcedBy", (row) => row.leaders.map(({ node }) => node)],
+  ["macs", (row) => row.leaders.map(({ mac }) => mac)],
+];
+
+export const layer2PageSchema = v.object(pageOf(layer2Schema));

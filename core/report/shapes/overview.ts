@@ -1,63 +1,85 @@
-import type { BgpSessionRow, Instant, Move } from "#core/cluster/mod.ts";
-import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
-import type { LeadershipView } from "./leadership.ts";
-import type { PoolSummary } from "./pools.ts";
-import type { PoolRefusal } from "./services.ts";
-import type { SpeakerRow } from "./speakers.ts";
+import * as v from "valibot";
+import {
+  about,
+  count,
+  type EntriesOf,
+  flag,
+  instant,
+  issueSchema,
+  moveSchema,
+  reasonSchema,
+  sessionSchema,
+  text,
+} from "#core/cluster/shapes/mod.ts";
+import type { ConfigFinding } from "#core/config/mod.ts";
+import { leadershipSchema } from "./leadership.ts";
+import { poolSchema } from "./pools.ts";
+import { refusalSchema } from "./services.ts";
+import { speakerSchema } from "./speakers.ts";
 
-export interface AttentionItem {
-  /** Most harmful first. */
-  severity: "critical" | "warning" | "info";
-  kind:
-    | "speaker-silent"
-    | "address-conflict"
-    | "no-announcer"
-    | "session-down"
-    | "service-pending"
-    | "pool-full"
-    | "pool-nearly-full"
-    | "pool-unadvertised"
-    | "config-rejected"
-    | "config-lint"
-    | "ring-blocked"
-    | "forbidden"
-    | "pools-vanished"
-    | "api-away";
-  /** The object: a Service, pool, node, session or configuration object. */
-  subject: string;
-  why?: Reason;
-  /** A text from outside, such as a BGP error or a configuration issue. */
-  text?: string;
-  /** Path of the console's page about it. */
-  href: string;
-  since?: Instant;
-  /** How many similar items this line combines. */
-  count: number;
-  /** The answer of each pool, if `why` sums up several. */
-  refusals?: PoolRefusal[];
-  /** For a pool: how many Services wait for one of its addresses. */
-  waiting?: number;
-}
+export const findingSchema = about(
+  "An object that is in force and may not do what was meant",
+  v.object({
+    severity: v.literal("warning"),
+    kind: text,
+    name: about("Of a Service `namespace/name`", text),
+    path: text,
+    why: reasonSchema,
+  } satisfies EntriesOf<ConfigFinding>),
+);
+
+const attentionSchema = about(
+  "Something that needs attention",
+  v.object({
+    severity: v.picklist(["critical", "warning", "info"]),
+    kind: v.picklist([
+      "speaker-silent",
+      "address-conflict",
+      "no-announcer",
+      "session-down",
+      "service-pending",
+      "pool-full",
+      "pool-nearly-full",
+      "pool-unadvertised",
+      "config-rejected",
+      "config-lint",
+      "ring-blocked",
+      "forbidden",
+      "pools-vanished",
+      "api-away",
+    ]),
+    subject: about("Name of the Service, pool, node, session or object", text),
+    why: v.optional(reasonSchema),
+    text: v.optional(about("From outside, such as a BGP error or a configuration issue", text)),
+    href: about("Path in the console", text),
+    since: v.optional(instant),
+    count: about("How many alike this entry stands for", count),
+    refusals: v.optional(about("The answer of each pool, if `why` sums up several", v.array(refusalSchema))),
+    waiting: v.optional(about("Services that wait for an address of the pool", count)),
+  }),
+);
+export type AttentionItem = v.InferOutput<typeof attentionSchema>;
 
 /** Whether the data shown is live. */
-export interface Contact {
-  api: { connected: boolean; since: Instant };
-  /** The API server has been away since then, and the data is from before; absent while it is reachable. */
-  cachedSince?: Instant;
-}
+const contactSchema = v.object({
+  api: about("Contact with the API server", v.object({ connected: flag, since: instant })),
+  cachedSince: v.optional(
+    about("The API server has been away since then, and the answer is as old", instant),
+  ),
+});
+export type Contact = v.InferOutput<typeof contactSchema>;
 
-export interface Overview extends Contact {
-  attention: AttentionItem[];
-  pools: PoolSummary[];
-  sessions: BgpSessionRow[];
-  speakers: SpeakerRow[];
-  leaders: { node: string; addresses: number }[];
-  moves: Move[];
-  services: { total: number; assigned: number; pending: number };
-  issues: ConfigIssue[];
-  /** Objects that are in force but deserve a look. */
-  findings?: ConfigFinding[];
-  /** Which controller replica is the leader. */
-  leadership?: LeadershipView;
-}
+export const overviewSchema = v.object({
+  attention: about("Most urgent first", v.array(attentionSchema)),
+  pools: v.array(poolSchema),
+  sessions: v.array(sessionSchema),
+  speakers: v.array(speakerSchema),
+  leaders: about("Announced layer 2 addresses by node", v.array(v.object({ node: text, addresses: count }))),
+  moves: v.array(moveSchema),
+  services: v.object({ total: count, assigned: count, pending: count }),
+  issues: v.array(issueSchema),
+  findings: v.optional(v.array(findingSchema)),
+  ...contactSchema.entries,
+  leadership: v.optional(leadershipSchema),
+});
+export type Overview = v.InferOutput<typeof overviewSchema>;

@@ -1,116 +1,156 @@
-import type { Instant } from "#core/cluster/mod.ts";
+import * as v from "valibot";
+import {
+  about,
+  count,
+  durationMs,
+  flag,
+  instant,
+  leaseSchema,
+  text,
+  texts,
+} from "#core/cluster/shapes/mod.ts";
+import { announcerSchema, type Column, serviceName } from "./common.ts";
 
-/** Addresses of one family in a pool. Free addresses are `total` minus used, reserved and cooling ones. */
-export interface PoolCounts {
-  /** Decimal text, because an IPv6 pool can exceed a number; without avoided and excluded addresses. */
-  total: string;
-  /** Distinct addresses in use. */
-  used: number;
-  /** Reserved for a Service by name and not in use (metallb.io/reservations, metallb.io/reserve). Absent: 0. */
-  reserved?: number;
-  /** Released, and not yet available to others (metallb.io/reuse-after). Absent: 0. */
-  cooling?: number;
-  /** Never allocated, decimal text (metallb.io/exclude-addresses). Absent: 0. */
-  excluded?: string;
-  /** In use although excluded or no longer in the pool (metallb.io/on-removal: keep); not in `used`. Absent: 0. */
-  kept?: number;
-}
+const countsSchema = about(
+  "Addresses of one family. Free are `total` without `used`, `reserved` and `cooling`. An absent count is 0.",
+  v.object({
+    total: about(
+      "Without avoided and excluded addresses; a number as text, because IPv6 pools are large",
+      text,
+    ),
+    used: about("Addresses that Services hold", count),
+    reserved: v.optional(about("Reserved and not in use", count)),
+    cooling: v.optional(about("Released, and not allocated again yet (`metallb.io/reuse-after`)", count)),
+    excluded: v.optional(about("Never allocated (`metallb.io/exclude-addresses`); a number as text", text)),
+    kept: v.optional(about("Held although excluded or no longer in the pool; not part of `used`", count)),
+  }),
+);
+export type PoolCounts = v.InferOutput<typeof countsSchema>;
 
-export interface PoolSummary {
-  name: string;
-  /** As declared: `192.168.1.240-192.168.1.250`. */
-  ranges: string[];
-  /** metallb.io/dhcp. Then `ranges` are the leases. */
-  dhcpInterface?: string;
-  autoAssign: boolean;
-  avoidBuggyIPs: boolean;
-  ipv4: PoolCounts;
-  ipv6: PoolCounts;
-  /** When the pool will be full if it keeps filling at the current rate; absent: not soon, or too little history. */
-  fullAt?: Instant;
-  /** Services that hold an address; those that wait are not counted. */
-  serviceCount: number;
-  /** Names of the advertisements that cover the pool; without one its addresses are unreachable. */
-  l2Advertisements: string[];
-  bgpAdvertisements: string[];
-  /** `spec.serviceAllocation`: which Services can use the pool. Absent: all. */
-  allocation?: PoolAllocation;
-}
+const allocationSchema = about(
+  "`spec.serviceAllocation`: the Services that the pool serves. Absent: all",
+  v.object({
+    priority: about("Lower comes first; 0 (unset) comes last", v.number()),
+    namespaces: texts,
+    namespaceSelectors: about("As `kubectl -l` takes them", texts),
+    serviceSelectors: about("As `kubectl -l` takes them", texts),
+  }),
+);
+export type PoolAllocation = v.InferOutput<typeof allocationSchema>;
 
-/** Services that can use a pool: in one of the namespaces or a selected one, and with one of the labels. */
-export interface PoolAllocation {
-  /** Lower values are tried first; 0 (unset) comes last. */
-  priority: number;
-  /** Names. */
-  namespaces: string[];
-  /** Label selectors in the syntax of `kubectl -l`. */
-  namespaceSelectors: string[];
-  serviceSelectors: string[];
-}
+export const poolSchema = v.object({
+  name: text,
+  ranges: about("As declared: `192.0.2.1-192.0.2.9`. Host parts are in the current prefix", texts),
+  dhcpInterface: v.optional(about("Where the pool takes DHCP leases; they are its ranges", text)),
+  autoAssign: flag,
+  avoidBuggyIPs: flag,
+  ipv4: countsSchema,
+  ipv6: countsSchema,
+  fullAt: v.optional(
+    about("When the pool is full at the present rate; absent if not soon, or not known", instant),
+  ),
+  serviceCount: about("Services with an address of the pool", count),
+  l2Advertisements: about("Advertisements that select the pool", texts),
+  bgpAdvertisements: about("Advertisements that select the pool", texts),
+  allocation: v.optional(allocationSchema),
+});
+export type PoolSummary = v.InferOutput<typeof poolSchema>;
 
-/** The annotations of a pool that are in force; unset ones are absent. */
-export interface PoolPolicies {
-  /** Addresses and ranges (metallb.io/exclude-addresses). */
-  excluded?: string[];
-  /** From the annotation metallb.io/reservations of the pool, or metallb.io/reserve of the Services. */
-  reservations?: { namespace: string; name: string; addresses: string[]; by: "pool" | "service" }[];
-  /** metallb.io/reuse-after. */
-  reuseAfterMs?: number;
-  /** metallb.io/quota-per-namespace: most addresses per namespace; `others` applies to those that are not listed. */
-  quota?: { namespaces: { namespace: string; limit: number }[]; others?: number };
-  /** metallb.io/on-removal. */
-  onRemoval?: "keep" | "release";
-  /** metallb.io/ignore-load-balancer-ip. */
-  ignoresLoadBalancerIp?: boolean;
-  /** metallb.io/external-ips: the announced ones. Absent if the pool announces none. */
-  externalIps?: { namespace: string; name: string; addresses: string[] }[];
-  /** metallb.io/prefix-from, with the former prefixes that are still announced. */
-  prefix?: { interface: string; current?: string; former: { prefix: string; until: Instant }[] };
-  /** metallb.io/dhcp. */
-  dhcp?: {
-    interface: string;
-    clients: {
-      namespace: string;
-      name: string;
-      mac: string;
-      lease?: { address: string; server: string; expiresAt: Instant };
-    }[];
-  };
-}
+export const poolColumns: readonly Column<PoolSummary>[] = [
+  "name",
+  "ranges",
+  ["usedIPv4", (row) => row.ipv4.used],
+  ["totalIPv4", (row) => row.ipv4.total],
+  ["usedIPv6", (row) => row.ipv6.used],
+  ["totalIPv6", (row) => row.ipv6.total],
+  ["services", (row) => row.serviceCount],
+  ["advertisements", (row) => [...row.l2Advertisements, ...row.bgpAdvertisements]],
+  "fullAt",
+];
 
-/** A Service that has an address. */
-export interface AddressHolder {
-  address: string;
-  pool: string;
-  services: { namespace: string; name: string; ports: string[] }[];
-  /** Nodes that announce it now. */
-  announcers: { node: string; protocol: "layer2" | "bgp" }[];
-  /** The pool now excludes the address or no longer has it; its holders keep it until they release it. */
-  kept?: "excluded" | "outside";
-}
+const reservationSchema = v.object({
+  ...serviceName,
+  addresses: texts,
+  by: about("Whose annotation reserves them", v.picklist(["pool", "service"])),
+});
 
-/** A run of addresses on the map: single addresses in a small pool, blocks in a large one. */
-export interface MapCell {
-  first: string;
-  last: string;
-  /** Decimal text. */
-  size: string;
-  used: number;
-  /** `reserved`, `cooling`, `excluded` and `kept` (excluded, but in use) occur only in cells of one address. */
-  state: "free" | "used" | "shared" | "avoided" | "reserved" | "cooling" | "excluded" | "kept";
-  holder?: { namespace: string; name: string };
-  /** The Services for which the address is reserved, whether or not it is in use. */
-  reservedFor?: { namespace: string; name: string }[];
-  /** When the cool-down ends. */
-  coolsUntil?: Instant;
-}
+const quotaSchema = v.object({
+  namespaces: v.array(v.object({ namespace: text, limit: count })),
+  others: v.optional(about("For namespaces that are not named", count)),
+});
 
-export interface PoolDetail extends PoolSummary {
-  /** At most 4,096 cells; see `cellSize`. */
-  cells: MapCell[];
-  /** Addresses per cell, decimal text: "1" in a small pool. */
-  cellSize: string;
-  holders: AddressHolder[];
-  /** Absent if no annotation is set. */
-  policies?: PoolPolicies;
-}
+const prefixSchema = about(
+  "The IPv6 prefix from the nodes' interface, and former ones that are still announced",
+  v.object({
+    interface: text,
+    current: v.optional(text),
+    former: v.array(v.object({ prefix: text, until: instant })),
+  }),
+);
+
+const dhcpSchema = v.object({
+  interface: text,
+  clients: v.array(v.object({ ...serviceName, mac: text, lease: v.optional(leaseSchema) })),
+});
+
+const policiesSchema = about(
+  "What the pool's annotations set",
+  v.object({
+    excluded: v.optional(texts),
+    reservations: v.optional(v.array(reservationSchema)),
+    reuseAfterMs: v.optional(durationMs),
+    quota: v.optional(quotaSchema),
+    onRemoval: v.optional(v.picklist(["keep", "release"])),
+    ignoresLoadBalancerIp: v.optional(flag),
+    externalIps: v.optional(
+      about(
+        "The announced addresses of spec.externalIPs",
+        v.array(v.object({ ...serviceName, addresses: texts })),
+      ),
+    ),
+    prefix: v.optional(prefixSchema),
+    dhcp: v.optional(dhcpSchema),
+  }),
+);
+export type PoolPolicies = v.InferOutput<typeof policiesSchema>;
+
+const holderSchema = about(
+  "An address in use",
+  v.object({
+    address: text,
+    pool: text,
+    services: v.array(v.object({ ...serviceName, ports: texts })),
+    announcers: v.array(announcerSchema),
+    kept: v.optional(
+      about("The pool excludes the address, or no longer contains it", v.picklist(["excluded", "outside"])),
+    ),
+  }),
+);
+export type AddressHolder = v.InferOutput<typeof holderSchema>;
+
+const cellSchema = about(
+  "Neighbouring addresses: one in a small pool, a block in a large one",
+  v.object({
+    first: text,
+    last: text,
+    size: about("Number of addresses, as text", text),
+    used: count,
+    state: about(
+      "The last four occur only in cells of one address; `kept` is excluded, but in use",
+      v.picklist(["free", "used", "shared", "avoided", "reserved", "cooling", "excluded", "kept"]),
+    ),
+    holder: v.optional(v.object(serviceName)),
+    reservedFor: v.optional(about("Whether or not the address is in use", v.array(v.object(serviceName)))),
+    coolsUntil: v.optional(instant),
+  }),
+);
+export type MapCell = v.InferOutput<typeof cellSchema>;
+
+export const poolDetailSchema = v.object({
+  ...poolSchema.entries,
+  cells: about("At most 4,096", v.array(cellSchema)),
+  cellSize: about("Addresses per cell, as text; `1` in a small pool", text),
+  holders: v.array(holderSchema),
+  policies: v.optional(policiesSchema),
+});
+export type PoolDetail = v.InferOutput<typeof poolDetailSchema>;

@@ -1,44 +1,89 @@
-import type { BgpRouteGroup, Instant } from "#core/cluster/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import * as v from "valibot";
+import {
+  about,
+  type BgpSessionRow,
+  count,
+  durationMs,
+  instant,
+  routeGroupSchema,
+  sessionSchema,
+  text,
+  texts,
+} from "#core/cluster/shapes/mod.ts";
+import { type Column, pageOf } from "./common.ts";
 
-/** A prefix sent to one peer, with all nodes that send the same route. */
-export interface PeerRoute {
-  /** BGPPeer name. */
-  peer: string;
-  prefix: string;
-  /** `namespace/name` of the Services with this address. */
-  services: string[];
-  state: BgpRouteGroup["state"];
-  /** Absent for `sent`. */
-  why?: Reason;
-  nodes: string[];
-  nextHops: string[];
-  communities: string[];
-  /** Sent to internal peers only. */
-  localPref?: number;
-}
+const { state, why, nextHops, communities, localPref } = routeGroupSchema.entries;
 
-export interface PeerRoutes {
-  /** Ordered by prefix. */
-  rows: PeerRoute[];
-  /** Routes that are not listed: a speaker lists the first 1,000 with the same state and attributes. */
-  unlisted: number;
-}
+export const routeSchema = about(
+  "A prefix for a peer, with the nodes that send it alike",
+  v.object({
+    peer: about("Name of the BGPPeer", text),
+    prefix: text,
+    services: about("`namespace/name`", texts),
+    state,
+    why,
+    nodes: texts,
+    nextHops,
+    communities,
+    localPref,
+  }),
+);
+export type PeerRoute = v.InferOutput<typeof routeSchema>;
 
-/** A period in which a session was up, down or unknown. */
-export interface SessionPeriod {
-  from: Instant;
-  to: Instant;
-  state: "up" | "down" | "unknown";
-  /** Why it was down. */
-  why?: string;
-}
+export const routeColumns: readonly Column<PeerRoute>[] = [
+  "peer",
+  "prefix",
+  "state",
+  "services",
+  "nodes",
+  "nextHops",
+  "communities",
+  "localPref",
+  "why",
+];
 
-/** The past of a session, from the controller's history. */
-export interface SessionPast {
-  /** Without gaps, oldest first. */
-  periods: SessionPeriod[];
-  /** Total downtime, and the number of outages. */
-  downMs: number;
-  outages: number;
-}
+export const routePageSchema = v.object({
+  ...pageOf(routeSchema),
+  unlisted: about(
+    "Further routes: a speaker names the first 1,000 with the same state and attributes",
+    count,
+  ),
+});
+
+/** All routes for one peer, ordered by prefix. */
+export type PeerRoutes = Pick<v.InferOutput<typeof routePageSchema>, "rows" | "unlisted">;
+
+export const sessionColumns: readonly Column<BgpSessionRow>[] = [
+  "node",
+  "peer",
+  "address",
+  "state",
+  "since",
+  "prefixesSent",
+  "prefixesReceived",
+  "flaps",
+  ["lastError", (row) => row.lastError?.text],
+];
+
+const periodSchema = v.object({
+  from: instant,
+  to: instant,
+  state: about(
+    "`unknown`: nothing was recorded, or the speaker did not answer",
+    v.picklist(["up", "down", "unknown"]),
+  ),
+  why: v.optional(about("Why it was down", text)),
+});
+export type SessionPeriod = v.InferOutput<typeof periodSchema>;
+
+const pastSchema = about(
+  "How it fared over the last `hours`, from the history",
+  v.object({
+    periods: about("Oldest first, without gaps", v.array(periodSchema)),
+    downMs: about("In total", durationMs),
+    outages: count,
+  }),
+);
+export type SessionPast = v.InferOutput<typeof pastSchema>;
+
+export const peerSessionSchema = v.object({ ...sessionSchema.entries, past: pastSchema });

@@ -1,43 +1,54 @@
-import type { Instant } from "#core/cluster/mod.ts";
-import type { TraceStep } from "#core/ipam/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
-import type { Page } from "./common.ts";
+import * as v from "valibot";
+import { about, count, instant, reasonSchema, text, texts } from "#core/cluster/shapes/mod.ts";
+import { announcerSchema, type Column, pageOf, serviceName, traceStepSchema } from "./common.ts";
 
-/** Why a pool gives a Service no address. */
-export interface PoolRefusal {
-  pool: string;
-  why: Reason;
-}
+export const refusalSchema = about(
+  "Why a pool has no address for the Service",
+  v.object({ pool: text, why: reasonSchema }),
+);
+export type PoolRefusal = v.InferOutput<typeof refusalSchema>;
 
-/** A node that should announce a Service but does not, or not to this peer. */
-export interface MissingAnnouncement {
-  node: string;
-  protocol: "layer2" | "bgp";
-  /** The BGPPeer that did not get the route. */
-  peer?: string;
-  why: Reason;
-}
+const missingSchema = v.object({ ...announcerSchema.entries, peer: v.optional(text), why: reasonSchema });
+export type MissingAnnouncement = v.InferOutput<typeof missingSchema>;
 
-export interface ServiceRow {
-  namespace: string;
-  name: string;
-  addresses: string[];
-  pool?: string;
-  ports: string[];
-  externalTrafficPolicy: "Cluster" | "Local";
-  endpointsReady: number;
-  announcers: { node: string; protocol: "layer2" | "bgp" }[];
-  /** If there are `announcers` too, the Service is announced in part. Absent if nothing is missing. */
-  missing?: MissingAnnouncement[];
-  createdAt: Instant;
+export const serviceSchema = v.object({
+  ...serviceName,
+  addresses: texts,
+  pool: v.optional(text),
+  ports: about("Such as `80/TCP`", texts),
+  externalTrafficPolicy: v.picklist(["Cluster", "Local"]),
+  endpointsReady: count,
+  announcers: v.array(announcerSchema),
+  missing: v.optional(
+    about(
+      "Nodes that are to announce it and do not, and peers that were not sent the route",
+      v.array(missingSchema),
+    ),
+  ),
+  createdAt: instant,
   /** Why it has no address, or why no node announces it. */
-  pending?: Reason;
-  /**
-   * For a Service that waits: the pools that serve it but have no free address; if there are none, the pools that do
-   * not serve it. Absent if no pool was tried.
-   */
-  refusals?: PoolRefusal[];
-}
+  pending: v.optional(reasonSchema),
+  refusals: v.optional(
+    about(
+      "While it waits: the pools that serve it but have no free address, or else those that do not serve it",
+      v.array(refusalSchema),
+    ),
+  ),
+});
+export type ServiceRow = v.InferOutput<typeof serviceSchema>;
+
+export const serviceColumns: readonly Column<ServiceRow>[] = [
+  "namespace",
+  "name",
+  "addresses",
+  "pool",
+  ["announcedBy", (row) => row.announcers.map(({ node }) => node)],
+  "ports",
+  "endpointsReady",
+  "externalTrafficPolicy",
+  "createdAt",
+  ["why", (row) => row.pending],
+];
 
 export type ServiceSort = "name" | "address" | "pool" | "age" | "state";
 
@@ -55,30 +66,48 @@ export interface ServiceQuery {
   pageSize: number;
 }
 
-export type ServiceCounts = Record<ServiceQuery["state"], number>;
+const countsSchema = about(
+  "Services in each state that the search finds, regardless of the filter `state`",
+  v.object({ all: count, assigned: count, pending: count, unannounced: count, partial: count }),
+);
+export type ServiceCounts = v.InferOutput<typeof countsSchema>;
 
-export interface ServicePage extends Page<ServiceRow> {
-  /** Number of Services in each state among the results of the search, regardless of the `state` filter. */
-  counts?: ServiceCounts;
-}
+export const servicePageSchema = v.object({ ...pageOf(serviceSchema), counts: v.optional(countsSchema) });
+export type ServicePage = v.InferOutput<typeof servicePageSchema>;
 
-export interface ServiceDetail extends ServiceRow {
-  /** The Service's annotations about its address; absent: it has none. */
-  asks?: {
-    /** metallb.io/address-pool */
-    pool?: string;
-    /** metallb.io/loadBalancerIPs */
-    addresses?: string;
-    /** metallb.io/reserve */
-    isReserved?: true;
-  };
-  trace: TraceStep[];
-  events: {
-    at: Instant;
-    type: "Normal" | "Warning";
-    reason: string;
-    message: string;
-    source: string;
-    count: number;
-  }[];
-}
+const eventSchema = v.object({
+  at: instant,
+  type: v.picklist(["Normal", "Warning"]),
+  reason: text,
+  message: text,
+  source: text,
+  count,
+});
+
+export const serviceDetailSchema = v.object({
+  ...serviceSchema.entries,
+  asks: v.optional(
+    about(
+      "The annotations `metallb.io/address-pool`, `metallb.io/loadBalancerIPs` and `metallb.io/reserve`",
+      v.object({
+        pool: v.optional(text),
+        addresses: v.optional(text),
+        isReserved: v.optional(v.literal(true)),
+      }),
+    ),
+  ),
+  trace: about("Every step of the decision, in order", v.array(traceStepSchema)),
+  events: v.array(eventSchema),
+});
+export type ServiceDetail = v.InferOutput<typeof serviceDetailSchema>;
+
+export const explanationSchema = v.object({
+  ...serviceName,
+  state: about(
+    "`announced` even if something is `missing`",
+    v.picklist(["pending", "unannounced", "announced"]),
+  ),
+  summary: about("The result in one or two sentences", text),
+  ...v.pick(serviceDetailSchema, ["addresses", "pool", "missing", "refusals", "trace"]).entries,
+});
+export type ServiceExplanation = v.InferOutput<typeof explanationSchema>;

@@ -1,55 +1,50 @@
-import type { Instant } from "#core/cluster/mod.ts";
-import type { TraceStep } from "#core/ipam/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import * as v from "valibot";
+import { about, count, instant, readonly, reasonSchema, text, texts } from "#core/cluster/shapes/mod.ts";
+import { traceStepSchema } from "./common.ts";
+
+const difference = {
+  /** The most important reason. */
+  why: v.optional(reasonSchema),
+  trace: readonly(v.array(traceStepSchema)),
+  since: about("When the difference was first seen", instant),
+};
+
+const heldSchema = v.object({ addresses: readonly(texts), pool: v.optional(text) });
+
+const choiceSchema = v.object({ service: text, has: heldSchema, wants: heldSchema, ...difference });
+export type ShadowChoice = v.InferOutput<typeof choiceSchema>;
+
+const changeSchema = v.object({
+  ...choiceSchema.entries,
+  kind: about(
+    "It would get other addresses, lose them, get its first, or only have another pool in its annotation",
+    v.picklist(["moves", "loses", "gains", "records"]),
+  ),
+});
+export type ShadowChange = v.InferOutput<typeof changeSchema>;
+export type ShadowChangeKind = ShadowChange["kind"];
+
+const electionSchema = v.object({
+  service: text,
+  has: about("Nodes in the ServiceL2Status, sorted", readonly(texts)),
+  wants: v.optional(about("The node that this controller elects", text)),
+  ...difference,
+});
+export type ShadowElection = v.InferOutput<typeof electionSchema>;
 
 /** How a controller with `--shadow` would decide differently from the active one. */
-export interface ShadowReport {
-  /** Time of the last comparison; absent until everything has been listed. */
-  comparedAt?: Instant;
-  /** Services of its class of type LoadBalancer. */
-  services: number;
-  changes: ShadowChange[];
-  /** Allocations that this controller would have made differently, newest first. They stay listed as history. */
-  choices?: ShadowChoice[];
-  /** Layer 2 announcers compared with the cluster's ServiceL2Status objects. */
-  elections: number;
-  otherAnnouncers: ShadowElection[];
-  /** Why announcers could not be compared. */
-  notCompared?: string;
-}
-
-/**
- * The difference for a Service. `moves`: it would get other addresses; `loses`: it would lose its addresses; `gains`:
- * it waits and would get some; `records`: the same addresses, but another pool in the annotation.
- */
-export type ShadowChangeKind = "moves" | "loses" | "gains" | "records";
-
-export interface ShadowChange {
-  /** `namespace/name` */
-  service: string;
-  kind: ShadowChangeKind;
-  has: { addresses: readonly string[]; pool?: string };
-  wants: { addresses: readonly string[]; pool?: string };
-  /** The most important reason. */
-  why?: Reason;
-  /** Every step of the decision. */
-  trace: readonly TraceStep[];
-  /** When the difference was first seen. */
-  since: Instant;
-}
-
-/** A Service that got other addresses than this controller would have allocated. */
-export type ShadowChoice = Omit<ShadowChange, "kind">;
-
-export interface ShadowElection {
-  service: string;
-  /** Nodes in the ServiceL2Status, sorted; several announce it at the same time. */
-  has: readonly string[];
-  /** The node that this controller elects; absent: none. */
-  wants?: string;
-  /** The most important reason. */
-  why?: Reason;
-  /** The rank of every node. */
-  trace: readonly TraceStep[];
-  since: Instant;
-}
+export const shadowSchema = v.object({
+  comparedAt: v.optional(about("Absent until everything has been listed", instant)),
+  services: about("Of type LoadBalancer and of this controller's class", count),
+  changes: about("Services that would get other addresses", v.array(changeSchema)),
+  choices: v.optional(
+    about(
+      "Addresses given meanwhile that this controller would have chosen otherwise, newest first",
+      v.array(choiceSchema),
+    ),
+  ),
+  elections: about("Announcers that were compared", count),
+  otherAnnouncers: v.array(electionSchema),
+  notCompared: v.optional(about("Why announcers could not be compared", text)),
+});
+export type ShadowReport = v.InferOutput<typeof shadowSchema>;

@@ -1,53 +1,73 @@
-import type {
-  AddressConflict,
-  Instant,
-  RingSummary,
-  SpeakerFactsState,
-  SpeakerInterface,
-  SpeakerMember,
-} from "#core/cluster/mod.ts";
+import * as v from "valibot";
+import {
+  about,
+  conflictSchema,
+  count,
+  flag,
+  instant,
+  interfaceSchema,
+  memberSchema,
+  ringSchema,
+  speakerFactsSchema,
+  text,
+  texts,
+} from "#core/cluster/shapes/mod.ts";
+import type { Column } from "./common.ts";
 
-export interface SpeakerRow {
-  node: string;
-  pod: string;
-  address: string;
-  /** False: it did not answer; `lastSeen` and `error` have the time and the reason. */
-  answers: boolean;
-  lastSeen?: Instant;
-  error?: string;
-  version?: string;
-  startedAt?: Instant;
-  announcedLayer2: number;
-  announcedBgp: number;
-  sessionsUp: number;
-  sessionsTotal: number;
-  members: number;
-  /** Number of live members by the source of their state: the ring, memberlist, or only their Pod's readiness. */
-  membersBy?: { ring: number; memberlist: number; pod: number };
-  /** `metallb.io/drain` on its Node. */
-  isDraining?: boolean;
-  /** No heartbeat arrives on the ring's port although there are other speakers. */
-  isRingBlocked?: boolean;
-  /** Since when it has used its last known state because it cannot reach the API server. */
-  cachedSince?: Instant;
-  /** It only records what it would announce, because it lacks privileges. */
-  recordOnly: boolean;
-}
+export const speakerSchema = v.object({
+  node: text,
+  pod: text,
+  address: text,
+  answers: about("False: the controller cannot reach it; see `lastSeen` and `error`", flag),
+  lastSeen: v.optional(instant),
+  error: v.optional(text),
+  version: v.optional(text),
+  startedAt: v.optional(instant),
+  announcedLayer2: about("Addresses", count),
+  announcedBgp: about("Routes", count),
+  sessionsUp: count,
+  sessionsTotal: count,
+  members: about("Live speakers that it knows, itself included", count),
+  membersBy: v.optional(
+    about("By how it knows them", v.object({ ring: count, memberlist: count, pod: count })),
+  ),
+  isDraining: v.optional(about("Its Node has `metallb.io/drain`", flag)),
+  isRingBlocked: v.optional(about("No other speaker is heard on the ring's port", flag)),
+  cachedSince: v.optional(about("Without the API server since then", instant)),
+  recordOnly: about("It lacks the privileges to announce, and records what it would do", flag),
+});
+export type SpeakerRow = v.InferOutput<typeof speakerSchema>;
+
+export const speakerColumns: readonly Column<SpeakerRow>[] = [
+  "node",
+  "pod",
+  "address",
+  "answers",
+  "version",
+  "announcedLayer2",
+  "announcedBgp",
+];
 
 /** One speaker with everything it reports about itself and the others. */
-export interface SpeakerDetail extends SpeakerRow {
-  interfaces: SpeakerInterface[];
-  fellows: SpeakerMember[];
-  ring?: RingSummary;
-  conflicts: AddressConflict[];
-  /** The facts that it sends to the others; absent if it sends none. */
-  facts?: SpeakerFactsState;
-}
+export const speakerDetailSchema = v.object({
+  ...speakerSchema.entries,
+  interfaces: v.array(interfaceSchema),
+  fellows: about("The other speakers as this one sees them", v.array(memberSchema)),
+  ring: v.optional(ringSchema),
+  conflicts: v.array(conflictSchema),
+  facts: v.optional(speakerFactsSchema),
+});
+export type SpeakerDetail = v.InferOutput<typeof speakerDetailSchema>;
 
 /** How the speakers of the cluster watch each other. */
-export interface MembershipSummary {
-  /** Drain, damping, failback, spread and interfaces only take effect while every live speaker sends its facts. */
-  extras: { inForce: boolean; silent: string[] };
-  /** Nodes that receive nothing on the ring's port: only memberlist can detect their failure. */
-  ringBlocked: { node: string; port: number }[];
-}
+export const membershipSchema = v.object({
+  extras: about(
+    "Drain, damping, failback, spread and interfaces take effect once every live speaker describes itself",
+    v.object({ inForce: flag, silent: about("Nodes that do not", texts) }),
+  ),
+  ringBlocked: about(
+    "Nodes that receive nothing on the ring's port: only memberlist can detect their failure",
+    v.array(v.object({ node: text, port: count })),
+  ),
+});
+export type MembershipSummary = v.InferOutput<typeof membershipSchema>;

@@ -1,4 +1,19 @@
+import * as v from "valibot";
 import type { Reason } from "#core/reason/mod.ts";
+import {
+  about,
+  addressesMax,
+  count,
+  durationMs,
+  type Instant,
+  instant,
+  list,
+  protocol,
+  readonly,
+  reasonSchema,
+  servicesMax,
+  text,
+} from "./fields.ts";
 
 /**
  * The state of an address that a node should announce, or recently announced:
@@ -12,42 +27,47 @@ import type { Reason } from "#core/reason/mod.ts";
  * | blocked      | no interface, another host has the address, or self-check fails | the node has no peer for the route        |
  * | withdrawn    | no longer announced by this node; shown for 15 s                | the same                                  |
  */
-export type AddressState = "pending" | "probing" | "announced" | "handing-over" | "blocked" | "withdrawn";
+const addressStates = ["pending", "probing", "announced", "handing-over", "blocked", "withdrawn"] as const;
+export type AddressState = (typeof addressStates)[number];
 
 /** One address or route on one node, as confirmed by the network, not as decided. */
-export interface AddressRecord {
+export const addressRecordSchema = v.object({
   /** For BGP the prefix, such as `192.0.2.1/32` or an aggregate. */
-  readonly address: string;
-  readonly protocol: "layer2" | "bgp";
+  address: text,
+  protocol,
   /** `namespace/name` of every Service that uses it. */
-  readonly services: readonly string[];
-  readonly state: AddressState;
-  readonly why: Reason;
-  /** Start of this state, epoch ms. */
-  readonly since: number;
+  services: readonly(list(text, servicesMax)),
+  // A newer speaker may have more states.
+  state: v.fallback(v.picklist(addressStates), "pending"),
+  why: reasonSchema,
+  /** Start of this state. */
+  since: instant,
   /** Layer 2: interfaces on which gratuitous frames were sent. */
-  readonly interfaces?: readonly string[];
+  interfaces: v.optional(readonly(list(text))),
   /** The next announcer, during and after a handover. */
-  readonly to?: string;
+  to: v.optional(text),
   /** BGP: peers that were sent the route, and peers that should have been. */
-  readonly peers?: readonly string[];
-  readonly missingPeers?: readonly { readonly peer: string; readonly why: Reason }[];
-}
+  peers: v.optional(readonly(list(text))),
+  missingPeers: v.optional(readonly(list(v.object({ peer: text, why: reasonSchema })))),
+});
+export type AddressRecord = Readonly<v.InferOutput<typeof addressRecordSchema>>;
 
-/** Another host that uses an address which this node announces or should announce. */
-export interface Conflict {
-  readonly address: string;
-  /** MAC of the other host. */
-  readonly mac: string;
-  /** MAC of the node's interface. */
-  readonly ownMac: string;
-  readonly interface: string;
-  /** "probe": it answered before the node announced the address, which now waits until that host gives it up. */
-  readonly phase: "probe" | "owned";
-  readonly since: number;
-  /** Time of its last frame. */
-  readonly lastAt: number;
-}
+export const conflictSchema = about(
+  "A host other than a speaker uses an address that a node announces or should announce",
+  v.object({
+    address: text,
+    mac: about("Of the other host", text),
+    ownMac: about("Of the node's interface", text),
+    interface: text,
+    phase: about(
+      "`probe`: found before the node announced the address, which waits until that host gives it up",
+      v.picklist(["probe", "owned"]),
+    ),
+    since: instant,
+    lastAt: about("The host's last frame", instant),
+  }),
+);
+export type Conflict = Readonly<v.InferOutput<typeof conflictSchema>>;
 
 /**
  * - started: announced for the first time
@@ -57,27 +77,27 @@ export interface Conflict {
  * - withdrawn: no Service has it any more, or no advertisement selects it
  * - conflict: a host that is no speaker uses it
  */
-export type ChangeKind = "started" | "moved" | "lost" | "returned" | "withdrawn" | "conflict";
+export const changeKinds = ["started", "moved", "lost", "returned", "withdrawn", "conflict"] as const;
+export type ChangeKind = (typeof changeKinds)[number];
 
-interface Change {
-  readonly kind: ChangeKind;
-  readonly protocol: "layer2" | "bgp";
-  /** Epoch ms. */
-  readonly at: number;
+const changeSchema = v.object({
+  kind: v.picklist(changeKinds),
+  protocol,
+  at: instant,
   /** The previous announcer; in a conflict the MAC of the other host. */
-  readonly from?: string;
+  from: v.optional(text),
   /** The current announcer. */
-  readonly to?: string;
-  readonly why: Reason;
+  to: v.optional(text),
+  why: reasonSchema,
   /**
    * The duration until the first frame of `to`, measured from the last heartbeat of `from`, from the loss, or for a new
    * address from the decision. Absent for a planned move, in which the address is always answered.
    */
-  readonly tookMs?: number;
-}
+  tookMs: v.optional(durationMs),
+});
 
 /** A change of one address. */
-export interface AddressChange extends Change {
+export interface AddressChange extends Readonly<v.InferOutput<typeof changeSchema>> {
   readonly address: string;
 }
 
@@ -85,30 +105,23 @@ export interface AddressChange extends Change {
  * A change of one address, or of many for the same reason at about the same time. Then `at` is the last time and
  * `tookMs` the longest duration.
  */
-export interface HistoryEntry extends Change {
+export const historyEntrySchema = v.object({
+  ...changeSchema.entries,
   /** Stays the same while the entry grows; unique as long as the speaker runs. */
-  readonly id: number;
-  /** Time of the first change, epoch ms. */
-  readonly startedAt: number;
-  readonly count: number;
+  id: count,
+  /** Time of the first change. */
+  startedAt: instant,
+  count,
   /** All of them, except in old and very large entries, where `count` is larger. */
-  readonly addresses: readonly string[];
-}
-
-/**
- * How long a record is kept after the node stopped announcing: the ServiceL2Status stays until the next announcer has
- * written its own, and the record shows where the address went.
- */
-export const withdrawnMs = 15_000;
+  addresses: readonly(list(text, addressesMax)),
+});
+export type HistoryEntry = Readonly<v.InferOutput<typeof historyEntrySchema>>;
 
 /** How the address came to this node. */
 export interface AddressArrival {
   readonly kind: Extract<ChangeKind, "started" | "moved" | "returned">;
   readonly from?: string;
   readonly why: Reason;
-  /**
-   * The last heartbeat of the last announcer, or when the address was lost or decided on, epoch ms; undefined if not
-   * known.
-   */
-  readonly startedAt?: number;
+  /** The last heartbeat of the last announcer, or when the address was lost or decided on; undefined if not known. */
+  readonly startedAt?: Instant;
 }

@@ -1,0 +1,117 @@
+import * as v from "valibot";
+import { about, count, durationMs, family, flag, instant, list, reasonSchema, text } from "./fields.ts";
+
+const messageCountsSchema = v.object({
+  opens: count,
+  updates: count,
+  notifications: count,
+  keepalives: count,
+  routeRefreshes: count,
+});
+export type BgpMessageCounts = v.InferOutput<typeof messageCountsSchema>;
+
+export const routeGroupSchema = about(
+  "Routes for the peer with the same state and the same attributes",
+  v.object({
+    state: about(
+      "`queued`: about to be sent; `withheld`: the session cannot carry it; `down`: there is no session",
+      v.picklist(["sent", "queued", "withheld", "down"]),
+    ),
+    /** Absent for `sent`. */
+    why: v.optional(reasonSchema),
+    family,
+    nextHops: about("Empty without a session. A link-local one can follow the global one", list(text, 64)),
+    communities: list(text),
+    localPref: v.optional(about("Sent to internal peers only", count)),
+    count,
+    prefixes: about("The first 1,000", list(text, 1_000)),
+  }),
+);
+export type BgpRouteGroup = v.InferOutput<typeof routeGroupSchema>;
+
+const bfdState = v.picklist(["AdminDown", "Down", "Init", "Up"]);
+const bfdIncident = v.object({ at: instant, why: text });
+
+export const bfdSessionSchema = about(
+  "A BFD session (RFC 5880)",
+  v.object({
+    peers: about("BGPPeers that it watches; peers with the same address share a session", list(text)),
+    address: text,
+    interface: v.optional(text),
+    vrf: about("Empty: the default VRF", text),
+    isMultihop: about("RFC 5883, on UDP port 4784; otherwise single hop, RFC 5881", flag),
+    state: bfdState,
+    remoteState: about("As the peer reports it", bfdState),
+    since: instant,
+    localDiscr: count,
+    remoteDiscr: about("0 until the peer's first packet", count),
+    diagnostic: v.optional(about("Why this side last went down (RFC 5880, section 4.1)", text)),
+    remoteDiagnostic: v.optional(text),
+    transmitIntervalMs: v.optional(about("Absent while no packets are sent periodically", durationMs)),
+    detectionTimeMs: v.optional(about("How long the peer may be silent; absent while it is", durationMs)),
+    echoIntervalMs: v.optional(about("Absent while no Echo packets return", durationMs)),
+    lastDown: v.optional(about("When the session last left the state Up", bfdIncident)),
+    lastDiscard: v.optional(about("The last packet that was dropped", bfdIncident)),
+    problem: v.optional(about("Why packets cannot be sent, or not as configured", text)),
+    counters: v.object({
+      controlIn: count,
+      controlOut: count,
+      echoIn: count,
+      echoOut: count,
+      up: count,
+      down: count,
+      discarded: count,
+    }),
+  }),
+);
+export type BfdSessionRow = v.InferOutput<typeof bfdSessionSchema>;
+
+const loggedMessage = v.object({
+  at: instant,
+  direction: v.picklist(["sent", "received"]),
+  text,
+  count: v.optional(about("How often in a row; `at` is the last time", count)),
+});
+
+export const sessionSchema = v.object({
+  node: text,
+  peer: about("Name of the BGPPeer", text),
+  address: text,
+  port: count,
+  myASN: count,
+  peerASN: v.optional(count),
+  state: about(
+    "RFC 4271, section 8.2.2",
+    v.picklist(["Idle", "Connect", "Active", "OpenSent", "OpenConfirm", "Established"]),
+  ),
+  since: about("Start of the present state", instant),
+  /** Older speakers do not report it. */
+  downSince: v.optional(about("Since when there is no session, regardless of later attempts", instant)),
+  uptimeMs: v.optional(about("Of the last established session", durationMs)),
+  holdTimeMs: v.optional(durationMs),
+  keepaliveTimeMs: v.optional(durationMs),
+  prefixesSent: count,
+  prefixesReceived: count,
+  lastError: v.optional(v.object({ at: instant, text })),
+  flaps: count,
+  capabilities: list(text, 64),
+  bfd: v.optional(
+    about(
+      "Absent without a BFDProfile, and until BFD first reports",
+      v.picklist(["up", "down", "adminDown"]),
+    ),
+  ),
+  /** The controller takes it from `bfd` of the speaker's state. */
+  bfdSession: v.optional(bfdSessionSchema),
+  vrf: v.optional(about("Absent in the default VRF", text)),
+  isWaiting: v.optional(about("An unnumbered peer whose address is not known yet", flag)),
+  families: v.optional(
+    about("Absent unless Established", list(v.object({ family, sent: count, received: count }), 2)),
+  ),
+  peerName: v.optional(about("The peer's host name", text)),
+  pending: v.optional(about("Prefixes that are still to be sent or withdrawn", count)),
+  routes: v.optional(list(routeGroupSchema)),
+  messages: v.optional(v.object({ sent: messageCountsSchema, received: messageCountsSchema })),
+  log: v.optional(about("The last messages, oldest first, without KEEPALIVEs", list(loggedMessage, 256))),
+});
+export type BgpSessionRow = v.InferOutput<typeof sessionSchema>;

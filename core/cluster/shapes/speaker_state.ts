@@ -1,0 +1,235 @@
+import * as v from "valibot";
+import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
+import type { DhcpReport } from "#core/ipam/mod.ts";
+import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
+import {
+  about,
+  addressesMax,
+  count,
+  durationMs,
+  type EntriesOf,
+  flag,
+  type Instant,
+  instant,
+  list,
+  nodesMax,
+  readonly,
+  reasonSchema,
+  servicesMax,
+  text,
+} from "./fields.ts";
+import { moveSchema } from "./moves.ts";
+import { bfdSessionSchema, sessionSchema } from "./sessions.ts";
+
+const movesMax = 10_000;
+const issuesMax = 10_000;
+
+export const frameCountsSchema = about(
+  "ARP and NDP frames since the node announces the address",
+  v.object({ requests: count, responses: count, gratuitous: count }),
+);
+
+/** An address that the node announces on layer 2, or is about to. */
+export const announcementSchema = v.object({
+  address: text,
+  services: readonly(list(text, servicesMax)),
+  protocol: v.literal("layer2"),
+  interfaces: readonly(list(v.object({ name: text, mac: text }))),
+  since: instant,
+  gratuitousAt: v.optional(instant),
+  ...frameCountsSchema.entries,
+  phase: v.optional(
+    about(
+      "The node checks that no other host has the address, and does not answer yet",
+      v.literal("probing"),
+    ),
+  ),
+  yieldingTo: v.optional(about("The next announcer; this node answers until that one does", text)),
+});
+
+/** Another speaker, as this one sees it. */
+export const memberSchema = v.object({
+  node: text,
+  address: text,
+  state: v.picklist(["alive", "dead", "left"]),
+  since: instant,
+  lastHeardAt: v.optional(instant),
+  by: v.optional(
+    about(
+      "The source of the state; `pod`: its Pod's readiness, if the other two receive nothing from it",
+      v.picklist(["ring", "memberlist", "pod"]),
+    ),
+  ),
+  roundTripMs: v.optional(durationMs),
+});
+export type SpeakerMember = v.InferOutput<typeof memberSchema>;
+
+export const interfaceSchema = v.object({
+  name: text,
+  mac: text,
+  isUsable: flag,
+  unusable: v.optional(about("Why not, such as `no-carrier`", text)),
+  addresses: list(text),
+});
+export type SpeakerInterface = v.InferOutput<typeof interfaceSchema>;
+
+export const speakerFactsSchema = about(
+  "What the speaker tells the others about itself",
+  v.object({
+    interfaces: list(v.object({ name: text, connected: list(text) })),
+    isTruncated: flag,
+    stableSince: about("Since when the others have received its heartbeats without a break", instant),
+    flaps: about("How often it failed within the damping window", count),
+    isAnswering: flag,
+    ranksReadiness: v.optional(
+      about("It ranks nodes with ready endpoints before those with terminating ones", v.literal(true)),
+    ),
+  }),
+);
+export type SpeakerFactsState = v.InferOutput<typeof speakerFactsSchema>;
+
+const detectedFailure = v.object({
+  at: instant,
+  node: text,
+  silentMs: v.optional(durationMs),
+  accusers: list(text, 64),
+  hasWitness: v.optional(about("No other speaker could confirm it, but the gateway answered", flag)),
+});
+
+export const ringSchema = about(
+  "How the speaker takes part in the ring of heartbeats",
+  v.object({
+    port: about("UDP", count),
+    isBlocked: about("No heartbeat arrives on the port although there are other speakers", flag),
+    watchers: about("Nodes that watch this one", list(text, nodesMax)),
+    targets: about("Nodes that this one watches", list(text, nodesMax)),
+    awareness: about(
+      "0: its timers are on time. Higher: it waits longer before it reports others.",
+      v.pipe(v.number(), v.finite()),
+    ),
+    accusations: about("How often it suspected others", count),
+    vetoes: about("How often others refuted its suspicion", count),
+    verdicts: about("The last failures that it detected or learned of, newest first", list(detectedFailure)),
+  }),
+);
+export type RingSummary = v.InferOutput<typeof ringSchema>;
+
+export const issueSchema = about(
+  "Why an object is rejected",
+  v.object({
+    kind: text,
+    name: text,
+    path: about("Of the field: `spec.addresses[1]`", text),
+    code: text,
+    message: text,
+    why: v.optional(reasonSchema),
+  } satisfies EntriesOf<ConfigIssue>),
+);
+
+export const leaseSchema = v.object({ address: text, server: text, expiresAt: instant });
+
+const dhcpReportSchema: v.GenericSchema<unknown, DhcpReport> = v.object({
+  mac: text,
+  lease: v.optional(leaseSchema),
+  problem: v.optional(
+    v.object({ code: v.fallback(v.picklist(dhcpProblems), "dhcp.no-answer"), params: v.record(text, text) }),
+  ),
+} satisfies EntriesOf<DhcpReport>);
+
+const missingRightSchema = v.object({
+  /** As in a Role: `list`. */
+  verb: text,
+  /** Plural, with the subresource: `services/status`. */
+  resource: text,
+  since: instant,
+  /** The API server's message. */
+  message: text,
+});
+
+const { why: _why, ...issueWithoutReason } = issueSchema.entries;
+
+/** A speaker's answer to `GET /api/v1/state`. Older speakers lack some of the optional fields. */
+export const speakerStateSchema = v.object({
+  /** Increases with every change; `?after=N` waits for a larger one. */
+  version: count,
+  node: text,
+  pod: text,
+  build: text,
+  startedAt: instant,
+  recordOnly: flag,
+  /** The flags that change what it announces. */
+  flags: v.optional(v.object({ ignoreExcludeLabel: flag, loadBalancerClass: text })),
+  /** State of each address that this node announces, should announce or recently announced. */
+  addresses: v.optional(list(addressRecordSchema, 2 * addressesMax)),
+  /** Events about addresses on this node, newest first. */
+  history: v.optional(list(historyEntrySchema, movesMax)),
+  announcements: list(announcementSchema, addressesMax),
+  /** Addresses announced over BGP, with the peers each is sent to. */
+  routes: list(
+    v.object({ prefix: text, services: list(text, servicesMax), peers: list(text), since: instant }),
+    addressesMax,
+  ),
+  sessions: list(v.omit(sessionSchema, ["node"])),
+  /** A change of the counters alone does not end a long poll. Absent: a speaker without BFD. */
+  bfd: v.optional(list(bfdSessionSchema)),
+  members: list(memberSchema, nodesMax),
+  moves: list(moveSchema, movesMax),
+  /** The message says more than a reason that only a newer speaker knows, so the reason is not read. */
+  issues: list(v.object(issueWithoutReason), issuesMax),
+  /** Next hops of the node's default routes, which no pool should contain. */
+  gateways: v.optional(list(text, 64)),
+  /** The IPv6 /64s of the interfaces that are neither deprecated nor stale, the newest first. */
+  prefixes: v.optional(list(v.object({ interface: text, prefix: text }), addressesMax)),
+  /** The DHCP clients that this node runs. */
+  dhcp: v.optional(list(dhcpReportSchema, addressesMax)),
+  /** Its DHCP clients send the identifier and the host name that the controller has stored. */
+  readsDhcpIdentity: v.optional(flag),
+  conflicts: v.optional(list(conflictSchema, addressesMax)),
+  /** The API server has been away since then, and the speaker uses its last known state. */
+  cachedSince: v.optional(instant),
+  denials: v.optional(list(missingRightSchema)),
+  /** All interfaces except those excluded by name. */
+  interfaces: v.optional(list(interfaceSchema, 4_096)),
+  facts: v.optional(speakerFactsSchema),
+  ring: v.optional(ringSchema),
+});
+
+export interface SpeakerState extends v.InferOutput<typeof speakerStateSchema> {
+  /** For whoever asks the speaker; the controller does not read it. */
+  memberlist?: MemberlistState;
+}
+
+/** One speaker's part in memberlist. */
+export interface MemberlistState {
+  readonly isListening: boolean;
+  readonly address: string;
+  /** UDP and TCP. */
+  readonly port: number;
+  readonly isEncrypted: boolean;
+  /** 0 is healthy; each point more makes this speaker wait one more probe before it suspects another. */
+  readonly health: number;
+  readonly members: readonly {
+    readonly node: string;
+    readonly address: string;
+    readonly port: number;
+    readonly state: "alive" | "suspect" | "dead" | "left";
+    readonly since: Instant;
+    readonly incarnation: number;
+    /** Absent for MetalLB's speakers. */
+    readonly capability?: number;
+    readonly rttMs?: number;
+    readonly accusers?: readonly string[];
+  }[];
+  /** Why this speaker cannot reach another: a different key, a blocked port, a name already in use. */
+  readonly complaints: readonly {
+    readonly peer: string;
+    readonly code: string;
+    readonly text: string;
+    readonly at: Instant;
+    readonly count: number;
+  }[];
+  /** How often it had to refute a suspicion about itself. */
+  readonly refutations: number;
+  readonly datagramsSent: number;
+  readonly datagramsReceived: number;
+}
