@@ -11,7 +11,14 @@ import {
 } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import type { Decision, NodeView, ServiceBook } from "#core/ipam/mod.ts";
-import { electEachAddress, type Layer2Election, type SpreadPlace, spreadOf } from "#core/l2/election/mod.ts";
+import {
+  ElectionGroup,
+  Electorate,
+  elect,
+  type Layer2Election,
+  planSpread,
+  type SpreadPlace,
+} from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { MissingAnnouncement } from "#core/report/mod.ts";
 import type { Clock, EndpointIndex, Informer, VersionedService } from "#k8s/mod.ts";
@@ -47,6 +54,7 @@ export class World {
   readonly #groups = new AddressGroups();
   readonly #elections = new Map<string, Layer2Election>();
   #nodes: readonly NodeFacts[] | undefined;
+  #electorate: Electorate | undefined;
   #nodeAddresses: NodeAddresses | undefined;
   #spread: ReadonlyMap<string, SpreadPlace> | undefined;
 
@@ -61,6 +69,7 @@ export class World {
   /** Nodes, speakers or the configuration changed. */
   factsChanged(): void {
     this.#nodes = undefined;
+    this.#electorate = undefined;
     this.#nodeAddresses = undefined;
     this.#spread = undefined;
     this.#elections.clear();
@@ -122,20 +131,14 @@ export class World {
   }
 
   #elect(group: AddressGroup): Map<string, Layer2Election> {
-    const { clock } = this.#parts;
-    const { services, firstAddress, incumbent } = this.#contest(group);
-    const advertisements = this.config.l2Advertisements;
-    const spread = this.#spreadPlaces().get(firstAddress);
-    const facts = { ...(incumbent !== undefined && { incumbent }), ...(spread && { spread }) };
-    return electEachAddress(
-      group.addresses,
-      services,
-      firstAddress,
-      advertisements,
-      this.cluster(),
-      facts,
-      clock.now(),
-    );
+    const spread = this.#spreadPlaces().get(group.firstAddress);
+    const elections = elect(this.#contest(group), this.#candidates(), this.#parts.clock.now(), spread);
+    return new Map(elections.flatMap((election) => election.addresses.map((address) => [address, election])));
+  }
+
+  #candidates(): Electorate {
+    this.#electorate ??= new Electorate(this.cluster());
+    return this.#electorate;
   }
 
   /**
@@ -145,11 +148,11 @@ export class World {
   #contest({ services, addresses, firstAddress }: AddressGroup) {
     const { speakers } = this.#parts;
     const [incumbent] = addresses.flatMap((address) => speakers.announcerOf(address) ?? []);
-    return {
-      services: services.flatMap((service) => this.announced(service) ?? []),
-      firstAddress,
-      ...(incumbent !== undefined && { incumbent }),
-    };
+    const announced = services.flatMap((service) => this.announced(service) ?? []);
+    return new ElectionGroup(
+      { addresses, firstAddress, services: announced, incumbent },
+      this.config.l2Advertisements,
+    );
   }
 
   /** Planned for all groups at once, and only if an advertisement requires it. */
@@ -163,7 +166,7 @@ export class World {
         if (group) groups.set(group.firstAddress, group);
       }
       const contests = [...groups.values()].map((group) => this.#contest(group));
-      this.#spread = spreadOf(contests, advertisements, this.cluster(), this.#parts.clock.now());
+      this.#spread = planSpread(contests, this.#candidates(), this.#parts.clock.now());
     }
     return this.#spread;
   }

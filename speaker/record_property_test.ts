@@ -201,7 +201,7 @@ class Speaker {
       winner === undefined
         ? undefined
         : {
-            ...{ address, hashed: address, services: ["shop/web"], place, winner, interfaces },
+            ...{ address, services: ["shop/web"], place, winner, interfaces },
             ...(winner === "node1" && !before && { isProbed: true }),
           };
     if (after) this.#entries.set(address, after);

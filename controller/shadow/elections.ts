@@ -2,7 +2,7 @@ import { AddressGroups, type AnnouncedService, type NodeFacts } from "#core/clus
 import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceBook, ServiceView, TraceStep } from "#core/ipam/mod.ts";
 import { serviceKey } from "#core/ipam/mod.ts";
-import { electLayer2, type Layer2Election } from "#core/l2/election/mod.ts";
+import { ElectionGroup, Electorate, elect, type Layer2Election } from "#core/l2/election/mod.ts";
 import type { ShadowElection } from "#core/report/mod.ts";
 import type { ServiceL2StatusView } from "#k8s/mod.ts";
 import { mainReason } from "./main_reason.ts";
@@ -45,6 +45,7 @@ export function compareElections(facts: ElectionFacts): {
       hasSpeaker: facts.speakerNodes.has(name),
     }),
   );
+  const electorate = new Electorate({ nodes, ignoreExcludeLabel: false });
   const named = Map.groupBy(
     [...facts.statuses].filter(({ isStuck }) => !isStuck),
     ({ service }) => service,
@@ -58,9 +59,9 @@ export function compareElections(facts: ElectionFacts): {
     compared++;
     let election = elections.get(group.firstAddress);
     if (!election) {
-      const fellows = group.services.flatMap((key) => announced.get(key) ?? []);
-      const cluster = { nodes, ignoreExcludeLabel: false };
-      election = electLayer2(fellows, group.firstAddress, config.l2Advertisements, cluster);
+      const services = group.services.flatMap((key) => announced.get(key) ?? []);
+      const electionGroup = new ElectionGroup({ ...group, services }, config.l2Advertisements);
+      [election] = elect(electionGroup, electorate, Number.POSITIVE_INFINITY);
       elections.set(group.firstAddress, election);
     }
     const has = [...new Set((named.get(service) ?? []).map(({ node }) => node))].sort();

@@ -13,15 +13,15 @@ export {
   isDraining,
   isReadinessRanked,
   NodeAddresses,
-  nodeBarrier,
   nodeChange,
   nodeFacts,
-  ownerBarrier,
   parseDrain,
   peersOf,
   sameEach,
   stableAtMs,
   unroutedAddress,
+  whyAddressIsForeign,
+  whyNodeIsExcluded,
 } from "./nodes.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export {

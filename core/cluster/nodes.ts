@@ -28,7 +28,7 @@ export function isDraining({ annotations = {} }: Pick<NodeView, "annotations">):
 }
 
 /** Why the node may not announce anything, whatever the Service and the protocol; undefined if it may. */
-export function nodeBarrier(node: NodeFacts, ignoreExcludeLabel: boolean): Reason | undefined {
+export function whyNodeIsExcluded(node: NodeFacts, ignoreExcludeLabel: boolean): Reason | undefined {
   if (node.networkUnavailable) return reason("announce.node-network-unavailable", { node: node.name });
   if (!ignoreExcludeLabel && excludeLabel in node.labels)
     return reason("announce.node-excluded", { node: node.name });
@@ -56,7 +56,10 @@ export class NodeAddresses {
 }
 
 /** Why the node must not announce: it would draw the traffic of another node. */
-export function ownerBarrier(owners: readonly AddressOwner[] | undefined, node: string): Reason | undefined {
+export function whyAddressIsForeign(
+  owners: readonly AddressOwner[] | undefined,
+  node: string,
+): Reason | undefined {
   const other = owners?.find(({ nodes }) => !nodes.includes(node));
   return (
     other && reason("announce.address-of-node", { address: other.address, owner: other.nodes.join(", ") })

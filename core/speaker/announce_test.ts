@@ -4,7 +4,7 @@ import { announceBgp } from "#core/bgp/routes/mod.ts";
 import { AddressGroups, type AnnouncedService, type NodeFacts } from "#core/cluster/mod.ts";
 import type { BgpAdvertisement, L2Advertisement } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { electLayer2 } from "#core/l2/election/mod.ts";
+import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 
 const node = (name: string, facts: Partial<NodeFacts> = {}): NodeFacts => ({
@@ -74,13 +74,13 @@ const elect = (
   members: NodeFacts[] = nodes,
   address = "192.168.1.240",
   ignoreExcludeLabel = false,
-) => electLayer2(services, address, ads, { nodes: members, ignoreExcludeLabel });
+) => electOne(services, address, ads, { nodes: members, ignoreExcludeLabel });
 /** MetalLB's order, computed by another implementation of SHA-256. */
 const hashOrder = (names: string[], address: string) =>
   names.toSorted((a, b) => Buffer.compare(digest(`${a}#${address}`), digest(`${b}#${address}`)));
 const digest = (text: string) => createHash("sha256").update(text).digest();
 
-describe("electLayer2()", () => {
+describe("elect()", () => {
   test("orders candidates by sha256(node#address) for any address", () => {
     for (let last = 0; last < 256; last++) {
       const address = `192.168.1.${last}`;

@@ -17,9 +17,10 @@ import {
 } from "#core/cluster/mod.ts";
 import type { BgpAdvertisement, Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
-import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
-import { Layer2Places } from "#core/l2/election/mod.ts";
+import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { KnownAddresses } from "./addresses.ts";
+import { Layer2Places } from "./places.ts";
 import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
 
 /**
@@ -90,15 +91,18 @@ export class Announcements {
   #bgpAdvertisements: readonly BgpAdvertisement[] = [];
   #hasDecided = false;
 
-  constructor(options: AnnouncementsOptions) {
+  constructor(
+    options: AnnouncementsOptions,
+    readonly addresses = new KnownAddresses(),
+  ) {
     this.#options = options;
-    this.#layer2 = new Layer2Places({
-      ...options,
+    const services = {
       groups: this.#groups,
-      incumbents: this.#known,
-      announced: (key) => this.#announced(key),
-      isUnproven: (key) => this.#isUnproven(key),
-    });
+      announced: (key: string) => this.#announced(key),
+      incumbentOf: (key: string) => this.#known.of(key).incumbent,
+      isUnproven: (key: string) => this.#isUnproven(key),
+    };
+    this.#layer2 = new Layer2Places(options.node, services, addresses);
   }
 
   setConfig(config: Config): void {
@@ -116,7 +120,8 @@ export class Announcements {
     this.#nodes = nodes;
     if (change === "any") this.#nodeAddresses = new NodeAddresses(nodes);
     else if (change.length === 0) return;
-    const isEverything = this.#layer2.setNodes(nodes, change);
+    const { ignoreExcludeLabel } = this.#options;
+    const isEverything = this.#layer2.setNodes(new Electorate({ nodes, ignoreExcludeLabel }), change);
     for (const service of this.#terminating.keys()) this.#marked.add(service);
     if (isEverything || change === "any" || change.some(({ name }) => name === this.#options.node))
       this.#markAll();
@@ -149,7 +154,7 @@ export class Announcements {
 
   /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. If it returns true, call {@link decide}. */
   setIncumbent(key: string, node: string | undefined): boolean {
-    if (this.#known.setIncumbent(key, node) === node || !this.#layer2.followsIncumbents) return false;
+    if (this.#known.setIncumbent(key, node) === node || !this.#layer2.dependsOnIncumbents) return false;
     this.#markGroup(key);
     return true;
   }
@@ -159,14 +164,20 @@ export class Announcements {
    * true, call {@link decide}.
    */
   setAnnounced(key: string, addresses?: readonly string[]): boolean {
-    const held = this.#groups.addressesOf(key);
-    const isChanged = this.#layer2.setAnnounced(held.filter((each) => addresses?.includes(each) ?? true));
+    let isChanged = false;
+    for (const address of this.#groups.addressesOf(key)) {
+      if (addresses && !addresses.includes(address)) continue;
+      const known = this.addresses.of(address);
+      known.wasAnnounced = true;
+      // As its backup this node would have probed for it.
+      isChanged ||= known.entry?.place === "second" && known.entry.isProbed === true;
+    }
     if (isChanged) this.#markGroup(key);
     return isChanged;
   }
 
-  layer2(): IterableIterator<Layer2Entry> {
-    return this.#layer2.entries();
+  *layer2(): Generator<Layer2Entry> {
+    for (const { entry } of this.addresses.values()) if (entry) yield entry;
   }
 
   /** The nodes that take over from this one, those with the most addresses first, at most 32. */
@@ -179,7 +190,8 @@ export class Announcements {
    * without an address. It costs a pass over the nodes, so call it for single Services only.
    */
   announcerOf(key: string): { readonly node: string } | { readonly blocked: Reason } | undefined {
-    return this.#layer2.announcerOf(key);
+    const { winner, blocked } = this.#layer2.electionOf(key) ?? {};
+    return winner === undefined ? blocked && { blocked } : { node: winner };
   }
 
   /** The checks to repeat on this node until {@link setServingCheck} or a limit ends them. */
@@ -225,7 +237,7 @@ export class Announcements {
     for (const service of this.#readyAgain.advance(nowMs)) this.#marked.add(service);
     for (const service of this.#proofs.advance(nowMs)) this.#markGroup(service);
     for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
-    const { isEverything, touched } = this.#layer2.begin(nowMs);
+    const { isEverything, touched } = this.#layer2.tick(nowMs);
     if (isEverything) this.#markAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];

@@ -4,7 +4,8 @@ import { RouteTable } from "#core/bgp/routes/mod.ts";
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { electLayer2, type Layer2Change } from "#core/l2/election/mod.ts";
+import type { Layer2Change } from "#core/l2/election/mod.ts";
+import { electOne } from "#core/l2/election/testing/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { Announcements } from "./announcements.ts";
@@ -429,7 +430,7 @@ describe("story 18: with metallb.io/endpoint-delay", () => {
       },
     ];
     const cluster = { nodes: capable, ignoreExcludeLabel: false };
-    const { winner, ranking } = electLayer2(services, vip, delayed.l2Advertisements, cluster, {}, 12_000);
+    const { winner, ranking } = electOne(services, vip, delayed.l2Advertisements, cluster, {}, 12_000);
     expect(winner).toBe(third);
     expect(ranking.map(({ node, why }) => [node, reasonText(why)]).slice(0, 2)).toEqual([
       [third, expect.stringContaining("metallb.io/endpoint-delay")],
@@ -586,7 +587,7 @@ describe("an address of a pool that is a node's own", () => {
     for (const node of names) {
       const { entry, routes } = decided(node, { [owner]: address }, address);
       expect([entry?.place, routes]).toEqual(node === owner ? ["first", 1] : ["none", 0]);
-      if (node !== owner) expect(entry?.barrier?.params).toEqual({ address, owner });
+      if (node !== owner) expect(entry?.whyIneligible?.params).toEqual({ address, owner });
     }
   });
 

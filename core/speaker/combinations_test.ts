@@ -6,9 +6,9 @@ import { annotated, none } from "#core/config/fixtures.ts";
 import { type Config, parseConfig, type Resource } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { asks, view } from "#core/ipam/service/fixtures.ts";
-import { Election, electionOf, interfacesOn } from "#core/l2/election/elect.ts";
-import { electLayer2 } from "#core/l2/election/mod.ts";
+import { ElectionGroup, interfacesOn } from "#core/l2/election/group.ts";
 import { electDhcpNode, nodesOfPool } from "#core/l2/election/pool_nodes.ts";
+import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
 import { Announcements } from "./announcements.ts";
 
@@ -60,7 +60,7 @@ function speaker(name: string, config: Config, ...services: AnnouncedService[]):
 }
 
 const elect = (services: AnnouncedService[], { l2Advertisements }: Config, among = nodes) =>
-  electLayer2(services, address, l2Advertisements, { nodes: among, ignoreExcludeLabel: false });
+  electOne(services, address, l2Advertisements, { nodes: among, ignoreExcludeLabel: false });
 const [first = "", second = "", third = "", fourth = ""] = elect(
   [service("web")],
   configOf([{}]),
@@ -74,8 +74,9 @@ describe("several advertisements", () => {
       [{}, { spread: "bounded", "endpoint-delay": "2s" }],
       [{}, { spread: "bounded", "endpoint-delay": "9s", "require-connected-route": "true" }],
     );
-    const election = electionOf([service("web")], address, l2Advertisements.toReversed(), {});
-    expect(election instanceof Election && election.policy).toEqual({
+    const members = { addresses: [address], firstAddress: address, services: [service("web")] };
+    const group = new ElectionGroup(members, l2Advertisements.toReversed());
+    expect(group.policy).toEqual({
       failbackAfterMs: 0,
       endpointDelayMs: 9_000,
       requiresConnectedRoute: true,

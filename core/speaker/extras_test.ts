@@ -9,7 +9,7 @@ import {
 import { dampedUntilMs, nodeChange } from "#core/cluster/nodes.ts";
 import type { L2Advertisement, L2Policy } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { electLayer2, type GroupFacts } from "#core/l2/election/mod.ts";
+import { electOne, type GroupFacts } from "#core/l2/election/testing/mod.ts";
 import { utcText } from "#core/l2/election/utc.ts";
 import { type Prefix, parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
@@ -71,14 +71,7 @@ const service = (annotations: Record<string, string> = {}): AnnouncedService => 
   } as unknown as ServiceView,
 });
 const elect = (members: NodeFacts[], advertisement = ad(), group: GroupFacts = {}, at = nowMs) =>
-  electLayer2(
-    [service()],
-    address,
-    [advertisement],
-    { nodes: members, ignoreExcludeLabel: false },
-    group,
-    at,
-  );
+  electOne([service()], address, [advertisement], { nodes: members, ignoreExcludeLabel: false }, group, at);
 const whyOf = (election: ReturnType<typeof elect>, node: string) => {
   const why = election.ranking.find((row) => row.node === node)?.why;
   return why && `${why.code}: ${reasonText(why)}`;
@@ -239,7 +232,7 @@ describe("extras of the election", () => {
     const both = [ad({ name: "a", policy: tenMinutes }), ad({ name: "b", policy: never })];
     const cluster = { nodes: nodes(), ignoreExcludeLabel: false };
     const election = (ads: L2Advertisement[], group: GroupFacts) =>
-      electLayer2([service()], address, ads, cluster, group, nowMs).winner;
+      electOne([service()], address, ads, cluster, group, nowMs).winner;
     expect(election(both, { incumbent: third })).toBe(third);
   });
 
@@ -247,7 +240,7 @@ describe("extras of the election", () => {
     const selecting = ad({ serviceSelectors: [{ matchLabels: {}, matchExpressions: [] }] });
     for (const name of ["metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip"]) {
       const cluster = { nodes: nodes(), ignoreExcludeLabel: false };
-      const { winner, blocked } = electLayer2([service({ [name]: "" })], address, [selecting], cluster);
+      const { winner, blocked } = electOne([service({ [name]: "" })], address, [selecting], cluster);
       expect([winner, blocked?.code]).toEqual([undefined, "announce.shared-with-service-selectors"]);
     }
     expect(elect(nodes(), selecting).winner).toBe(first);

@@ -4,7 +4,7 @@ import { announceBgp } from "#core/bgp/routes/mod.ts";
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { electLayer2 } from "#core/l2/election/mod.ts";
+import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
 import { Announcements } from "./announcements.ts";
 
@@ -76,7 +76,7 @@ const gone = (nodeName: string): EndpointView => ({ ...ready(nodeName), canServe
 
 describe("a ready endpoint comes before a terminating one", () => {
   const elect = (endpoints: EndpointView[], members = nodes()) =>
-    electLayer2([{ view: view("web"), pool: "first-pool", endpoints }], vip, config.l2Advertisements, {
+    electOne([{ view: view("web"), pool: "first-pool", endpoints }], vip, config.l2Advertisements, {
       nodes: members,
       ignoreExcludeLabel: false,
     });
@@ -241,7 +241,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     expect(layer2[0]?.after).toMatchObject({
       place: "none",
       winner: third,
-      barrier: { code: "announce.serving-unproven" },
+      whyIneligible: { code: "announce.serving-unproven" },
     });
     expect(routes).toEqual([]);
     expect(at(first).servingChecks()).toEqual([

@@ -10,7 +10,7 @@ import {
 } from "#core/cluster/mod.ts";
 import type { Config, L2Advertisement } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { electEachAddress, type Layer2Election, spreadOf } from "#core/l2/election/mod.ts";
+import { ElectionGroup, Electorate, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
 import { type Prefix, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { Announcements } from "./announcements.ts";
@@ -272,22 +272,20 @@ class Ring {
 
   /** The complete election for each address. */
   elections(): Map<string, Layer2Election> {
-    const cluster = { nodes: this.nodes, ignoreExcludeLabel: false };
+    const electorate = new Electorate({ nodes: this.nodes, ignoreExcludeLabel: false });
     const groups = new Map(
       [...this.groups.services()].map((service) => {
         const group = this.groups.groupOf(service) as NonNullable<ReturnType<AddressGroups["groupOf"]>>;
         const services = group.services.map((name) => this.#announced(name));
         const incumbent = group.services.map((name) => this.incumbents.get(name)).find((node) => node);
-        return [group.firstAddress, { ...group, services, ...(incumbent && { incumbent }) }] as const;
+        return [group.firstAddress, new ElectionGroup({ ...group, services, incumbent }, this.ads)] as const;
       }),
     );
-    const spread = spreadOf(groups.values(), this.ads, cluster, this.nowMs);
+    const spread = planSpread(groups.values(), electorate, this.nowMs);
     return new Map(
-      [...groups].flatMap(([first, { services, addresses, incumbent }]) => {
-        const place = spread.get(first);
-        const facts = { ...(incumbent && { incumbent }), ...(place && { spread: place }) };
-        return [...electEachAddress(addresses, services, first, this.ads, cluster, facts, this.nowMs)];
-      }),
+      [...groups]
+        .flatMap(([first, group]) => elect(group, electorate, this.nowMs, spread.get(first)))
+        .flatMap((election) => election.addresses.map((address) => [address, election] as const)),
     );
   }
 
@@ -329,7 +327,7 @@ function expectAgreement(ring: Ring): void {
       expect(`${name} ${entry.address} ${entry.place}`).toBe(`${name} ${entry.address} ${place}`);
       if (place === "first" || place === "second") expect(entry.winner).toBe(winner as string);
       if (place === "first") expect(entry.interfaces).toEqual(interfaces);
-      expect(entry.barrier?.code).toBe(place === "none" ? why.code : undefined);
+      expect(entry.whyIneligible?.code).toBe(place === "none" ? why.code : undefined);
       expect(entry.services).toEqual([...ring.groups.holdersOf(entry.address)].sort());
     }
     const backups = new Set(

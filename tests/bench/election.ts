@@ -5,7 +5,7 @@
 
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { spreadOf } from "#core/l2/election/mod.ts";
+import { ElectionGroup, Electorate, planSpread } from "#core/l2/election/mod.ts";
 import { Announcements } from "#core/speaker/mod.ts";
 import { nthAddress, pool, view } from "./examples.ts";
 import { costOf, heapBytes, table } from "./measure.ts";
@@ -59,11 +59,18 @@ function spread(count: number): number[] {
   const groups = Array.from({ length: services }, (_, index) => {
     const firstAddress = nthAddress("10.0.0.0", index);
     const service = { pool: "first-pool", endpoints, view: view(index, { ingress: [firstAddress] }) };
-    return { firstAddress, services: [service] };
+    return { firstAddress, addresses: [firstAddress], services: [service] };
   });
   const policy = { failbackAfterMs: 0, isSpread: true, requiresConnectedRoute: false, endpointDelayMs: 0 };
   const ads = config.l2Advertisements.map((ad) => ({ ...ad, policy }));
-  const { cpuMs } = costOf(() => void spreadOf(groups, ads, { nodes, ignoreExcludeLabel: false }, 0));
+  const electorate = new Electorate({ nodes, ignoreExcludeLabel: false });
+  const plan = () =>
+    planSpread(
+      groups.map((group) => new ElectionGroup(group, ads)),
+      electorate,
+      0,
+    );
+  const { cpuMs } = costOf(() => void plan());
   return [count, cpuMs];
 }
 

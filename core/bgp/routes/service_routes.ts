@@ -4,10 +4,10 @@ import {
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
-  nodeBarrier,
-  ownerBarrier,
   readyNodes,
   sameEach,
+  whyAddressIsForeign,
+  whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
 import { type BgpAdvertisement, matchesAnySelector } from "#core/config/mod.ts";
 import { maskAddress, parseAddress } from "#core/net/mod.ts";
@@ -31,11 +31,11 @@ export function announceBgp(
   const ads = matchingAdvertisements(service, advertisements);
   const here = ads.filter((ad) => matchesAnySelector(ad.nodeSelectors, node.labels));
   const blocked =
-    advertisementBarrier(service, ads.length, here.length, node) ??
+    whyNotAdvertised(service, ads.length, here.length, node) ??
     localPrefConflict(service, here) ??
-    nodeBarrier(node, ignoreExcludeLabel) ??
-    ownerBarrier(service.owners, node.name) ??
-    endpointBarrier(service, node);
+    whyNodeIsExcluded(node, ignoreExcludeLabel) ??
+    whyAddressIsForeign(service.owners, node.name) ??
+    whyNoEndpoint(service, node);
   if (blocked) return { routes: [], blocked };
   if (isTerminatingOn(service, node.name)) {
     const isReplaced = others.some(
@@ -50,7 +50,7 @@ export function announceBgp(
   return { routes: here.flatMap((ad) => routesOf(service, ad)) };
 }
 
-function advertisementBarrier(
+function whyNotAdvertised(
   service: AnnouncedService,
   matching: number,
   here: number,
@@ -99,7 +99,7 @@ function lengthFor(
   return family === "ipv4" ? aggregationLength : aggregationLengthV6;
 }
 
-function endpointBarrier(service: AnnouncedService, node: NodeFacts): Reason | undefined {
+function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | undefined {
   if (!hasEndpoint(service)) return reason("announce.no-endpoints");
   if (service.view.externalTrafficPolicy === "Local" && !isServedOn(service.endpoints, node.name)) {
     return reason("announce.no-local-endpoints", { node: node.name });

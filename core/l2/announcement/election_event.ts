@@ -66,6 +66,6 @@ function arrivalOf(
 }
 
 function whyDeposed(after: Layer2Entry | undefined, to: string | undefined): Reason {
-  if (to === undefined) return after?.blocked ?? after?.barrier ?? reason("move.withdrawn");
-  return after?.barrier ?? reason("move.preferred", { to });
+  if (to === undefined) return after?.blocked ?? after?.whyIneligible ?? reason("move.withdrawn");
+  return after?.whyIneligible ?? reason("move.preferred", { to });
 }

@@ -9,7 +9,7 @@ const entry = (
   winner?: string,
   more: Partial<Layer2Entry> = {},
 ): Layer2Entry => ({
-  ...{ address, place, services: ["shop/web"], interfaces: [], hashed: address, ...more },
+  ...{ address, place, services: ["shop/web"], interfaces: [], ...more },
   ...(winner !== undefined && { winner }),
 });
 const circumstances: Circumstances = {

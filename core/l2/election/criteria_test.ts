@@ -2,8 +2,7 @@ import { describe, expect, test } from "bun:test";
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { electLayer2 } from "./elect.ts";
-import type { GroupFacts } from "./types.ts";
+import { electOne, type GroupFacts } from "./testing/mod.ts";
 
 const nowMs = 1_800_000_000_000;
 const address = "192.168.1.240";
@@ -80,7 +79,7 @@ class Scene {
         endpointDelayMs: 5_000,
       },
     };
-    return electLayer2(
+    return electOne(
       [{ view, pool: "p", endpoints, endpointsSince: since }],
       address,
       [ad],
@@ -92,7 +91,7 @@ class Scene {
 }
 
 /** The order documented in docs/layer2.md. Each entry makes a node worse than the other by this criterion alone. */
-const criteria: readonly [name: string, setBack: (scene: Scene, node: string, other: string) => void][] = [
+const criteria: readonly [name: string, penalize: (scene: Scene, node: string, other: string) => void][] = [
   ["its speaker can answer", (scene, node) => Object.assign(scene.at(node), { isAnswering: false })],
   ["it has a ready endpoint", (scene, node) => Object.assign(scene.at(node), { isTerminating: true })],
   ["it is not drained", (scene, node) => Object.assign(scene.at(node), { isDraining: true })],

@@ -1,8 +1,18 @@
-/** Elects the node that answers for an address. Every speaker, the controller and the CLI get the same result. */
+/**
+ * Elects the node that answers for an address. Every speaker, the controller and the CLI get the same result.
+ *
+ * ```ts
+ * const electorate = new Electorate({ nodes, ignoreExcludeLabel });
+ * const group = new ElectionGroup({ addresses, firstAddress, services, incumbent }, config.l2Advertisements);
+ * const spread = planSpread(allGroups, electorate, nowMs); // only if an advertisement asks for it
+ * for (const { addresses, winner, ranking } of elect(group, electorate, nowMs, spread.get(firstAddress)))
+ *   console.log(addresses, winner, ranking);
+ * ```
+ */
 
-export { electLayer2 } from "./elect.ts";
-export { Layer2Places } from "./places.ts";
+export { elect, type Layer2Election } from "./elect.ts";
+export { Electorate } from "./electorate.ts";
+export { ElectionGroup, type GroupMembers } from "./group.ts";
 export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
-export { electEachAddress } from "./several_addresses.ts";
-export { spreadOf } from "./spread.ts";
-export type { GroupFacts, Layer2Change, Layer2Election, Layer2Entry, SpreadPlace } from "./types.ts";
+export { planSpread } from "./spread.ts";
+export type { Layer2Change, Layer2Entry, Place, SpreadPlace } from "./types.ts";

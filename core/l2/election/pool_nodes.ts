@@ -34,8 +34,8 @@ export function electDhcpNode(
     .map(({ name: node, facts }) => ({
       node,
       // A speaker without facts may be MetalLB's.
-      setback: !facts ? 2 : hasInterface(facts, [dhcp.interface]) ? 0 : 1,
+      penalty: !facts ? 2 : hasInterface(facts, [dhcp.interface]) ? 0 : 1,
       hash: electionHash(node, name),
     }));
-  return ranked.sort((a, b) => a.setback - b.setback || compareBytes(a.hash, b.hash))[0]?.node;
+  return ranked.sort((a, b) => a.penalty - b.penalty || compareBytes(a.hash, b.hash))[0]?.node;
 }

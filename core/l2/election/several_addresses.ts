@@ -1,16 +1,5 @@
-import {
-  type Candidate,
-  type Election,
-  electionHash,
-  electionOf,
-  electLayer2,
-  eligibleNodes,
-  type RankedCandidate,
-  type Snapshot,
-  setbacksBeforeSpread,
-  snapshotOf,
-} from "./elect.ts";
-import type { Layer2Election } from "./types.ts";
+import type { GroupPart, Layer2Election, Rank } from "./elect.ts";
+import type { ElectionGroup } from "./group.ts";
 
 /*
  * A Service with `metallb.io/addresses` has an election for each of its addresses, and they go to different nodes where
@@ -21,50 +10,40 @@ import type { Layer2Election } from "./types.ts";
  * addresses therefore have the one announcer that MetalLB elects.
  */
 
-/** Addresses of a group that have one announcer. */
-export interface GroupPart {
-  readonly addresses: readonly string[];
-  readonly election: Election;
-}
-
-/** A node that could announce a part, with its rank by the hash of that part. */
-interface Offer {
+/** A node that could announce a part, ranked by the hash of that part. */
+interface Offer extends Rank {
   readonly part: number;
-  readonly node: string;
-  readonly ranked: RankedCandidate;
 }
 
-/** Undefined if the whole group has one announcer. */
-export function splitGroup(election: Election, snapshot: Snapshot): GroupPart[] | undefined {
-  if (election.addressCount === 1) return undefined;
-  const parts = partsOf(election);
-  const nodes = snapshot.nodes.map((node) => ({ ...node, hasSpeaker: true }));
-  const all = eligibleNodes(election, { ...snapshot, nodes }).candidates.filter(({ node }) =>
-    election.admits(node.name),
-  );
-  const offers = offersOf(election, parts, all);
+/** The parts of a group with several announcers. Addresses of Services without endpoints go with the first. */
+export function dealAddresses(whole: Layer2Election, compare: (a: Rank, b: Rank) => number): GroupPart[] {
+  const { group, electorate } = whole;
+  const parts = partsOf(group);
+  const all = electorate.candidatesFor(group).all.filter(({ node }) => group.admits(node.name));
+  const offers = parts
+    .flatMap(([address = ""], part) =>
+      all.map((candidate): Offer => ({ part, candidate, penalties: 0, address })),
+    )
+    .sort(compare);
   const planned = deal(
     parts.map(() => undefined),
     offers,
     new Set(all.map(({ node }) => node.name)),
   );
-  const order = election.order(snapshot);
+  const order = whole.order();
   const dealWithout = (failed?: string) =>
     deal(planned, offers, bestOf(order.filter(({ candidate }) => candidate.node.name !== failed)));
+  const rest = group.addresses.filter((address) => !parts.some((part) => part.includes(address)));
   return dealWithout().map((first, part) => {
-    const addresses = parts[part] ?? [];
-    const second = dealWithout(first)[part];
-    const spread = first !== undefined && {
-      first,
-      ...(second !== undefined && { second }),
-      address: addresses.join(", "),
-    };
-    return { addresses, election: election.withFacts(spread ? { spread } : {}) };
+    const own = parts[part] ?? [];
+    const addresses = part === 0 ? [...own, ...rest] : own;
+    if (first === undefined) return { addresses };
+    return { addresses, spread: { first, second: dealWithout(first)[part], address: own.join(", ") } };
   });
 }
 
 /** The nth IPv4 and the nth IPv6 address belong together. External IPs and former addresses start at the first again. */
-function partsOf({ selected, addressCount }: Election): string[][] {
+function partsOf({ selected, addressCount }: ElectionGroup): string[][] {
   const parts: string[][] = [];
   const addresses = new Set(selected.flatMap(({ service }) => service.view.ingress));
   for (const family of Map.groupBy(addresses, (address) => address.includes(":")).values()) {
@@ -75,27 +54,10 @@ function partsOf({ selected, addressCount }: Election): string[][] {
   return parts;
 }
 
-/** The best first: by the weight of the node, then by hash. */
-function offersOf(
-  election: Election,
-  parts: readonly (readonly string[])[],
-  candidates: readonly Candidate[],
-): Offer[] {
-  const offers = parts.flatMap(([address = ""], part) =>
-    candidates.map((candidate): Offer => {
-      const node = candidate.node.name;
-      return { part, node, ranked: { candidate, setbacks: 0, hash: electionHash(node, address) } };
-    }),
-  );
-  return offers.sort((a, b) => election.compare(a.ranked, b.ranked));
-}
-
 /** The nodes that no criterion puts behind the first. */
-function bestOf(order: readonly RankedCandidate[]): Set<string> {
-  const least = order[0] && setbacksBeforeSpread(order[0]);
-  return new Set(
-    order.filter((each) => setbacksBeforeSpread(each) === least).map(({ candidate }) => candidate.node.name),
-  );
+function bestOf(order: readonly Rank[]): Set<string> {
+  const best = order.filter(({ penalties }) => penalties === order[0]?.penalties);
+  return new Set(best.map(({ candidate }) => candidate.node.name));
 }
 
 /** The node of each part. A part keeps its node if that is among `nodes`; the others go to those with the fewest. */
@@ -106,30 +68,11 @@ function deal(
 ): (string | undefined)[] {
   const dealt = before.map((node) => (node !== undefined && nodes.has(node) ? node : undefined));
   for (let load = 0; nodes.size > 0 && dealt.includes(undefined); load++) {
-    for (const { part, node } of offers) {
+    for (const { part, candidate } of offers) {
+      const node = candidate.node.name;
       if (dealt[part] !== undefined || !nodes.has(node)) continue;
       if (dealt.filter((other) => other === node).length <= load) dealt[part] = node;
     }
   }
   return dealt;
-}
-
-/** As `electLayer2`, but with the result for each address of the group. */
-export function electEachAddress(
-  addresses: readonly string[],
-  ...input: Parameters<typeof electLayer2>
-): Map<string, Layer2Election> {
-  const [services, firstAddress, advertisements, cluster, facts = {}, nowMs = Number.POSITIVE_INFINITY] =
-    input;
-  const whole = electLayer2(...input);
-  const results = new Map(addresses.map((address) => [address, whole]));
-  const election = electionOf(services, firstAddress, advertisements, facts);
-  if ("code" in election || election.addressCount === 1) return results;
-  const parts = splitGroup(election, snapshotOf(cluster, nowMs)) ?? [];
-  for (const part of parts) {
-    const result = electLayer2(services, firstAddress, advertisements, cluster, part.election.facts, nowMs);
-    // Addresses of Services without endpoints go with the first part, as on the speakers.
-    for (const address of part === parts[0] ? addresses : part.addresses) results.set(address, result);
-  }
-  return results;
 }

@@ -5,7 +5,7 @@ import { annotated, none, pools } from "#core/config/fixtures.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { asks, view } from "#core/ipam/service/fixtures.ts";
 import { Announcements } from "#core/speaker/mod.ts";
-import { electEachAddress } from "./several_addresses.ts";
+import { ElectionGroup, Electorate, elect } from "./mod.ts";
 
 const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
 const endpoints = [{ addresses: ["10.244.0.2"], canServe: true }];
@@ -50,16 +50,13 @@ function cluster(nodeCount: number, ingress: string[], policy: Record<string, st
           .map(({ name }) => name)
           .join(),
       );
-    const explained = electEachAddress(
-      ingress,
-      [{ view: service, pool: "v4", endpoints }],
-      ingress[0] ?? "",
-      config.l2Advertisements,
-      { nodes, ignoreExcludeLabel: false },
-      { incumbent: "node0" },
-      1_000,
-    );
-    expect(at("first")).toEqual(ingress.map((address) => explained.get(address)?.winner ?? "none"));
+    const services = [{ view: service, pool: "v4", endpoints }];
+    const members = { addresses: ingress, firstAddress: ingress[0] ?? "", services, incumbent: "node0" };
+    const group = new ElectionGroup(members, config.l2Advertisements);
+    const elections = elect(group, new Electorate({ nodes, ignoreExcludeLabel: false }), 1_000);
+    const winnerOf = (address: string) =>
+      elections.find((each) => each.addresses.includes(address))?.ranking[0]?.node;
+    expect(at("first")).toEqual(ingress.map((address) => winnerOf(address) ?? "none"));
     return { announcers: at("first"), backups: at("second") };
   };
 }

@@ -1,15 +1,6 @@
-import type { AnnouncedService, Cluster } from "#core/cluster/mod.ts";
-import type { L2Advertisement } from "#core/config/mod.ts";
-import {
-  type Candidate,
-  Election,
-  type EligibleNodes,
-  electionOf,
-  eligibleNodes,
-  type Snapshot,
-  setbacksBeforeSpread,
-  snapshotOf,
-} from "./elect.ts";
+import { elect } from "./elect.ts";
+import type { Candidate, Electorate } from "./electorate.ts";
+import type { ElectionGroup } from "./group.ts";
 import type { SpreadPlace } from "./types.ts";
 
 /** How many more groups than the average a node may announce. */
@@ -34,65 +25,33 @@ interface Seeker {
  *
  * Preferred nodes come first up to the bound. A group with a single candidate goes there, whatever the bound says; a
  * group that all nodes refuse goes to the one it prefers.
+ *
+ * Returns the places by {@link ElectionGroup.firstAddress}, for the groups whose advertisements ask for it.
  */
 export function planSpread(
-  elections: Iterable<Election>,
-  nodesOf: (election: Election) => EligibleNodes,
-  snapshot: Snapshot,
-): Map<string, SpreadPlace> {
-  const domains = new Map<string, Election[]>();
-  for (const election of elections) {
-    const by = election.policy.spreadBy;
-    if (by === undefined) continue;
-    const domain = domains.get(by);
-    if (domain) domain.push(election);
-    else domains.set(by, [election]);
-  }
-  const places = new Map<string, SpreadPlace>();
-  for (const domain of domains.values())
-    for (const [key, place] of match(domain, nodesOf, snapshot)) places.set(key, place);
-  return places;
-}
-
-/** {@link planSpread} for a given set of groups, as the controller and the tests use it. */
-export function spreadOf(
-  groups: Iterable<{ services: readonly AnnouncedService[]; firstAddress: string; incumbent?: string }>,
-  advertisements: readonly L2Advertisement[],
-  cluster: Cluster,
+  groups: Iterable<ElectionGroup>,
+  electorate: Electorate,
   nowMs: number,
 ): Map<string, SpreadPlace> {
-  const snapshot = snapshotOf(cluster, nowMs);
-  if (!snapshot.areExtrasInForce || !advertisements.some(({ policy }) => policy?.isSpread)) return new Map();
-  const elections: Election[] = [];
-  for (const { services, firstAddress, incumbent } of groups) {
-    const facts = incumbent === undefined ? {} : { incumbent };
-    const election = electionOf(services, firstAddress, advertisements, facts);
-    if (election instanceof Election) elections.push(election);
+  const places = new Map<string, SpreadPlace>();
+  if (!electorate.areExtrasInForce) return places;
+  for (const [by, domain] of Map.groupBy(groups, ({ policy }) => policy.spreadBy)) {
+    if (by === undefined) continue;
+    for (const [key, place] of match(domain, new BestCandidates(electorate, nowMs))) places.set(key, place);
   }
-  const known = new Map<string, EligibleNodes>();
-  const nodesOf = (election: Election) => {
-    const nodes = known.get(election.adsKey) ?? eligibleNodes(election, snapshot);
-    known.set(election.adsKey, nodes);
-    return nodes;
-  };
-  return planSpread(elections, nodesOf, snapshot);
+  return places;
 }
 
 export function capacityOf(groups: number, candidates: number): number {
   return Math.ceil((slack * groups) / Math.max(1, candidates));
 }
 
-function match(
-  domain: readonly Election[],
-  nodesOf: (election: Election) => EligibleNodes,
-  snapshot: Snapshot,
-) {
-  const best = new BestCandidates(nodesOf, snapshot);
-  const seekers = domain.map((election): Seeker => {
-    const among = best.of(election);
+function match(domain: readonly ElectionGroup[], best: BestCandidates): [string, SpreadPlace][] {
+  const seekers = domain.map((group): Seeker => {
+    const among = best.of(group);
     const [only] = among;
-    const key = election.firstAddress;
-    return { key, hash: hash32(key), among, ...(among.length === 1 && only && { at: only }) };
+    const key = group.firstAddress;
+    return { key, hash: hash32(key), among, at: among.length === 1 ? only : undefined };
   });
   const capacity = capacityOf(domain.length, best.nodeCount);
   const weights = new Weights();
@@ -134,7 +93,7 @@ function match(
     const { at, key } = seeker;
     if (!at) return [];
     const second = weights.second(seeker, at, isFull);
-    return [[key, { first: at.node.name, ...(second && { second: second.node.name }) }]];
+    return [[key, { first: at.node.name, second: second?.node.name }]];
   });
 }
 
@@ -188,43 +147,42 @@ class Weights {
   }
 }
 
-/** The best candidates of each group, computed once for all groups with the same {@link Election.placementKey}. */
+/** The best candidates of each group, computed once for all groups with the same {@link ElectionGroup.placementKey}. */
 class BestCandidates {
-  readonly #nodesOf: (election: Election) => EligibleNodes;
-  readonly #snapshot: Snapshot;
   readonly #shared = new Map<string, readonly Candidate[]>();
   readonly #names = new Set<string>();
 
-  constructor(nodesOf: (election: Election) => EligibleNodes, snapshot: Snapshot) {
-    this.#nodesOf = nodesOf;
-    this.#snapshot = snapshot;
-  }
+  constructor(
+    private readonly electorate: Electorate,
+    private readonly nowMs: number,
+  ) {}
 
   /** The number of nodes over which the groups so far are spread. */
   get nodeCount(): number {
     return this.#names.size;
   }
 
-  of(election: Election): readonly Candidate[] {
-    const key = election.placementKey;
+  of(group: ElectionGroup): readonly Candidate[] {
+    const key = group.placementKey;
     let best = key === undefined ? undefined : this.#shared.get(key);
     if (!best) {
-      best = this.#find(election);
+      best = this.#find(group);
       if (key !== undefined) this.#shared.set(key, best);
       for (const { node } of best) this.#names.add(node.name);
     }
     return best;
   }
 
-  #find(election: Election): Candidate[] {
+  #find(group: ElectionGroup): Candidate[] {
     let best: Candidate[] = [];
     let least = Number.POSITIVE_INFINITY;
-    for (const candidate of this.#nodesOf(election).candidates) {
-      if (!election.admits(candidate.node.name)) continue;
-      const setbacks = setbacksBeforeSpread(election.rank(candidate, this.#snapshot));
-      if (setbacks > least) continue;
-      if (setbacks < least) best = [];
-      least = setbacks;
+    const [election] = elect(group, this.electorate, this.nowMs);
+    for (const candidate of this.electorate.candidatesFor(group).live) {
+      if (!group.admits(candidate.node.name)) continue;
+      const { penalties } = election.rank(candidate);
+      if (penalties > least) continue;
+      if (penalties < least) best = [];
+      least = penalties;
       best.push(candidate);
     }
     return best;

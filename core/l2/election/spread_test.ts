@@ -3,7 +3,9 @@ import fc from "fast-check";
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { capacityOf, spreadOf } from "./spread.ts";
+import { Electorate } from "./electorate.ts";
+import { ElectionGroup } from "./group.ts";
+import { capacityOf, planSpread } from "./spread.ts";
 import type { SpreadPlace } from "./types.ts";
 
 const ad: L2Advertisement = {
@@ -37,14 +39,27 @@ const groupOf = (index: number, localOn?: string, incumbent?: string) => {
   } as unknown as ServiceView;
   return {
     firstAddress,
+    addresses: [firstAddress],
     services: [{ pool: "p", endpoints: [endpoint], view }],
     ...(incumbent && { incumbent }),
   };
 };
 type Group = ReturnType<typeof groupOf>;
 const groupsOf = (count: number) => Array.from({ length: count }, (_, index) => groupOf(index));
-const plan = (groups: readonly Group[], nodes: readonly NodeFacts[], advertisement = ad) =>
-  spreadOf(groups, [advertisement], { nodes, ignoreExcludeLabel: false }, 0);
+const plan = (
+  groups: readonly Group[],
+  nodes: readonly NodeFacts[],
+  advertisement = ad,
+  ...more: L2Advertisement[]
+) => {
+  const ads = [advertisement, ...more];
+  const electorate = new Electorate({ nodes, ignoreExcludeLabel: false });
+  return planSpread(
+    groups.map((group) => new ElectionGroup(group, ads)),
+    electorate,
+    0,
+  );
+};
 const loads = (places: ReadonlyMap<string, SpreadPlace>) => {
   const found = new Map<string, number>();
   for (const { first } of places.values()) found.set(first, (found.get(first) ?? 0) + 1);
@@ -134,8 +149,7 @@ describe("bounded spread", () => {
     const { facts: _, ...silent } = node(1);
     expect(plan(groupsOf(5), [node(0), silent]).size).toBe(0);
     const { policy: __, ...plain } = { ...ad, name: "plain" };
-    const cluster = { nodes: nodesOf(3), ignoreExcludeLabel: false };
-    expect(spreadOf(groupsOf(5), [ad, plain], cluster, 0).size).toBe(0);
+    expect(plan(groupsOf(5), nodesOf(3), ad, plain).size).toBe(0);
   });
 });
 

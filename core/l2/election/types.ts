@@ -7,14 +7,6 @@ export interface RankedNode {
   readonly why: Reason;
 }
 
-/** Facts about an address group besides its Services. */
-export interface GroupFacts {
-  /** The last announcer, from the ServiceL2Status of its Services. */
-  readonly incumbent?: string;
-  /** Its place in the bounded spread. */
-  readonly spread?: SpreadPlace;
-}
-
 export interface SpreadPlace {
   readonly first: string;
   /** The node that would take it next. */
@@ -23,30 +15,23 @@ export interface SpreadPlace {
   readonly address?: string;
 }
 
-export interface Layer2Election {
-  readonly winner?: string;
-  /** Interfaces the winner answers on; empty means every usable one. */
-  readonly interfaces: readonly string[];
-  /** Every node: the candidates, best first, then the others by name. */
-  readonly ranking: readonly RankedNode[];
-  /** Why the group has no announcer. */
-  readonly blocked?: Reason;
-  /** Set where extras are configured but not in force. */
-  readonly note?: Reason;
-}
-
-/**
- * This node's place for an address: it announces ("first"), it is the backup ("second"), at least two others come
- * before it ("later"), or this node or every node is no candidate ("none").
- */
-export type Layer2Place = "first" | "second" | "later" | "none";
+/** A node's place in an election, as far as its speaker needs it. */
+export type Place =
+  /** It announces; the backup is next. */
+  | { readonly place: "first"; readonly backup?: string }
+  /** It is the backup: it takes over when the winner fails. */
+  | { readonly place: "second"; readonly winner: string }
+  /** At least these two come before it. */
+  | { readonly place: "later"; readonly rivals: readonly [string, string] }
+  /** It is no candidate. */
+  | { readonly place: "none"; readonly why: Reason };
 
 /** The decision for one address at layer 2, as far as this node needs it. */
 export interface Layer2Entry {
   readonly address: string;
   /** `namespace/name` of every Service in the address's group. */
   readonly services: readonly string[];
-  readonly place: Layer2Place;
+  readonly place: Place["place"];
   /**
    * The announcer: this node if it is first, the other node if this one is second, and the current announcer if this
    * node just gave the address up or waits to take it. Otherwise it is not computed. Also undefined if there is no
@@ -58,10 +43,8 @@ export interface Layer2Entry {
    * one.
    */
   readonly interfaces: readonly string[];
-  /** The address whose hash orders the candidates. */
-  readonly hashed: string;
   /** Why this node is no candidate; undefined if it is one. */
-  readonly barrier?: Reason;
+  readonly whyIneligible?: Reason;
   /** Why there is no announcer, if known. */
   readonly blocked?: Reason;
   /** No node is known to have announced it, so this one probes for it first (RFC 5227 §2.1.1, RFC 4862 §5.4). */

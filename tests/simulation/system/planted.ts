@@ -61,9 +61,9 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unprobed-move": {
     breaks: "stranger-first",
     seed: 16,
-    file: "core/l2/election/places.ts",
-    find: "return this.#announced.has(address) ?",
-    replace: `return this.#announced.has(address) || (place.is === "first" && this.#entries.get(address)?.place === "second") ?`,
+    file: "core/speaker/places.ts",
+    find: "const isProbed = known.wasAnnounced ?",
+    replace: `const isProbed = known.wasAnnounced || (place.place === "first" && known.entry?.place === "second") ?`,
   },
   /** The backup of a node that failed does not probe. */
   "unprobed-takeover": {

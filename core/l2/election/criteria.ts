@@ -1,0 +1,152 @@
+import { hasInterface, type NodeFacts, stableAtMs } from "#core/cluster/mod.ts";
+import { formatAddress } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import type { Layer2Election, Rank } from "./elect.ts";
+import type { Candidate } from "./electorate.ts";
+import { type ElectionGroup, interfacesOn } from "./group.ts";
+import { utcText } from "./utc.ts";
+
+interface Criterion {
+  /** Candidates for which it is true come after the others. */
+  isBehind(candidate: Candidate, election: Layer2Election): boolean;
+  /** Why the candidate came after the winner, if this criterion decided. */
+  whyLost(candidate: Candidate, election: Layer2Election, winner: string): Reason;
+  /** Why the winner came before the second; absent if it simply came first. */
+  whyWon?(node: string, count: number, election: Layer2Election): Reason;
+  /** Such a node announces only if no other can. */
+  readonly isLastResort?: true;
+}
+
+/** The extras of the election in order: the first difference between two candidates decides. */
+const criteria: readonly Criterion[] = [
+  {
+    isLastResort: true,
+    isBehind: ({ isUnable, node }, { group }) => isUnable || group.unroutedOn(node) !== undefined,
+    whyLost: ({ node }, { group }) => whyUnable(node, group),
+  },
+  {
+    isLastResort: true,
+    isBehind: ({ node }, { group, electorate }) =>
+      electorate.isReadinessRanked && group.isTerminatingOn(node.name),
+    whyLost: ({ node }) => reason("announce.endpoint-terminating", { node: node.name }),
+  },
+  {
+    isLastResort: true,
+    isBehind: ({ node }) => node.isDraining === true,
+    whyLost: ({ node }) => reason("announce.draining", { node: node.name }),
+  },
+  {
+    isLastResort: true,
+    // An incumbent that failed but announces again keeps the address: another move would not help.
+    isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
+      dampedUntilMs > nowMs && !group.isIncumbent(node.name),
+    whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
+      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: utcText(dampedUntilMs) }),
+  },
+  {
+    // The incumbent already serves from its endpoint, even if it is new.
+    isBehind: ({ node: { name } }, { group, nowMs }) =>
+      group.policy.endpointDelayMs > 0 && name !== group.incumbent && group.endpointReadyAtMs(name) > nowMs,
+    whyLost: ({ node: { name } }, { group }, winner) =>
+      reason("announce.endpoint-young", {
+        node: name,
+        winner,
+        until: utcText(group.endpointReadyAtMs(name)),
+      }),
+    whyWon: (node, count) => reason("announce.won-older-endpoint", { node, count }),
+  },
+  {
+    isBehind: ({ node }, { group, nowMs }) => {
+      const { failbackAfterMs } = group.policy;
+      if (failbackAfterMs === 0 || group.isIncumbent(node.name)) return false;
+      return !node.facts || !(stableAtMs(node.facts, failbackAfterMs) <= nowMs);
+    },
+    whyLost: ({ node: { name, facts } }, { group, nowMs }, winner) => {
+      const { failbackAfterMs } = group.policy;
+      const names = { node: name, winner };
+      if (!Number.isFinite(failbackAfterMs) || !facts) return reason("announce.incumbent-stays", names);
+      const until = utcText(Math.max(stableAtMs(facts, failbackAfterMs), nowMs));
+      return reason("announce.held-back", { ...names, until });
+    },
+    whyWon: (node, count, { group }) =>
+      reason(group.isIncumbent(node) ? "announce.won-incumbent" : "announce.won", { node, count }),
+  },
+  {
+    isBehind: ({ node }, { spread }) => spread !== undefined && node.name !== spread.first,
+    whyLost: whySpreadElsewhere,
+    whyWon: (node, count, { spread }) =>
+      spread?.address === undefined
+        ? reason("announce.won-spread", { node, count })
+        : reason("announce.won-own-address", { node, address: spread.address }),
+  },
+  {
+    isBehind: ({ node }, { spread }) =>
+      spread !== undefined && node.name !== spread.first && node.name !== spread.second,
+    whyLost: whySpreadElsewhere,
+  },
+];
+
+/** One bit for each criterion that puts the candidate behind others, the first criterion in the highest bit. */
+export function penaltiesOf(candidate: Candidate, election: Layer2Election): number {
+  let penalties = 0;
+  if (election.electorate.areExtrasInForce)
+    for (const { isBehind } of criteria) penalties = penalties * 2 + (isBehind(candidate, election) ? 1 : 0);
+  return penalties;
+}
+
+/** Why the first of the candidates won. */
+export function whyWon(order: readonly Rank[], election: Layer2Election): Reason {
+  const [winner, second] = order as readonly [Rank, ...Rank[]];
+  const [node, count] = [winner.candidate.node.name, order.length];
+  if (criteria.some(({ isLastResort }, index) => isLastResort && hasPenalty(winner, index)))
+    return reason("announce.last-resort", { node, count });
+  const { weight } = winner.candidate;
+  const decisive = second && decisiveCriterion(second, winner);
+  if (decisive?.whyWon) return decisive.whyWon(node, count, election);
+  if (second && !decisive && second.candidate.weight < weight)
+    return reason("announce.won-preference", { node, count, weight });
+  return reason("announce.won", { node, count });
+}
+
+export function whyLost(loser: Rank, winner: Rank, election: Layer2Election): Reason {
+  const names = { node: loser.candidate.node.name, winner: winner.candidate.node.name };
+  const decisive = decisiveCriterion(loser, winner);
+  if (decisive) return decisive.whyLost(loser.candidate, election, names.winner);
+  const [ours, theirs] = [loser.candidate.weight, winner.candidate.weight];
+  if (ours < theirs) return reason("announce.lost-preference", { ...names, ours, theirs });
+  return reason("announce.lost", names);
+}
+
+/** The first criterion that puts the loser after the winner. */
+function decisiveCriterion(loser: Rank, winner: Rank): Criterion | undefined {
+  return criteria.find((_, index) => hasPenalty(loser, index) && !hasPenalty(winner, index));
+}
+
+function hasPenalty({ penalties }: Rank, index: number): boolean {
+  return ((penalties >> (criteria.length - 1 - index)) & 1) === 1;
+}
+
+function whySpreadElsewhere(
+  { node: { name: node } }: Candidate,
+  { spread }: Layer2Election,
+  winner: string,
+): Reason {
+  const address = spread?.address;
+  if (address === undefined) return reason("announce.spread-elsewhere", { node, winner });
+  return reason("announce.address-elsewhere", { node, winner, address });
+}
+
+function whyUnable(node: NodeFacts, group: ElectionGroup): Reason {
+  const { name, facts } = node;
+  if (!facts?.isAnswering) return reason("announce.not-answering", { node: name });
+  const named = interfacesOn(node, group.ads);
+  if (!hasInterface(facts, named)) {
+    if (named.length === 0) return reason("announce.no-usable-interface", { node: name });
+    return reason("announce.no-matching-interface", { node: name, interfaces: named.join(", ") });
+  }
+  const address = group.unroutedOn(node);
+  return reason("announce.no-connected-route", {
+    node: name,
+    address: address ? formatAddress(address) : "",
+  });
+}

@@ -1,0 +1,126 @@
+import type { Cluster, NodeFacts } from "#core/cluster/mod.ts";
+import {
+  areExtrasInForce,
+  dampedUntilMs,
+  hasInterface,
+  isReadinessRanked,
+  whyNodeIsExcluded,
+} from "#core/cluster/mod.ts";
+import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { type ElectionGroup, interfacesOn } from "./group.ts";
+
+/** A node that may announce under a set of advertisements, with the values that do not depend on the address. */
+export interface Candidate {
+  readonly node: NodeFacts;
+  /** Sum of the weights of preferredNodeSelectors. */
+  readonly weight: number;
+  /** It has no usable interface, or its self-check fails. */
+  readonly isUnable: boolean;
+  /** Epoch ms; -Infinity if it is not damped. */
+  readonly dampedUntilMs: number;
+}
+
+export interface Candidates {
+  /** Also the nodes without a live speaker. */
+  readonly all: readonly Candidate[];
+  readonly live: readonly Candidate[];
+  /** The live ones. */
+  readonly byName: ReadonlyMap<string, Candidate>;
+}
+
+const nobody: Candidates = { all: [], live: [], byName: new Map() };
+
+/**
+ * The nodes of a cluster as candidates. Use one for all elections until a node changes: groups with the same
+ * advertisements share their candidates.
+ */
+export class Electorate {
+  readonly nodes: readonly NodeFacts[];
+  readonly areExtrasInForce: boolean;
+  readonly isReadinessRanked: boolean;
+  readonly #ignoreExcludeLabel: boolean;
+  readonly #byName: ReadonlyMap<string, NodeFacts>;
+  /** By {@link ElectionGroup.adsKey}, for these advertisements. */
+  readonly #candidates = new Map<string, Candidates>();
+  #advertisements: readonly L2Advertisement[] = [];
+
+  constructor({ nodes, ignoreExcludeLabel }: Cluster) {
+    this.nodes = nodes;
+    this.areExtrasInForce = areExtrasInForce(nodes);
+    this.isReadinessRanked = isReadinessRanked(nodes);
+    this.#ignoreExcludeLabel = ignoreExcludeLabel;
+    this.#byName = new Map(nodes.map((node) => [node.name, node]));
+  }
+
+  node(name: string): NodeFacts | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** The nodes that the group's advertisements allow. The group may still not admit some of them. */
+  candidatesFor(group: ElectionGroup): Candidates {
+    if (group.blocked) return nobody;
+    if (group.advertisements !== this.#advertisements) this.#candidates.clear();
+    this.#advertisements = group.advertisements;
+    const known = this.#candidates.get(group.adsKey);
+    if (known) return known;
+    const all = this.nodes
+      .filter((node) => !this.#whyNotAllowed(node, group))
+      .map((node) => candidateOf(node, group.ads));
+    const live = all.filter(({ node }) => node.hasSpeaker);
+    const candidates = { all, live, byName: new Map(live.map((each) => [each.node.name, each])) };
+    this.#candidates.set(group.adsKey, candidates);
+    return candidates;
+  }
+
+  /** Why the node is no candidate, in MetalLB's order of checks; undefined if it is one. */
+  whyIneligible(name: string, group: ElectionGroup): Reason | undefined {
+    const node = this.node(name);
+    const why = group.blocked ?? (node && (this.#whyNotAllowed(node, group) ?? group.whyNotAdmitted(name)));
+    return why ?? (node?.hasSpeaker ? undefined : reason("announce.speaker-absent", { node: name }));
+  }
+
+  /** If configured extras have no effect, names the node that causes it. */
+  whyExtrasAreOff({ ads, addressCount }: ElectionGroup): Reason | undefined {
+    const { nodes } = this;
+    if (this.areExtrasInForce) return undefined;
+    const isConfigured =
+      addressCount > 1 ||
+      nodes.some(({ isDraining }) => isDraining) ||
+      ads.some(
+        ({ policy, interfaces, interfacePatterns }) => policy || interfacePatterns || interfaces.length > 0,
+      );
+    const silent = nodes.filter((node) => node.hasSpeaker && !node.facts).map(({ name }) => name);
+    const [node = ""] = silent.sort();
+    return isConfigured ? reason("announce.extras-off", { node, count: silent.length }) : undefined;
+  }
+
+  #whyNotAllowed(node: NodeFacts, group: ElectionGroup): Reason | undefined {
+    const why = whyNodeIsExcluded(node, this.#ignoreExcludeLabel);
+    return (
+      why ?? (group.selects(node) ? undefined : reason("announce.node-not-selected", { node: node.name }))
+    );
+  }
+}
+
+function candidateOf(node: NodeFacts, ads: readonly L2Advertisement[]): Candidate {
+  const { facts } = node;
+  return {
+    node,
+    weight: weightOf(node, ads),
+    isUnable: facts !== undefined && !(facts.isAnswering && hasInterface(facts, interfacesOn(node, ads))),
+    dampedUntilMs: (facts && dampedUntilMs(facts)) ?? Number.NEGATIVE_INFINITY,
+  };
+}
+
+/** Each advertisement that selects the node counts once. */
+function weightOf(node: NodeFacts, ads: readonly L2Advertisement[]): number {
+  let sum = 0;
+  for (const ad of ads) {
+    if (ad.preferredNodeSelectors.length === 0 || !matchesAnySelector(ad.nodeSelectors, node.labels))
+      continue;
+    for (const { weight, preference } of ad.preferredNodeSelectors)
+      if (matchesSelector(preference, node.labels)) sum += weight;
+  }
+  return sum;
+}

@@ -1,0 +1,40 @@
+import type { Layer2Entry } from "#core/l2/election/mod.ts";
+
+/** All that a speaker knows about one address at layer 2. */
+export interface KnownAddress {
+  readonly address: string;
+  /** This node's place in its election; undefined if no Service uses it. */
+  entry: Layer2Entry | undefined;
+  /** A node has announced it since a Service got it. All others are probed for. */
+  wasAnnounced: boolean;
+  /** When this node lost its election, epoch ms. It tracks the winner for a while, to hand over to the right node. */
+  givenUpAtMs: number | undefined;
+}
+
+/** The record of each address of the cluster's Services. */
+export class KnownAddresses {
+  readonly #known = new Map<string, KnownAddress>();
+
+  get(address: string): KnownAddress | undefined {
+    return this.#known.get(address);
+  }
+
+  /** Creates the record if there is none. */
+  of(address: string): KnownAddress {
+    let known = this.#known.get(address);
+    if (!known) {
+      known = { address, entry: undefined, wasAnnounced: false, givenUpAtMs: undefined };
+      this.#known.set(address, known);
+    }
+    return known;
+  }
+
+  values(): IterableIterator<KnownAddress> {
+    return this.#known.values();
+  }
+
+  /** Drops the record if it says nothing any longer. */
+  prune(known: KnownAddress): void {
+    if (!known.entry && !known.wasAnnounced) this.#known.delete(known.address);
+  }
+}

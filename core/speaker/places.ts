@@ -1,0 +1,429 @@
+import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
+import { dampedUntilMs, sameEach, stableAtMs } from "#core/cluster/mod.ts";
+import type { L2Advertisement } from "#core/config/mod.ts";
+import type { Layer2Change, Layer2Election, Layer2Entry, Place, SpreadPlace } from "#core/l2/election/mod.ts";
+import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import type { KnownAddress, KnownAddresses } from "./addresses.ts";
+
+/*
+ * A speaker cannot repeat 10,000 elections after each change, so it keeps its place in each and finds those that a
+ * change can affect. `elect` decides; this file only chooses when to call it.
+ *
+ * - A change of a Service affects its group.
+ * - A node that gets worse affects the groups in which it is this node's backup, or one of the two nodes before it.
+ * - A node that gets better also affects the groups in which it overtakes this node or its backup.
+ * - Bounded spread and Services with several addresses depend on all nodes, and bounded spread on all groups.
+ */
+
+const backupsMax = 32;
+/** How long the winner of a lost election is tracked. A handover takes 10 s at most, and starts again with a new winner. */
+const trackedMs = 30_000;
+/** Most entries have none, and share this list. */
+const noInterfaces: readonly string[] = [];
+
+/** What the elections need to know about Services. */
+export interface ServiceSource {
+  readonly groups: AddressGroups;
+  announced(service: string): AnnouncedService | undefined;
+  incumbentOf(service: string): string | undefined;
+  /** Whether it is not proven yet that this node serves the Service. */
+  isUnproven(service: string): boolean;
+}
+
+/** This node's place in every layer 2 election. {@link tick} finds the groups to decide, {@link decide} decides them. */
+export class Layer2Places {
+  readonly #node: string;
+  readonly #services: ServiceSource;
+  readonly #addresses: KnownAddresses;
+  readonly #decided = new DecidedGroups();
+  /** The addresses with {@link KnownAddress.givenUpAtMs}, the oldest first. */
+  readonly #givenUp = new Set<KnownAddress>();
+  readonly #deadlines = new NodeDeadlines();
+  #advertisements: readonly L2Advertisement[] = [];
+  #electorate = new Electorate({ nodes: [], ignoreExcludeLabel: false });
+  #nowMs = 0;
+  /** As of the last decision. */
+  #previous = { electorate: this.#electorate, nowMs: 0 };
+  #spread: ReadonlyMap<string, SpreadPlace> = new Map();
+  /** Since the last decision: the nodes that changed, and whether nodes or advertisements were set. */
+  readonly #changed = new Set<string>();
+  #isRefreshed = false;
+
+  constructor(node: string, services: ServiceSource, addresses: KnownAddresses) {
+    this.#node = node;
+    this.#services = services;
+    this.#addresses = addresses;
+  }
+
+  setAdvertisements(advertisements: readonly L2Advertisement[]): void {
+    this.#advertisements = advertisements;
+    this.#isRefreshed = true;
+  }
+
+  /** Returns true if every group must be decided again. */
+  setNodes(electorate: Electorate, change: readonly NodeFacts[] | "any"): boolean {
+    const isSameOrder =
+      electorate.areExtrasInForce === this.#electorate.areExtrasInForce &&
+      electorate.isReadinessRanked === this.#electorate.isReadinessRanked;
+    this.#electorate = electorate;
+    this.#isRefreshed = true;
+    if (change === "any" || !isSameOrder) return true;
+    for (const { name } of change) this.#changed.add(name);
+    return false;
+  }
+
+  /** Whether a group must be decided again when its last announcer changes. */
+  get dependsOnIncumbents(): boolean {
+    return this.#advertisements.some(
+      ({ policy }) => policy && (policy.failbackAfterMs > 0 || policy.endpointDelayMs > 0),
+    );
+  }
+
+  /** The backups for the addresses that this node announces, those with the most addresses first. */
+  backups(): string[] {
+    const counts = this.#decided.addressesByBackup;
+    const backups = [...counts].sort(([a, most], [b, least]) => least - most || (a < b ? -1 : 1));
+    return backups.slice(0, backupsMax).map(([node]) => node);
+  }
+
+  /** The first election of the Service's addresses; undefined if it has none. */
+  electionOf(service: string): Layer2Election | undefined {
+    const group = this.#services.groups.groupOf(service);
+    return group && this.#elect(this.#electionGroup(group))[0];
+  }
+
+  /** When a result changes by time alone, epoch ms. */
+  nextDeadline(): number | undefined {
+    return this.#electorate.areExtrasInForce ? this.#deadlines.next : undefined;
+  }
+
+  /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
+  tick(nowMs: number): { isEverything: boolean; touched: ReadonlySet<string> } {
+    const isSetBack = nowMs < this.#nowMs;
+    this.#nowMs = nowMs;
+    if (this.#isRefreshed || isSetBack)
+      this.#deadlines.set(this.#electorate.nodes, this.#advertisements, nowMs);
+    else if (this.#electorate.areExtrasInForce)
+      for (const { name } of this.#deadlines.take(nowMs)) this.#changed.add(name);
+    // If the clock was set back, nodes may have to wait again.
+    let isEverything = isSetBack && this.#deadlines.next !== undefined;
+    const touched = new Set<string>();
+    for (const name of this.#changed) {
+      if (name === this.#node) isEverything = true;
+      else for (const service of this.#touchedBy(name)) touched.add(service);
+    }
+    for (const known of this.#givenUp) {
+      if (nowMs - (known.givenUpAtMs as number) > trackedMs) this.#setGivenUp(known, undefined);
+      else if (this.#changed.size === 0) break;
+      else for (const service of this.#services.groups.holdersOf(known.address)) touched.add(service);
+    }
+    return { isEverything, touched };
+  }
+
+  /** Decides the groups of these Services, and drops the given addresses if no Service uses them any longer. */
+  decide(services: Iterable<string>, leftAddresses: Iterable<string>) {
+    const changes: Layer2Change[] = [];
+    const { backupsVersion } = this.#decided;
+    for (const [group, electionGroup] of this.#groupsToDecide(services).values())
+      this.#decideGroup(group, electionGroup, changes);
+    for (const address of leftAddresses) {
+      const known = this.#addresses.get(address);
+      if (!known || this.#services.groups.isHeld(address)) continue;
+      if (known.entry) changes.push({ address, before: known.entry });
+      known.entry = undefined;
+      known.wasAnnounced = false;
+      this.#setGivenUp(known, undefined);
+      this.#addresses.prune(known);
+    }
+    this.#changed.clear();
+    this.#isRefreshed = false;
+    this.#previous = { electorate: this.#electorate, nowMs: this.#nowMs };
+    return { layer2: changes, areBackupsChanged: this.#decided.backupsVersion !== backupsVersion };
+  }
+
+  /** The groups of the Services, and those that bounded spread moves because of them; by their first address. */
+  #groupsToDecide(services: Iterable<string>): Map<string, [AddressGroup, ElectionGroup]> {
+    const open = new Map<string, [AddressGroup, ElectionGroup]>();
+    let isSpreadTouched = this.#isRefreshed || this.#changed.size > 0;
+    for (const key of services) {
+      const group = this.#services.groups.groupOf(key);
+      isSpreadTouched ||= this.#spread.size > 0;
+      this.#decided.forget(key);
+      if (!group || open.has(group.firstAddress)) continue;
+      const electionGroup = this.#electionGroup(group);
+      open.set(group.firstAddress, [group, electionGroup]);
+      isSpreadTouched ||= electionGroup.policy.spreadBy !== undefined;
+    }
+    if (isSpreadTouched) this.#spreadAgain(open);
+    return open;
+  }
+
+  #spreadAgain(open: Map<string, [AddressGroup, ElectionGroup]>): void {
+    const previous = this.#spread;
+    const isSpread = this.#advertisements.some(({ policy }) => policy?.isSpread);
+    if (!isSpread && previous.size === 0) return;
+    const kept = new Map<string, [AddressGroup, ElectionGroup]>();
+    for (const { group, spreadGroup } of this.#decided.all())
+      if (spreadGroup) kept.set(group.firstAddress, [group, spreadGroup]);
+    const groups = [...kept.values(), ...open.values()].map(([, electionGroup]) => electionGroup);
+    this.#spread = planSpread(groups, this.#electorate, this.#nowMs);
+    for (const [key, each] of kept) {
+      const [before, after] = [previous.get(key), this.#spread.get(key)];
+      if (before?.first !== after?.first || before?.second !== after?.second) open.set(key, each);
+    }
+  }
+
+  #electionGroup({ addresses, firstAddress, services: keys }: AddressGroup): ElectionGroup {
+    const services = keys.flatMap((key) => this.#services.announced(key) ?? []);
+    const members = { addresses, firstAddress, services, incumbent: this.#incumbentOf(keys) };
+    return new ElectionGroup(members, this.#advertisements);
+  }
+
+  /** The known announcer of the first such Service by name. */
+  #incumbentOf(services: readonly string[]): string | undefined {
+    for (const service of services) {
+      const node = this.#services.incumbentOf(service);
+      if (node !== undefined) return node;
+    }
+    return undefined;
+  }
+
+  #elect(group: ElectionGroup, electorate = this.#electorate, nowMs = this.#nowMs): ReturnType<typeof elect> {
+    return elect(group, electorate, nowMs, this.#spread.get(group.firstAddress));
+  }
+
+  /** Adds its changes to the list. */
+  #decideGroup(group: AddressGroup, electionGroup: ElectionGroup, changes: Layer2Change[]): void {
+    const isUnproven = group.services.some((service) => this.#services.isUnproven(service));
+    const parts = this.#elect(electionGroup).map((election) => {
+      let place = election.placeOf(this.#node);
+      // Such a node takes no part: the others already count on it, and the old announcer answers until this node does.
+      // Bounded spread includes it, so that all nodes get the same result.
+      if (isUnproven && place.place !== "none")
+        place = { place: "none", why: reason("announce.serving-unproven", { node: this.#node }) };
+      for (const address of election.addresses) {
+        const change = this.#decideAddress(this.#addresses.of(address), {
+          group,
+          election,
+          place,
+          isUnproven,
+        });
+        if (change) changes.push(change);
+      }
+      return { place, addresses: election.addresses };
+    });
+    this.#decided.set({
+      group,
+      place: parts[0]?.place as Place,
+      parts: electionGroup.addressCount > 1 ? parts : undefined,
+      spreadGroup: electionGroup.policy.spreadBy === undefined ? undefined : electionGroup,
+    });
+  }
+
+  #decideAddress(known: KnownAddress, result: Result): Layer2Change | undefined {
+    const { address, entry: before } = known;
+    const isFirst = result.place.place === "first";
+    if (isFirst) this.#setGivenUp(known, undefined);
+    else if (before?.place === "first") this.#setGivenUp(known, this.#nowMs);
+    const after = this.#entryOf(known, result);
+    if (before && sameEntry(before, after)) return undefined;
+    known.entry = after;
+    const wasFarBehind = before && !before.blocked && (before.place === "later" || before.place === "none");
+    return { address, after, before: isFirst && wasFarBehind ? this.#withWinner(before, result) : before };
+  }
+
+  #setGivenUp(known: KnownAddress, atMs: number | undefined): void {
+    if (known.givenUpAtMs !== undefined) this.#givenUp.delete(known);
+    known.givenUpAtMs = atMs;
+    if (atMs !== undefined) this.#givenUp.add(known);
+  }
+
+  #entryOf(known: KnownAddress, { group, election, place, isUnproven }: Result): Layer2Entry {
+    const { address } = known;
+    const services =
+      group.services.length === 1 ? group.services : [...this.#services.groups.holdersOf(address)].sort();
+    if (place.place === "first" || place.place === "second") {
+      const winner = place.place === "second" ? place.winner : this.#node;
+      const interfaces = election.interfacesOf(this.#node);
+      const isProbed = known.wasAnnounced ? undefined : true;
+      return { address, services, place: place.place, interfaces, winner, isProbed };
+    }
+    const entry = { address, services, place: place.place, interfaces: noInterfaces };
+    const whyIneligible = place.place === "none" ? place.why : undefined;
+    const { blocked } = election.group;
+    if (blocked) return { ...entry, whyIneligible, blocked };
+    // The winner matters only to the node that announced before, and to one that waits to do so.
+    if (known.givenUpAtMs === undefined && !isUnproven)
+      return whyIneligible ? { ...entry, whyIneligible } : entry;
+    const winner = election.winnerWithout(this.#node);
+    return {
+      ...entry,
+      whyIneligible,
+      winner,
+      blocked: winner === undefined ? reason("announce.no-candidate") : undefined,
+    };
+  }
+
+  /** The previous entry with its winner, which this node did not know because it was not the backup. */
+  #withWinner(before: Layer2Entry, { group, election }: Result): Layer2Entry {
+    const elections = this.#elect(election.group, this.#previous.electorate, this.#previous.nowMs);
+    const previous = elections.find(({ addresses }) => addresses.includes(before.address)) ?? elections[0];
+    const { winner, blocked } = previous;
+    if (winner !== this.#node) return { ...before, winner, blocked };
+    // This node is first because of its own endpoint, so another node had the address before.
+    const others = [before.winner, this.#incumbentOf(group.services), previous.winnerWithout(this.#node)];
+    return { ...before, winner: others.find((each) => each !== undefined && each !== this.#node) };
+  }
+
+  /** The Services of groups in which a change of the other node may change this node's place. */
+  *#touchedBy(name: string): Generator<string> {
+    for (const { group } of this.#decided.dependingOn(name)) yield* group.services;
+    for (const { group } of this.#decided.split) yield* group.services;
+    // A failed node overtakes nobody, and a takeover must not wait for the search.
+    if (!this.#electorate.node(name)?.hasSpeaker) return;
+    for (const { group, place, spreadGroup = this.#electionGroup(group) } of this.#decided.near) {
+      const [election] = this.#elect(spreadGroup);
+      if (election.precedes(name, place.place === "first" ? place.backup : this.#node)) yield* group.services;
+    }
+  }
+}
+
+/** This node's place in one election. */
+interface Result {
+  readonly group: AddressGroup;
+  readonly election: Layer2Election;
+  readonly place: Place;
+  readonly isUnproven: boolean;
+}
+
+/** A change of the announcer makes no difference if this node does not need to know it. */
+function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
+  return (
+    a.place === b.place &&
+    (b.winner === undefined || a.winner === b.winner) &&
+    (b.place !== "second" || a.isProbed === b.isProbed) &&
+    a.blocked?.code === b.blocked?.code &&
+    a.whyIneligible?.code === b.whyIneligible?.code &&
+    sameEach(a.interfaces, b.interfaces, Object.is) &&
+    sameEach(a.services, b.services, Object.is)
+  );
+}
+
+/** The result for a group. */
+interface DecidedGroup {
+  readonly group: AddressGroup;
+  /** In its first election. */
+  readonly place: Place;
+  /** Set if it has several elections, which depend on every node. */
+  readonly parts: readonly { readonly place: Place; readonly addresses: readonly string[] }[] | undefined;
+  /** Kept only with bounded spread, where a change of any group can move this one. */
+  readonly spreadGroup: ElectionGroup | undefined;
+}
+
+/**
+ * The decided groups, indexed by the nodes that the result depends on. If two nodes come before this one, only a change
+ * of these two can improve its place, so a node that fails or returns affects few groups.
+ */
+class DecidedGroups {
+  readonly #byService = new Map<string, DecidedGroup>();
+  readonly #byNode = new Map<string, Set<DecidedGroup>>();
+  /** The groups in which this node is first or second: any node that improves can change these. */
+  readonly near = new Set<DecidedGroup>();
+  readonly split = new Set<DecidedGroup>();
+  /** Incremented with every change of {@link addressesByBackup}. */
+  backupsVersion = 0;
+  /** How many of the addresses that this node announces each backup would take. */
+  readonly addressesByBackup = new Map<string, number>();
+
+  /** A group with several Services is listed several times. */
+  all(): IterableIterator<DecidedGroup> {
+    return this.#byService.values();
+  }
+
+  dependingOn(node: string): Iterable<DecidedGroup> {
+    return this.#byNode.get(node) ?? [];
+  }
+
+  /** Replaces the previous groups of its Services. */
+  set(decided: DecidedGroup): void {
+    for (const service of decided.group.services) {
+      this.forget(service);
+      this.#byService.set(service, decided);
+    }
+    const { place, parts } = decided;
+    this.#countBackups(decided, 1);
+    if (parts) this.split.add(decided);
+    else if (place.place === "first" || place.place === "second") this.near.add(decided);
+    for (const node of dependenciesOf(place))
+      this.#byNode.set(node, (this.#byNode.get(node) ?? new Set()).add(decided));
+  }
+
+  /** Drops the group of the Service. */
+  forget(key: string): void {
+    const decided = this.#byService.get(key);
+    if (!decided) return;
+    for (const service of decided.group.services) this.#byService.delete(service);
+    this.near.delete(decided);
+    this.split.delete(decided);
+    this.#countBackups(decided, -1);
+    for (const node of dependenciesOf(decided.place)) {
+      const groups = this.#byNode.get(node);
+      groups?.delete(decided);
+      if (groups?.size === 0) this.#byNode.delete(node);
+    }
+  }
+
+  #countBackups({ group, place: only, parts }: DecidedGroup, sign: 1 | -1): void {
+    for (const { place, addresses } of parts ?? [{ place: only, addresses: group.addresses }]) {
+      if (place.place !== "first" || place.backup === undefined) continue;
+      const count = (this.addressesByBackup.get(place.backup) ?? 0) + sign * addresses.length;
+      if (count > 0) this.addressesByBackup.set(place.backup, count);
+      else this.addressesByBackup.delete(place.backup);
+      this.backupsVersion++;
+    }
+  }
+}
+
+function dependenciesOf(place: Place): readonly string[] {
+  if (place.place === "first") return place.backup === undefined ? [] : [place.backup];
+  if (place.place === "second") return [place.winner];
+  return place.place === "later" ? place.rivals : [];
+}
+
+/**
+ * When time alone improves a node's place: its damping ends, or it has been stable for as long as a failback policy
+ * requires.
+ */
+class NodeDeadlines {
+  #moments: { atMs: number; node: NodeFacts }[] = [];
+
+  set(nodes: readonly NodeFacts[], advertisements: readonly L2Advertisement[], nowMs: number): void {
+    const waits = new Set(
+      advertisements.flatMap(({ policy }) => {
+        const ms = policy?.failbackAfterMs ?? 0;
+        return ms > 0 && Number.isFinite(ms) ? [ms] : [];
+      }),
+    );
+    this.#moments = nodes.flatMap((node) => {
+      const { facts } = node;
+      if (!facts || !node.hasSpeaker) return [];
+      const damped = dampedUntilMs(facts);
+      const moments = [...waits].map((ms) => stableAtMs(facts, ms));
+      if (damped !== undefined) moments.push(damped);
+      return moments.filter((atMs) => atMs > nowMs).map((atMs) => ({ atMs, node }));
+    });
+    this.#moments.sort((a, b) => a.atMs - b.atMs);
+  }
+
+  get next(): number | undefined {
+    return this.#moments[0]?.atMs;
+  }
+
+  /** Returns the nodes whose deadline has passed, each once. */
+  take(nowMs: number): NodeFacts[] {
+    const due = this.#moments.filter(({ atMs }) => atMs <= nowMs);
+    this.#moments.splice(0, due.length);
+    return [...new Set(due.map(({ node }) => node))];
+  }
+}
