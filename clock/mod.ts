@@ -44,3 +44,37 @@ export function backoffMs(failures: number, random: number): number {
   const fullMs = Math.min(limitMs, baseMs * 2 ** Math.min(failures - 1, 16));
   return fullMs * (1 - random / 2);
 }
+
+/** The longest delay of setTimeout. For a later deadline the callback comes early, and has to set it again. */
+const delayMaxMs = 2 ** 31 - 1;
+
+/** One timer that can be moved. It ends with the signal. */
+export class Deadline {
+  #timer: { at: number; cancel(): void } | undefined;
+
+  constructor(
+    private readonly clock: Pick<Clock, "steady" | "after">,
+    private readonly signal: AbortSignal,
+    private readonly due: () => void,
+  ) {
+    signal.addEventListener("abort", () => this.set(undefined), { once: true });
+  }
+
+  /** `at` is by the steady clock; undefined or Infinity cancels the timer. */
+  set(at: number | undefined): void {
+    if (at === this.#timer?.at) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    if (at === undefined || at === Number.POSITIVE_INFINITY || this.signal.aborted) return;
+    const cancel = this.clock.after(Math.min(delayMaxMs, Math.max(0, at - this.clock.steady())), () => {
+      this.#timer = undefined;
+      this.due();
+    });
+    this.#timer = { at, cancel };
+  }
+
+  /** Like `set`, but an earlier deadline stays. */
+  within(delayMs: number): void {
+    this.set(Math.min(this.#timer?.at ?? Number.POSITIVE_INFINITY, this.clock.steady() + delayMs));
+  }
+}
