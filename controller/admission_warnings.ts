@@ -1,4 +1,4 @@
-import { type Config, inPrefix, isUnresolved, policyAnnotations, type Resource } from "#core/config/mod.ts";
+import { type Config, inPrefix, isUnresolved, poolAnnotations, type Resource } from "#core/config/mod.ts";
 import type { ServiceBook } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
 
@@ -48,7 +48,7 @@ export function servicesTouched(
   const policy = (is ?? was).policy?.onRemoval;
   const fate =
     policy === "keep"
-      ? `they keep it, by ${policyAnnotations.onRemoval}: keep`
-      : `they lose it and get another where a pool has one; with ${policyAnnotations.onRemoval}: keep they would keep it`;
+      ? `they keep it, by ${poolAnnotations.onRemoval.name}: keep`
+      : `they lose it and get another where a pool has one; with ${poolAnnotations.onRemoval.name}: keep they would keep it`;
   return [`Services whose address leaves the pool (${touched.length}): ${first}${more}; ${fate}`];
 }

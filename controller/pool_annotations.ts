@@ -3,9 +3,8 @@ import {
   formatReservations,
   type Pool,
   type PrefixState,
-  policyAnnotations,
+  poolAnnotations,
   rangeInPrefix,
-  sourceAnnotations,
   usableRanges,
 } from "#core/config/mod.ts";
 import { choosePrefix, dhcpRecordsOf, dhcpSeedOf, restorePrefix, type ServiceBook } from "#core/ipam/mod.ts";
@@ -51,11 +50,11 @@ export class PoolAnnotations {
     const uids = { pool: object.metadata.uid, cluster: caches.namespaces.get("kube-system")?.uid };
     const seed = pool.dhcp && dhcpSeedOf(pool, book, uids);
     return {
-      [policyAnnotations.recorded]: book.recordedIn(pool.name) ?? null,
-      [policyAnnotations.announcedExternal]: this.#externalIps(pool) || null,
-      [sourceAnnotations.currentPrefix]: prefix ? JSON.stringify(prefix) : null,
-      [sourceAnnotations.leases]: seed ? this.#leases(pool, seed) : null,
-      [sourceAnnotations.dhcpSeed]: seed ?? null,
+      [poolAnnotations.recorded.name]: book.recordedIn(pool.name) ?? null,
+      [poolAnnotations.announcedExternal.name]: this.#externalIps(pool) || null,
+      [poolAnnotations.currentPrefix.name]: prefix ? JSON.stringify(prefix) : null,
+      [poolAnnotations.leases.name]: seed ? this.#leases(pool, seed) : null,
+      [poolAnnotations.dhcpSeed.name]: seed ?? null,
     };
   }
 

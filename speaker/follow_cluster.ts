@@ -27,7 +27,7 @@ export function followCluster(
     changed(after, before, key) {
       decisions.setService(key, isOurs(after) ? after : undefined);
       if (!before) return;
-      const { addresses } = serviceAnnotations;
+      const addresses = serviceAnnotations.addresses.name;
       if (before.annotations[addresses] !== after.annotations[addresses]) announcements.writeStatus(key);
       const again = after.annotations[announcedAgainAnnotation];
       if (again !== undefined && again !== before.annotations[announcedAgainAnnotation])

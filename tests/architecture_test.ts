@@ -1,15 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import {
-  interfacesAnnotation,
-  l2PolicyAnnotations,
-  nodeAnnotations,
-  peerAnnotations,
-  policyAnnotations,
-  serviceAnnotations,
-  sourceAnnotations,
-} from "#core/config/mod.ts";
 
 /** Allowed imports between folders, as ARCHITECTURE.md draws them. A folder may always import itself. */
 const arrows: Readonly<Record<string, readonly string[]>> = {
@@ -18,7 +9,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   speaker: ["core", "clock", "io", "k8s", "server"],
   sandbox: ["core", "io", "k8s", "server", "yaml"],
   cli: ["core", "io", "k8s", "server", "controller", "speaker", "sandbox"],
-  tools: ["k8s"],
+  tools: ["core", "k8s"],
   server: ["core", "public", "yaml"],
   k8s: ["core", "clock", "yaml"],
   io: ["core", "clock"],
@@ -245,28 +236,6 @@ describe("the pages for newcomers", () => {
       .filter((path) => !existsSync(join(root, path)) && !existsSync(join(root, dirname(page), path)));
     expect(named).not.toBeEmpty();
     expect(missing).toEqual([]);
-  });
-});
-
-describe("the docs", () => {
-  test.each([
-    ["English", "docs/!(*.ko).md"],
-    ["Korean", "docs/*.ko.md"],
-  ])("explain every annotation in %s", async (_, pages) => {
-    const root = join(import.meta.dir, "..");
-    const paths = [...new Bun.Glob(pages).scanSync(root)];
-    const texts = await Promise.all(paths.map((path) => Bun.file(join(root, path)).text()));
-    const tables = [
-      policyAnnotations,
-      l2PolicyAnnotations,
-      peerAnnotations,
-      nodeAnnotations,
-      sourceAnnotations,
-      serviceAnnotations,
-      { interfacesAnnotation },
-    ];
-    const names = tables.flatMap((table): string[] => Object.values(table));
-    expect(names.filter((name) => !texts.some((text) => text.includes(`\`${name}\``)))).toEqual([]);
   });
 });
 

@@ -1,4 +1,4 @@
-import { type BgpPeer, matchesAnySelector, overridePeers, parseFlag } from "#core/config/mod.ts";
+import { type BgpPeer, matchesAnySelector, nodeAnnotations, overridePeers } from "#core/config/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -67,16 +67,15 @@ export function whyAddressIsForeign(
 }
 
 /** Annotation of a Node whose addresses other nodes should announce, as long as there are others that can. */
-export const drainAnnotation = "metallb.io/drain";
+export const drainAnnotation = nodeAnnotations.drain.name;
 
 /** Whether the Node should be drained; a message if the annotation's value is not allowed, which drains nothing. */
 export function parseDrain(
   annotations: Readonly<Record<string, string>>,
 ): { readonly isDraining: boolean } | { readonly wrong: string } {
-  const text = annotations[drainAnnotation];
-  if (text === undefined) return { isDraining: false };
-  const isDraining = parseFlag(text, true);
-  if (isDraining !== undefined) return { isDraining };
+  const { drain } = nodeAnnotations;
+  if (drain.faults({ annotations }).length === 0) return { isDraining: drain.read({ annotations }) };
+  const text = drain.text({ annotations }) ?? "";
   const wrong = `${drainAnnotation} is ${JSON.stringify(text.slice(0, 80))}; write "true" to drain the node, or remove the annotation`;
   return { wrong };
 }

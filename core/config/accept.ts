@@ -1,5 +1,5 @@
 import { reason, reasonText } from "#core/reason/mod.ts";
-import { isContentAnnotation } from "./annotations.ts";
+import { isContentAnnotation } from "./annotations/issues.ts";
 import { FieldReader, type Report } from "./field_reader.ts";
 import { limits } from "./limits.ts";
 import { originOf, setOrigin } from "./origins.ts";
@@ -72,7 +72,7 @@ export function readEach<T extends { readonly name: string }>(
     if (name === "") report("metadata.name", "name.missing", reason("rule.name-missing"));
     if (index >= limits.objectsMax) {
       const sentence = reason("rule.object-too-many", {
-        resources: resources.length,
+        count: resources.length,
         objectsMax: limits.objectsMax,
       });
       report("metadata", "object.too-many", sentence);

@@ -74,10 +74,10 @@ export class ObjectsInForce {
     if (!clash) return;
     const [a, b] = clash;
     const sentence = reason("rule.pool-local-pref-conflict", {
-      a: a.name,
-      b: b.name,
-      a2: preference(a),
-      b2: preference(b),
+      first: a.name,
+      second: b.name,
+      firstLocalPref: preference(a),
+      secondLocalPref: preference(b),
     });
     report("metadata", "pool.local-pref-conflict", sentence);
   }
@@ -146,9 +146,9 @@ export class ObjectsInForce {
       const pool = pools.find((each) => selectsPool(other, each) && !lengthsDiffer(ad, other, each));
       if (!pool) continue;
       const sentence = reason("rule.advertisement-local-pref-conflict", {
-        ad: preference(ad),
-        other: preference(other),
-        other2: other.name,
+        localPref: preference(ad),
+        otherLocalPref: preference(other),
+        otherAdvertisement: other.name,
         pool: pool.name,
       });
       report("spec.localPref", "advertisement.local-pref-conflict", sentence);

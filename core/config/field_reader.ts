@@ -70,7 +70,7 @@ export class FieldReader {
     for (const [index, text] of texts.entries()) {
       const first = texts.indexOf(text);
       if (first === index) continue;
-      const sentence = reason("rule.list-duplicate", { text, at: this.at(name), first });
+      const sentence = reason("rule.list-duplicate", { text, path: this.at(name), first });
       this.report(`${this.at(name)}[${index}]`, "list.duplicate", sentence);
     }
     return texts;

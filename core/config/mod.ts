@@ -13,16 +13,25 @@
  */
 
 export { isSameContent } from "./accept.ts";
+export type { Annotated, Annotation, Translated } from "./annotations/annotation.ts";
+export { ignoreFindingsAnnotation, isFinding, isIgnored } from "./annotations/ignored_findings.ts";
 export {
-  isFormerAnnotation,
+  type AnnotationIssue,
+  addressCount,
+  isOwnAnnotation,
   poolStateAnnotations,
-  type UnknownAnnotation,
+  serviceAnnotationIssues,
   unknownAnnotations,
-} from "./annotations.ts";
-export { parseFlag } from "./flag.ts";
-export { ignoreFindingsAnnotation, isFinding, isIgnored } from "./ignored_findings.ts";
+} from "./annotations/issues.ts";
+export {
+  formatReservations,
+  type NamespaceQuota,
+  parseRequestedAddresses,
+  type Reservation,
+} from "./annotations/lists.ts";
+export * from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
-export { interfacesAnnotation, type L2Policy, l2PolicyAnnotations } from "./l2_policy.ts";
+export type { L2Policy } from "./l2_policy.ts";
 export { limits } from "./limits.ts";
 export {
   annotationFindings,
@@ -35,9 +44,8 @@ export {
   networkCodes,
   unreachableCodes,
 } from "./lint/mod.ts";
-export { type NodeOverrides, nodeAnnotations, overridePeers } from "./node_overrides.ts";
+export { type NodeOverrides, overridePeers } from "./node_overrides.ts";
 export { parseConfig } from "./parse_config.ts";
-export { peerAnnotations } from "./peer_annotations.ts";
 export {
   type DhcpLease,
   type DhcpRecord,
@@ -45,20 +53,13 @@ export {
   dhcpProblems,
   formatDhcpRecords,
 } from "./pool_leases.ts";
-export {
-  formatReservations,
-  type NamespaceQuota,
-  type PoolPolicy,
-  policyAnnotations,
-  type Reservation,
-} from "./pool_policy.ts";
+export type { PoolPolicy } from "./pool_policy.ts";
 export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
-export { isUnresolved, leaseReservations, sourceAnnotations, usableRanges } from "./pool_source.ts";
+export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts";
 export { whyNoAddress } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
-export { addressCount, dhcpHostName, serviceAnnotations } from "./service_annotations.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";

@@ -1,7 +1,8 @@
 import { reason } from "#core/reason/mod.ts";
+import { l2Annotations } from "./annotations/table.ts";
 import { parseCommunity } from "./community.ts";
 import type { FieldReader } from "./field_reader.ts";
-import { parseInterfacePatterns, parseL2Policy } from "./l2_policy.ts";
+import { parseL2Policy } from "./l2_policy.ts";
 import { originOf, setOrigin } from "./origins.ts";
 import { parseSelector, parseSelectors } from "./parse_selector.ts";
 import { matchesAnySelector } from "./selector.ts";
@@ -12,8 +13,8 @@ const localPrefMax = 0x7fff_ffff;
 
 /** `pools` is empty until {@link withPools}. */
 export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource): L2Advertisement {
-  const policy = parseL2Policy(metadata.annotations ?? {}, spec.report);
-  const interfacePatterns = parseInterfacePatterns(metadata.annotations ?? {}, spec.report);
+  const policy = parseL2Policy(metadata, spec.report);
+  const interfacePatterns = l2Annotations.interfaces.check(metadata, "advertisement", spec.report);
   return {
     name: metadata.name,
     ...parseSelection(spec),

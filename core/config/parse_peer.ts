@@ -27,7 +27,7 @@ export function parsePeer(
   const peerPort = spec.integer("peerPort", 0, 16_384) || 179;
   const routerID = optionalAddress(spec, "routerID");
   if (routerID && (routerID.family !== "ipv4" || routerID.value === 0n)) {
-    const sentence = reason("rule.peer-router-id", { spec: spec.text("routerID") });
+    const sentence = reason("rule.peer-router-id", { text: spec.text("routerID") });
     spec.report(spec.at("routerID"), "peer.router-id", sentence);
   }
   const passwordSecret = spec.object("passwordSecret").text("name");
@@ -54,7 +54,7 @@ export function parsePeer(
     ebgpMultiHop,
     ...(vrf && { vrf }),
     dualStackAddressFamily: spec.flag("dualStackAddressFamily", false),
-    ...parsePeerAnnotations(metadata.annotations ?? {}, { enableGracefulRestart, ebgpMultiHop }, spec.report),
+    ...parsePeerAnnotations(metadata, { enableGracefulRestart, ebgpMultiHop }, spec.report),
   };
 }
 
@@ -86,7 +86,7 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
   const device = spec.text("interface") || zone;
   const isLinkLocal = peerAddress !== undefined && prefixContains(linkLocal, peerAddress);
   if (isLinkLocal && zone === "") {
-    const sentence = reason("rule.peer-no-zone", { written: quote(written), written2: written });
+    const sentence = reason("rule.peer-no-zone", { written: quote(written), address: written });
     spec.report(spec.at("peerAddress"), "peer.no-zone", sentence);
   } else if (peerAddress && !isLinkLocal && zone !== "") {
     const sentence = reason("rule.peer-zone", { written: quote(written), zone: quote(`%${zone}`) });
@@ -99,8 +99,8 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
   }
   if (peerAddress && sourceAddress && peerAddress.family !== sourceAddress.family) {
     const sentence = reason("rule.peer-source-family", {
-      spec: spec.text("sourceAddress"),
-      spec2: spec.text("peerAddress"),
+      sourceAddress: spec.text("sourceAddress"),
+      peerAddress: spec.text("peerAddress"),
     });
     spec.report(spec.at("sourceAddress"), "peer.source-family", sentence);
   }
@@ -120,12 +120,12 @@ function parseTimers(spec: FieldReader): Pick<BgpPeer, "holdTimeMs" | "keepalive
   const keepaliveTimeMs = keepalive ?? (hold as number) / 3;
   const seconds = Math.trunc(holdTimeMs / 1000);
   if ((seconds !== 0 && seconds < 3) || holdTimeMs > holdTimeMaxMs) {
-    const sentence = reason("rule.peer-hold-time", { holdTimeMs: formatDuration(holdTimeMs) });
+    const sentence = reason("rule.peer-hold-time", { holdTime: formatDuration(holdTimeMs) });
     spec.report(spec.at(hold === undefined ? "keepaliveTime" : "holdTime"), "peer.hold-time", sentence);
   } else if (keepaliveTimeMs > holdTimeMs) {
     const sentence = reason("rule.peer-keepalive-time", {
-      keepaliveTimeMs: formatDuration(keepaliveTimeMs),
-      holdTimeMs: formatDuration(holdTimeMs),
+      keepaliveTime: formatDuration(keepaliveTimeMs),
+      holdTime: formatDuration(holdTimeMs),
     });
     spec.report(spec.at("keepaliveTime"), "peer.keepalive-time", sentence);
   }
@@ -140,7 +140,7 @@ function parseConnectTime(spec: FieldReader): Pick<BgpPeer, "connectTimeMs"> {
   }
   if (connectTimeMs === undefined) return {};
   if (connectTimeMs % 1000 !== 0 || connectTimeMs < 1000 || connectTimeMs > 65_535_000) {
-    const sentence = reason("rule.peer-connect-time", { spec: spec.text("connectTime") });
+    const sentence = reason("rule.peer-connect-time", { text: spec.text("connectTime") });
     spec.report(spec.at("connectTime"), "peer.connect-time", sentence);
   }
   return { connectTimeMs };

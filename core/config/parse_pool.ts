@@ -1,16 +1,16 @@
 import { reason } from "#core/reason/mod.ts";
+import { poolAnnotations } from "./annotations/table.ts";
 import type { FieldReader } from "./field_reader.ts";
 import { limits } from "./limits.ts";
 import { parseSelectors } from "./parse_selector.ts";
 import { parsePoolPolicy } from "./pool_policy.ts";
-import { parseSource, sourceAnnotations } from "./pool_source.ts";
+import { parseSource } from "./pool_source.ts";
 import { parseRange } from "./range_text.ts";
 import type { Pool, Resource, ServiceAllocation } from "./types.ts";
 
 export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
   const addresses = spec.texts("addresses");
-  const { annotations = {} } = metadata;
-  if (annotations[sourceAnnotations.dhcp] !== undefined) {
+  if (poolAnnotations.dhcp.text(metadata) !== undefined) {
     if (addresses.length > 0)
       spec.report(spec.at("addresses"), "pool.dhcp-with-ranges", reason("rule.dhcp-with-ranges"));
   } else if (addresses.length === 0) {
@@ -19,7 +19,7 @@ export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
   }
   if (addresses.length > limits.rangesMax) {
     const sentence = reason("rule.pool-too-many-ranges", {
-      addresses: addresses.length,
+      count: addresses.length,
       rangesMax: limits.rangesMax,
     });
     spec.report(spec.at("addresses"), "pool.too-many-ranges", sentence);
@@ -30,8 +30,8 @@ export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
     spec.report(`${spec.at("addresses")}[${index}]`, "pool.range-malformed", range);
     return [];
   });
-  const source = parseSource(spec, annotations, ranges);
-  const policy = parsePoolPolicy(annotations, source, spec.report);
+  const source = parseSource(spec, metadata, ranges);
+  const policy = parsePoolPolicy(metadata, source, spec.report);
   return {
     name: metadata.name,
     labels: metadata.labels ?? {},

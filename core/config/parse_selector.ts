@@ -24,7 +24,7 @@ export function parseSelectors(reader: FieldReader, name: string): LabelSelector
     const first = seen.get(canonical(selector));
     if (first === undefined) seen.set(canonical(selector), index);
     else {
-      const sentence = reason("rule.selector-duplicate", { at: reader.at(name), first });
+      const sentence = reason("rule.selector-duplicate", { path: reader.at(name), first });
       reader.report(`${reader.at(name)}[${index}]`, "selector.duplicate", sentence);
     }
   }
@@ -61,7 +61,10 @@ function parseExpression(reader: FieldReader): Expression[] {
     checkValue(reader, `${reader.at("values")}[${index}]`, value);
   const needs = Object.hasOwn(operators, operator) ? operators[operator] : undefined;
   if (needs === undefined) {
-    const sentence = reason("rule.selector-operator", { operator, keys: Object.keys(operators).join(", ") });
+    const sentence = reason("rule.selector-operator", {
+      operator,
+      operators: Object.keys(operators).join(", "),
+    });
     reader.report(reader.at("operator"), "selector.operator", sentence);
     return [];
   }

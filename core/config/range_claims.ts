@@ -57,9 +57,9 @@ export class RangeClaims {
           "pool.overlap-itself",
           reason("rule.pool-overlap-itself", {
             range: formatRange(high.range),
-            range2: formatRange(low.range),
+            otherRange: formatRange(low.range),
             index: low.index,
-            range3: formatRange(commonRange(low.range, high.range)),
+            overlap: formatRange(commonRange(low.range, high.range)),
           }),
         );
       }
@@ -77,9 +77,9 @@ export class RangeClaims {
         "pool.overlap",
         reason("rule.pool-overlap", {
           range: formatRange(range),
-          range2: formatRange(other.range),
+          otherRange: formatRange(other.range),
           pool: other.pool,
-          range3: formatRange(commonRange(range, other.range)),
+          overlap: formatRange(commonRange(range, other.range)),
         }),
       );
     }

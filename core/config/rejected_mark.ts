@@ -1,4 +1,5 @@
 import { annotationsBytesMax } from "#core/schema/mod.ts";
+import { commonAnnotations } from "./annotations/table.ts";
 import { listOfKind } from "./kinds.ts";
 import { originOf } from "./origins.ts";
 import { readStored, textsOf } from "./stored_json.ts";
@@ -8,7 +9,7 @@ import type { Config, Resource } from "./types.ts";
  * The leading controller writes this annotation on an object whose last change it rejected, and removes it when the
  * object is accepted. It tells all other processes which of two conflicting objects is in force, and in which version.
  */
-export const rejectedAnnotation = "metallb.io/rejected-change";
+export const rejectedAnnotation = commonAnnotations.rejectedChange.name;
 
 export interface RejectedMark {
   /** The rejected `metadata.generation`; a later one is a new change. */

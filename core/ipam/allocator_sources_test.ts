@@ -1,7 +1,7 @@
 /** Addresses that do not simply come from a range: external IPs, exchanges, leases and prefixes. */
 import { describe, expect, test } from "bun:test";
 import { annotated, none } from "#core/config/fixtures.ts";
-import { limits, type Pool, parseConfig, sourceAnnotations } from "#core/config/mod.ts";
+import { limits, type Pool, parseConfig, poolAnnotations } from "#core/config/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import {
   address,
@@ -105,7 +105,7 @@ describe("a Service that asks for another address", () => {
 
 describe("a pool of DHCP leases", () => {
   const leased = (clients: object): Pool =>
-    parsed({ [sourceAnnotations.dhcp]: "eth0", [sourceAnnotations.leases]: JSON.stringify(clients) });
+    parsed({ [poolAnnotations.dhcp.name]: "eth0", [poolAnnotations.leases.name]: JSON.stringify(clients) });
   const mac = "02:00:00:00:00:01";
 
   test.each([
@@ -140,9 +140,9 @@ describe("a pool of DHCP leases", () => {
 });
 
 describe("a pool that follows a prefix", () => {
-  const source = { [sourceAnnotations.prefixFrom]: "eth0" };
+  const source = { [poolAnnotations.prefixFrom.name]: "eth0" };
   const state = {
-    [sourceAnnotations.currentPrefix]: JSON.stringify({ current: "2001:db8::/64", former: {}, seen: [] }),
+    [poolAnnotations.currentPrefix.name]: JSON.stringify({ current: "2001:db8::/64", former: {}, seen: [] }),
   };
 
   test("gives nothing while the prefix is unknown", () => {

@@ -18,7 +18,6 @@
  * ```
  */
 export { Allocator } from "./allocator.ts";
-export { familyNames } from "./family_names.ts";
 export { choosePrefix, restorePrefix } from "./prefix_choice.ts";
 export { hostNameOf } from "./service/dhcp_identity.ts";
 export { type DhcpReport, dhcpRecordsOf, dhcpSeedOf } from "./service/dhcp_records.ts";

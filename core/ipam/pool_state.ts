@@ -1,8 +1,7 @@
 import { limits, matchesAnySelector, matchesSelector, type Pool } from "#core/config/mod.ts";
-import type { Family, IpAddress } from "#core/net/mod.ts";
+import { type Family, familyNames, type IpAddress } from "#core/net/mod.ts";
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
 import { type AddressBlock, type AddressUse, isOpenToSharers } from "./address_block.ts";
-import { familyNames } from "./family_names.ts";
 import { NamespaceUse } from "./namespace_use.ts";
 import { sharingRefusal } from "./sharing.ts";
 import type { Claimant, PoolStep, PoolUse } from "./types.ts";

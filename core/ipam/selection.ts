@@ -1,8 +1,7 @@
 import type { Pool } from "#core/config/mod.ts";
 import type { AddressRange, Family, IpAddress } from "#core/net/mod.ts";
-import { formatRange } from "#core/net/mod.ts";
+import { familyNames, formatRange } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import { familyNames } from "./family_names.ts";
 import { noOwn, type OwnAddresses } from "./own_addresses.ts";
 import type { OwnAddress, PoolState } from "./pool_state.ts";
 import type { Claimant, FamilyDemand, PoolStep } from "./types.ts";

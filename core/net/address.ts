@@ -1,6 +1,9 @@
 /** The two address families, named as in Kubernetes but in lower case (`spec.ipFamilies`: IPv4, IPv6). */
 export type Family = "ipv4" | "ipv6";
 
+/** As Kubernetes writes them in `spec.ipFamilies`. */
+export const familyNames: Readonly<Record<Family, string>> = { ipv4: "IPv4", ipv6: "IPv6" };
+
 /** An IP address as a number with its family. Compare with {@link compareAddress}; use {@link formatAddress} as a map key. */
 export interface IpAddress {
   readonly family: Family;

@@ -1,3 +1,4 @@
+import { formerNames } from "./former_names.ts";
 import { reasonTexts } from "./texts/mod.ts";
 
 export type ReasonCode = keyof typeof reasonTexts;
@@ -9,8 +10,16 @@ export interface Reason {
   readonly params: ReasonParams;
 }
 
+/** A parameter that was renamed can be given under either name, and the result has both. */
 export function reason(code: ReasonCode, params: ReasonParams = {}): Reason {
-  return { code, params };
+  const renamed = formerNames[code];
+  if (!renamed) return { code, params };
+  const all = { ...params };
+  for (const [name, former] of Object.entries(renamed)) {
+    const value = params[name] ?? params[former];
+    if (value !== undefined) all[name] = all[former] = value;
+  }
+  return { code, params: all };
 }
 
 export function isReasonCode(code: string): code is ReasonCode {
@@ -19,7 +28,6 @@ export function isReasonCode(code: string): code is ReasonCode {
 
 /** The English message, without a full stop; `{name}` in the template is replaced by the parameter. */
 export function reasonText(why: Reason): string {
-  return reasonTexts[why.code].replace(/\{(\w+)\}/g, (whole, name: string) =>
-    String(why.params[name] ?? whole),
-  );
+  const { code, params } = reason(why.code, why.params);
+  return reasonTexts[code].replace(/\{(\w+)\}/g, (whole, name: string) => String(params[name] ?? whole));
 }

@@ -1,4 +1,5 @@
 import { type Document, isMap, visit } from "yaml";
+import { poolAnnotations } from "#core/config/mod.ts";
 import { LimitError } from "#core/input/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
@@ -90,7 +91,7 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
   }
   // A DHCP pool has no ranges, but the schema requires the field.
   if (
-    document.hasIn(["metadata", "annotations", "metallb.io/dhcp"]) &&
+    document.hasIn(["metadata", "annotations", poolAnnotations.dhcp.name]) &&
     !document.hasIn(["spec", "addresses"])
   ) {
     document.setIn(["spec", "addresses"], document.createNode([]));

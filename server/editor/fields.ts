@@ -1,3 +1,4 @@
+import { annotationsOfKind, serviceAnnotations, type Translated } from "#core/config/mod.ts";
 import type { WritableKind } from "../ports.ts";
 
 /** The kinds that have a form. */
@@ -21,6 +22,8 @@ export interface Field {
   /** Path of the value in the object. */
   path: readonly string[];
   type: FieldType;
+  /** Absent: the message `field.…` of the catalogue. */
+  label?: Translated;
   /** Shown while the field is empty. For a flag: its default. */
   unset?: string;
   choices?: readonly string[];
@@ -32,11 +35,19 @@ const spec = (name: string, type: FieldType, more: Omit<Field, "path" | "type"> 
   type,
   ...more,
 });
-const annotation = (name: string, type: FieldType, more: Omit<Field, "path" | "type"> = {}): Field => ({
-  path: ["metadata", "annotations", `metallb.io/${name}`],
-  type,
-  ...more,
-});
+
+/** The annotations that have a label in their table. */
+function annotationFields(kind: EditorKind): Field[] {
+  return (annotationsOfKind.get(kind) ?? []).flatMap((annotation): Field | [] => {
+    const { name, label, value, example } = annotation;
+    if (!label) return [];
+    const field = { path: ["metadata", "annotations", name], label };
+    if (annotation === serviceAnnotations.addressPool)
+      return { ...field, type: "choice", of: "IPAddressPool" };
+    if (value.choices) return { ...field, type: "choice", choices: value.choices, unset: annotation.default };
+    return { ...field, type: "text", unset: example ?? annotation.default };
+  });
+}
 
 /** The common fields of each kind; everything else is edited as YAML beside them. */
 export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
@@ -44,20 +55,12 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
     spec("addresses", "lines", { unset: "192.168.1.240-192.168.1.250" }),
     spec("autoAssign", "flag", { unset: "true" }),
     spec("avoidBuggyIPs", "flag", { unset: "false" }),
-    annotation("exclude-addresses", "text", { unset: "192.168.1.245, 192.168.1.248/30" }),
-    annotation("reservations", "text", { unset: "shop/web=192.168.1.241" }),
-    annotation("reuse-after", "text", { unset: "10m" }),
-    annotation("quota-per-namespace", "text", { unset: "team-a=10,*=5" }),
-    annotation("on-removal", "choice", { choices: ["release", "keep"], unset: "release" }),
-    annotation("prefix-from", "text", { unset: "eth0" }),
-    annotation("dhcp", "text", { unset: "eth0" }),
-    annotation("external-ips", "choice", { choices: ["ignore", "announce"], unset: "ignore" }),
-    annotation("ignore-load-balancer-ip", "choice", { choices: ["false", "true"], unset: "false" }),
+    ...annotationFields("IPAddressPool"),
   ],
   L2Advertisement: [
     spec("ipAddressPools", "names", { of: "IPAddressPool" }),
     spec("interfaces", "lines", { unset: "eth0" }),
-    annotation("interfaces", "text", { unset: "eth*,eno1" }),
+    ...annotationFields("L2Advertisement"),
   ],
   BGPAdvertisement: [
     spec("ipAddressPools", "names", { of: "IPAddressPool" }),
@@ -88,10 +91,7 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
   Community: [spec("communities", "pairs", { unset: "no-export=65535:65281" })],
   Service: [
     { path: ["metadata", "namespace"], type: "text", unset: "default" },
-    annotation("address-pool", "choice", { of: "IPAddressPool" }),
-    annotation("loadBalancerIPs", "text", { unset: "192.168.1.241" }),
-    annotation("allow-shared-ip", "text"),
-    annotation("addresses", "text", { unset: "1" }),
+    ...annotationFields("Service"),
     spec("externalTrafficPolicy", "choice", { choices: ["Cluster", "Local"], unset: "Cluster" }),
     spec("ipFamilyPolicy", "choice", {
       choices: ["SingleStack", "PreferDualStack", "RequireDualStack"],

@@ -1,4 +1,4 @@
-import { type Reason, reasonText } from "#core/reason/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { messagesEn } from "./en.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import { formatCount, formatDuration, formatElapsed, formatNumber, formatShare } from "./format.ts";
@@ -36,7 +36,7 @@ function wordsOf(language: Language): Words {
     },
     reason(why) {
       const template = language === "ko" ? reasonsKo[why.code] : undefined;
-      const params = shown(why.params);
+      const params = shown(reason(why.code, why.params).params);
       if (template === undefined) return reasonText({ ...why, params });
       const protocol = protocolsKo[String(params.protocol)];
       return fill(template, protocol === undefined ? params : { ...params, protocol });

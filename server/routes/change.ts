@@ -1,5 +1,6 @@
 /** Parses the changes that forms submit. */
 import * as v from "valibot";
+import { poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
 import { type EditorKind, type FormKind, isFormKind } from "../editor/fields.ts";
@@ -47,17 +48,12 @@ export function parseServiceAction(form: Record<string, unknown>): Change | unde
   const read = v.safeParse(serviceAction, form);
   if (!read.success) return undefined;
   const { action, namespace, service, value } = read.output;
-  const pinned = { "metallb.universe.tf/loadBalancerIPs": null };
+  const { addressPool, loadBalancerIps } = serviceAnnotations;
   const annotations =
     action === "pin"
-      ? { "metallb.io/loadBalancerIPs": value || null, ...pinned }
-      : {
-          "metallb.io/address-pool": value || null,
-          "metallb.universe.tf/address-pool": null,
-          // A requested address belongs to the old pool.
-          "metallb.io/loadBalancerIPs": null,
-          ...pinned,
-        };
+      ? loadBalancerIps.patch(value || null)
+      : // A requested address belongs to the old pool.
+        { ...addressPool.patch(value || null), ...loadBalancerIps.patch(null) };
   return { what: "annotate", target: { kind: "Service", namespace, name: service }, annotations };
 }
 
@@ -89,7 +85,7 @@ export function reserveChange(
   return {
     what: "annotate",
     target: { kind: "IPAddressPool", name: pool },
-    annotations: { "metallb.io/reservations": text },
+    annotations: poolAnnotations.reservations.patch(text),
   };
 }
 

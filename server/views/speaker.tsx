@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
+import { nodeAnnotations } from "#core/config/mod.ts";
 import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
@@ -180,7 +181,7 @@ function Maintenance(props: MaintenanceProps) {
   const change = {
     what: "annotate",
     target: { kind: "Node", name: node },
-    annotations: { "metallb.io/drain": isDraining ? null : "true" },
+    annotations: nodeAnnotations.drain.patch(isDraining ? null : "true"),
   } as const;
   const command = isDraining
     ? `kubectl annotate node ${node} metallb.io/drain-`

@@ -8,7 +8,7 @@ import {
   listOfKind,
   overridePeers,
   parseConfig,
-  sourceAnnotations,
+  poolAnnotations,
 } from "#core/config/mod.ts";
 import { AnswerParser } from "#k8s/http/parser.ts";
 import type { KubeObject } from "#k8s/mod.ts";
@@ -84,7 +84,9 @@ const prefixState = { current: "2001:db8::/64", former: { "2001:db8:1::/64": 1 }
 fuzz("stored leases and prefixes", {
   runs: 150,
   generate(choose): KubeObject {
-    const { dhcp, leases, prefixFrom, currentPrefix } = sourceAnnotations;
+    const [dhcp, leases, prefixFrom, currentPrefix] = (
+      ["dhcp", "leases", "prefixFrom", "currentPrefix"] as const
+    ).map((key) => poolAnnotations[key].name);
     const [source, name, state, addresses] = choose.pick([
       [dhcp, leases, { "default/a": client, "default/b": client }, []],
       [prefixFrom, currentPrefix, prefixState, ["::10-::20"]],

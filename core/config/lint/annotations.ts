@@ -1,4 +1,4 @@
-import { unknownAnnotations } from "../annotations.ts";
+import { unknownAnnotations } from "../annotations/issues.ts";
 import { originOf } from "../origins.ts";
 import type { Config, Resource } from "../types.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";

@@ -11,7 +11,7 @@
  * Checks whose facts are missing are skipped. A finding does not reject anything, and the annotation
  * `metallb.io/ignore-findings` on its object silences it.
  */
-import { isIgnored } from "../ignored_findings.ts";
+import { isIgnored } from "../annotations/ignored_findings.ts";
 import type { Config } from "../types.ts";
 import { lintAdvertisements } from "./advertisements.ts";
 import { annotatedObjects, lintAnnotations } from "./annotations.ts";

@@ -1,5 +1,5 @@
 import { type ReasonCode, reason } from "#core/reason/mod.ts";
-import { l2PolicyAnnotations } from "../l2_policy.ts";
+import { l2Annotations } from "../annotations/table.ts";
 import { matchesAnySelector } from "../selector.ts";
 import type { Config, L2Advertisement } from "../types.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
@@ -9,7 +9,11 @@ export function lintPolicies({ l2Advertisements }: Config, facts: LintFacts): Co
   return l2Advertisements.flatMap((ad) => {
     const others = l2Advertisements.filter((other) => other !== ad);
     const failbackMs = (each: L2Advertisement) => each.policy?.failbackAfterMs ?? 0;
-    const find = (name: keyof typeof l2PolicyAnnotations, code: ReasonCode, isInTheWay: Judge) => {
+    const find = (
+      name: keyof typeof l2Annotations,
+      code: ReasonCode,
+      isInTheWay: (other: L2Advertisement) => boolean,
+    ) => {
       for (const other of others) {
         const pool = isInTheWay(other) ? sharedPool(ad, other, facts) : undefined;
         if (pool !== undefined) return [finding(ad.name, name, code, other.name, pool)];
@@ -24,8 +28,6 @@ export function lintPolicies({ l2Advertisements }: Config, facts: LintFacts): Co
     ];
   });
 }
-
-type Judge = (other: L2Advertisement) => boolean;
 
 /** A pool for which both select a Service: any pool if both select by labels, else an existing one. */
 function sharedPool(
@@ -48,11 +50,11 @@ function sharedPool(
 
 function finding(
   name: string,
-  annotation: keyof typeof l2PolicyAnnotations,
+  annotation: keyof typeof l2Annotations,
   code: ReasonCode,
   other: string,
   pool: string,
 ): ConfigFinding {
-  const path = `metadata.annotations["${l2PolicyAnnotations[annotation]}"]`;
+  const { path } = l2Annotations[annotation];
   return { severity: "warning", kind: "L2Advertisement", name, path, why: reason(code, { other, pool }) };
 }

@@ -1,7 +1,6 @@
-import { dhcpHostName } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
+import { familyNames, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason, reasonText } from "#core/reason/mod.ts";
-import { familyNames } from "../family_names.ts";
 import type { Allocation, FamilyDemand, Grace, HeldPart, Refusal } from "../types.ts";
 import { hostNameOf } from "./dhcp_identity.ts";
 import type { Draft } from "./draft.ts";
@@ -231,8 +230,8 @@ function noteLease(draft: Draft, pool: string): void {
   note(reason("service.leased", { address, server, mac: record.mac }));
   const hostName = hostNameOf(draft.key, record);
   note(reason("dhcp.host-name", { hostName }));
-  const chosen = dhcpHostName(draft.view.annotations);
-  if (typeof chosen !== "string" || chosen === hostName) return;
+  const chosen = serviceAnnotations.dhcpHostName.read(draft.view);
+  if (chosen === undefined || chosen === hostName) return;
   const [holder] = Object.entries(clients ?? {}).find((entry) => hostNameOf(...entry) === chosen) ?? [];
   if (holder === undefined) return;
   const why = reason("dhcp.host-name-taken", { hostName: chosen, holder });

@@ -1,4 +1,4 @@
-import { isFormerAnnotation } from "#core/config/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
@@ -8,7 +8,7 @@ import { formatIdentity } from "./dhcp_identity.ts";
 import { type ConvergeContext, Draft } from "./draft.ts";
 import { decideExternal } from "./external_ips.ts";
 import { formerAddresses } from "./renumber.ts";
-import { deprecatedPrefix, sharingOf } from "./request.ts";
+import { sharingOf } from "./request.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
 import { isServed, type Settled, settle } from "./settle.ts";
 import { noteFormerTerms } from "./sharing_grace.ts";
@@ -198,10 +198,11 @@ export function differs(
 }
 
 function warnOfDeprecated({ view, events }: Draft): void {
-  for (const name of Object.keys(view.annotations).sort()) {
-    if (!isFormerAnnotation(name)) continue;
-    const present = name.replace(deprecatedPrefix, "metallb.io/");
-    const message = `Annotation "${name}" is deprecated; write it as "${present}"`;
+  const used = Object.values(serviceAnnotations).filter(
+    ({ formerName }) => formerName && formerName in view.annotations,
+  );
+  for (const { name, formerName } of used.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const message = `Annotation "${formerName}" is deprecated; write it as "${name}"`;
     events.push({ type: "Warning", reason: "deprecatedAnnotation", message });
   }
 }

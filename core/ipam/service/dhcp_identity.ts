@@ -1,5 +1,5 @@
 import { sha256 } from "#core/bytes/mod.ts";
-import { type DhcpRecord, dhcpHostName, type Pool, readStored, textsOf } from "#core/config/mod.ts";
+import { type DhcpRecord, type Pool, readStored, serviceAnnotations, textsOf } from "#core/config/mod.ts";
 import { type Mac, macFromBytes } from "#core/net/mod.ts";
 import { dhcpClientAnnotation } from "./service_key.ts";
 import type { ServiceView } from "./types.ts";
@@ -57,10 +57,10 @@ export function nameClients(
   }
   for (const [service, { hostName: current, ...record }] of records) {
     const view = viewOf(service);
-    const chosen = view ? dhcpHostName(view.annotations) : current;
+    const chosen = view ? serviceAnnotations.dhcpHostName.read(view) : current;
     const defaults = record.clientId ? defaultHostNames(service, record.mac) : [];
     const hostName = [chosen, defaults.find((name) => name === current), ...defaults].find(
-      (name): name is string => typeof name === "string" && (owners.get(name) ?? service) === service,
+      (name): name is string => name !== undefined && (owners.get(name) ?? service) === service,
     );
     if (hostName !== undefined) owners.set(hostName, service);
     records.set(service, { ...record, ...(hostName !== undefined && { hostName }) });

@@ -1,4 +1,4 @@
-import { formatReservations, type Pool, parseFlag, serviceAnnotations } from "#core/config/mod.ts";
+import { formatReservations, type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { HeldPart, Opening } from "../types.ts";
@@ -120,7 +120,7 @@ function lengthOf(service: string, { addresses }: Pick<Entry, "addresses">): num
 }
 
 function asks(view: ServiceView): boolean {
-  return parseFlag(view.annotations[serviceAnnotations.reserve] ?? "") === true;
+  return serviceAnnotations.reserve.read(view);
 }
 
 function sameAddresses(a: readonly IpAddress[], b: readonly IpAddress[]): boolean {

@@ -1,14 +1,12 @@
-import { addressCount, parseFlag, serviceAnnotations, whyNoAddress } from "#core/config/mod.ts";
-import { type Family, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressCount, parseRequestedAddresses, serviceAnnotations } from "#core/config/mod.ts";
+import { type Family, familyNames, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { familyNames } from "../family_names.ts";
 import { notShared } from "../sharing.ts";
 import type { FamilyDemand, Sharing } from "../types.ts";
 import type { Draft } from "./draft.ts";
 import type { ServiceView } from "./types.ts";
 
-/** The prefix of annotations before MetalLB 0.15; still read, with an event about it. */
-export const deprecatedPrefix = "metallb.universe.tf/";
+const { addressPool, ignoreLoadBalancerIp, loadBalancerIps, sharingKey } = serviceAnnotations;
 
 /** The addresses that a Service requests, from its spec and its annotations in both spellings. */
 export interface ServiceRequest {
@@ -25,21 +23,9 @@ export interface ServiceRequest {
   readonly pool?: string;
 }
 
-/** The current spelling takes precedence, even if it is empty. */
-export function annotation({ annotations }: ServiceView, name: keyof typeof spellings): string {
-  const [present, deprecated] = spellings[name];
-  return annotations[present] ?? annotations[deprecated] ?? "";
-}
-
-const spellings = {
-  "address-pool": ["metallb.io/address-pool", `${deprecatedPrefix}address-pool`],
-  "allow-shared-ip": ["metallb.io/allow-shared-ip", `${deprecatedPrefix}allow-shared-ip`],
-  loadBalancerIPs: ["metallb.io/loadBalancerIPs", `${deprecatedPrefix}loadBalancerIPs`],
-} as const;
-
 export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest {
   const { view, allocator } = draft;
-  const named = annotation(view, "address-pool").trim() || undefined;
+  const named = addressPool.read(view);
   const { single, pool = named } = loadBalancerIpOf(draft, named);
   const requested = requestedAddresses(view, single);
   const wrong = Array.isArray(requested) ? familyMismatch(requested, families) : requested;
@@ -63,12 +49,11 @@ function loadBalancerIpOf(draft: Draft, named: string | undefined): { single: st
   const { view, allocator } = draft;
   const single = view.loadBalancerIP ?? "";
   if (single === "") return { single };
-  const flag = view.annotations[serviceAnnotations.ignoreLoadBalancerIp];
-  const isIgnored = flag === undefined ? undefined : parseFlag(flag);
+  const isIgnored = ignoreLoadBalancerIp.read(view);
   if (isIgnored) draft.note("noted", reason("service.ip-ignored", { address: single }));
   if (isIgnored !== undefined) return { single: isIgnored ? "" : single };
   const own = allocator.pool(named ?? draft.heldBefore[0]?.pool ?? draft.lastPool);
-  const [first = ""] = (annotation(view, "loadBalancerIPs") || single).split(",");
+  const [first = ""] = (loadBalancerIps.text(view) || single).split(",");
   const address = parseAddress(first.trim());
   const home = own ?? (address && allocator.poolOf(address));
   const pool = (home ? [home] : allocator.automaticPools(draft.claimant)).find(
@@ -92,8 +77,8 @@ function preferredAddresses(view: ServiceView, { primary, secondary }: FamilyDem
 
 /** The conditions for sharing an address (MetalLB's allow-shared-ip). */
 export function sharingOf(view: ServiceView): Sharing {
-  const key = annotation(view, "allow-shared-ip");
-  if (key === "") return notShared;
+  const key = sharingKey.read(view);
+  if (!key) return notShared;
   // Under Local a node without a backend drops the traffic, so only Services with the same backends may share.
   const backend =
     view.externalTrafficPolicy === "Local"
@@ -123,30 +108,10 @@ export function familiesOf(view: ServiceView): FamilyDemand | Reason {
   return { primary, secondary: primary === "ipv4" ? "ipv6" : "ipv4", bothRequired };
 }
 
-/** Some users write a single address as a prefix. */
-const fullLength = /(?<=^[0-9.]+)\/32$|(?<=:.*)\/128$/;
-
 function requestedAddresses(view: ServiceView, single: string): IpAddress[] | Reason {
-  const listed = annotation(view, "loadBalancerIPs");
-  if (listed === "" && single === "") return [];
-  if (listed !== "" && single !== "") return reason("address.two-requests");
-  const texts = (listed || single)
-    .split(",")
-    .map((text) => text.trim())
-    .filter((text) => text !== "");
-  const addresses: IpAddress[] = [];
-  for (const text of texts) {
-    const address = parseAddress(text.replace(fullLength, ""));
-    if (!address) return whyNoAddress(text);
-    addresses.push(address);
-  }
-  const [first, second] = addresses;
-  if (addresses.length > 2) return reason("address.too-many", { count: addresses.length });
-  if (first && second && first.family === second.family) {
-    const [a, b] = [formatAddress(first), formatAddress(second)];
-    return reason("address.same-family", { first: a, second: b, family: familyNames[first.family] });
-  }
-  return addresses;
+  const listed = loadBalancerIps.text(view);
+  if (listed && single) return reason("address.two-requests");
+  return listed || single ? parseRequestedAddresses(listed || single) : [];
 }
 
 /** A single-stack Service requests one address of its family, a dual-stack Service one of each. */

@@ -37,7 +37,7 @@
  * - `lostPools`: the same for pools that were lost with their kind. Without any other pool the book `isHolding`.
  */
 import { assert } from "#core/bytes/mod.ts";
-import type { Pool } from "#core/config/mod.ts";
+import { type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { Allocator } from "../allocator.ts";
 import type { Opening } from "../types.ts";
@@ -48,7 +48,7 @@ import { cycleThrough } from "./exchange.ts";
 import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
-import { annotation, sharingOf } from "./request.ts";
+import { sharingOf } from "./request.ts";
 import { sameDecision } from "./same_decision.ts";
 import { sameRequest } from "./same_request.ts";
 import { serviceKey } from "./service_key.ts";
@@ -196,7 +196,8 @@ export class ServiceBook {
     for (const { view } of this.#entries.values()) this.#pools.meet(view, this.#now);
     this.#recorded.read(this.#pools.declared, (key) => this.view(key));
     this.#pools.apply();
-    const isPinned = ({ view }: Entry) => Boolean(view.loadBalancerIP || annotation(view, "loadBalancerIPs"));
+    const isPinned = ({ view }: Entry) =>
+      Boolean(view.loadBalancerIP || serviceAnnotations.loadBalancerIps.text(view));
     const pinned = [...this.#entries].filter(([, entry]) => isPinned(entry)).map(([key]) => key);
     for (const key of this.#inOrder(pinned)) begin(this.#view(key), this.allocator, this.#context(key));
     return this.#reconsider(this.#entries.keys());

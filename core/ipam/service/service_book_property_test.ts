@@ -1,9 +1,10 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import type { Pool } from "#core/config/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { allocation, dualStack, pool, running, settleWrites, view, written } from "./fixtures.ts";
-import { annotation, sharingOf } from "./request.ts";
+import { sharingOf } from "./request.ts";
 import { ServiceBook } from "./service_book.ts";
 import { serviceKey } from "./service_key.ts";
 import type { Decision, ServiceView } from "./types.ts";
@@ -164,7 +165,10 @@ function check(world: World): void {
   for (const [key, object] of objects) {
     if (!book.decision(key)?.pending || object.clusterIPs.length > 1) continue;
     const family = object.clusterIPs[0]?.includes(":") ? "ipv6" : "ipv4";
-    const [asked, named] = [annotation(object, "loadBalancerIPs"), annotation(object, "address-pool")];
+    const [asked, named] = [
+      serviceAnnotations.loadBalancerIps.text(object) ?? "",
+      serviceAnnotations.addressPool.text(object) ?? "",
+    ];
     if (asked === "ten") continue;
     const possible = all.find(
       ({ pool, address }) =>
@@ -195,7 +199,7 @@ function checkUnmoved(
     const object = world.objects.get(key);
     if (!object || key === subject) continue;
     // It keeps another address only until a pool has the requested one.
-    const asked = annotation(object, "loadBalancerIPs");
+    const asked = serviceAnnotations.loadBalancerIps.text(object) ?? "";
     if (asked !== "" && had.length > 0 && !had.includes(asked)) continue;
     // While its request cannot be met, it may have only one of two required addresses. Later it needs both.
     if (object.ipFamilyPolicy === "RequireDualStack" && had.length === 1) continue;
@@ -203,7 +207,7 @@ function checkUnmoved(
       world.pools.some(
         (each) =>
           serves(each, object) &&
-          ["", each.name].includes(annotation(object, "address-pool")) &&
+          ["", each.name].includes(serviceAnnotations.addressPool.text(object) ?? "") &&
           addresses([each]).some(({ address }) => isText(address, text)) &&
           each.ranges.some((range) => rangeContains(range, parseAddress(text) as IpAddress)),
       ),

@@ -1,7 +1,6 @@
 import { limits, unknownAnnotations } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { familyNames, formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { familyNames } from "../family_names.ts";
 import type { Draft } from "./draft.ts";
 import { renumbered } from "./renumber.ts";
 import { familiesOf, requestOf, type ServiceRequest, wantedFamilies } from "./request.ts";

@@ -7,13 +7,13 @@ export const ruleTexts = {
   "rule.field-type-5": "{value} is not a list",
   "rule.field-range": "{value} is not a whole number from {min} to {max}",
   "rule.field-missing": "it is missing",
-  "rule.list-duplicate": '"{text}" is already in {at}[{first}]; each entry may appear once',
+  "rule.list-duplicate": '"{text}" is already in {path}[{first}]; each entry may appear once',
   "rule.name-missing": "the object has no name",
   "rule.name-duplicate": 'there is another {kind} "{name}"',
-  "rule.object-too-many": "there are {resources} objects of this kind; {objectsMax} are supported",
-  "rule.selector-duplicate": "this selector is the same as {at}[{first}]; each may appear once",
+  "rule.object-too-many": "there are {count} objects of this kind; {objectsMax} are supported",
+  "rule.selector-duplicate": "this selector is the same as {path}[{first}]; each may appear once",
   "rule.selector-duplicate-2": "this expression is the same as {path}[{first}]; each may appear once",
-  "rule.selector-operator": '"{operator}" is not an operator; allowed are {keys}',
+  "rule.selector-operator": '"{operator}" is not an operator; allowed are {operators}',
   "rule.selector-values": "operator {operator} needs some values, but {count} are given",
   "rule.selector-no-values": "operator {operator} needs no values, but {count} are given",
   "rule.selector-key": "{key} is not a label key; write it as name or as prefix.example.org/name",
@@ -36,15 +36,15 @@ export const ruleTexts = {
     "{text} is not a range: there is an invisible character ({point}) at the beginning",
   "rule.pool-empty": "there are no addresses; give at least one range, such as 192.168.1.240-192.168.1.250",
   "rule.pool-too-many-ranges":
-    "it has {addresses} entries; {rangesMax} are supported: write neighbouring ones as one range, or use several pools",
+    "it has {count} entries; {rangesMax} are supported: write neighbouring ones as one range, or use several pools",
   "rule.pool-overlap":
-    '{range} overlaps {range2} of the older IPAddressPool "{pool}": both have {range3}; an address may be in one pool only',
+    '{range} overlaps {otherRange} of the older IPAddressPool "{pool}": both have {overlap}; an address may be in one pool only',
   "rule.pool-overlap-itself":
-    "{range} overlaps {range2} in spec.addresses[{index}]: both have {range3}; an address may be in one range only",
+    "{range} overlaps {otherRange} in spec.addresses[{index}]: both have {overlap}; an address may be in one range only",
   "rule.pool-aggregate-too-wide":
     'BGPAdvertisement "{ad}" has this pool, and its spec.{field} of {length} is shorter than {prefix} of IPAddressPool "{pool}", so it would announce addresses outside the pool; leave the range out, or change the advertisement first',
   "rule.pool-local-pref-conflict":
-    'BGPAdvertisements "{a}" and "{b}" would both announce this pool, with localPref {a2} and {b2}; give both the same localPref, or let only one select the pool',
+    'BGPAdvertisements "{first}" and "{second}" would both announce this pool, with localPref {firstLocalPref} and {secondLocalPref}; give both the same localPref, or let only one select the pool',
   "rule.pool-echo":
     'BGPAdvertisement "{ad}" sends the pool to BGPPeer "{peer}", whose BFDProfile "{profile}" has echoMode, which is not allowed with IPv6; set echoMode to false first',
   "rule.exclude-outside": "{text} has no address of the pool ({own}); exclude addresses of the pool only",
@@ -74,7 +74,7 @@ export const ruleTexts = {
   "rule.advertisement-community-unknown":
     '"{text}" is neither a community such as 65000:100 nor an alias of a Community object; known aliases: {known}',
   "rule.advertisement-local-pref-conflict":
-    '{ad} differs from {other} of the older BGPAdvertisement "{other2}", and both announce the same prefixes of IPAddressPool "{pool}" to a common peer from a common node; give both the same localPref, or different aggregation lengths, peers or nodes',
+    '{localPref} differs from {otherLocalPref} of the older BGPAdvertisement "{otherAdvertisement}", and both announce the same prefixes of IPAddressPool "{pool}" to a common peer from a common node; give both the same localPref, or different aggregation lengths, peers or nodes',
   "rule.advertisement-aggregation-too-short":
     '{length} is shorter than {prefix} of IPAddressPool "{pool}", so it would announce addresses outside the pool; allowed are {shortest} to {longest}',
   "rule.advertisement-echo":
@@ -92,20 +92,20 @@ export const ruleTexts = {
   "rule.both-set": "both {one} and {other} are set; exactly one is allowed",
   "rule.peer-my-asn-missing": "it is missing; allowed are 1 to {asnMax}",
   "rule.peer-router-id":
-    '"{spec}" is not a BGP identifier; it is written as a non-zero IPv4 address (RFC 6286 §2.1)',
+    '"{text}" is not a BGP identifier; it is written as a non-zero IPv4 address (RFC 6286 §2.1)',
   "rule.peer-dynamic-asn": '"{dynamicASN}" is neither "internal" nor "external"',
   "rule.peer-multihop-ibgp":
     "it is true, but spec.peerASN equals spec.myASN ({myASN}): an iBGP session has no such limit; set it to false",
   "rule.peer-no-zone":
-    "{written} is a link-local address, which needs the node's interface, too: write it as {written2}%eth0, or set spec.interface alone for an unnumbered peer",
+    "{written} is a link-local address, which needs the node's interface, too: write it as {address}%eth0, or set spec.interface alone for an unnumbered peer",
   "rule.peer-zone": "{written} is not a link-local address, so it has no zone; leave out {zone}",
-  "rule.peer-source-family": '"{spec}" is not of the family of spec.peerAddress "{spec2}"',
-  "rule.peer-hold-time": "a hold time of {holdTimeMs} is not allowed; allowed are 0s, and 3s to 65535s",
+  "rule.peer-source-family": '"{sourceAddress}" is not of the family of spec.peerAddress "{peerAddress}"',
+  "rule.peer-hold-time": "a hold time of {holdTime} is not allowed; allowed are 0s, and 3s to 65535s",
   "rule.peer-keepalive-time":
-    "{keepaliveTimeMs} is longer than the hold time of {holdTimeMs}; a third of it is usual",
+    "{keepaliveTime} is longer than the hold time of {holdTime}; a third of it is usual",
   "rule.peer-duration-malformed": '"" is not a duration; write it as 10s, or leave it out',
   "rule.peer-duration-malformed-2": "{text} is not a duration; write it as 90s or 1m30s",
-  "rule.peer-connect-time": '"{spec}" is not allowed; allowed are whole seconds from 1s to 65535s',
+  "rule.peer-connect-time": '"{text}" is not allowed; allowed are whole seconds from 1s to 65535s',
   "rule.peer-same-target":
     '{target} is the peer of the older BGPPeer "{other}" already, on a node that both select; select other nodes, or name another address, port or VRF',
   "rule.peer-bfd-profile-unknown":
@@ -121,9 +121,9 @@ export const ruleTexts = {
   "rule.peer-secret-no-password": 'Secret "{name}" has no key "password"',
   "rule.peer-password-long":
     "the password has {bytes} bytes; TCP MD5 (RFC 2385) takes at most {passwordBytesMax} on Linux",
-  "rule.annotation-duration": "{textOf} is not allowed; allowed are 0s to {maxMs}",
-  "rule.connection-mode": "{mode} is neither active nor passive nor both",
-  "rule.ttl-security": "{ttlSecurity} is neither true nor false",
+  "rule.annotation-duration": "{text} is not allowed; allowed are 0s to {most}",
+  "rule.connection-mode": "{text} is neither active nor passive nor both",
+  "rule.ttl-security": "{text} is neither true nor false",
   "rule.ttl-security-multihop":
     "it is true, and so is spec.ebgpMultiHop: packets that cross a router would be dropped",
   "rule.long-lived-without-restart": "it needs spec.enableGracefulRestart, which is false",

@@ -8,13 +8,13 @@ export const rulesKo = {
   "rule.field-type-5": "{value} 값은 목록이 아닙니다",
   "rule.field-range": "{value} 값은 {min}~{max} 사이의 정수가 아닙니다",
   "rule.field-missing": "값이 없습니다",
-  "rule.list-duplicate": '"{text}" 값이 {at}[{first}]에 이미 있습니다. 항목마다 한 번만 쓸 수 있습니다',
+  "rule.list-duplicate": '"{text}" 값이 {path}[{first}]에 이미 있습니다. 항목마다 한 번만 쓸 수 있습니다',
   "rule.name-missing": "객체에 이름이 없습니다",
   "rule.name-duplicate": '"{name}" {kind} 객체가 하나 더 있습니다',
-  "rule.object-too-many": "이 종류의 객체가 {resources}개입니다. {objectsMax}개까지 지원합니다",
-  "rule.selector-duplicate": "{at}[{first}]와 같은 셀렉터입니다. 한 번만 쓸 수 있습니다",
+  "rule.object-too-many": "이 종류의 객체가 {count}개입니다. {objectsMax}개까지 지원합니다",
+  "rule.selector-duplicate": "{path}[{first}]와 같은 셀렉터입니다. 한 번만 쓸 수 있습니다",
   "rule.selector-duplicate-2": "{path}[{first}]와 같은 조건입니다. 한 번만 쓸 수 있습니다",
-  "rule.selector-operator": '"{operator}" 연산자는 없습니다. 허용되는 연산자: {keys}',
+  "rule.selector-operator": '"{operator}" 연산자는 없습니다. 허용되는 연산자: {operators}',
   "rule.selector-values": "{operator} 연산자에는 값이 필요한데 {count}개입니다",
   "rule.selector-no-values": "{operator} 연산자에는 값을 쓰지 않는데 {count}개가 있습니다",
   "rule.selector-key": "{key} 값은 레이블 키가 아닙니다. name이나 prefix.example.org/name 형식으로 쓰십시오",
@@ -37,15 +37,15 @@ export const rulesKo = {
   "rule.range-invisible-first": "{text} 값은 범위가 아닙니다. 맨 앞에 보이지 않는 문자({point})가 있습니다",
   "rule.pool-empty": "주소가 없습니다. 192.168.1.240-192.168.1.250처럼 범위를 하나 이상 쓰십시오",
   "rule.pool-too-many-ranges":
-    "항목이 {addresses}개입니다. {rangesMax}개까지 지원합니다. 이웃한 주소를 한 범위로 쓰거나 풀을 나누십시오",
+    "항목이 {count}개입니다. {rangesMax}개까지 지원합니다. 이웃한 주소를 한 범위로 쓰거나 풀을 나누십시오",
   "rule.pool-overlap":
-    '{range} 범위가 먼저 적용된 IPAddressPool "{pool}"의 {range2} 범위와 {range3}에서 겹칩니다. 주소는 한 풀에만 있을 수 있습니다',
+    '{range} 범위가 먼저 적용된 IPAddressPool "{pool}"의 {otherRange} 범위와 {overlap}에서 겹칩니다. 주소는 한 풀에만 있을 수 있습니다',
   "rule.pool-overlap-itself":
-    "{range} 범위가 spec.addresses[{index}]의 {range2} 범위와 {range3}에서 겹칩니다. 주소는 한 범위에만 있을 수 있습니다",
+    "{range} 범위가 spec.addresses[{index}]의 {otherRange} 범위와 {overlap}에서 겹칩니다. 주소는 한 범위에만 있을 수 있습니다",
   "rule.pool-aggregate-too-wide":
     '이 풀을 광고하는 BGPAdvertisement "{ad}"의 spec.{field} 값({length})이 IPAddressPool "{pool}"의 {prefix}보다 짧아 풀 밖의 주소까지 광고합니다. 범위를 빼거나 광고 설정을 먼저 바꾸십시오',
   "rule.pool-local-pref-conflict":
-    'BGPAdvertisement "{a}" 설정과 "{b}" 설정이 이 풀을 서로 다른 localPref로 광고합니다({a2}, {b2}). localPref를 같게 하거나 하나만 풀을 선택하게 하십시오',
+    'BGPAdvertisement "{first}" 설정과 "{second}" 설정이 이 풀을 서로 다른 localPref로 광고합니다({firstLocalPref}, {secondLocalPref}). localPref를 같게 하거나 하나만 풀을 선택하게 하십시오',
   "rule.pool-echo":
     'BGPAdvertisement "{ad}" 설정이 이 풀을 BGPPeer "{peer}"에 보내는데, BFDProfile "{profile}"의 echoMode는 IPv6와 함께 쓸 수 없습니다. 먼저 echoMode를 false로 바꾸십시오',
   "rule.exclude-outside": "{text} 값에는 풀({own})의 주소가 없습니다. 풀에 있는 주소만 제외하십시오",
@@ -75,7 +75,7 @@ export const rulesKo = {
   "rule.advertisement-community-unknown":
     '"{text}" 값은 65000:100 같은 커뮤니티도 Community 객체의 별칭도 아닙니다. 있는 별칭: {known}',
   "rule.advertisement-local-pref-conflict":
-    '{ad} 값이 먼저 적용된 BGPAdvertisement "{other2}"의 {other} 값과 다른데, 둘 다 IPAddressPool "{pool}"의 같은 프리픽스를 같은 노드에서 같은 피어로 광고합니다. localPref를 같게 하거나 집계 길이, 피어, 노드를 다르게 하십시오',
+    '{localPref} 값이 먼저 적용된 BGPAdvertisement "{otherAdvertisement}"의 {otherLocalPref} 값과 다른데, 둘 다 IPAddressPool "{pool}"의 같은 프리픽스를 같은 노드에서 같은 피어로 광고합니다. localPref를 같게 하거나 집계 길이, 피어, 노드를 다르게 하십시오',
   "rule.advertisement-aggregation-too-short":
     '{length} 값이 IPAddressPool "{pool}"의 {prefix}보다 짧아 풀 밖의 주소까지 광고합니다. {shortest}~{longest} 사이의 값을 쓰십시오',
   "rule.advertisement-echo":
@@ -92,21 +92,20 @@ export const rulesKo = {
   "rule.neither-set": "{one} 필드와 {other} 필드가 모두 없습니다. 둘 중 하나만 써야 합니다",
   "rule.both-set": "{one} 필드와 {other} 필드가 모두 있습니다. 둘 중 하나만 써야 합니다",
   "rule.peer-my-asn-missing": "값이 없습니다. 1~{asnMax} 사이의 값을 쓰십시오",
-  "rule.peer-router-id": '"{spec}" 값은 BGP 식별자가 아닙니다. 0이 아닌 IPv4 주소로 쓰십시오(RFC 6286 §2.1)',
+  "rule.peer-router-id": '"{text}" 값은 BGP 식별자가 아닙니다. 0이 아닌 IPv4 주소로 쓰십시오(RFC 6286 §2.1)',
   "rule.peer-dynamic-asn": '"{dynamicASN}" 값은 "internal"도 "external"도 아닙니다',
   "rule.peer-multihop-ibgp":
     "값이 true인데 spec.peerASN과 spec.myASN이 같습니다({myASN}). iBGP 세션에는 이 제한이 없으므로 false로 쓰십시오",
   "rule.peer-no-zone":
-    "{written} 값은 링크 로컬 주소라서 노드의 인터페이스도 필요합니다. {written2}%eth0처럼 쓰거나, unnumbered 피어라면 spec.interface만 쓰십시오",
+    "{written} 값은 링크 로컬 주소라서 노드의 인터페이스도 필요합니다. {address}%eth0처럼 쓰거나, unnumbered 피어라면 spec.interface만 쓰십시오",
   "rule.peer-zone": "{written} 값은 링크 로컬 주소가 아니므로 존이 없습니다. {zone} 부분을 빼십시오",
-  "rule.peer-source-family": '"{spec}" 주소의 체계가 spec.peerAddress "{spec2}" 주소와 다릅니다',
-  "rule.peer-hold-time":
-    "hold time {holdTimeMs} 값은 쓸 수 없습니다. 0s, 또는 3s~65535s 사이의 값을 쓰십시오",
-  "rule.peer-keepalive-time":
-    "{keepaliveTimeMs} 값이 hold time {holdTimeMs}보다 깁니다. 보통 3분의 1로 씁니다",
+  "rule.peer-source-family":
+    '"{sourceAddress}" 주소의 체계가 spec.peerAddress "{peerAddress}" 주소와 다릅니다',
+  "rule.peer-hold-time": "hold time {holdTime} 값은 쓸 수 없습니다. 0s, 또는 3s~65535s 사이의 값을 쓰십시오",
+  "rule.peer-keepalive-time": "{keepaliveTime} 값이 hold time {holdTime}보다 깁니다. 보통 3분의 1로 씁니다",
   "rule.peer-duration-malformed": '"" 값은 시간이 아닙니다. 10s처럼 쓰거나 빼십시오',
   "rule.peer-duration-malformed-2": "{text} 값은 시간이 아닙니다. 90s나 1m30s처럼 쓰십시오",
-  "rule.peer-connect-time": '"{spec}" 값은 쓸 수 없습니다. 1s~65535s 사이의 초 단위 값을 쓰십시오',
+  "rule.peer-connect-time": '"{text}" 값은 쓸 수 없습니다. 1s~65535s 사이의 초 단위 값을 쓰십시오',
   "rule.peer-same-target":
     '{target} 피어는 같은 노드에서 먼저 적용된 BGPPeer "{other}" 객체가 이미 씁니다. 다른 노드를 선택하거나 주소, 포트, VRF를 바꾸십시오',
   "rule.peer-bfd-profile-unknown": '올바른 BFDProfile "{bfdProfile}" 객체가 없습니다. 있는 프로필: {known}',
@@ -121,9 +120,9 @@ export const rulesKo = {
   "rule.peer-secret-no-password": 'Secret "{name}"에 키 "password"가 없습니다',
   "rule.peer-password-long":
     "비밀번호가 {bytes}바이트입니다. 리눅스의 TCP MD5(RFC 2385)는 {passwordBytesMax}바이트까지 받습니다",
-  "rule.annotation-duration": "{textOf} 값은 쓸 수 없습니다. 0s~{maxMs} 사이의 값을 쓰십시오",
-  "rule.connection-mode": "{mode} 값은 active, passive, both 중 하나가 아닙니다",
-  "rule.ttl-security": "{ttlSecurity} 값은 true도 false도 아닙니다",
+  "rule.annotation-duration": "{text} 값은 쓸 수 없습니다. 0s~{most} 사이의 값을 쓰십시오",
+  "rule.connection-mode": "{text} 값은 active, passive, both 중 하나가 아닙니다",
+  "rule.ttl-security": "{text} 값은 true도 false도 아닙니다",
   "rule.ttl-security-multihop":
     "값이 true이고 spec.ebgpMultiHop도 true입니다. 라우터를 거친 패킷이 모두 버려집니다",
   "rule.long-lived-without-restart": "spec.enableGracefulRestart가 필요한데 false입니다",

@@ -129,7 +129,7 @@ function FieldRow({ field, values, objects, words }: FieldProps) {
   const id = `field-${path.join("-").replace(/[^\w-]/g, "-")}`;
   const last = path.at(-1) ?? "";
   const key = last === "name" ? path.slice(-2).join(".") : last;
-  const label = words.t(`field.${key}` as "field.addresses");
+  const label = field.label?.[words.language] ?? words.t(`field.${key}` as "field.addresses");
   const options = field.choices ?? objects.filter(({ kind }) => kind === field.of).map((one) => one.name);
   if (type === "names") {
     return (

@@ -64,21 +64,11 @@ export function valueOfSchema(choose: Choices, schema: Schema, depth = 0): unkno
   }
 }
 
-const annotationsOf: Readonly<Record<string, readonly string[]>> = {
-  IPAddressPool: Object.values({ ...config.policyAnnotations, ...config.sourceAnnotations }),
-  L2Advertisement: Object.values(config.l2PolicyAnnotations),
-  BGPPeer: Object.values(config.peerAnnotations),
-  Node: Object.values(config.nodeAnnotations),
-  Service: [
-    ...Object.values(config.serviceAnnotations),
-    "metallb.io/loadBalancerIPs",
-    "metallb.io/address-pool",
-    "metallb.io/allow-shared-ip",
-  ],
-};
-
 export function anyAnnotations(choose: Choices, kind: string): Record<string, string> {
-  const names = [...(annotationsOf[kind] ?? []), config.rejectedAnnotation];
+  const names = [
+    ...(config.annotationsOfKind.get(kind) ?? []).map(({ name }) => name),
+    config.rejectedAnnotation,
+  ];
   return Object.fromEntries(
     choose.list(2, () => [choose.pick(names), damageText(choose, choose.pick(usualTexts))]),
   );

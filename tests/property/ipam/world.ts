@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import { type Config, type Pool, parseConfig, policyAnnotations, type Resource } from "#core/config/mod.ts";
+import { type Config, type Pool, parseConfig, poolAnnotations, type Resource } from "#core/config/mod.ts";
 import {
   type Decision,
   onRemovalAnnotation,
@@ -224,7 +224,7 @@ export class World {
   readonly #withRecorded = (object: Resource): Resource => {
     const text = this.recorded.get(object.metadata.name);
     if (text === undefined) return object;
-    const annotations = { ...object.metadata.annotations, [policyAnnotations.recorded]: text };
+    const annotations = { ...object.metadata.annotations, [poolAnnotations.recorded.name]: text };
     return { ...object, metadata: { ...object.metadata, annotations } };
   };
 

@@ -1,8 +1,10 @@
 import { type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
+import { commonAnnotations } from "./table.ts";
 
-/** On an object of any kind: the codes of the findings about it that are intended, separated by commas. */
-export const ignoreFindingsAnnotation = "metallb.io/ignore-findings";
+const { ignoreFindings } = commonAnnotations;
+
+export const ignoreFindingsAnnotation = ignoreFindings.name;
 
 type Annotations = Readonly<Record<string, string>> | undefined;
 
@@ -11,7 +13,7 @@ const findingCodes: readonly string[] = Object.keys(reasonTexts).filter((code) =
 );
 
 function ignoredCodes(annotations: Annotations): string[] {
-  return String(annotations?.[ignoreFindingsAnnotation] ?? "").match(/[^\s,]+/g) ?? [];
+  return ignoreFindings.read({ annotations }) ?? [];
 }
 
 export function isIgnored({ code }: Reason, annotations: Annotations): boolean {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { reasonText } from "#core/reason/mod.ts";
-import { parseFlag, unknownAnnotations } from "./mod.ts";
+import { unknownAnnotations } from "./issues.ts";
+import { parseFlag } from "./values.ts";
 
 const findings = (kind: string, name: string) =>
   unknownAnnotations(kind, { [name]: "x" }).map(({ why }) => reasonText(why));

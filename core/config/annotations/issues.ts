@@ -1,0 +1,109 @@
+/** Annotations that have no effect: misspelt ones, those of other load balancers, and wrong values on a Service. */
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { nearestName } from "#core/schema/mod.ts";
+import { type Annotated, type Annotation, formerPrefix, prefix } from "./annotation.ts";
+import { isIgnored, wrongCode } from "./ignored_findings.ts";
+import { annotationsOfKind, commonAnnotations, poolAnnotations, serviceAnnotations } from "./table.ts";
+
+type Annotations = Readonly<Record<string, string>>;
+
+export interface AnnotationIssue {
+  readonly name: string;
+  readonly why: Reason;
+}
+
+const { addressPool, addresses, loadBalancerIps, sharingKey } = serviceAnnotations;
+
+/** The annotations in which the controller stores the state of a pool. */
+export const poolStateAnnotations: readonly string[] = Object.values(poolAnnotations)
+  .filter(({ isState }) => isState)
+  .map(({ name }) => name);
+
+/** Whether it has one of MetalLB's two prefixes. */
+export function isOwnAnnotation(name: string): boolean {
+  return name.startsWith(prefix) || name.startsWith(formerPrefix);
+}
+
+/** Whether users write it for this product, rightly spelt or not. Those that the controller writes are no configuration. */
+export function isContentAnnotation(name: string): boolean {
+  if (name === commonAnnotations.rejectedChange.name || poolStateAnnotations.includes(name)) return false;
+  return isOwnAnnotation(name);
+}
+
+/** Annotations of other load balancers, and the equivalent here. */
+const foreign: Readonly<Record<string, Annotation>> = {
+  "kube-vip.io/loadbalancerIPs": loadBalancerIps,
+  "lbipam.cilium.io/ips": loadBalancerIps,
+  "io.cilium/lb-ipam-ips": loadBalancerIps,
+  "purelb.io/addresses": loadBalancerIps,
+  "lbipam.cilium.io/sharing-key": sharingKey,
+  "io.cilium/lb-ipam-sharing-key": sharingKey,
+  "purelb.io/allow-shared-ip": sharingKey,
+  "purelb.io/service-group": addressPool,
+};
+
+/**
+ * The annotations that are ignored. A wrong value on a configuration object is not among them, because it rejects the
+ * object; nor is a wrong address on a Service, which gets no address then.
+ */
+export function unknownAnnotations(kind: string, written: Annotations | undefined): AnnotationIssue[] {
+  const known = annotationsOfKind.get(kind);
+  if (!known || !written || Object.keys(written).length === 0) return [];
+  const misspelt = Object.keys(written)
+    .filter(
+      (name) =>
+        isOwnAnnotation(name) && !known.some((each) => name === each.name || name === each.formerName),
+    )
+    .map((name) => ({ name, why: whyUnknown(kind, name, known) }));
+  const ofService = kind === "Service" ? [...foreignAnnotations(written), ...ignoredValues(written)] : [];
+  return [...misspelt, ...ofService, ...wrongCode(written)].filter(({ why }) => !isIgnored(why, written));
+}
+
+/** Everything that is wrong with a Service's annotations, as far as it shows without the pools. */
+export function serviceAnnotationIssues(service: Annotated): AnnotationIssue[] {
+  return [...faultsOf(loadBalancerIps, service), ...unknownAnnotations("Service", service.annotations)];
+}
+
+/** The number of addresses of each family that the Service asks for, or why the annotation has no effect. */
+export function addressCount(annotations: Annotations): number | Reason {
+  const service = { annotations };
+  if (addresses.text(service) === undefined) return 1;
+  const count = addresses.faults(service)[0] ?? addresses.read(service);
+  const isShared = typeof count === "number" && count > 1 && sharingKey.read(service);
+  return isShared ? reason("annotation.address-count-shared") : count;
+}
+
+const ignoredIfWrong = Object.values<Annotation>(serviceAnnotations).filter(
+  (each) => !each.isState && each !== loadBalancerIps && each !== addresses,
+);
+
+function ignoredValues(annotations: Annotations): AnnotationIssue[] {
+  const count = addressCount(annotations);
+  const issues = ignoredIfWrong.flatMap((each) => faultsOf(each, { annotations }));
+  return typeof count === "number" ? issues : [...issues, { name: addresses.name, why: count }];
+}
+
+function faultsOf(annotation: Annotation, object: Annotated): AnnotationIssue[] {
+  return annotation.faults(object).map((why) => ({ name: annotation.name, why }));
+}
+
+/** A Service may use two load balancers, so there is no warning if it has the annotations of both. */
+function foreignAnnotations(written: Annotations): AnnotationIssue[] {
+  return Object.entries(foreign)
+    .filter(([name, own]) => written[name] !== undefined && written[own.name] === undefined)
+    .map(([name, own]) => ({ name, why: reason("annotation.foreign", { name, own: own.name }) }));
+}
+
+function whyUnknown(kind: string, name: string, known: readonly Annotation[]): Reason {
+  const word = name.slice(name.indexOf("/") + 1);
+  const words = wordsForUsers(known);
+  const nearest = nearestName(word, words);
+  if (nearest !== undefined) return reason("annotation.misspelt", { name, nearest: prefix + nearest });
+  const [other] = annotationsOfKind.entries().find(([, all]) => wordsForUsers(all).includes(word)) ?? [];
+  if (other) return reason("annotation.other-kind", { name, kind, other });
+  return reason("annotation.unknown", { name, kind, known: words.map((each) => prefix + each).join(", ") });
+}
+
+function wordsForUsers(annotations: readonly Annotation[]): string[] {
+  return annotations.filter(({ isState }) => !isState).map(({ name }) => name.slice(prefix.length));
+}
