@@ -141,7 +141,7 @@ export class Allocation {
     this.#failures.clear();
     this.otherWriters.clear();
     this.#unreported.clear();
-    this.#run(() => this.book.follow());
+    this.#run(() => this.book.becomeStandby());
     for (const view of this.#parts.caches.services.values()) this.#parts.touched(serviceKey(view));
   }
 

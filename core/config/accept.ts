@@ -11,7 +11,7 @@ import type { ConfigIssue, Resource } from "./types.ts";
  * the leading controller come first: once they are written, the objects without one do not conflict, and the order
  * among them does not matter. Until then:
  *
- * 1. It was in force at the last judgement, in this version.
+ * 1. It was in force in the last configuration, in this version.
  * 2. An earlier version of it is in force.
  * 3. The time of the last edit, if known, or else `creationTimestamp`; then the kind, then the name.
  *
@@ -30,8 +30,8 @@ export const ranks = {
 /** Later than any creationTimestamp: used for an object under admission. */
 export const youngest = "\uffff";
 
-/** One object that is being judged. */
-export interface JudgedObject<T> {
+/** One object that is being checked. */
+export interface ParsedObject<T> {
   readonly resource: Resource;
   readonly rank: number;
   /** The current value, or the last accepted version if the current one is invalid. */
@@ -53,7 +53,7 @@ export function keyOf({ kind, metadata }: Pick<Resource, "kind" | "metadata">): 
 /**
  * The objects of one kind, the oldest first, each with its value and its own issues. Invalid objects without an earlier
  * version are left out, and their issues go to `rejected`. `reverted` holds the issues of objects that are used in
- * their earlier version, by {@link keyOf}. `previous` is undefined if the last judgement has nothing of this kind.
+ * their earlier version, by {@link keyOf}. `previous` is undefined if the last configuration has nothing of this kind.
  */
 export function readEach<T extends { readonly name: string }>(
   resources: readonly Resource[],
@@ -61,10 +61,10 @@ export function readEach<T extends { readonly name: string }>(
   reverted: ReadonlyMap<string, readonly ConfigIssue[]>,
   rejected: ConfigIssue[],
   parse: Parse<T>,
-): JudgedObject<T>[] {
+): ParsedObject<T>[] {
   const before = previous && new Map(previous.map((value) => [value.name, value]));
   const takenNames = new Set<string>();
-  return resources.toSorted(compareAge).flatMap((resource, index): JudgedObject<T>[] => {
+  return resources.toSorted(compareAge).flatMap((resource, index): ParsedObject<T>[] => {
     const { name } = resource.metadata;
     const { issues, report } = issuesOf(resource);
     if (takenNames.has(name))
@@ -81,17 +81,17 @@ export function readEach<T extends { readonly name: string }>(
     }
     const mark = readMark(resource);
     const canStay = issues.length === 0 && !resource.isRemembered;
-    const verdict = mark?.generation === resource.metadata.generation ? mark : undefined;
+    const currentMark = mark?.generation === resource.metadata.generation ? mark : undefined;
     const earlier = canStay
-      ? (readEarlier(verdict, parse) ?? before?.get(name) ?? readEarlier(mark, parse))
+      ? (readEarlier(currentMark, parse) ?? before?.get(name) ?? readEarlier(mark, parse))
       : undefined;
     takenNames.add(name);
     const value = readValue(resource, issues, report, parse);
     issues.push(...(reverted.get(keyOf(resource)) ?? []));
-    const isConfirmed = earlier !== undefined && (verdict?.hasEarlier ?? true);
+    const isConfirmed = earlier !== undefined && (currentMark?.hasEarlier ?? true);
     const common = { resource, issues, earlier, isConfirmed };
     if (issues.length === 0) {
-      return [{ ...common, value, rank: rankOf(resource, before, verdict), isEarlier: false }];
+      return [{ ...common, value, rank: rankOf(resource, before, currentMark), isEarlier: false }];
     }
     const rank = isConfirmed ? ranks.inForce : ranks.unconfirmed;
     if (earlier) return [{ ...common, value: earlier, rank, isEarlier: true }];
@@ -138,13 +138,13 @@ function readEarlier<T extends object>(mark: RejectedMark | undefined, parse: Pa
 function rankOf(
   resource: Resource,
   before: ReadonlyMap<string, object> | undefined,
-  verdict: RejectedMark | undefined,
+  currentMark: RejectedMark | undefined,
 ): number {
   const { name, creationTimestamp } = resource.metadata;
   if (resource.isRemembered) return ranks.remembered;
   // A new object never displaces one in force, and a rejected one never displaces the new one.
   if (creationTimestamp === youngest) return before ? ranks.underAdmission : ranks.changed;
-  if (verdict) return ranks.marked;
+  if (currentMark) return ranks.marked;
   const value = before?.get(name);
   const origin = value && originOf(value);
   return origin && isSameContent(origin, resource) ? ranks.inForce : ranks.changed;
@@ -162,7 +162,7 @@ function contentOf({ metadata: { labels = {}, annotations = {} }, spec }: Resour
 
 const kindOrder = ["BFDProfile", "IPAddressPool", "BGPPeer", "L2Advertisement", "BGPAdvertisement"];
 
-export function compareJudged(a: JudgedObject<object>, b: JudgedObject<object>): number {
+export function comparePrecedence(a: ParsedObject<object>, b: ParsedObject<object>): number {
   const [one, other] = [a.resource, b.resource];
   return (
     a.rank - b.rank ||
@@ -174,7 +174,7 @@ export function compareJudged(a: JudgedObject<object>, b: JudgedObject<object>):
 }
 
 /** Not every process knows the time of an edit, so it does not order the objects that are marked. */
-function sinceOf({ resource, rank }: JudgedObject<object>): string {
+function sinceOf({ resource, rank }: ParsedObject<object>): string {
   return (rank === ranks.changed ? resource.editedAt : undefined) ?? ageOf(resource);
 }
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { none, object } from "./fixtures.ts";
 import {
   type Config,
   type ConfigResources,
@@ -10,6 +9,7 @@ import {
   rejectedAnnotation,
   validateResource,
 } from "./mod.ts";
+import { none, object } from "./testing/fixtures.ts";
 
 const pool = (name: string, addresses: string[], day = 1) =>
   object("IPAddressPool", name, { addresses }, day);
@@ -107,16 +107,16 @@ describe.each(conflicts)("a change that brings %s", (_, before, change, other) =
 
   test("changes nothing where it is stored nonetheless, and is reported alone", () => {
     const { config } = parseConfig(before);
-    const judged = parseConfig(after, config);
-    expect(judged.config).toEqual(config);
-    expect(new Set(judged.issues.map(({ kind, name }) => `${kind}/${name}`))).toEqual(
+    const parsed = parseConfig(after, config);
+    expect(parsed.config).toEqual(config);
+    expect(new Set(parsed.issues.map(({ kind, name }) => `${kind}/${name}`))).toEqual(
       new Set([`${written?.kind}/${written?.metadata.name}`]),
     );
-    expect(judged.issues[0]?.message).toEndWith("; the last accepted version stays in force");
-    expect(parseConfig(after, judged.config)).toEqual(judged);
+    expect(parsed.issues[0]?.message).toEndWith("; the last accepted version stays in force");
+    expect(parseConfig(after, parsed.config)).toEqual(parsed);
   });
 
-  test("is judged the same after a restart, once the controller has marked it", () => {
+  test("has the same result after a restart, once the controller has marked it", () => {
     const { config } = parseConfig(before);
     const marked = mark(after, written as Resource, config);
     expect(parseConfig(marked).config).toEqual(config);
@@ -250,15 +250,15 @@ test("no write to one object stops or changes another, whether it is accepted or
         const isRefused = validateResource(written, stored, inForce.config).length > 0;
         if (isRefused && !isWebhookAway) continue;
         stored = { ...stored, [list]: [...stored[list].filter((each) => each !== before), written] };
-        const judged = parseConfig(stored, inForce.config);
-        const after = others(judged.config, kind, name);
+        const parsed = parseConfig(stored, inForce.config);
+        const after = others(parsed.config, kind, name);
         // A waiting change, such as one that needs an alias, may come into force now.
         const waiting = new Set(inForce.issues.map((issue) => `${issue.kind}/${issue.name}`));
         for (const [key, value] of others(inForce.config, kind, name)) {
           expect([key, after.has(key)]).toEqual([key, true]);
           if (!waiting.has(key)) expect([key, after.get(key)]).toEqual([key, value]);
         }
-        inForce = judged;
+        inForce = parsed;
       }
     }),
     { numRuns: 300 },

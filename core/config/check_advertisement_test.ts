@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { none, object, pools } from "./fixtures.ts";
 import { parseConfig } from "./mod.ts";
+import { none, object, pools } from "./testing/fixtures.ts";
 
 describe("parseConfig() of advertisements that disagree on localPref", () => {
   const nodes = [
@@ -38,7 +38,7 @@ describe("parseConfig() of advertisements that disagree on localPref", () => {
     ["a common node by different labels", { ...one, ...rack("a") }, { ...two, ...edge }, true],
     ["no common node by different labels", { ...one, ...rack("b") }, { ...two, ...edge }, false],
     [
-      "serviceSelectors, which only routes can judge",
+      "serviceSelectors, which only routes can apply",
       one,
       { ...two, serviceSelectors: [{ matchLabels: { a: "b" } }] },
       false,

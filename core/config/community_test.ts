@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { none, object } from "./fixtures.ts";
 import { parseConfig } from "./mod.ts";
+import { none, object } from "./testing/fixtures.ts";
 
 describe("parseConfig() of communities", () => {
   const community = (name: string, day: number, ...communities: unknown[]) =>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { annotated, none, pools } from "./fixtures.ts";
 import { type L2Policy, parseConfig } from "./mod.ts";
+import { annotated, none, pools } from "./testing/fixtures.ts";
 
 function parsed(annotations: Record<string, string>) {
   return parseConfig({

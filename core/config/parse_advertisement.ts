@@ -19,7 +19,7 @@ export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource):
     name: metadata.name,
     ...parseSelection(spec),
     interfaces: spec.texts("interfaces"),
-    ...(interfacePatterns && { interfacePatterns }),
+    interfacePatterns,
     preferredNodeSelectors: spec.objects("preferredNodeSelectors").map((entry) => {
       const weight = entry.integer("weight", 1, 100);
       for (const field of ["weight", "preference"]) {
@@ -27,7 +27,7 @@ export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource):
       }
       return { weight: weight ?? 1, preference: parseSelector(entry.object("preference")) };
     }),
-    ...(policy && { policy }),
+    policy,
   };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { none, object, pools } from "./fixtures.ts";
 import { parseConfig } from "./mod.ts";
+import { none, object, pools } from "./testing/fixtures.ts";
 
 function parseBgp(...specs: unknown[]) {
   return parseConfig({

@@ -1,5 +1,5 @@
 import { reason } from "#core/reason/mod.ts";
-import { compareJudged, issuesOf, type JudgedObject, keyOf, type Parse, readEach } from "./accept.ts";
+import { comparePrecedence, issuesOf, keyOf, type Parse, type ParsedObject, readEach } from "./accept.ts";
 import { type Alias, parseAliases } from "./community.ts";
 import { ObjectsInForce } from "./conflicts.ts";
 import type { Report } from "./field_reader.ts";
@@ -34,7 +34,7 @@ export function parseConfig(resources: ConfigResources, previous: Config = nothi
   return (first.rounds > 2 ? settle(resources, previous, first.lastConflicts) : first).parsed;
 }
 
-/** An earlier version that returns may conflict with objects accepted since, so all are judged again. */
+/** An earlier version that returns may conflict with objects accepted since, so all are checked again. */
 function settle(
   resources: ConfigResources,
   previous: Config,
@@ -43,7 +43,7 @@ function settle(
   const reverted = new Map(known);
   let lastConflicts = known;
   for (let rounds = 1; ; rounds++) {
-    const { conflicts, ...parsed } = judge(resources, previous, reverted);
+    const { conflicts, ...parsed } = acceptInOrder(resources, previous, reverted);
     if (conflicts.size === 0) return { parsed, rounds, lastConflicts };
     for (const [key, issues] of conflicts) reverted.set(key, issues);
     lastConflicts = conflicts;
@@ -52,7 +52,7 @@ function settle(
 
 /** One object that can conflict with others. */
 interface Step {
-  readonly candidate: JudgedObject<object>;
+  readonly candidate: ParsedObject<object>;
   readonly check: (report: Report) => void;
   readonly accept: () => void;
 }
@@ -60,7 +60,7 @@ interface Step {
 type Conflicts = Map<string, readonly ConfigIssue[]>;
 
 /** `conflicts`: changes that cannot be in force together with the others, though an earlier version can. */
-function judge(
+function acceptInOrder(
   resources: ConfigResources,
   previous: Config,
   reverted: ReadonlyMap<string, readonly ConfigIssue[]>,
@@ -68,7 +68,7 @@ function judge(
   const { nodes, secrets } = resources;
   const issues: ConfigIssue[] = [];
   const conflicts: Conflicts = new Map();
-  const accepted = new Set<JudgedObject<object>>();
+  const accepted = new Set<ParsedObject<object>>();
   const inForce = new ObjectsInForce(nodes);
   const read = <List extends keyof Config>(list: List, parse: Parse<Config[List][number]>) =>
     readEach<Config[List][number]>(resources[list], previous[list], reverted, issues, parse);
@@ -76,7 +76,7 @@ function judge(
   const aliases = acceptCommunities(resources, reverted, issues);
   const profiles = read("bfdProfiles", parseBfdProfile);
   const profileOf = new Map(profiles.map((profile) => [profile.value.name, profile]));
-  // A profile whose echoMode was just enabled is judged last, so that a conflict is reported for the profile.
+  // A profile whose echoMode was just enabled is checked last, so that a conflict is reported for the profile.
   const hasEcho = ({ bfdProfile }: BgpPeer) => {
     const { earlier, value } = profileOf.get(bfdProfile ?? "") ?? {};
     return (earlier ?? value)?.echoMode ?? false;
@@ -110,7 +110,9 @@ function judge(
     })),
     ...[...l2Advertisements, ...profiles].map((candidate) => ({ candidate, check() {}, accept() {} })),
   ];
-  for (const { candidate, check, accept } of steps.sort((a, b) => compareJudged(a.candidate, b.candidate))) {
+  for (const { candidate, check, accept } of steps.sort((a, b) =>
+    comparePrecedence(a.candidate, b.candidate),
+  )) {
     const against = issuesOf(candidate.resource);
     check(against.report);
     if (against.issues.length === 0) {
@@ -132,7 +134,7 @@ function judge(
     if (against.issues.length > 0) conflicts.set(keyOf(profile.resource), against.issues);
   }
 
-  const valuesOf = <T extends object>(candidates: readonly JudgedObject<T>[]) =>
+  const valuesOf = <T extends object>(candidates: readonly ParsedObject<T>[]) =>
     candidates.filter((candidate) => accepted.has(candidate)).map(({ value }) => value);
   const poolsInForce = valuesOf(pools);
   return {
@@ -154,7 +156,7 @@ function staysInForce(issue: ConfigIssue): ConfigIssue {
 
 function checkProfile(
   { bfdProfile }: BgpPeer,
-  profiles: ReadonlyMap<string, JudgedObject<BfdProfile>>,
+  profiles: ReadonlyMap<string, ParsedObject<BfdProfile>>,
   report: Report,
 ): void {
   if (bfdProfile === undefined || profiles.has(bfdProfile)) return;
@@ -174,7 +176,7 @@ function acceptCommunities(
     aliases: parseAliases(spec),
   });
   const owners = new Map<string, Alias & { object: string }>();
-  const candidates = readEach(communities, undefined, reverted, issues, parse).sort(compareJudged);
+  const candidates = readEach(communities, undefined, reverted, issues, parse).sort(comparePrecedence);
   for (const { resource, value, isEarlier, issues: own } of candidates) {
     const against = issuesOf(resource);
     for (const { name, path } of value.aliases) {

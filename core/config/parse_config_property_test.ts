@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { rangesOverlap } from "#core/net/mod.ts";
-import { none, object } from "./fixtures.ts";
 import { type ConfigResources, parseConfig, type Resource, validateResource } from "./mod.ts";
+import { none, object } from "./testing/fixtures.ts";
 
 const kinds = {
   pools: "IPAddressPool",

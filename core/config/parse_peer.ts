@@ -40,12 +40,12 @@ export function parsePeer(
     name: metadata.name,
     myASN,
     ...parsePeerAsn(spec, myASN),
-    ...(localASN !== undefined && { localASN }),
+    localASN,
     ...parseTarget(spec),
     peerPort,
     ...parseTimers(spec),
     ...parseConnectTime(spec),
-    ...(routerID && { routerID }),
+    routerID,
     nodeSelectors: parseSelectors(spec, "nodeSelectors"),
     ...(password && { password }),
     ...(passwordSecret && { passwordSecret }),
@@ -105,9 +105,9 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
     spec.report(spec.at("sourceAddress"), "peer.source-family", sentence);
   }
   return {
-    ...(peerAddress && { peerAddress }),
+    peerAddress,
     ...(device && { interface: device }),
-    ...(sourceAddress && { sourceAddress }),
+    sourceAddress,
   };
 }
 

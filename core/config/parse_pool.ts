@@ -41,7 +41,7 @@ export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
     ...(spec.has("serviceAllocation") && {
       serviceAllocation: parseAllocation(spec.object("serviceAllocation")),
     }),
-    ...(policy && { policy }),
+    policy,
   };
 }
 

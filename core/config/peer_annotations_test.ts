@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { annotated, none } from "./fixtures.ts";
 import { parseConfig } from "./mod.ts";
+import { annotated, none } from "./testing/fixtures.ts";
 
 function parse(annotations: Record<string, string>, spec: Record<string, unknown> = {}) {
   const named = Object.entries(annotations).map(([name, value]) => [`metallb.io/${name}`, value]);

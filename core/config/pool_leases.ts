@@ -74,7 +74,7 @@ export function readDhcpRecords(text: string | undefined): DhcpRecords | undefin
       ...(clientId === "mac" && { clientId }),
       ...(isHostName(hostName) && { hostName }),
       ...(lease && !taken.has(lease.address) && { lease }),
-      ...(problem && { problem }),
+      problem,
       ...(isIpv4(decline) && { decline }),
     };
     if (lease) taken.add(lease.address);

@@ -33,7 +33,7 @@ export function parseSource(
   const prefix: PrefixSource = {
     interface: prefixOn,
     graceMs: poolAnnotations.prefixGrace.check(metadata, "pool", spec.report),
-    ...(state && { state }),
+    state,
   };
   return { prefix, ranges: written.map((range) => rangeInPrefix(range, state?.current)) };
 }
@@ -75,7 +75,7 @@ function parseDhcp(spec: FieldReader, metadata: Annotated, on: string): DhcpSour
     reject(spec, poolAnnotations.dhcp, reason("rule.dhcp-with-setting", { setting }));
   const clients = readDhcpRecords(poolAnnotations.leases.text(metadata));
   const seed = poolAnnotations.dhcpSeed.text(metadata);
-  return { interface: on, ...(clients && { clients }), ...(seed && { seed }) };
+  return { interface: on, clients, ...(seed && { seed }) };
 }
 
 function checkHostParts(spec: FieldReader, written: readonly AddressRange[]): void {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { none } from "./fixtures.ts";
 import { type Config, formatMark, parseConfig, type Resource, withMark } from "./mod.ts";
+import { none } from "./testing/fixtures.ts";
 
 /** All pools are created within one second. */
 function pool(name: string, blocks: readonly (number | string)[], generation = 1): Resource {
@@ -12,13 +12,13 @@ function pool(name: string, blocks: readonly (number | string)[], generation = 1
   };
 }
 
-const judge = (pools: readonly Resource[], previous?: Config) => parseConfig({ ...none, pools }, previous);
+const parse = (pools: readonly Resource[], previous?: Config) => parseConfig({ ...none, pools }, previous);
 const inForce = ({ pools }: Config) =>
   pools.map(({ name, ranges }) => `${name} ${ranges.map(({ first }) => (first.value >> 8n) & 255n)}`);
 
-/** The objects with the marks of a leader that has judged them. */
+/** The objects with the marks of a leader that has checked them. */
 function lead(pools: readonly Resource[], previous?: Config): { config: Config; pools: Resource[] } {
-  const { config, issues } = judge(pools, previous);
+  const { config, issues } = parse(pools, previous);
   const isRejected = ({ metadata }: Resource) => issues.some(({ name }) => name === metadata.name);
   return {
     config,
@@ -28,18 +28,18 @@ function lead(pools: readonly Resource[], previous?: Config): { config: Config; 
 
 test("a speaker that saw b first follows a controller that chose a", () => {
   const [a, b] = [pool("a", [1]), pool("b", [1])];
-  const speaker = judge([a, b], judge([b]).config);
+  const speaker = parse([a, b], parse([b]).config);
   expect(inForce(speaker.config)).toEqual(["b 1"]);
-  const followed = judge(lead([a, b]).pools, speaker.config);
+  const followed = parse(lead([a, b]).pools, speaker.config);
   expect(inForce(followed.config)).toEqual(["a 1"]);
   expect(followed.issues.map(({ name }) => name)).toEqual(["b"]);
 });
 
 test("a version that only a speaker remembers serves on, until an accepted object needs its place", () => {
-  const { config } = judge([pool("a", [1])]);
+  const { config } = parse([pool("a", [1])]);
   const typo = pool("a", ["x"], 2);
-  expect(inForce(judge(lead([typo]).pools, config).config)).toEqual(["a 1"]);
-  expect(inForce(judge(lead([typo, pool("b", [1])]).pools, config).config)).toEqual(["b 1"]);
+  expect(inForce(parse(lead([typo]).pools, config).config)).toEqual(["a 1"]);
+  expect(inForce(parse(lead([typo, pool("b", [1])]).pools, config).config)).toEqual(["b 1"]);
 });
 
 test("an earlier version with a password keeps its place, though the mark does not have it", () => {
@@ -58,25 +58,25 @@ test("an earlier version with a password keeps its place, though the mark does n
 
 test("without a controller, a marked object comes into force when the conflict ends", () => {
   const { config, pools } = lead([pool("a", [1]), pool("b", [1])]);
-  expect(inForce(judge(pools.slice(1), config).config)).toEqual(["b 1"]);
+  expect(inForce(parse(pools.slice(1), config).config)).toEqual(["b 1"]);
 });
 
 test("a process without a past rejects the object that was edited last", () => {
   const edited = { ...pool("a", [1, 2], 2), editedAt: "2026-03-01T00:00:00Z" };
-  expect(inForce(judge([edited, pool("b", [2])]).config)).toEqual(["b 2"]);
+  expect(inForce(parse([edited, pool("b", [2])]).config)).toEqual(["b 2"]);
 });
 
 test("a harmless edit is accepted beside a simultaneous one that conflicts with it", () => {
-  const { config } = judge([pool("a", [1]), pool("b", [2])]);
-  const after = judge([pool("a", [1, 2], 2), pool("b", [2, 3], 2)], config);
+  const { config } = parse([pool("a", [1]), pool("b", [2])]);
+  const after = parse([pool("a", [1, 2], 2), pool("b", [2, 3], 2)], config);
   expect(inForce(after.config)).toEqual(["a 1", "b 2,3"]);
 });
 
 const write = fc.record({
   name: fc.constantFrom("a", "b", "c", "d"),
   blocks: fc.uniqueArray(fc.constantFrom<number | string>(1, 2, 3, 4, "x"), { maxLength: 2 }),
-  leader: fc.constantFrom("judges", "misses it", "misses it", "restarts"),
-  speaker: fc.constantFrom("judges", "judges", "misses it", "restarts"),
+  leader: fc.constantFrom("sees it", "misses it", "misses it", "restarts"),
+  speaker: fc.constantFrom("sees it", "sees it", "misses it", "restarts"),
 });
 
 test("whatever a speaker has seen, it ends with what the leader accepts and rejects", () => {
@@ -91,14 +91,14 @@ test("whatever a speaker has seen, it ends with what the leader accepts and reje
         const metadata = { ...before?.metadata, ...written.metadata };
         pools = pools.filter((each) => each !== before);
         if (blocks.length > 0) pools.push({ ...written, metadata });
-        if (speaker === "judges") remembered = judge(pools, remembered).config;
+        if (speaker === "sees it") remembered = parse(pools, remembered).config;
         if (speaker === "restarts") remembered = undefined;
-        if (leader === "judges") ({ config, pools } = lead(pools, config));
+        if (leader === "sees it") ({ config, pools } = lead(pools, config));
         if (leader === "restarts") config = undefined;
       }
-      // Each mark that is written makes the leader judge again.
+      // Each mark that is written makes the leader check again.
       for (const _ of [0, ...pools]) ({ config, pools } = lead(pools, config));
-      const [leader, speaker] = [judge(pools, config), judge(pools, remembered)];
+      const [leader, speaker] = [parse(pools, config), parse(pools, remembered)];
       const rejected = ({ issues }: typeof leader) => new Set(issues.map(({ name }) => name));
       expect(rejected(speaker)).toEqual(rejected(leader));
       expect(inForce(speaker.config)).toEqual(expect.arrayContaining(inForce(leader.config)));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { none, object, pools } from "./fixtures.ts";
 import { parseConfig, validateRemoval, validateResource } from "./mod.ts";
+import { none, object, pools } from "./testing/fixtures.ts";
 
 describe("validateResource()", () => {
   const existing = {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
-import { claimant, ipv4, pool, requireDual, sharing, withPools } from "./fixtures.ts";
+import { claimant, ipv4, pool, requireDual, sharing, withPools } from "./testing/fixtures.ts";
 
 describe("cells()", () => {
   test("shows a small pool address by address", () => {

@@ -1,3 +1,13 @@
+/**
+ * Gives addresses to Services. It is deterministic, every method returns what changed, and every refusal has a reason.
+ *
+ * An allocation searches first and then takes. selection.ts goes through the pools in their order; a pool (pool_state.ts)
+ * applies its quota and asks its ranges; a range (address_block.ts) knows its lowest address that is free or may be
+ * shared. Only then the ledger (ledger.ts) records the holder, so a refused request changes nothing.
+ *
+ * The allocator keeps no list of waiting Services. A refusal says what the Service waits for, and whatever makes an
+ * address available returns it as an {@link Opening}; service/waiting.ts brings the two together.
+ */
 import { assert } from "#core/bytes/mod.ts";
 import { inPrefix, isHostPart, type Pool, type Reservation } from "#core/config/mod.ts";
 import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
@@ -5,14 +15,20 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { addressMap } from "./address_map.ts";
 import { CoolDown } from "./cool_down.ts";
 import { Ledger } from "./ledger.ts";
-import { ownAddresses } from "./own_addresses.ts";
 import { replacePools } from "./pool_change.ts";
 import { heldIn, poolUses, publicHeld } from "./pool_report.ts";
 import type { PoolState } from "./pool_state.ts";
-import { refusalOfNew } from "./refusal_of_new.ts";
 import { Reservations } from "./reservations.ts";
-import { reshareTogether } from "./reshare.ts";
-import { type Choice, choose, describeRanges, inOrder, lowestOf, type Search, whyNone } from "./selection.ts";
+import {
+  type Choice,
+  choose,
+  describeRanges,
+  inOrder,
+  lowestOf,
+  ownAddresses,
+  type Search,
+  whyNone,
+} from "./selection.ts";
 import { sharingRefusal } from "./sharing.ts";
 import type {
   AddressCell,
@@ -31,9 +47,6 @@ import type {
   Sharing,
 } from "./types.ts";
 
-/**
- * Allocates addresses to Services. Deterministic; every method returns what changed, and every refusal has a reason.
- */
 export class Allocator {
   readonly #coolDown = new CoolDown();
   readonly #ledger = new Ledger(this.#coolDown);
@@ -52,9 +65,9 @@ export class Allocator {
     for (const [name, { pool }] of this.#pools)
       if (pool.policy?.onRemoval === "keep") this.#keptPools.add(name);
     for (const { name } of pools) this.#keptPools.delete(name);
-    const now = new Map(pools.map((pool) => [pool.name, pool]));
+    const byName = new Map(pools.map((pool) => [pool.name, pool]));
     const keeps = (name: string) =>
-      heldPools.has(name) || this.#keptPools.has(name) || now.get(name)?.policy?.onRemoval === "keep";
+      heldPools.has(name) || this.#keptPools.has(name) || byName.get(name)?.policy?.onRemoval === "keep";
     const change = replacePools(this.#pools, this.#ledger, pools, keeps);
     const changed = change.changed || this.#heldPools.symmetricDifference(heldPools).size > 0;
     this.#heldPools = heldPools;
@@ -113,7 +126,7 @@ export class Allocator {
 
   /** The pools that serve the claimant without being named, in the order in which they are tried. */
   automaticPools(claimant: Claimant): Pool[] {
-    const all = [...this.#order.pinned, ...this.#order.unpinned];
+    const all = this.#allPools();
     return all.filter((state) => state.pool.autoAssign && !state.refusal(claimant)).map(({ pool }) => pool);
   }
 
@@ -123,7 +136,7 @@ export class Allocator {
    */
   inCurrentPrefix(address: IpAddress, poolName: string | undefined): IpAddress {
     if (address.family === "ipv4" || this.poolOf(address)) return address;
-    const others = isHostPart(address) ? [...this.#order.pinned, ...this.#order.unpinned] : [];
+    const others = isHostPart(address) ? this.#allPools() : [];
     for (const { pool } of [...this.#named(poolName ?? ""), ...others]) {
       const moved = pool.prefix?.state && inPrefix(address, pool.prefix.state.current);
       if (moved && this.poolOf(moved) === pool) return moved;
@@ -132,8 +145,8 @@ export class Allocator {
   }
 
   /** Sets the current time, in epoch milliseconds, and ends the cool-downs that are over. */
-  advance(now: number): Opening[] {
-    return this.#coolDown.advance(now).map(({ address, pool }) => ({ address, pool }));
+  tick(now: number): Opening[] {
+    return this.#coolDown.tick(now).map(({ address, pool }) => ({ address, pool }));
   }
 
   nextDeadline(): number | undefined {
@@ -155,8 +168,8 @@ export class Allocator {
     return this.#ledger.placeOf(address)?.block.at(address.value)?.reservedFor ?? [];
   }
 
-  /** Identifies differences between this claimant and others with the same request that may change the result. */
-  distinction({ service, namespace }: Claimant): string {
+  /** Claimants with the same request and the same key get the same result: reservations, cool-downs and quotas differ. */
+  claimantKey({ service, namespace }: Claimant): string {
     const isKnown = this.#reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
     if (isKnown) return service;
     return this.#pools.values().some((pool) => pool.hasQuota) ? namespace : "";
@@ -169,6 +182,7 @@ export class Allocator {
   get hasPools(): boolean {
     return this.#pools.size > 0;
   }
+
   /** True if no pool can allocate an address, and none is held for its Services. */
   get isIdle(): boolean {
     return this.#pools.size === 0 && this.#heldPools.size === 0 && this.#keptPools.size === 0;
@@ -187,15 +201,19 @@ export class Allocator {
       if (why) refused.push({ address, why });
       else kept.push(address);
     }
-    return { kept, refused, openings: this.#ledger.assign(claimant.service, claimant.sharing, kept, pool) };
+    return {
+      kept,
+      refused,
+      openings: this.#ledger.assign(claimant.service, claimant.sharing, kept, { orphanPool: pool }),
+    };
   }
 
-  /** The terms under which the Service holds its addresses. */
+  /** The sharing under which the Service holds its addresses. */
   sharingOf(service: string): Sharing | undefined {
     return this.#ledger.holdings.get(service)?.sharing;
   }
 
-  /** The first of the addresses that the claimant may not share with its holders, and the terms of one of those. */
+  /** The first of the addresses that the claimant may not share with its holders, and the sharing of one of those. */
   sharingConflict(
     claimant: Claimant,
     addresses: readonly IpAddress[],
@@ -210,7 +228,7 @@ export class Allocator {
   }
 
   reshareTogether(service: string, wantedBy: (service: string) => Sharing): Opening[] | undefined {
-    return reshareTogether(this.#ledger, service, wantedBy);
+    return this.#ledger.reshareTogether(service, wantedBy);
   }
 
   /**
@@ -282,7 +300,8 @@ export class Allocator {
       held: [...this.holdingOf(claimant.service)],
       sharing: this.sharingOf(claimant.service) ?? claimant.sharing,
     }));
-    const releaseAll = () => requests.flatMap(({ claimant }) => this.release(claimant.service, false));
+    const releaseAll = () =>
+      requests.flatMap(({ claimant }) => this.release(claimant.service, { coolDown: false }));
     const openings = releaseAll();
     const isMet = ({ claimant, addresses, pool }: ExchangeRequest) =>
       !("why" in this.allocateExactly(claimant, addresses, pool));
@@ -293,7 +312,7 @@ export class Allocator {
         claimant.service,
         sharing,
         held.map(({ address }) => address),
-        held[0]?.pool,
+        { orphanPool: held[0]?.pool },
       );
     }
     return undefined;
@@ -354,9 +373,9 @@ export class Allocator {
     return this.#take(claimant, { pool, addresses: all }, [added], { trace: [], open: [] });
   }
 
-  /** The addresses cool down if their pool has a cool-down, unless `cools` is false. */
-  release(service: string, cools = true): readonly Opening[] {
-    return this.#ledger.release(service, cools);
+  /** The addresses cool down if their pool has a cool-down, unless `coolDown` is false. */
+  release(service: string, { coolDown = true } = {}): readonly Opening[] {
+    return this.#ledger.release(service, { coolDown });
   }
 
   /** The addresses of the Service in the order of its status. The list is live, so copy it to keep it. */
@@ -380,7 +399,7 @@ export class Allocator {
 
   /** One entry per pool, in the order in which allocation tries them. */
   poolUses(): PoolUse[] {
-    return poolUses([...this.#order.pinned, ...this.#order.unpinned], this.#ledger);
+    return poolUses(this.#allPools(), this.#ledger);
   }
 
   poolUse(poolName: string): PoolUse | undefined {
@@ -409,6 +428,11 @@ export class Allocator {
     return { addresses, pool: name, trace, openings };
   }
 
+  /** In the order in which they are tried. */
+  #allPools(): PoolState[] {
+    return [...this.#order.pinned, ...this.#order.unpinned];
+  }
+
   #named(name: string): PoolState[] {
     const pool = this.#pools.get(name);
     return pool ? [pool] : [];
@@ -430,8 +454,7 @@ export class Allocator {
 
   #refusalOfNew(address: IpAddress, claimant: Claimant): Reason | undefined {
     return (
-      this.#refusalAt(address, claimant, "") ??
-      refusalOfNew(address, claimant, this.#ledger, this.#reservations)
+      this.#refusalAt(address, claimant, "") ?? this.#reservations.refusalOfNew(address, claimant.service)
     );
   }
 

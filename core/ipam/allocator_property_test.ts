@@ -1,9 +1,8 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
-import { isBuggy } from "./buggy.ts";
-import { address, claimant, ipv4, pool, show } from "./fixtures.ts";
 import { Allocator, type Sharing } from "./mod.ts";
+import { address, claimant, ipv4, isBuggy, pool, show } from "./testing/fixtures.ts";
 
 /** MetalLB's method: check each address of every range, from the start, for whether it is free or can be shared. */
 class LinearModel {

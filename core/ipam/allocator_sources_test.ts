@@ -1,8 +1,9 @@
 /** Addresses that do not simply come from a range: external IPs, exchanges, leases and prefixes. */
 import { describe, expect, test } from "bun:test";
-import { annotated, none } from "#core/config/fixtures.ts";
 import { limits, type Pool, parseConfig, poolAnnotations } from "#core/config/mod.ts";
+import { annotated, none } from "#core/config/testing/fixtures.ts";
 import { formatAddress } from "#core/net/mod.ts";
+import type { Allocation, Allocator, Refusal } from "./mod.ts";
 import {
   address,
   claimant,
@@ -15,8 +16,7 @@ import {
   sharing,
   show,
   withPools,
-} from "./fixtures.ts";
-import type { Allocation, Allocator, Refusal } from "./mod.ts";
+} from "./testing/fixtures.ts";
 
 const lan = ["10.0.0.1-10.0.0.9"];
 const [web, dns] = [claimant("web"), claimant("dns")];

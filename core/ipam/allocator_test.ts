@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { LabelSelector } from "#core/config/mod.ts";
+import { Allocator } from "./mod.ts";
 import {
   address,
   claimant,
@@ -12,8 +13,7 @@ import {
   selector,
   show,
   withPools,
-} from "./fixtures.ts";
-import { Allocator } from "./mod.ts";
+} from "./testing/fixtures.ts";
 
 describe("allocate()", () => {
   test("allocates the lowest free address, and a released one before any above it", () => {

@@ -1,10 +1,6 @@
-import type { AddressRange, IpAddress } from "#core/net/mod.ts";
+import type { AddressRange } from "#core/net/mod.ts";
 
 /** IPv4 addresses ending in .0 or .255, which some old devices drop for fear of smurf attacks (`avoidBuggyIPs`). */
-export function isBuggy({ family, value }: IpAddress): boolean {
-  return family === "ipv4" && endsBuggy(value);
-}
-
 export function endsBuggy(value: bigint): boolean {
   const lastOctet = value & 0xffn;
   return lastOctet === 0n || lastOctet === 0xffn;

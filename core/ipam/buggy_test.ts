@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { parseAddress } from "#core/net/mod.ts";
-import { countBuggy, isBuggy } from "./buggy.ts";
+import { countBuggy } from "./buggy.ts";
+import { isBuggy } from "./testing/fixtures.ts";
 
 describe("avoidBuggyIPs", () => {
   test.each([

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
 import type { AddressUse } from "./address_block.ts";
 import type { PoolPlace, PoolState } from "./pool_state.ts";
@@ -15,6 +16,7 @@ export class CoolDown {
 
   /** The last holder left: starts a cool-down if the pool has one. */
   start(record: AddressUse, pool: PoolState, service: string): void {
+    assert(record.holdings.length === 0, "an address that cools down has no holder");
     if (pool.reuseAfterMs === 0 || record.reservedFor || record.block?.excludes(record.address.value)) return;
     this.#add(record, pool, { service, freedAtMs: this.#now });
   }
@@ -36,7 +38,7 @@ export class CoolDown {
   }
 
   /** Ends the cool-downs that are over. */
-  advance(now: number): AddressUse[] {
+  tick(now: number): AddressUse[] {
     this.#now = Math.max(now, this.#now);
     const over: AddressUse[] = [];
     for (const [pool, all] of this.#byPool) {

@@ -1,11 +1,18 @@
+/**
+ * Who holds which address. The ledger only stores that; the allocator decides.
+ *
+ * A {@link Holding} lists the addresses of a Service, and an {@link AddressUse} the holders of an address. Each points to
+ * the other, and only `#attach` and `#detach` change the pair. They also keep the counts of the pool and the indexes of
+ * the block in step, so no question about a pool has to walk through its addresses.
+ */
+import { assert } from "#core/bytes/mod.ts";
 import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import type { AddressBlock, AddressUse, Holding } from "./address_block.ts";
 import type { CoolDown } from "./cool_down.ts";
 import type { PoolPlace, PoolState } from "./pool_state.ts";
-import { sameSharing } from "./sharing.ts";
+import { mayAllShare, sameSharing } from "./sharing.ts";
 import type { Opening, Sharing } from "./types.ts";
 
-/** The addresses of each Service. It only stores them; the allocator decides. */
 export class Ledger {
   readonly holdings = new Map<string, Holding>();
   /** Held addresses of rejected or removed pools, by their text. */
@@ -81,14 +88,13 @@ export class Ledger {
 
   /**
    * Sets the addresses that the Service holds, in this order. `orphanPool` is the pool of those in no block. Released
-   * addresses cool down if the pool has a cool-down, unless `cools` is false.
+   * addresses cool down if the pool has a cool-down, unless `coolDown` is false.
    */
   assign(
     service: string,
     sharing: Sharing,
     addresses: readonly IpAddress[],
-    orphanPool = "",
-    cools = true,
+    { orphanPool = "", coolDown = true }: { orphanPool?: string; coolDown?: boolean } = {},
   ): Opening[] {
     const openings: Opening[] = [];
     let holding = this.holdings.get(service);
@@ -104,7 +110,7 @@ export class Ledger {
     for (let at = holding.addresses.length - 1; at >= 0; at--) {
       const held = holding.addresses[at] as AddressUse;
       if (addresses.some((address) => sameAddress(address, held.address))) continue;
-      openings.push(this.#detach(held, holding, cools));
+      openings.push(this.#detach(held, holding, { coolDown }));
     }
     if (!sameSharing(holding.sharing, sharing)) openings.push(...reshare(holding, sharing));
     for (const [at, address] of addresses.entries()) {
@@ -116,9 +122,32 @@ export class Ledger {
     return openings;
   }
 
-  release(service: string, cools = true): Opening[] {
+  release(service: string, { coolDown = true } = {}): Opening[] {
     const holding = this.holdings.get(service);
-    return holding ? this.assign(service, holding.sharing, [], "", cools) : [];
+    return holding ? this.assign(service, holding.sharing, [], { coolDown }) : [];
+  }
+
+  /**
+   * Gives the Service, and all that share an address with it, the sharing that they want now. If that conflicts, it
+   * changes nothing and returns undefined.
+   */
+  reshareTogether(service: string, wantedBy: (service: string) => Sharing): Opening[] | undefined {
+    const uses = new Set(this.holdings.get(service)?.addresses);
+    if (uses.size === 0) return undefined;
+    for (const { holdings } of uses) {
+      for (const holding of holdings) for (const use of holding.addresses) uses.add(use);
+      if (!mayAllShare(holdings.map((holding) => wantedBy(holding.service)))) return undefined;
+    }
+    const holdings = new Set([...uses].flatMap((use) => use.holdings));
+    const members = [...holdings].map(({ service, addresses }) => ({
+      service,
+      addresses: addresses.map(({ address }) => address),
+      pool: addresses[0]?.pool,
+    }));
+    const openings = members.flatMap(({ service }) => this.release(service, { coolDown: false }));
+    for (const { service, addresses, pool } of members)
+      this.assign(service, wantedBy(service), addresses, { orphanPool: pool });
+    return openings;
   }
 
   /** Moves the address to another block, or to none; its holders and their order stay. */
@@ -151,6 +180,7 @@ export class Ledger {
     const record =
       (block ? block.at(address.value) : this.orphans.get(formatAddress(address))) ??
       newRecord(address, block, pool?.pool.name ?? orphanPool);
+    assert(mayJoin(record, holding), "only Services with the same sharing key hold one address");
     if (record.holdings.length === 0) {
       if (record.cooling) this.#coolDown.end(record);
       if (block) {
@@ -168,7 +198,8 @@ export class Ledger {
     if (record.reservedFor && holding.sharing.key !== "") block?.openShared(address.value, holding.sharing);
   }
 
-  #detach(record: AddressUse, holding: Holding, cools: boolean): Opening {
+  #detach(record: AddressUse, holding: Holding, { coolDown }: { coolDown: boolean }): Opening {
+    assert(record.holdings.includes(holding), "a Service is among the holders of each of its addresses");
     unindex(record, holding);
     record.holdings.splice(record.holdings.indexOf(holding), 1);
     holding.addresses.splice(holding.addresses.indexOf(record), 1);
@@ -177,7 +208,7 @@ export class Ledger {
     if (pool) this.#count(record, holding, pool, -1);
     if (record.holdings.length === 0) {
       if (block && pool) {
-        if (cools) this.#coolDown.start(record, pool, holding.service);
+        if (coolDown) this.#coolDown.start(record, pool, holding.service);
         block.giveBack(record);
         pool.countHeld(record, -1);
         pool.reopen(block);
@@ -209,6 +240,11 @@ function newRecord(address: IpAddress, block: AddressBlock | undefined, pool: st
     reservedFor: undefined,
     cooling: undefined,
   };
+}
+
+function mayJoin({ holdings: [first] }: AddressUse, holding: Holding): boolean {
+  const { key } = holding.sharing;
+  return first === undefined || first === holding || (key !== "" && key === first.sharing.key);
 }
 
 function reshare(holding: Holding, sharing: Sharing): Opening[] {

@@ -6,7 +6,7 @@
  *
  * Pool annotations that extend MetalLB (`#core/config` PoolPolicy) are applied here: exclusions and the quota in the
  * search itself, reservations and cool-downs as addresses that only their own Service can get. Time is an argument:
- * `advance(now)`, due at `nextDeadline()`. Pools without such annotations have no extra cost.
+ * `tick(now)`, due at `nextDeadline()`. Pools without such annotations have no extra cost.
  *
  * ```ts
  * const allocator = new Allocator();

@@ -1,8 +1,18 @@
 /** Where the policies of a pool meet each other, sharing and edits of the pool. */
 import { describe, expect, test } from "bun:test";
 import type { Pool, PoolPolicy } from "#core/config/mod.ts";
-import { address, claimant, ipv4, pool, range, reservation, sharing, show, withPools } from "./fixtures.ts";
 import type { Allocator, Claimant } from "./mod.ts";
+import {
+  address,
+  claimant,
+  ipv4,
+  pool,
+  range,
+  reservation,
+  sharing,
+  show,
+  withPools,
+} from "./testing/fixtures.ts";
 
 const at = (last: number) => address(`10.0.0.${last}`);
 const withPolicy = (policy: Partial<PoolPolicy>): Pool =>
@@ -115,7 +125,7 @@ describe("a cool-down", () => {
 
   test("ends for all its addresses, and then the last holder has no claim", () => {
     const allocator = released(withPolicy(cooling));
-    expect(allocator.advance(1_000)).toHaveLength(2);
+    expect(allocator.tick(1_000)).toHaveLength(2);
     expect(give(allocator, "b")).toBe(1);
   });
 
@@ -123,7 +133,7 @@ describe("a cool-down", () => {
     const allocator = released(withPolicy(cooling));
     allocator.record(reservation("default/x=10.0.0.1"));
     expect(give(allocator, "b", {}, 2)).toBe(2);
-    allocator.release("default/b", false);
+    allocator.release("default/b", { coolDown: false });
     expect(allocator.poolUse("p")?.cooling.ipv4).toBe(0);
     const edited = released(withPolicy(cooling));
     edited.setPools([withPolicy({})]);
@@ -192,8 +202,8 @@ describe("a namespace at its quota", () => {
   });
 
   test("waits apart from other namespaces, and a Service with a reservation apart from all", () => {
-    expect(["x", "c"].map((name) => full().distinction(claimant(name)))).toEqual(["default/x", "default"]);
-    expect(withPools(withPolicy({})).distinction(claimant("c"))).toBe("");
+    expect(["x", "c"].map((name) => full().claimantKey(claimant(name)))).toEqual(["default/x", "default"]);
+    expect(withPools(withPolicy({})).claimantKey(claimant("c"))).toBe("");
   });
 });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import type { Allocator } from "./mod.ts";
 import {
   address,
   claimant,
@@ -15,8 +16,7 @@ import {
   sharing,
   show,
   withPools,
-} from "./fixtures.ts";
-import type { Allocator } from "./mod.ts";
+} from "./testing/fixtures.ts";
 
 function use(allocator: Allocator, name = "p") {
   const found = allocator.poolUse(name);
@@ -174,7 +174,7 @@ describe("reuse-after", () => {
 
   test("keeps a released address unused, and reports when it is available", () => {
     const allocator = withPools(pool("p", ["10.0.0.0/31"], waiting(600_000)));
-    allocator.advance(1_000_000);
+    allocator.tick(1_000_000);
     give(allocator, "a");
     expect(allocator.nextDeadline()).toBeUndefined();
     allocator.release("default/a");
@@ -188,8 +188,8 @@ describe("reuse-after", () => {
     expect(show(allocator.allocateExactly(claimant("c"), [address("10.0.0.0")]))).toBe(
       'address 10.0.0.0 was released less than 600 s ago; pool "p" waits that long before it allocates it again (metallb.io/reuse-after)',
     );
-    expect(allocator.advance(1_599_999)).toEqual([]);
-    expect(allocator.advance(1_600_000)).toEqual([{ address: address("10.0.0.0"), pool: "p" }]);
+    expect(allocator.tick(1_599_999)).toEqual([]);
+    expect(allocator.tick(1_600_000)).toEqual([{ address: address("10.0.0.0"), pool: "p" }]);
     expect(use(allocator)).toBe("2 1 0 0 0 0");
     expect(give(allocator, "c")).toBe("p: 10.0.0.0");
   });
@@ -222,7 +222,7 @@ describe("reuse-after", () => {
     allocator.allocateExactly(claimant("a"), [address("10.0.0.1")]);
     allocator.release("default/a");
     expect([give(allocator, "b"), give(allocator, "c")]).toEqual(["p: 10.0.0.0", "p: 10.0.0.2"]);
-    allocator.advance(60_000);
+    allocator.tick(60_000);
     expect(give(allocator, "d")).toBe("p: 10.0.0.1");
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import type { Pool } from "#core/config/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { address, claimant, ipv4, pool, requireDual, show, withPools } from "./fixtures.ts";
 import { Allocator } from "./mod.ts";
+import { address, claimant, ipv4, pool, requireDual, show, withPools } from "./testing/fixtures.ts";
 
 describe("setPools()", () => {
   const whole = pool("a", ["10.0.0.0/24"]);

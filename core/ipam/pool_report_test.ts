@@ -11,7 +11,7 @@ import {
   reservation,
   show,
   withPools,
-} from "./fixtures.ts";
+} from "./testing/fixtures.ts";
 
 const dual = pool("p", ["10.0.0.0/30", "fd00::/126"]);
 const keeping = (...ranges: string[]) => pool("p", ranges, { policy: { onRemoval: "keep" } });

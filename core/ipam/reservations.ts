@@ -1,36 +1,38 @@
 import { leaseReservations, type Pool, type Reservation } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { isOpenToSharers } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Opening } from "./types.ts";
 
 const nothing: readonly IpAddress[] = [];
 
 /** The Services for which an address is reserved, in declared order. */
-interface Kept {
+interface Reserved {
   readonly address: IpAddress;
   readonly services: Set<string>;
 }
 
 /** One list of reservations, indexed by Service and by address. */
 class ReservationList {
-  readonly byAddress = new Map<string, Kept>();
+  readonly byAddress = new Map<string, Reserved>();
   readonly byService = new Map<string, readonly IpAddress[]>();
 
   set(service: string, addresses: readonly IpAddress[]): void {
     for (const address of this.byService.get(service) ?? nothing) {
       const text = formatAddress(address);
-      const kept = this.byAddress.get(text);
-      kept?.services.delete(service);
-      if (kept?.services.size === 0) this.byAddress.delete(text);
+      const reserved = this.byAddress.get(text);
+      reserved?.services.delete(service);
+      if (reserved?.services.size === 0) this.byAddress.delete(text);
     }
     this.byService.delete(service);
     if (addresses.length === 0) return;
     this.byService.set(service, addresses);
     for (const address of addresses) {
       const text = formatAddress(address);
-      const kept = this.byAddress.get(text) ?? { address, services: new Set() };
-      this.byAddress.set(text, kept);
-      kept.services.add(service);
+      const reserved = this.byAddress.get(text) ?? { address, services: new Set() };
+      this.byAddress.set(text, reserved);
+      reserved.services.add(service);
     }
   }
 }
@@ -100,6 +102,27 @@ export class Reservations {
     return has(this.#external) && !has(this.#declared) && !has(this.#recorded);
   }
 
+  /** Why the pool's policy forbids a new allocation of the address; a Service that already has it keeps it. */
+  refusalOfNew(address: IpAddress, service: string): Reason | undefined {
+    const place = this.#ledger.placeOf(address);
+    const record = place?.block.at(address.value);
+    if (!place || record?.holdings.some((holding) => holding.service === service)) return undefined;
+    const { block, pool } = place;
+    const params = { address: formatAddress(address), pool: pool.pool.name };
+    if (block.excludes(address.value)) return reason("address.excluded", params);
+    if (!record) return undefined;
+    const { reservedFor, cooling, holdings } = record;
+    const isShared = holdings.length > 0 && isOpenToSharers(record);
+    if (reservedFor && !reservedFor.includes(service) && !isShared) {
+      const code = this.isOnlyExternal(address) ? "external.reserved" : "address.reserved";
+      return reason(code, { ...params, service: reservedFor.join(", ") });
+    }
+    if (cooling && cooling.service !== service) {
+      return reason("address.cooling", { ...params, seconds: pool.reuseAfterMs / 1000 });
+    }
+    return undefined;
+  }
+
   #replace(list: ReservationList, { service, addresses }: Reservation): Opening[] {
     const before = list.byService.get(service) ?? nothing;
     list.set(service, addresses);
@@ -120,11 +143,11 @@ export class Reservations {
 
   #put(address: IpAddress): void {
     const text = formatAddress(address);
-    const kept =
+    const reserved =
       this.#declared.byAddress.get(text) ??
       this.#recorded.byAddress.get(text) ??
       this.#external.byAddress.get(text);
     const isExcluded = this.#ledger.placeOf(address)?.block.excludes(address.value);
-    this.#ledger.reserve(address, kept && !isExcluded ? [...kept.services] : undefined);
+    this.#ledger.reserve(address, reserved && !isExcluded ? [...reserved.services] : undefined);
   }
 }

@@ -1,9 +1,21 @@
+/**
+ * Which pool, and which of its addresses, a Service gets. The order is MetalLB's:
+ *
+ * 1. Addresses that are reserved for the Service, or cool down for it (an extension).
+ * 2. Pools with `serviceAllocation`, by priority and then by name.
+ * 3. The other pools, by name.
+ *
+ * A pool that the Service names replaces 2 and 3. Within a pool it is the lowest address of the first range that has one.
+ * Nothing is taken here; every pool that was tried leaves a step in the trace.
+ */
 import type { Pool } from "#core/config/mod.ts";
-import type { AddressRange, Family, IpAddress } from "#core/net/mod.ts";
-import { familyNames, formatRange } from "#core/net/mod.ts";
+import { type AddressRange, type Family, familyNames, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import { noOwn, type OwnAddresses } from "./own_addresses.ts";
+import type { CoolDown } from "./cool_down.ts";
+import type { Ledger } from "./ledger.ts";
 import type { OwnAddress, PoolState } from "./pool_state.ts";
+import type { Reservations } from "./reservations.ts";
+import { sharingRefusal } from "./sharing.ts";
 import type { Claimant, FamilyDemand, PoolStep } from "./types.ts";
 
 /** The pool and the addresses to take: IPv4 first, whatever `spec.ipFamilies` is, as in MetalLB. */
@@ -82,6 +94,41 @@ function missing(pool: PoolState, families: FamilyDemand, primary: IpAddress | u
   if (bothRequired && pool.pool.dhcp) return "ipv6";
   if (bothRequired) return primary ? secondary : families.primary;
   return pool.has(families.primary) ? families.primary : secondary;
+}
+
+type OwnAddresses = ReadonlyMap<PoolState, readonly OwnAddress[]>;
+
+const noOwn: OwnAddresses = new Map();
+
+/**
+ * Addresses that a Service can have before others: those reserved for it, regardless of autoAssign, and those that it
+ * released and that still cool down. Most Services have none, which costs two look-ups.
+ */
+export function ownAddresses(
+  claimant: Claimant,
+  ledger: Ledger,
+  reservations: Reservations,
+  coolDown: CoolDown,
+  poolName: string | undefined,
+): OwnAddresses {
+  const reserved = reservations.of(claimant.service);
+  const cooling = coolDown.of(claimant.service);
+  if (reserved.length === 0 && !cooling) return noOwn;
+  const own = new Map<PoolState, OwnAddress[]>();
+  const add = (address: IpAddress, isReserved: boolean) => {
+    const place = ledger.placeOf(address);
+    if (!place || place.block.excludes(address.value)) return;
+    const { block, pool } = place;
+    const record = block.at(address.value);
+    if (isReserved && !record?.reservedFor?.includes(claimant.service)) return;
+    if (poolName !== undefined && pool.pool.name !== poolName) return;
+    if (!isReserved && poolName === undefined && !pool.pool.autoAssign) return;
+    if ((record && sharingRefusal(record, claimant)) || pool.refusal(claimant)) return;
+    own.set(pool, [...(own.get(pool) ?? []), { address, block }]);
+  };
+  for (const address of reserved) add(address, true);
+  for (const record of cooling ?? []) add(record.address, false);
+  return own;
 }
 
 /** The claimant's own addresses come first: reserved for it, or released by it and still cooling down. */

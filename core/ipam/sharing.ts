@@ -39,10 +39,10 @@ export function sharingRefusal(held: SharedAddress, { service, sharing }: Claima
 }
 
 /** The same rule for all holders of an address at once. */
-export function mayAllShare(terms: readonly Sharing[]): boolean {
-  if (terms.length < 2) return true;
-  const ports = terms.flatMap((each) => [...new Set(each.ports)]);
-  const isOneGroup = terms[0]?.key !== "" && new Set(terms.map(sharingId)).size === 1;
+export function mayAllShare(sharings: readonly Sharing[]): boolean {
+  if (sharings.length < 2) return true;
+  const ports = sharings.flatMap((each) => [...new Set(each.ports)]);
+  const isOneGroup = sharings[0]?.key !== "" && new Set(sharings.map(sharingId)).size === 1;
   return isOneGroup && new Set(ports).size === ports.length;
 }
 

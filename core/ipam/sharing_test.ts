@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
-import { address, claimant, ipv4, pool, sharing, show, withPools } from "./fixtures.ts";
 import { notShared } from "./mod.ts";
+import { address, claimant, ipv4, pool, sharing, show, withPools } from "./testing/fixtures.ts";
 
 describe("sharing", () => {
   const first = claimant("first", sharing("key", ["80/TCP"]));

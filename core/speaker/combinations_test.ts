@@ -2,10 +2,10 @@
 import { describe, expect, test } from "bun:test";
 import { RouteTable } from "#core/bgp/routes/mod.ts";
 import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
-import { annotated, none } from "#core/config/fixtures.ts";
 import { type Config, parseConfig, type Resource } from "#core/config/mod.ts";
+import { annotated, none } from "#core/config/testing/fixtures.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import { asks, view } from "#core/ipam/service/fixtures.ts";
+import { asks, view } from "#core/ipam/testing/services.ts";
 import { ElectionGroup, interfacesOn } from "#core/l2/election/group.ts";
 import { electDhcpNode, nodesOfPool } from "#core/l2/election/pool_nodes.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";

@@ -1,7 +1,7 @@
 /** What arrives from the API server: objects, watches and reviews. */
 import { expect } from "bun:test";
 import { Admission } from "#controller/admission.ts";
-import { none } from "#core/config/fixtures.ts";
+import { none } from "#core/config/testing/fixtures.ts";
 import {
   type ConfigResources,
   lint,

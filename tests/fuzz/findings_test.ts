@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import { convertText } from "#cli/convert/convert_text.ts";
 import { convertObject } from "#core/config/conversion/mod.ts";
-import { none } from "#core/config/fixtures.ts";
+import { none } from "#core/config/testing/fixtures.ts";
 import { validateResource } from "#core/config/mod.ts";
 import { BrokenWatchError, WatchDecoder } from "#k8s/watch_stream.ts";
 import { readDocuments, readYaml, withStrictArp } from "#k8s/yaml/mod.ts";

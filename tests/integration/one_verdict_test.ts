@@ -8,7 +8,7 @@ import { Admission } from "#controller/admission.ts";
 import type { Resource } from "#core/config/mod.ts";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
-import { objectsMade } from "../../core/config/fixtures.ts";
+import { objectsMade } from "../../core/config/testing/fixtures.ts";
 import "../../core/config/check_advertisement_test.ts";
 import "../../core/config/community_test.ts";
 import "../../core/config/l2_policy_test.ts";

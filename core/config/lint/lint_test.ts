@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { reasonText } from "#core/reason/mod.ts";
-import { none, object } from "../fixtures.ts";
 import { type ConfigResources, type LintFacts, lint, parseConfig } from "../mod.ts";
+import { none, object } from "../testing/fixtures.ts";
 
 const lan = object("IPAddressPool", "lan", { addresses: ["192.0.2.0/24", "2001:db8::/64"] });
 const l2 = object("L2Advertisement", "l2", {});
@@ -154,7 +154,7 @@ describe("lint() of advertisements", () => {
     },
   );
 
-  test("does not judge node selectors if the nodes are not known", () => {
+  test("does not check node selectors if the nodes are not known", () => {
     const ad = object("L2Advertisement", "x", { nodeSelectors: elsewhere });
     expect(found({ pools: [lan], l2Advertisements: [ad] })).toEqual([]);
     expect(found({ pools: [lan], l2Advertisements: [ad] }, { nodes: [] })).toEqual([]);
@@ -225,7 +225,7 @@ describe("lint() of election settings in advertisements", () => {
       [`L2Advertisement a ${spreadPath} lint.spread-partial`],
     ],
     ["a spread that both ask for", [asks("a", spread), asks("b", spread)], []],
-  ])("judges %s", (_, ads, expected) => {
+  ])("checks %s", (_, ads, expected) => {
     expect(found({ pools: [lan], l2Advertisements: ads as never })).toEqual(expected);
   });
 

@@ -1,6 +1,15 @@
+/**
+ * The decision about one Service, in two halves that write to one {@link Draft}:
+ *
+ * 1. settle.ts reads the request (request.ts), keeps the addresses that the Service may keep, and releases the others.
+ * 2. assign.ts allocates what is missing.
+ *
+ * They are separate so that after a start or a change of the pools every holder is settled before any address is given
+ * out. A second run on the same state changes nothing.
+ */
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
-import { reason } from "#core/reason/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, Opening, WaitsFor } from "../types.ts";
 import { assign } from "./assign.ts";
@@ -11,7 +20,7 @@ import { formerAddresses } from "./renumber.ts";
 import { sharingOf } from "./request.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
 import { isServed, type Settled, settle } from "./settle.ts";
-import { noteFormerTerms } from "./sharing_grace.ts";
+import { noteFormerSharing } from "./sharing_grace.ts";
 import type { Decision, ServiceView } from "./types.ts";
 
 /** A decision, and its effects on other Services. */
@@ -22,32 +31,28 @@ export interface Converged {
   /** Set if the Service did not get everything it requested. */
   readonly waitsFor?: WaitsFor;
   /**
-   * Identifies everything else that the result depends on: Services that wait for the same with equal terms get the
+   * Identifies everything else that the result depends on: Services that wait for the same with equal keys get the
    * same result.
    */
-  readonly terms: string;
+  readonly waitKey: string;
   /** It conflicts with Services that share its address, and waits for them to change too. */
-  readonly hasFormerTerms?: boolean;
+  readonly hasFormerSharing?: boolean;
 }
 
-/**
- * Decides one Service: it keeps the addresses that it may keep, releases the others, and gets the missing ones. A
- * second run on the same state changes nothing. Phases other than "allocating" only register the addresses of the
- * status.
- */
+/** Both halves. Phases other than "allocating" only register the addresses of the status. */
 export function converge(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
   if (context.phase !== "allocating") return adopt(view, allocator, context);
   const settled = begin(view, allocator, context);
   const converged = finish(settled);
   return {
     ...converged,
-    openings: converged.openings.filter(({ address }) => isNews(settled.draft, address)),
+    openings: converged.openings.filter(({ address }) => wasUnavailable(settled.draft, address)),
   };
 }
 
 /**
- * Returns both halves, for callers that settle many Services before the first allocation. An address that was taken
- * from a status and released again counts as an opening here, because another Service may have been refused in between.
+ * The first half, for callers that settle many Services before they {@link finish} one. An address that was taken from a
+ * status and released again counts as an opening then, because another Service may have been refused in between.
  */
 export function begin(view: ServiceView, allocator: Allocator, context: ConvergeContext): Settled {
   return settle(new Draft(view, allocator, context, claimantOf(view, context)));
@@ -58,7 +63,7 @@ export function finish(settled: Settled): Converged {
   const { draft } = settled;
   const holding = draft.allocator.holdingOf(draft.key);
   const addresses = holding.map(({ text }) => text).concat(formerAddresses(draft));
-  const hasFormerTerms = noteFormerTerms(draft);
+  const hasFormerSharing = noteFormerSharing(draft);
   const external = decideExternal(draft);
   const pool = holding[0]?.pool;
   const outlivesPool = pool !== undefined && draft.allocator.outlives(pool);
@@ -73,28 +78,28 @@ export function finish(settled: Settled): Converged {
       events,
       trace,
       needsWrite,
-      ...(pool !== undefined && { pool }),
-      ...(pending && { pending }),
+      pool,
+      pending,
       ...(outlivesPool && { outlivesPool }),
       ...(dhcpClient && { dhcpClient }),
-      ...(external && { external }),
+      external,
     },
     openings: draft.openings,
-    ...(draft.waitsFor && { waitsFor: draft.waitsFor }),
-    terms: draft.waitsFor ? termsOf(settled) : "",
-    hasFormerTerms,
+    waitsFor: draft.waitsFor,
+    waitKey: draft.waitsFor ? waitKey(settled) : "",
+    hasFormerSharing,
   };
 }
 
-/** An address that was taken from the status and released in one step was equally free before. */
-function isNews({ heldBefore, allocator, key }: Draft, address: IpAddress): boolean {
+/** An address that was taken from the status and released in one step was free before too, so it is no opening. */
+function wasUnavailable({ heldBefore, allocator, key }: Draft, address: IpAddress): boolean {
   return [...heldBefore, ...allocator.holdingOf(key)].some((held) => sameAddress(held.address, address));
 }
 
-function termsOf({ draft, request }: Settled): string {
+function waitKey({ draft, request }: Settled): string {
   const { sharing } = draft.claimant;
   const held = draft.allocator.addressesOf(draft.key).map(({ family }) => family);
-  const own = draft.allocator.distinction(draft.claimant);
+  const own = draft.allocator.claimantKey(draft.claimant);
   return JSON.stringify([
     request?.families,
     request?.count,
@@ -111,7 +116,7 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
   const isOurs = view.type === "LoadBalancer" && isServed(draft);
   if (context.phase === "following" && (!isOurs || view.ingress.length === 0)) {
     allocator.adopt(draft.claimant, []);
-    if (isOurs) return foresee(view, allocator, context);
+    if (isOurs) return predict(view, allocator, context);
   }
   if (isOurs) {
     const status = view.ingress.map(parseAddress).filter((address) => address !== undefined);
@@ -123,22 +128,23 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
     decision: {
       service: draft.key,
       addresses: view.ingress,
-      ...(external && { external }),
-      ...(pool !== undefined && { pool }),
+      external,
+      pool,
       events: [],
       trace: draft.trace,
       needsWrite: false,
     },
     openings: [],
-    terms: "",
+    waitKey: "",
   };
 }
 
 /** Predicts why the deciding process would allocate nothing to the Service; allocates nothing itself. */
-function foresee(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
-  const { previous: _, ...fresh } = context;
-  const { decision } = finish(begin(view, allocator, { ...fresh, phase: "allocating", previous: undefined }));
-  allocator.release(decision.service, false);
+function predict(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
+  const { decision } = finish(
+    begin(view, allocator, { ...context, phase: "allocating", previous: undefined }),
+  );
+  allocator.release(decision.service, { coolDown: false });
   const following = reason("service.following");
   const step = { stage: "service", subject: decision.service, verdict: "noted", why: following } as const;
   return {
@@ -151,7 +157,7 @@ function foresee(view: ServiceView, allocator: Allocator, context: ConvergeConte
       pending: decision.pending ?? following,
     },
     openings: [],
-    terms: "",
+    waitKey: "",
   };
 }
 
@@ -205,4 +211,19 @@ function warnOfDeprecated({ view, events }: Draft): void {
     const message = `Annotation "${formerName}" is deprecated; write it as "${name}"`;
     events.push({ type: "Warning", reason: "deprecatedAnnotation", message });
   }
+}
+
+/** Whether both decisions have the same effect; their traces may differ. */
+export function sameDecision(a: Decision | undefined, b: Decision): boolean {
+  return (
+    a !== undefined &&
+    b.events.length === 0 &&
+    a.needsWrite === b.needsWrite &&
+    a.pool === b.pool &&
+    JSON.stringify(a.external) === JSON.stringify(b.external) &&
+    a.outlivesPool === b.outlivesPool &&
+    a.addresses.length === b.addresses.length &&
+    a.addresses.every((address, at) => address === b.addresses[at]) &&
+    (a.pending && reasonText(a.pending)) === (b.pending && reasonText(b.pending))
+  );
 }

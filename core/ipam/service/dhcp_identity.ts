@@ -63,7 +63,7 @@ export function nameClients(
       (name): name is string => name !== undefined && (owners.get(name) ?? service) === service,
     );
     if (hostName !== undefined) owners.set(hostName, service);
-    records.set(service, { ...record, ...(hostName !== undefined && { hostName }) });
+    records.set(service, { ...record, hostName });
   }
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { none } from "#core/config/fixtures.ts";
 import { type DhcpRecords, formatDhcpRecords, type Pool, parseConfig } from "#core/config/mod.ts";
+import { none } from "#core/config/testing/fixtures.ts";
+import { apply, asks, events, objects, restart, running, settleWrites, view } from "../testing/services.ts";
 import { hostNameOf, macOf } from "./dhcp_identity.ts";
 import { dhcpRecordsOf, dhcpSeedOf } from "./dhcp_records.ts";
-import { apply, asks, events, objects, restart, running, settleWrites, view } from "./fixtures.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { ServiceView } from "./types.ts";
 

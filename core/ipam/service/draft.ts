@@ -21,7 +21,7 @@ export interface ConvergeContext {
   namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
   /** The decision in force; its events are not repeated. */
   readonly previous: ServiceDecision | undefined;
-  /** The terms that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
+  /** The sharing that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
   readonly wantedSharing?: ((service: string) => Sharing) | undefined;
 }
 
@@ -33,7 +33,7 @@ export class Draft {
   readonly openings: Opening[] = [];
   /** Before the decision. */
   readonly heldBefore: readonly HeldPart[];
-  /** The claimant for the addresses that it keeps: with its former terms during the grace period for a conflict. */
+  /** The claimant for the addresses that it keeps: with its former sharing during the grace period for a conflict. */
   holder: Claimant;
   pending: Reason | undefined;
   waitsFor: WaitsFor | undefined;

@@ -13,7 +13,7 @@ import {
   state,
   view,
   written,
-} from "./fixtures.ts";
+} from "../testing/services.ts";
 import type { ServiceView } from "./types.ts";
 
 describe("MetalLB's own scenarios", () => {

@@ -11,7 +11,7 @@ import {
   state,
   view,
   written,
-} from "./fixtures.ts";
+} from "../testing/services.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { ServiceView } from "./types.ts";
 

@@ -4,6 +4,7 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { notShared } from "../sharing.ts";
 import type { FamilyDemand, Sharing } from "../types.ts";
 import type { Draft } from "./draft.ts";
+import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "./service_key.ts";
 import type { ServiceView } from "./types.ts";
 
 const { addressPool, ignoreLoadBalancerIp, loadBalancerIps, sharingKey } = serviceAnnotations;
@@ -36,8 +37,8 @@ export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest 
     count: typeof count === "number" ? count : undefined,
     addresses: Array.isArray(requested) ? requested.map(placed) : [],
     preferred: preferredAddresses(view, families),
-    ...(wrong && { wrong }),
-    ...(pool && { pool }),
+    wrong,
+    pool,
   };
 }
 
@@ -129,4 +130,48 @@ function familyMismatch(requested: readonly IpAddress[], families: FamilyDemand)
 
 export function wantedFamilies({ primary, secondary }: FamilyDemand): string {
   return secondary ? "one IPv4 and one IPv6 address" : `one ${familyNames[primary]} address`;
+}
+
+/** Whether two versions of a Service must lead to the same decision: only their status may differ. */
+export function sameRequest(a: ServiceView, b: ServiceView): boolean {
+  return (
+    a.type === b.type &&
+    a.loadBalancerClass === b.loadBalancerClass &&
+    a.loadBalancerIP === b.loadBalancerIP &&
+    a.ipFamilyPolicy === b.ipFamilyPolicy &&
+    a.externalTrafficPolicy === b.externalTrafficPolicy &&
+    a.creationTimestampMs === b.creationTimestampMs &&
+    sameList(a.externalIPs ?? [], b.externalIPs ?? []) &&
+    sameList(a.clusterIPs, b.clusterIPs) &&
+    sameList(a.ipFamilies, b.ipFamilies) &&
+    a.ports.length === b.ports.length &&
+    a.ports.every(
+      ({ port, protocol }, at) => b.ports[at]?.port === port && b.ports[at]?.protocol === protocol,
+    ) &&
+    sameMap(a.labels, b.labels) &&
+    sameMap(a.selector, b.selector) &&
+    hasAll(a.annotations, b.annotations, isResult) &&
+    hasAll(b.annotations, a.annotations, isResult)
+  );
+}
+
+/** Our own annotations contain results, not requests. */
+function isResult(name: string): boolean {
+  return name === poolAnnotation || name === onRemovalAnnotation || name === dhcpClientAnnotation;
+}
+
+function sameList(a: readonly string[], b: readonly string[]): boolean {
+  return a.length === b.length && a.every((text, at) => text === b[at]);
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+function sameMap(a: Texts, b: Texts): boolean {
+  return hasAll(a, b) && hasAll(b, a);
+}
+
+function hasAll(map: Texts, of: Texts, isIgnored?: (name: string) => boolean): boolean {
+  if (map === of) return true;
+  for (const name in of) if (map[name] !== of[name] && !isIgnored?.(name)) return false;
+  return true;
 }

@@ -2,9 +2,9 @@ import { describe, expect, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { Allocator } from "../allocator.ts";
-import { claimant } from "../fixtures.ts";
+import { claimant } from "../testing/fixtures.ts";
+import { asks, dualStack, view } from "../testing/services.ts";
 import { Draft } from "./draft.ts";
-import { asks, dualStack, view } from "./fixtures.ts";
 import { familiesOf, requestOf, sharingOf } from "./request.ts";
 import type { ServiceView } from "./types.ts";
 

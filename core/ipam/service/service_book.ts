@@ -26,7 +26,7 @@
  *   to services/status. After a conflict read `decision(key)` again and retry: it is always current. The caller still
  *   compares with ipMode normalised, because the view has only `ingress[].ip`.
  * - A Service of another class, and any Service while adopting, never has `needsWrite`.
- * - If another process decides, call `follow()` instead of `startAllocating()`: then every decision matches the status,
+ * - If another process decides, call `becomeStandby()` instead of `startAllocating()`: then every decision matches the status,
  *   and a Service without an address has a predicted reason. Both can be called alternately.
  * - `decision(key)` has no events: only the call that caused them returns them.
  * - Time is an argument: call `tick(now)` before anything else that happens at a later time, and again at
@@ -35,6 +35,10 @@
  * - `heldPools`: names of IPAddressPools that were rejected, or that may have been deleted by accident. A Service keeps
  *   its address from such a pool, but gets no new one.
  * - `lostPools`: the same for pools that were lost with their kind. Without any other pool the book `isHolding`.
+ *
+ * Each change takes the same steps (`#reconsider`): Services that waited get the addresses that it released; the Services
+ * that it concerns are decided (converge.ts); Services that request each other's addresses swap them; and those whose
+ * shared or external address changed hands are decided again.
  */
 import { assert } from "#core/bytes/mod.ts";
 import { type Pool, serviceAnnotations } from "#core/config/mod.ts";
@@ -42,20 +46,24 @@ import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { Allocator } from "../allocator.ts";
 import type { Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
-import { begin, type Converged, converge, differs, finish } from "./converge.ts";
+import { begin, type Converged, converge, differs, finish, sameDecision } from "./converge.ts";
 import type { ConvergeContext, Phase } from "./draft.ts";
-import { cycleThrough } from "./exchange.ts";
 import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
-import { sharingOf } from "./request.ts";
-import { sameDecision } from "./same_decision.ts";
-import { sameRequest } from "./same_request.ts";
+import { sameRequest, sharingOf } from "./request.ts";
 import { serviceKey } from "./service_key.ts";
-import { lacksRequiredFamily } from "./settle.ts";
+import { lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
 import type { Decision, ServiceBookOptions, ServiceEvent, ServiceView } from "./types.ts";
-import { compareWaiters, Line, type Waiter, type WaitingGroup, WaitingList } from "./waiting.ts";
+import {
+  compareWaiters,
+  cycleThrough,
+  GroupQueue,
+  type Waiter,
+  type WaitingGroup,
+  WaitingList,
+} from "./waiting.ts";
 
 interface Entry {
   view: ServiceView;
@@ -67,7 +75,7 @@ type Changes = Map<string, Decision>;
 
 const noEvents: readonly ServiceEvent[] = [];
 
-/** All Services with their decisions. See mod.ts for how a driver uses it. */
+/** All Services with their decisions. */
 export class ServiceBook {
   readonly allocator = new Allocator();
   #phase: Phase = "adopting";
@@ -115,9 +123,9 @@ export class ServiceBook {
   /** Sets the current time, epoch milliseconds: ends cool-downs, grace periods, and the wait for missing pools. */
   tick(now: number): Decision[] {
     this.#now = Math.max(now, this.#now);
-    const opened = this.allocator.advance(this.#now);
-    if (this.#pools.expire(this.#now)) return this.#applyPools(opened);
-    const expired = this.#sharingGrace.expired(this.#now);
+    const opened = this.allocator.tick(this.#now);
+    if (this.#pools.tick(this.#now)) return this.#applyPools(opened);
+    const expired = this.#sharingGrace.dueAt(this.#now);
     const isDue = opened.length + expired.length > 0 && this.#phase === "allocating";
     return isDue ? this.#reconsider(expired, opened) : [];
   }
@@ -154,7 +162,7 @@ export class ServiceBook {
   setNamespace(name: string, labels: Labels | undefined): Decision[] {
     if (labels) this.#namespaces.set(name, labels);
     else this.#namespaces.delete(name);
-    // Adopted Services are judged again at the start, when all labels are known.
+    // Adopted Services are decided again at the start, when all labels are known.
     if (!this.#selectsNamespaces || this.#phase !== "allocating") return [];
     const inside = [...this.#entries].filter(([, { view }]) => view.namespace === name).map(([key]) => key);
     return this.#reconsider(inside);
@@ -166,15 +174,15 @@ export class ServiceBook {
     // The Service was deleted and recreated in between, so the new one does not get the addresses of the old one.
     const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];
     const entry = this.#entries.get(key) ?? { view };
-    const isNews = !entry.decision || !sameRequest(entry.view, view);
-    if (isNews && (view.externalIPs || entry.view.externalIPs))
+    const isNewRequest = !entry.decision || !sameRequest(entry.view, view);
+    if (isNewRequest && (view.externalIPs || entry.view.externalIPs))
       openings.push(...this.#setExternal(key, externalIpsOf(view)));
     const rivals = this.#takeRivals(known?.view);
     entry.view = view;
     this.#entries.set(key, entry);
     if (this.#phase !== "allocating") return this.#adopt([key, ...rivals]);
-    if (isNews && !known && this.#pools.meet(view, this.#now)) this.#pools.apply();
-    return isNews ? this.#reconsider([key], openings) : this.#refresh(entry);
+    if (isNewRequest && !known && this.#pools.learnFrom(view, this.#now)) this.#pools.apply();
+    return isNewRequest ? this.#reconsider([key], openings) : this.#refresh(entry);
   }
 
   /** Removes a Service; the returned decisions concern others. */
@@ -192,20 +200,20 @@ export class ServiceBook {
    */
   startAllocating(): Decision[] {
     if (this.#phase === "allocating") return [];
-    this.#beginAnew("allocating");
-    for (const { view } of this.#entries.values()) this.#pools.meet(view, this.#now);
+    this.#enter("allocating");
+    for (const { view } of this.#entries.values()) this.#pools.learnFrom(view, this.#now);
     this.#recorded.read(this.#pools.declared, (key) => this.view(key));
     this.#pools.apply();
     const isPinned = ({ view }: Entry) =>
       Boolean(view.loadBalancerIP || serviceAnnotations.loadBalancerIps.text(view));
     const pinned = [...this.#entries].filter(([, entry]) => isPinned(entry)).map(([key]) => key);
-    for (const key of this.#inOrder(pinned)) begin(this.#view(key), this.allocator, this.#context(key));
+    for (const key of this.#inOrder(pinned)) this.#begin(key);
     return this.#reconsider(this.#entries.keys());
   }
 
   /** Another process decides from now on: Services hold the addresses of their status, whatever was decided here. */
-  follow(): Decision[] {
-    if (this.#phase !== "following") this.#beginAnew("following");
+  becomeStandby(): Decision[] {
+    if (this.#phase !== "following") this.#enter("following");
     return this.#adopt(this.#inOrder(this.#entries.keys()));
   }
 
@@ -233,13 +241,13 @@ export class ServiceBook {
     return this.#inOrder([...this.#waiting.services()].filter((key) => this.decision(key)?.pending));
   }
 
-  #beginAnew(phase: Phase): void {
+  #enter(phase: Phase): void {
     this.#phase = phase;
     this.#unadopted.clear();
     for (const [key, entry] of this.#entries) {
       this.#waiting.remove(key);
       this.#sharingGrace.end(key);
-      this.allocator.release(key, false);
+      this.allocator.release(key, { coolDown: false });
       delete entry.decision;
     }
   }
@@ -247,7 +255,7 @@ export class ServiceBook {
   #adopt(services: readonly string[]): Decision[] {
     const changes: Changes = new Map();
     for (const key of services) {
-      this.#record(key, converge(this.#view(key), this.allocator, this.#context(key)), changes);
+      this.#record(key, this.#converge(key), changes);
       const { ingress } = this.#view(key);
       if (this.allocator.holdingOf(key).length === ingress.length) continue;
       for (const address of ingress)
@@ -282,7 +290,7 @@ export class ServiceBook {
   #exchange(first: string, changes: Changes): void {
     const cycle = cycleThrough(first, this.#waiting, this.allocator);
     if (!cycle) return;
-    const settled = cycle.map((key) => begin(this.#view(key), this.allocator, this.#context(key)));
+    const settled = cycle.map((key) => this.#begin(key));
     const requests = settled.flatMap(({ draft, request, kept }) =>
       request
         ? { ...request, claimant: draft.claimant, addresses: addressesAfterMove(draft, request, kept) }
@@ -298,56 +306,60 @@ export class ServiceBook {
   #decide(services: Iterable<string>, changes: Changes): void {
     if (Array.isArray(services) && services.length === 1) {
       const [key] = services as [string];
-      const settled = begin(this.#view(key), this.allocator, this.#context(key));
+      const settled = this.#begin(key);
       this.#serve(this.#record(key, finish(settled), changes), changes);
       return;
     }
     const openings: Opening[] = [];
     const settled = this.#inOrder(services).map((key) => {
-      const each = begin(this.#view(key), this.allocator, this.#context(key));
-      return { each, isAtRisk: lacksRequiredFamily(each), waiter: this.#waiter(key, each.kept.length > 0) };
+      const each = this.#begin(key);
+      return {
+        each,
+        isAtRisk: lacksRequiredFamily(each),
+        waiter: this.#waiter(key, { holdsSome: each.kept.length > 0 }),
+      };
     });
     settled.sort((a, b) => Number(b.isAtRisk) - Number(a.isAtRisk) || compareWaiters(a.waiter, b.waiter));
     for (const { each } of settled) openings.push(...this.#record(each.draft.key, finish(each), changes));
     this.#serve(openings, changes);
   }
 
-  /** Allocates available addresses to waiting Services, in order, until no more of them can be helped. */
+  /**
+   * Allocates available addresses to waiting Services, in order. A group is queued again only after a Service left it or
+   * an address became available, so the queue runs empty.
+   */
   #serve(openings: readonly Opening[], changes: Changes): void {
     if (openings.length === 0) return;
-    const line = new Line(this.#waiting.concernedBy(openings));
-    for (let failures = 0; failures <= this.#waiting.groupCount; failures++) {
-      const group = line.take();
-      const key = group?.waiters[0]?.service;
-      if (!group || key === undefined) return;
-      const result = converge(this.#view(key), this.allocator, this.#context(key));
-      const more = this.#record(key, result, changes);
-      if (this.#waiting.groupOf(key) === group) this.#restate(group, key, changes);
-      else line.add(group);
-      // The Service got an address or released one, such as a reservation of an earlier address.
-      if (this.#waiting.groupOf(key) !== group || more.length > 0) failures = -1;
-      if (more.length > 0) for (const other of this.#waiting.concernedBy(more)) line.add(other);
+    const queue = new GroupQueue(this.#waiting.concernedBy(openings));
+    for (let group = queue.take(); group; group = queue.take()) {
+      const key = group.waiters[0]?.service;
+      assert(key !== undefined, "the queue returns only groups with a waiting Service");
+      // A Service that gets an address can release another, such as the reservation of an earlier one.
+      const released = this.#record(key, this.#converge(key), changes);
+      if (this.#waiting.groupOf(key) === group) this.#updateReasons(group, key, changes);
+      else queue.add(group);
+      if (released.length > 0) for (const other of this.#waiting.concernedBy(released)) queue.add(other);
     }
-    assert(false, "a group that got nothing is not asked again before somebody got something");
   }
 
   /** Updates the reason of Services that wait for one address when its holder changes. */
-  #restate(group: WaitingGroup, first: string, changes: Changes): void {
+  #updateReasons(group: WaitingGroup, first: string, changes: Changes): void {
     if (group.waitsFor.addresses.length === 0) return;
     for (const { service } of [...group.waiters]) {
       if (service === first) continue;
-      this.#record(service, converge(this.#view(service), this.allocator, this.#context(service)), changes);
+      this.#record(service, this.#converge(service), changes);
     }
   }
 
   /** Puts a decision into force; returns the addresses that became available. */
   #record(
     key: string,
-    { decision: converged, openings, waitsFor, terms, hasFormerTerms }: Converged,
+    { decision: converged, openings, waitsFor, waitKey, hasFormerSharing }: Converged,
     changes: Changes,
   ): readonly Opening[] {
     const entry = this.#entries.get(key);
     if (!entry) return openings;
+    assert(this.#phase === "allocating" || !converged.needsWrite, "only a book that allocates writes");
     const reopened =
       this.#phase === "allocating"
         ? this.#recorded.decided(key, entry.view, this.allocator.holdingOf(key))
@@ -355,11 +367,12 @@ export class ServiceBook {
     const decision = this.#recorded.takeRefusal(key)
       ? { ...converged, events: [...converged.events, reservationFailed(key, converged.pool)] }
       : converged;
-    if (waitsFor) this.#waiting.add(this.#waiter(key, decision.addresses.length > 0), waitsFor, terms);
+    if (waitsFor)
+      this.#waiting.add(this.#waiter(key, { holdsSome: decision.addresses.length > 0 }), waitsFor, waitKey);
     else this.#waiting.remove(key);
     if (waitsFor?.addresses.length && decision.addresses.length > 0) this.#refusedMoves.add(key);
-    if (hasFormerTerms) this.#sharingGrace.begin(key, this.#now);
-    else this.#termsChanged(key);
+    if (hasFormerSharing) this.#sharingGrace.begin(key, this.#now);
+    else this.#sharingChanged(key);
     if (!sameDecision(entry.decision, decision)) {
       this.#holdersChanged(key, entry.decision, decision);
       const earlier = changes.get(key)?.events ?? [];
@@ -384,7 +397,7 @@ export class ServiceBook {
 
   #forget(key: string): readonly Opening[] {
     this.#holdersChanged(key, this.decision(key));
-    this.#termsChanged(key);
+    this.#sharingChanged(key);
     this.#entries.delete(key);
     this.#waiting.remove(key);
     return [...this.#setExternal(key, []), ...this.allocator.release(key)];
@@ -409,7 +422,7 @@ export class ServiceBook {
   }
 
   /** Services that conflict with this one on its last addresses may fit now. */
-  #termsChanged(service: string): void {
+  #sharingChanged(service: string): void {
     this.#sharingGrace.end(service);
     if (this.#sharingGrace.isEmpty) return;
     for (const address of this.decision(service)?.addresses.flatMap((text) => parseAddress(text) ?? []) ??
@@ -425,6 +438,14 @@ export class ServiceBook {
   #markOutdated(services: readonly string[], except: string): void {
     if (this.#phase !== "allocating") return;
     for (const service of services) if (service !== except) this.#outdated.add(service);
+  }
+
+  #begin(key: string): Settled {
+    return begin(this.#view(key), this.allocator, this.#context(key));
+  }
+
+  #converge(key: string): Converged {
+    return converge(this.#view(key), this.allocator, this.#context(key));
   }
 
   #context(key: string): ConvergeContext {
@@ -448,12 +469,12 @@ export class ServiceBook {
     return view;
   }
 
-  #waiter(service: string, holdsSome: boolean): Waiter {
+  #waiter(service: string, { holdsSome }: { holdsSome: boolean }): Waiter {
     return { service, holdsSome, createdMs: this.#entries.get(service)?.view.creationTimestampMs ?? 0 };
   }
 
   #inOrder(services: Iterable<string>): string[] {
-    const waiters = [...services].map((key) => this.#waiter(key, false));
+    const waiters = [...services].map((key) => this.#waiter(key, { holdsSome: false }));
     return waiters.sort(compareWaiters).map(({ service }) => service);
   }
 

@@ -1,5 +1,16 @@
 import { describe, expect, test } from "bun:test";
-import { apply, asks, events, pool, running, settleWrites, show, state, view, written } from "./fixtures.ts";
+import {
+  apply,
+  asks,
+  events,
+  pool,
+  running,
+  settleWrites,
+  show,
+  state,
+  view,
+  written,
+} from "../testing/services.ts";
 import { ServiceBook } from "./service_book.ts";
 import { poolAnnotation } from "./service_key.ts";
 
@@ -244,7 +255,7 @@ describe("ServiceBook that follows", () => {
     const book = new ServiceBook();
     book.setPools([tiny]);
     book.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
-    book.follow();
+    book.becomeStandby();
     expect(book.phase).toBe("following");
     const [waiting] = book.upsert(view("b"));
     expect(waiting).toMatchObject({ addresses: [], needsWrite: false, events: [] });
@@ -266,7 +277,7 @@ describe("ServiceBook that follows", () => {
     const book = running([first]);
     book.upsert(view("a"));
     expect(book.decision("default/a")?.addresses).toEqual(["192.168.1.240"]);
-    book.follow();
+    book.becomeStandby();
     expect(book.decision("default/a")?.addresses).toEqual([]);
     // The other process gave that address to another Service.
     book.upsert(holds("b", "192.168.1.240"));

@@ -5,7 +5,7 @@ import type { Draft } from "./draft.ts";
 import { renumbered } from "./renumber.ts";
 import { familiesOf, requestOf, type ServiceRequest, wantedFamilies } from "./request.ts";
 import { poolAnnotation } from "./service_key.ts";
-import { chooseTerms } from "./sharing_grace.ts";
+import { chooseSharing } from "./sharing_grace.ts";
 
 /** The addresses that a Service still holds after all checks, and its request. */
 export interface Settled {
@@ -50,8 +50,8 @@ function warnOfAnnotations(draft: Draft): void {
   const { view, context } = draft;
   for (const { why } of unknownAnnotations("Service", view.annotations)) {
     // Avoids a warning for each Service when the controller starts.
-    const isNews = context.previous !== undefined || view.ingress.length === 0;
-    if (isNews) draft.warn("UnknownAnnotation", `Annotation of "${draft.key}" without effect`, why);
+    const isNew = context.previous !== undefined || view.ingress.length === 0;
+    if (isNew) draft.warn("UnknownAnnotation", `Annotation of "${draft.key}" without effect`, why);
     draft.note("noted", why);
   }
 }
@@ -144,7 +144,7 @@ function keepAllowed(draft: Draft, { families }: ServiceRequest, had: readonly I
     draft.view.statusWriter === "other" && !draft.context.previous && draft.heldBefore.length === 0;
   const pool = isForeign ? "" : (draft.view.annotations[poolAnnotation] ?? "");
   const wanted = had.filter(isWanted);
-  chooseTerms(draft, wanted);
+  chooseSharing(draft, wanted);
   const { kept, refused, openings } = draft.allocator.adopt(draft.holder, wanted, pool);
   draft.openings.push(...openings);
   for (const { address, why } of refused) giveUp(draft, formatAddress(address), why);

@@ -5,12 +5,12 @@ import type { Draft } from "./draft.ts";
 
 /*
  * One apply changes the Services that share an address one after the other, so in between their keys, ports, policies
- * or selectors conflict. For a grace period the changed Service keeps the address under its former terms. As soon as
- * the new terms of all holders fit, they take effect together.
+ * or selectors conflict. For a grace period the changed Service keeps the address under its former sharing. As soon as
+ * the new settings of all holders fit, they take effect together.
  */
 
-/** Sets the terms under which the Service keeps the addresses that it had. */
-export function chooseTerms(draft: Draft, had: readonly IpAddress[]): void {
+/** Sets the sharing under which the Service keeps the addresses that it had. */
+export function chooseSharing(draft: Draft, had: readonly IpAddress[]): void {
   const { allocator, claimant, context, key } = draft;
   const { wantedSharing } = context;
   const conflict = wantedSharing && allocator.sharingConflict(claimant, had);
@@ -20,14 +20,14 @@ export function chooseTerms(draft: Draft, had: readonly IpAddress[]): void {
     draft.openings.push(...openings);
     return;
   }
-  // After a start the former terms are not known. Those of the other holder stand in for them.
+  // After a start the former sharing is not known. That of the other holder stands in for it.
   const wasShared = !context.previous && claimant.sharing.key !== "" && conflict.sharing.key !== "";
   const sharing = allocator.sharingOf(key) ?? (wasShared ? { ...conflict.sharing, ports: [] } : undefined);
   if (sharing) draft.holder = { ...claimant, sharing };
 }
 
-/** Whether the decided Service holds its addresses under former terms. Notes why. */
-export function noteFormerTerms(draft: Draft): boolean {
+/** Whether the decided Service holds its addresses under its former sharing. Notes why. */
+export function noteFormerSharing(draft: Draft): boolean {
   const { allocator, claimant, holder, key } = draft;
   if (holder === claimant || sameSharing(allocator.sharingOf(key) ?? claimant.sharing, claimant.sharing))
     return false;
@@ -70,7 +70,8 @@ export class SharingGrace {
     this.#endsAt.delete(service);
   }
 
-  expired(now: number): string[] {
+  /** The Services whose period is over; deciding them ends it. */
+  dueAt(now: number): string[] {
     const services: string[] = [];
     for (const [service, endsAt] of this.#endsAt) {
       if (endsAt > now) break;

@@ -11,7 +11,7 @@ import {
   settleWrites,
   state,
   view,
-} from "./fixtures.ts";
+} from "../testing/services.ts";
 import { sharingOf } from "./request.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { Decision, ServiceView } from "./types.ts";

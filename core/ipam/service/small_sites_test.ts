@@ -2,11 +2,10 @@
 
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { none } from "#core/config/fixtures.ts";
 import { type DhcpRecords, formatDhcpRecords, type Pool, parseConfig } from "#core/config/mod.ts";
+import { none } from "#core/config/testing/fixtures.ts";
 import { reason } from "#core/reason/mod.ts";
 import { choosePrefix, restorePrefix } from "../prefix_choice.ts";
-import { type DhcpReport, dhcpRecordsOf } from "./dhcp_records.ts";
 import {
   apply,
   asks,
@@ -19,7 +18,8 @@ import {
   settleWrites,
   state,
   view,
-} from "./fixtures.ts";
+} from "../testing/services.ts";
+import { type DhcpReport, dhcpRecordsOf } from "./dhcp_records.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { Decision, ServiceView } from "./types.ts";
 

@@ -14,7 +14,7 @@ import {
   state,
   view,
   written,
-} from "./fixtures.ts";
+} from "../testing/services.ts";
 import { ServiceBook } from "./service_book.ts";
 import type { ServiceView } from "./types.ts";
 

@@ -1,4 +1,13 @@
-import { formatAddress } from "#core/net/mod.ts";
+/**
+ * Services that did not get everything they want.
+ *
+ * Trying all of them whenever an address is released would cost ten thousand decisions for one address. So Services that
+ * would get the same answer form a group, and groups are indexed by the pools and addresses that they wait for. An
+ * available address concerns only those groups, and only the first Service of each is tried.
+ */
+import { assert } from "#core/bytes/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import type { Allocator } from "../allocator.ts";
 import type { Opening, WaitsFor } from "../types.ts";
 
 /**
@@ -10,7 +19,7 @@ export interface Waiter {
   readonly createdMs: number;
 }
 
-/** Services with equal requests and terms: if the first gets nothing, the others would not either. */
+/** Services with equal requests: if the first gets nothing, the others would not either. */
 export interface WaitingGroup {
   readonly waitsFor: WaitsFor;
   /** In order. */
@@ -18,7 +27,7 @@ export interface WaitingGroup {
 }
 
 interface Group extends WaitingGroup {
-  readonly terms: string;
+  readonly name: string;
   readonly waiters: Waiter[];
 }
 
@@ -27,26 +36,21 @@ export function compareWaiters(a: Waiter, b: Waiter): number {
   return a.createdMs - b.createdMs || (a.service < b.service ? -1 : a.service > b.service ? 1 : 0);
 }
 
-/**
- * Services that did not get everything they want, by what they wait for. When an address becomes available, only the
- * groups that it concerns are tried, and only the first Service of each: ten thousand in one group cost the same as
- * one.
- */
 export class WaitingList {
   readonly #groups = new Map<string, Group>();
   readonly #membership = new Map<string, { group: Group; waiter: Waiter }>();
   readonly #byPool = new Map<string, Set<Group>>();
   readonly #byAddress = new Map<string, Set<Group>>();
 
-  /** `terms` identifies everything besides pools and addresses that the result depends on. */
-  add(waiter: Waiter, waitsFor: WaitsFor, terms: string): void {
-    const name = JSON.stringify([waitsFor, waiter.holdsSome, terms]);
+  /** `waitKey` identifies everything besides pools and addresses that the result depends on. */
+  add(waiter: Waiter, waitsFor: WaitsFor, waitKey: string): void {
+    const name = JSON.stringify([waitsFor, waiter.holdsSome, waitKey]);
     const before = this.#membership.get(waiter.service);
-    if (before?.group.terms === name && compareWaiters(before.waiter, waiter) === 0) return;
+    if (before?.group.name === name && compareWaiters(before.waiter, waiter) === 0) return;
     this.remove(waiter.service);
     let group = this.#groups.get(name);
     if (!group) {
-      group = { terms: name, waitsFor, waiters: [] };
+      group = { name, waitsFor, waiters: [] };
       this.#groups.set(name, group);
       for (const pool of waitsFor.pools) setOf(this.#byPool, pool).add(group);
       for (const address of waitsFor.addresses) setOf(this.#byAddress, address).add(group);
@@ -61,16 +65,15 @@ export class WaitingList {
     const { group, waiter } = member;
     this.#membership.delete(service);
     // They are served in order, thousands in a row.
-    if (group.waiters[0] === waiter) group.waiters.shift();
-    else group.waiters.splice(firstNotBefore(group.waiters, waiter), 1);
+    const [removed] =
+      group.waiters[0] === waiter
+        ? [group.waiters.shift()]
+        : group.waiters.splice(firstNotBefore(group.waiters, waiter), 1);
+    assert(removed === waiter, "the Services of a group are in order");
     if (group.waiters.length > 0) return;
-    this.#groups.delete(group.terms);
+    this.#groups.delete(group.name);
     for (const pool of group.waitsFor.pools) removeFrom(this.#byPool, pool, group);
     for (const address of group.waitsFor.addresses) removeFrom(this.#byAddress, address, group);
-  }
-
-  get groupCount(): number {
-    return this.#groups.size;
   }
 
   groupOf(service: string): WaitingGroup | undefined {
@@ -96,7 +99,7 @@ export class WaitingList {
 }
 
 /** Groups to try, ordered by their first waiting Service. */
-export class Line {
+export class GroupQueue {
   readonly #groups: WaitingGroup[];
   readonly #members: Set<WaitingGroup>;
 
@@ -156,4 +159,30 @@ function removeFrom(map: Map<string, Set<Group>>, key: string, group: Group): vo
   const set = map.get(key);
   set?.delete(group);
   if (set?.size === 0) map.delete(key);
+}
+
+const cycleLengthMax = 64;
+
+/**
+ * A Service keeps its address until the one that it requests is free, so Services that request each other's would wait
+ * for ever. Returns the Services of such a cycle through `first`, which have to move together.
+ */
+export function cycleThrough(
+  first: string,
+  waiting: WaitingList,
+  allocator: Allocator,
+): string[] | undefined {
+  const members = new Set([first]);
+  let isCycle = false;
+  for (const service of members) {
+    const wanted = waiting.groupOf(service)?.waitsFor.addresses ?? [];
+    if (wanted.length === 0 || members.size > cycleLengthMax) return undefined;
+    for (const address of wanted.flatMap((text) => parseAddress(text) ?? [])) {
+      const holders = allocator.holdersOf(address)?.services ?? [];
+      if (holders.includes(service)) continue;
+      isCycle ||= holders.includes(first);
+      for (const holder of holders) members.add(holder);
+    }
+  }
+  return isCycle ? [...members] : undefined;
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import type { NodeFacts } from "#core/cluster/mod.ts";
-import { annotated, none, pools } from "#core/config/fixtures.ts";
 import { parseConfig } from "#core/config/mod.ts";
-import { asks, view } from "#core/ipam/service/fixtures.ts";
+import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import { asks, view } from "#core/ipam/testing/services.ts";
 import { Announcements } from "#core/speaker/mod.ts";
 import { ElectionGroup, Electorate, elect } from "./mod.ts";
 

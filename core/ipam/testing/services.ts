@@ -1,10 +1,12 @@
-/** Helpers that create Services and pools for the tests of this folder. */
+/** Helpers that create Services and pools for the tests. */
 import type { Pool, PoolPolicy, ServiceAllocation } from "#core/config/mod.ts";
-import { type AddressRange, parseAddress, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { ServiceBook } from "./service_book.ts";
-import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "./service_key.ts";
-import type { Decision, ServiceBookOptions, ServiceView } from "./types.ts";
+import { ServiceBook } from "../service/service_book.ts";
+import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../service/service_key.ts";
+import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
+import { range } from "./fixtures.ts";
+
+export { range };
 
 export function pool(name: string, ranges: string[], options: Partial<Pool> = {}): Pool {
   return { name, labels: {}, ranges: ranges.map(range), autoAssign: true, avoidBuggyIPs: false, ...options };
@@ -24,14 +26,6 @@ export function allocation(options: Partial<ServiceAllocation>): { serviceAlloca
     ...options,
   };
   return { serviceAllocation };
-}
-
-export function range(text: string): AddressRange {
-  const prefix = parsePrefix(text);
-  if (prefix) return prefixToRange(prefix);
-  const [first, last] = text.split("-").map(parseAddress);
-  if (!first || !last) throw new Error(text);
-  return { first, last };
 }
 
 /** A LoadBalancer Service with IPv4 and port 80; the digits in its name set its creation time. */

@@ -1,4 +1,4 @@
-/** Helpers that create pools and claimants for the tests of this folder. */
+/** Helpers that create pools and claimants for the tests. */
 import type { LabelSelector, Pool, PoolPolicy, Reservation, ServiceAllocation } from "#core/config/mod.ts";
 import {
   type AddressRange,
@@ -9,6 +9,7 @@ import {
   prefixToRange,
 } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import { endsBuggy } from "../buggy.ts";
 import {
   type Allocation,
   Allocator,
@@ -16,7 +17,7 @@ import {
   type FamilyDemand,
   notShared,
   type Refusal,
-} from "./mod.ts";
+} from "../mod.ts";
 
 export function address(text: string): IpAddress {
   const parsed = parseAddress(text);
@@ -104,4 +105,8 @@ export function withPools(...pools: Pool[]): Allocator {
 
 export function selector(matchLabels: Record<string, string>): LabelSelector {
   return { matchLabels, matchExpressions: [] };
+}
+
+export function isBuggy({ family, value }: IpAddress): boolean {
+  return family === "ipv4" && endsBuggy(value);
 }

@@ -1,5 +1,5 @@
-/** Helpers that create resources for the tests of this folder. */
-import type { ConfigResources, Resource } from "./mod.ts";
+/** Helpers that create resources for the tests. */
+import type { ConfigResources, Resource } from "../mod.ts";
 
 export const none: ConfigResources = {
   pools: [],
@@ -10,7 +10,7 @@ export const none: ConfigResources = {
   communities: [],
 };
 
-/** Every object created by the tests of this process, so that other tests can judge them again. */
+/** Every object created by the tests of this process, so that other tests can check them again. */
 export const objectsMade: Resource[] = [];
 
 export function object(kind: string, name: string, spec: unknown, day = 1, labels = {}): Resource {
