@@ -15,7 +15,7 @@ import {
 import type { ServiceBook } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { judgeObject } from "#k8s/schema/mod.ts";
-import type { AdmissionPort, AdmissionRequest, AdmissionVerdict } from "#server/ports.ts";
+import type { AdmissionPort, AdmissionRequest, AdmissionResult } from "#server/ports.ts";
 import { fieldWarnings, servicesTouched } from "./admission_warnings.ts";
 import { type FactSources, lintFacts } from "./findings.ts";
 
@@ -29,7 +29,7 @@ interface Parts extends FactSources {
   book: Pick<ServiceBook, "decision" | "decisions">;
 }
 
-const allowed: AdmissionVerdict = { issues: [], warnings: [] };
+const allowed: AdmissionResult = { issues: [], warnings: [] };
 /** The API server truncates longer warnings. */
 const warningsMax = 16;
 
@@ -41,7 +41,7 @@ export class Admission implements AdmissionPort {
     this.#parts = parts;
   }
 
-  review(request: AdmissionRequest): AdmissionVerdict | undefined {
+  review(request: AdmissionRequest): AdmissionResult | undefined {
     const { operation, kind, namespace, object, oldObject, isBeingDeleted } = request;
     if (namespace !== this.#parts.namespace) return this.#reviewOtherNamespace(request);
     const list = listOfKind[kind];
@@ -66,7 +66,7 @@ export class Admission implements AdmissionPort {
     };
   }
 
-  #reviewOtherNamespace({ operation, namespace }: AdmissionRequest): AdmissionVerdict {
+  #reviewOtherNamespace({ operation, namespace }: AdmissionRequest): AdmissionResult {
     const { namespace: own } = this.#parts;
     const sentence = `objects of namespace "${namespace}" are not read; the configuration is in namespace "${own}"`;
     if (operation !== "CREATE") return { issues: [], warnings: operation === "UPDATE" ? [sentence] : [] };

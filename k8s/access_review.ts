@@ -136,7 +136,7 @@ export class PathAccess {
   }
 
   /** Logs the cause and rejects if the API server is away or this component may not create reviews. */
-  async judge(token: string, path: string): Promise<AccessAnswer> {
+  async review(token: string, path: string): Promise<AccessAnswer> {
     try {
       return await reviewAccess(this.#client, token, { nonResourceAttributes: { path, verb: "get" } });
     } catch (error) {

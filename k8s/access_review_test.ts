@@ -123,16 +123,16 @@ function start(answers: (object | Error)[]) {
     },
     { warn: (...line) => warnings.push(line) },
   );
-  return { asked, warnings, judge: () => access.judge("token", "/metrics") };
+  return { asked, warnings, review: () => access.review("token", "/metrics") };
 }
 
 describe("PathAccess", () => {
   test("identifies the token's user, then checks the right with all data of the user", async () => {
-    const { asked, judge } = start([
+    const { asked, review } = start([
       { status: { authenticated: true, user: scraper } },
       { status: { allowed: true } },
     ]);
-    expect(await judge()).toEqual({ code: "allowed", identity: { username: "ann", groups: ["scrapers"] } });
+    expect(await review()).toEqual({ code: "allowed", identity: { username: "ann", groups: ["scrapers"] } });
     expect(asked).toEqual([
       { plural: resources.tokenReviews.plural, spec: { token: "token" } },
       {
@@ -160,14 +160,14 @@ describe("PathAccess", () => {
       { code: "forbidden", username: "ann" },
     ],
   ])("%j: %j", async (answers, verdict) => {
-    expect(await start(answers).judge()).toEqual(verdict as never);
+    expect(await start(answers).review()).toEqual(verdict as never);
   });
 
   test("rejects and logs when the API is away, and when it answers nonsense", async () => {
     for (const answers of [[new Error("ECONNREFUSED")], [{ kind: "TokenReview" }]]) {
-      const { judge, warnings } = start(answers);
-      expect(judge()).rejects.toThrow();
-      await judge().catch(() => {});
+      const { review, warnings } = start(answers);
+      expect(review()).rejects.toThrow();
+      await review().catch(() => {});
       expect(JSON.stringify(warnings)).toContain('"path":"/metrics"');
       expect(JSON.stringify(warnings)).not.toContain("token");
     }

@@ -3,7 +3,7 @@ import { compress } from "hono/compress";
 import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
 import type { ShadowReport } from "#core/report/mod.ts";
-import { Sessions } from "./access/sessions.ts";
+import { Logins } from "./access/logins.ts";
 import { TokenCheck } from "./access/token_check.ts";
 import { type Fault, faultFields, toStandardError } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
@@ -12,12 +12,12 @@ import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort } from "./ports
 import { actionRoutes } from "./routes/actions.tsx";
 import { apiRoutes } from "./routes/api.ts";
 import { serveAsset } from "./routes/assets.ts";
-import type { ConsoleEnv, ConsoleParts } from "./routes/context.ts";
+import type { ConsoleEnv, Features } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
 import { identifyRequest, requireClusterWide, requireSession } from "./routes/guard.ts";
 import { loginRoutes } from "./routes/login.tsx";
-import { pageRoutes } from "./routes/pages.tsx";
+import { pageRoutes } from "./routes/pages/mod.ts";
 import { savePreferences } from "./routes/preferences.ts";
 import { InvalidQuery } from "./routes/query.ts";
 import { requireReadableForm } from "./routes/readable_form.ts";
@@ -45,83 +45,77 @@ export interface ConsoleOptions {
 
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
-  const parts: ConsoleParts = {
-    port: options.port,
-    auth: options.auth,
-    tokens: new TokenCheck(options.auth),
-    sessions: new Sessions(options.sessionKey),
-    hub: new Hub(
-      (listener) => options.port.subscribe(listener),
-      Date.now,
-      (isWatched) => options.port.watched?.(isWatched),
-    ),
-    version: options.version,
-    baseUrl: options.baseUrl === undefined ? undefined : new URL(options.baseUrl),
-    shadow: options.shadow,
-    actions: options.actions,
-    diagnostics: options.diagnostics,
+  const { port, auth, version, sessionKey, actions, diagnostics, shadow } = options;
+  const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
+  const features: Features = {
+    version,
+    canAct: actions !== undefined,
+    hasDiagnostics: diagnostics !== undefined,
+    isShadow: shadow !== undefined,
   };
+  const tokens = new TokenCheck(auth);
+  const logins = new Logins({
+    auth,
+    sessionKey,
+    now: () => port.now(),
+    isBehindTls: baseUrl?.protocol === "https:",
+  });
+  const hub = new Hub(
+    (listener) => port.subscribe(listener),
+    Date.now,
+    (isWatched) => port.watched?.(isWatched),
+  );
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());
   app.get("/assets/:name", serveAsset);
-  app.use(identifyRequest(parts));
-  app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, parts) }));
-  app.post("*", requireReadableForm(parts));
+  app.use(identifyRequest(port, logins, features));
+  app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
+  app.post("*", requireReadableForm());
   app.post("/preferences", savePreferences);
-  app.route("/", loginRoutes(parts));
-  app.route("/api/v1", apiRoutes(parts));
+  app.route("/", loginRoutes(logins, tokens));
+  app.route("/api/v1", apiRoutes(port, tokens, shadow));
   app.use(requireSession);
-  app.use(requireClusterWide(parts));
+  app.use(requireClusterWide);
   app.get(
     "/events",
-    serveEvents(parts.hub, (c) => isStillAllowed(c, parts)),
+    serveEvents(hub, (c) => logins.isActive(c.var.session)),
   );
-  if (options.actions) app.route("/", actionRoutes(parts, options.actions));
-  if (options.diagnostics) app.route("/", diagnosticsRoutes(parts, options.diagnostics));
-  app.route("/", pageRoutes(parts));
+  if (actions) app.route("/", actionRoutes(port, actions));
+  if (diagnostics) app.route("/", diagnosticsRoutes(port, diagnostics));
+  app.route("/", pageRoutes(actions, shadow));
   app.notFound((c) => {
     const { t } = c.var.words;
     const sentences = [t("message.notFound", { path: c.req.path })];
-    return showMessage(c, parts, { status: 404, title: t("message.notFoundTitle"), sentences });
+    return showMessage(c, { status: 404, title: t("message.notFoundTitle"), sentences });
   });
   const fault = options.fault ?? toStandardError;
-  app.onError((error, c) => showError(c, parts, error, fault));
+  app.onError((error, c) => showError(c, error, fault));
   // Callers do not need the types of our middleware's variables.
   return app as unknown as Hono;
 }
 
 /** Compares hosts, not schemes, because a proxy may end TLS. */
-function isOwnOrigin(origin: string, c: Context, parts: ConsoleParts): boolean {
+function isOwnOrigin(origin: string, c: Context, baseUrl: URL | undefined): boolean {
   const host = URL.parse(origin)?.host;
   if (host === undefined) return false;
-  return host === new URL(c.req.url).host || host === parts.baseUrl?.host;
+  return host === new URL(c.req.url).host || host === baseUrl?.host;
 }
 
-function isStillAllowed(c: Context<ConsoleEnv>, parts: ConsoleParts): boolean {
-  const { session } = c.var;
-  return session !== undefined && parts.sessions.use(session.id, parts.port.now()) !== undefined;
-}
-
-function showError(
-  c: Context<ConsoleEnv>,
-  parts: ConsoleParts,
-  error: Error,
-  fault: Fault,
-): Response | Promise<Response> {
+function showError(c: Context<ConsoleEnv>, error: Error, fault: Fault): Response | Promise<Response> {
   const { t } = c.var.words ?? words("en");
   if (error instanceof InvalidQuery) {
     const { parameter, value, allowed } = error;
     const sentences = [t("message.invalid", { name: parameter, value, allowed })];
-    return showMessage(c, parts, { status: 422, title: t("message.invalidTitle"), sentences });
+    return showMessage(c, { status: 422, title: t("message.invalidTitle"), sentences });
   }
   if (error instanceof HTTPException && error.status === 403) {
     const sentences = [t("message.forbidden")];
-    return showMessage(c, parts, { status: 403, title: t("message.forbiddenTitle"), sentences });
+    return showMessage(c, { status: 403, title: t("message.forbiddenTitle"), sentences });
   }
   fault(`console: ${c.req.method} ${c.req.path} failed`, faultFields(error));
   if (!c.var.words) return c.text(t("message.failed"), 500);
-  return showMessage(c, parts, {
+  return showMessage(c, {
     status: 500,
     title: t("message.failedTitle"),
     sentences: [t("message.failed")],

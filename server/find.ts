@@ -3,7 +3,7 @@ import { historyPath, peerPath, poolPath, servicePath, speakerPath } from "./vie
 
 /** One result of a search. */
 export interface Found {
-  is: "address" | "service" | "pool" | "node" | "peer" | "history";
+  kind: "address" | "service" | "pool" | "node" | "peer" | "history";
   name: string;
   /** Its address, pool or state, to distinguish results with the same name. */
   more?: string;
@@ -25,7 +25,7 @@ export function find(text: string, port: ConsolePort): Found[] {
     ...nodes(wanted, port),
     ...peers(wanted, port),
   ];
-  const weight = ({ is, isExact }: Found) => (isExact ? (is === "address" ? 0 : 1) : 2);
+  const weight = ({ kind, isExact }: Found) => (isExact ? (kind === "address" ? 0 : 1) : 2);
   return found.toSorted((a, b) => weight(a) - weight(b));
 }
 
@@ -36,7 +36,7 @@ function services(wanted: string, port: ConsolePort): Found[] {
     const isAddress = addresses.includes(wanted);
     const fullName = `${namespace}/${name}`;
     return {
-      is: isAddress ? "address" : "service",
+      kind: isAddress ? "address" : "service",
       name: isAddress ? wanted : fullName,
       ...(isAddress ? { more: fullName } : addresses.length > 0 && { more: addresses.join(", ") }),
       href: servicePath(namespace, name),
@@ -51,7 +51,7 @@ function pools(wanted: string, port: ConsolePort): Found[] {
     .filter(({ name, ranges }) => `${name} ${ranges.join(" ")}`.toLowerCase().includes(wanted))
     .slice(0, eachMax)
     .map(({ name, ranges }) => ({
-      is: "pool",
+      kind: "pool",
       name,
       more: ranges.slice(0, 2).join(", "),
       href: poolPath(name),
@@ -65,7 +65,7 @@ function nodes(wanted: string, port: ConsolePort): Found[] {
     .filter(({ node, address }) => `${node} ${address}`.toLowerCase().includes(wanted))
     .slice(0, eachMax)
     .map(({ node, address }) => ({
-      is: "node",
+      kind: "node",
       name: node,
       more: address,
       href: speakerPath(node),
@@ -79,7 +79,7 @@ function peers(wanted: string, port: ConsolePort): Found[] {
     .filter(([peer, address]) => `${peer} ${address}`.toLowerCase().includes(wanted))
     .slice(0, eachMax)
     .map(([peer, address]) => ({
-      is: "peer",
+      kind: "peer",
       name: peer,
       more: address,
       href: peerPath(peer),
@@ -89,5 +89,5 @@ function peers(wanted: string, port: ConsolePort): Found[] {
 
 /** Leads to the history, which also has objects that are gone. */
 export function inHistory(text: string): Found {
-  return { is: "history", name: text, href: historyPath({ search: text }), isExact: false };
+  return { kind: "history", name: text, href: historyPath({ search: text }), isExact: false };
 }

@@ -4,13 +4,13 @@ import { makeWorld, smallSize } from "#tests/console/world/mod.ts";
 import { find } from "./find.ts";
 
 const port = new FixturePort(makeWorld(smallSize));
-const names = (text: string) => find(text, port).map(({ is, name }) => `${is} ${name}`);
+const names = (text: string) => find(text, port).map(({ kind, name }) => `${kind} ${name}`);
 
 describe("find()", () => {
   test("an exact address comes first, with the Service that has it", () => {
     const [first] = find("192.168.1.240", port);
     expect(first).toMatchObject({
-      is: "address",
+      kind: "address",
       more: "shop/web-1",
       href: "/services/shop/web-1",
       isExact: true,

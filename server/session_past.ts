@@ -63,7 +63,7 @@ function periodsOf(
 }
 
 function down(from: Instant, why?: string): Mark {
-  return { from, state: "down", ...(why !== undefined && { why }) };
+  return { from, state: "down", why };
 }
 
 /** Periods in which the node's speaker did not answer. */

@@ -6,10 +6,10 @@ import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type {
   ConsolePort,
   DiagnosticsPort,
+  OtherComponents,
   ProbeOutcome,
   ProbeQuestion,
   ProbeResult,
-  Surroundings,
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
 import { speakerPort } from "../options.ts";
@@ -75,7 +75,7 @@ export class Diagnostics implements DiagnosticsPort {
     return { ok: true, result };
   }
 
-  async surroundings(token: string): Promise<Surroundings> {
+  async otherComponents(token: string): Promise<OtherComponents> {
     const { as, namespace } = this.#parts.connection;
     const client = as(token);
     const [proxy, old] = await Promise.all([
@@ -175,7 +175,7 @@ async function read(
   }
 }
 
-function judgeProxy(data: Record<string, string> | "absent" | "unread"): Surroundings["kubeProxy"] {
+function judgeProxy(data: Record<string, string> | "absent" | "unread"): OtherComponents["kubeProxy"] {
   if (typeof data === "string") return data;
   try {
     return readProxyConfig(data["config.conf"] ?? "").mustAct ? "everywhere" : "fine";

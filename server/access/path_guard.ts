@@ -1,9 +1,9 @@
-import type { PathAccessPort, PathVerdict } from "../ports/access.ts";
+import type { PathAccess, PathAccessPort } from "../ports/access.ts";
 import { RateLimit } from "./rate_limit.ts";
 import { isPlausible, tokenDigest } from "./token_check.ts";
 
-export type GuardVerdict =
-  | PathVerdict
+export type GuardResult =
+  | PathAccess
   /** Too many failures from this client; it can try again after `retryAfterMs`. */
   | { code: "limited"; retryAfterMs: number }
   /** The API server did not answer. */
@@ -22,38 +22,38 @@ export class PathGuard {
   readonly #access: PathAccessPort;
   readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
   /** By path and digest of the token, oldest first. */
-  readonly #remembered = new Map<string, { verdict: PathVerdict; until: number }>();
+  readonly #remembered = new Map<string, { result: PathAccess; until: number }>();
   /** Requests under way: simultaneous requests with the same token share one. */
-  readonly #asking = new Map<string, Promise<GuardVerdict>>();
+  readonly #asking = new Map<string, Promise<GuardResult>>();
 
   constructor(access: PathAccessPort) {
     this.#access = access;
   }
 
   /** `from` is the client, for the limit on failures; `now` is monotonic, in ms. */
-  async check(token: string, path: string, from: string, now: number): Promise<GuardVerdict> {
+  async check(token: string, path: string, from: string, now: number): Promise<GuardResult> {
     if (!isPlausible(token)) return { code: "unauthenticated" };
     const key = `${path} ${tokenDigest(token)}`;
     const known = this.#remembered.get(key);
-    if (known && now < known.until) return known.verdict;
+    if (known && now < known.until) return known.result;
     const asking = this.#asking.get(key) ?? this.#ask(token, path, from, now);
     this.#asking.set(key, asking);
-    const verdict = await asking.finally(() => this.#asking.delete(key));
-    if (verdict.code === "limited" || verdict.code === "away") return verdict;
-    this.#remember(key, { verdict, until: now + (verdict.code === "allowed" ? allowedMs : refusedMs) });
-    return verdict;
+    const result = await asking.finally(() => this.#asking.delete(key));
+    if (result.code === "limited" || result.code === "away") return result;
+    this.#remember(key, { result, until: now + (result.code === "allowed" ? allowedMs : refusedMs) });
+    return result;
   }
 
-  async #ask(token: string, path: string, from: string, now: number): Promise<GuardVerdict> {
+  async #ask(token: string, path: string, from: string, now: number): Promise<GuardResult> {
     const retryAfterMs = this.#failures.take(from, now);
     if (retryAfterMs > 0) return { code: "limited", retryAfterMs };
-    const verdict = await this.#access.judge(token, path).catch(() => ({ code: "away" }) as const);
+    const result = await this.#access.review(token, path).catch(() => ({ code: "away" }) as const);
     // An API server that is away counts as a failure too, so that a client cannot make us ask it without limit.
-    if (verdict.code === "allowed" || verdict.code === "forbidden") this.#failures.refund(from);
-    return verdict;
+    if (result.code === "allowed" || result.code === "forbidden") this.#failures.refund(from);
+    return result;
   }
 
-  #remember(key: string, entry: { verdict: PathVerdict; until: number }): void {
+  #remember(key: string, entry: { result: PathAccess; until: number }): void {
     this.#remembered.delete(key);
     this.#remembered.set(key, entry);
     if (this.#remembered.size <= rememberedMax) return;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
-import type { PathVerdict } from "../ports/access.ts";
+import type { PathAccess } from "../ports/access.ts";
 import { PathGuard } from "./path_guard.ts";
 
 function start() {
   const calls: string[] = [];
-  const answers = new Map<string, PathVerdict>([["good", { code: "allowed" }]]);
+  const answers = new Map<string, PathAccess>([["good", { code: "allowed" }]]);
   let isAway = false;
   const guard = new PathGuard({
-    async judge(token, path) {
+    async review(token, path) {
       calls.push(`${token} ${path}`);
       if (isAway) throw new Error("ECONNREFUSED");
       return answers.get(token) ?? { code: "unauthenticated" };
@@ -46,8 +46,8 @@ describe("PathGuard", () => {
 
   test("simultaneous requests share one check", async () => {
     const { check, calls } = start();
-    for (const verdict of await Promise.all([check("good"), check("good"), check("good")])) {
-      expect(verdict).toEqual({ code: "allowed" });
+    for (const result of await Promise.all([check("good"), check("good"), check("good")])) {
+      expect(result).toEqual({ code: "allowed" });
     }
     expect(calls).toHaveLength(1);
   });

@@ -48,7 +48,7 @@ function serviceProblems(
   return [
     {
       ...{ severity: "warning", kind, subject: `${row.namespace}/${row.name}`, count: total },
-      ...(row.pending && { why: row.pending }),
+      why: row.pending,
       href: `/services?state=${state}`,
     },
   ];

@@ -90,7 +90,7 @@ export class Sessions {
     const { id, createdAt, usedAt, token, isOneTime, checkedAt, identity } = session;
     const { username, namespaces } = identity;
     const place = { id, createdAt, usedAt };
-    const all = { ...place, token, isOneTime, checkedAt, username, ...(namespaces && { namespaces }) };
+    const all = { ...place, token, isOneTime, checkedAt, username, namespaces };
     const [key = new Uint8Array()] = this.#keys;
     const sealed = seal(all, key);
     return sealed.length <= cookieLengthMax ? sealed : seal(place, key);
@@ -108,7 +108,7 @@ export class Sessions {
     // Another replica may have used it meanwhile.
     if (known) known.usedAt = Math.max(known.usedAt, times.usedAt);
     if (known || token === undefined) return this.use(id, now);
-    const identity = { username, groups: [], ...(namespaces && { namespaces }) };
+    const identity = { username, groups: [], namespaces };
     const session = { id, identity, token, isOneTime, checkedAt, ...times, sealedAt: times.usedAt };
     if (this.#isExpired(session, now)) return undefined;
     session.usedAt = now;

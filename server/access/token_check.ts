@@ -2,7 +2,7 @@ import type { AuthPort, Identity } from "../ports.ts";
 import { RateLimit } from "./rate_limit.ts";
 import { withTimeout } from "./with_timeout.ts";
 
-export type TokenVerdict =
+export type TokenResult =
   | { ok: true; identity: Identity }
   /** The token is not valid. */
   | { ok: false; why: "refused" }
@@ -25,33 +25,33 @@ export class TokenCheck {
   readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
   readonly #accepted = new Map<string, { identity: Identity; at: number }>();
   /** Requests under way: simultaneous requests with the same token share one. */
-  readonly #asking = new Map<string, Promise<TokenVerdict>>();
+  readonly #asking = new Map<string, Promise<TokenResult>>();
 
   constructor(auth: AuthPort) {
     this.#auth = auth;
   }
 
   /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
-  async checkOnce(token: string, from: string, now: number): Promise<TokenVerdict> {
+  async checkOnce(token: string, from: string, now: number): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     return await this.#ask(token, from, now);
   }
 
   /** For a request to the API, which can come many times a second. */
-  async check(token: string, from: string, now: number): Promise<TokenVerdict> {
+  async check(token: string, from: string, now: number): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     const digest = tokenDigest(token);
     const known = this.#accepted.get(digest);
     if (known && now - known.at < cacheMs) return { ok: true, identity: known.identity };
     const asking = this.#asking.get(digest) ?? this.#ask(token, from, now);
     this.#asking.set(digest, asking);
-    const verdict = await asking.finally(() => this.#asking.delete(digest));
+    const result = await asking.finally(() => this.#asking.delete(digest));
     this.#accepted.delete(digest);
-    if (verdict.ok) this.#remember(digest, verdict.identity, now);
-    return verdict;
+    if (result.ok) this.#remember(digest, result.identity, now);
+    return result;
   }
 
-  async #ask(token: string, from: string, now: number): Promise<TokenVerdict> {
+  async #ask(token: string, from: string, now: number): Promise<TokenResult> {
     const retryAfterMs = this.#failures.take(from, now);
     if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };
     const identity = await withTimeout(this.#auth.authenticate(token)).catch(() => "away" as const);

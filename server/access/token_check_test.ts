@@ -16,8 +16,8 @@ describe("TokenCheck", () => {
   test("simultaneous requests with the same token share one check", async () => {
     const auth = new FixtureAuth();
     const tokens = new TokenCheck(auth);
-    const verdicts = await Promise.all(Array.from({ length: 50 }, () => tokens.check(goodToken, "a", 0)));
-    expect(verdicts.every((verdict) => verdict.ok)).toBe(true);
+    const results = await Promise.all(Array.from({ length: 50 }, () => tokens.check(goodToken, "a", 0)));
+    expect(results.every((result) => result.ok)).toBe(true);
     expect(auth.calls).toBe(1);
   });
 
@@ -44,9 +44,9 @@ describe("TokenCheck", () => {
   test("distinguishes an invalid token from a missing right", async () => {
     const auth = new FixtureAuth();
     auth.forbidden.add("pod");
-    const verdict = { ok: false, why: "forbidden", username: identity.username } as const;
-    expect(await new TokenCheck(auth).check("pod", "a", 0)).toEqual(verdict);
-    expect(await new TokenCheck(auth).checkOnce("pod", "a", 0)).toEqual(verdict);
+    const result = { ok: false, why: "forbidden", username: identity.username } as const;
+    expect(await new TokenCheck(auth).check("pod", "a", 0)).toEqual(result);
+    expect(await new TokenCheck(auth).checkOnce("pod", "a", 0)).toEqual(result);
   });
 
   test("reports that the API server is away", async () => {

@@ -115,7 +115,7 @@ function describeList(list: string, type: keyof typeof downloadTypes) {
   const schema = type === "csv" ? { type: "string" } : { type: "array", items: { type: "object" } };
   return {
     summary: `The list /${list} as ${type.toUpperCase()}, with all rows`,
-    ...(query && { parameters: describeQuery(query).filter(({ name }) => !/^(page|size)$/.test(name)) }),
+    parameters: query && describeQuery(query).filter(({ name }) => !/^(page|size)$/.test(name)),
     responses: {
       200: { description: "OK", content: { [mediaType]: { schema } } },
       ...refusals,

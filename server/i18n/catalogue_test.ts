@@ -4,7 +4,10 @@ import { messagesEn } from "./en.ts";
 import { messagesKo } from "./ko.ts";
 import { words } from "./mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
-import { placeholdersOf } from "./template.ts";
+
+function placeholdersOf(template: string): string[] {
+  return [...new Set(Array.from(template.matchAll(/\{(\w+)\}/g), (match) => match[1] ?? ""))].sort();
+}
 
 /** Both forms of a message `one|many`. */
 function formsOf(template: string): string[] {

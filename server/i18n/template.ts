@@ -17,7 +17,3 @@ export function fill(template: string, values: Readonly<Record<string, string | 
   const form = values.count === 1 || values.count === "1" ? one : many;
   return form.replace(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
 }
-
-export function placeholdersOf(template: string): string[] {
-  return [...new Set(Array.from(template.matchAll(/\{(\w+)\}/g), (match) => match[1] ?? ""))].sort();
-}

@@ -16,7 +16,7 @@ export interface AuthPort {
 }
 
 /** The API server's answer about a token and a path. */
-export type PathVerdict =
+export type PathAccess =
   | { code: "allowed" }
   /** The token is not valid. */
   | { code: "unauthenticated" }
@@ -28,7 +28,7 @@ export type PathVerdict =
  * API server is away.
  */
 export interface PathAccessPort {
-  judge(token: string, path: string): Promise<PathVerdict>;
+  review(token: string, path: string): Promise<PathAccess>;
 }
 
 /** Prometheus text or OpenMetrics, depending on the Accept header. */

@@ -12,14 +12,14 @@ export interface AdmissionRequest {
   oldObject?: Resource;
   /** The user who writes, as the API server names them. */
   username?: string;
-  /** Nothing will be stored, whatever the verdict. */
+  /** Nothing will be stored, whatever the result. */
   isDryRun?: true;
   /** The object is being deleted and waits for its finalizers to be removed. */
   isBeingDeleted: boolean;
 }
 
 /** Without issues the write is allowed. */
-export interface AdmissionVerdict {
+export interface AdmissionResult {
   issues: ConfigIssue[];
   /** Texts for the user who writes. */
   warnings: string[];
@@ -27,5 +27,5 @@ export interface AdmissionVerdict {
 
 /** Answers at once, from memory; undefined until the configuration has been read. */
 export interface AdmissionPort {
-  review(request: AdmissionRequest): AdmissionVerdict | undefined;
+  review(request: AdmissionRequest): AdmissionResult | undefined;
 }

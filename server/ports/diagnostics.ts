@@ -33,7 +33,7 @@ export type ProbeOutcome =
   | { ok: false; why: ProbeRefusal; message?: string };
 
 /** The state of other components that layer 2 depends on. */
-export interface Surroundings {
+export interface OtherComponents {
   /**
    * `everywhere`: strictARP is off, so every node answers ARP for all addresses. `unread`: the user may not read it.
    */
@@ -45,7 +45,7 @@ export interface Surroundings {
 /** Diagnoses problems with the rights of the logged-in user. */
 export interface DiagnosticsPort {
   probe(token: string, question: ProbeQuestion): Promise<ProbeOutcome>;
-  surroundings(token: string): Promise<Surroundings>;
+  otherComponents(token: string): Promise<OtherComponents>;
   /** A .tar.gz of everything that the user may read, without Secrets and passwords. */
   bundle(token: string): Promise<Uint8Array>;
 }

@@ -3,7 +3,7 @@ import { type Context, Hono } from "hono";
 import type { Effects, ServiceTrial } from "#core/report/mod.ts";
 import { nameIn } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, ObjectName, Refusal } from "../ports.ts";
+import type { ActionPort, Change, ConsolePort, ObjectName, Refusal } from "../ports.ts";
 import { Editor, EditorPage } from "../views/actions/editor.tsx";
 import { NodeFailurePage } from "../views/actions/node_failure.tsx";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
@@ -21,7 +21,7 @@ import {
   reserveChange,
   type TrialRequest,
 } from "./change.ts";
-import type { ConsoleEnv, ConsoleParts } from "./context.ts";
+import type { ConsoleEnv } from "./context.ts";
 import { show, showMessage } from "./show.tsx";
 
 const statuses = {
@@ -37,7 +37,7 @@ const statuses = {
  * Writes: a form or button leads to a preview, which is a dry run on the API server, and then to the write. Both use
  * the token of the logged-in user.
  */
-export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<ConsoleEnv> {
+export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
 
   app.get("/configuration/new/:kind", (c) => {
@@ -79,7 +79,7 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
     }
     const { target, effects } = tried.value;
     const preview = { ...tried.value, effects: visibleEffects(effects, c.var.session?.identity.namespaces) };
-    return await show(c, parts, {
+    return await show(c, {
       title: `${target.kind} ${target.name}`,
       section: sectionOf(target),
       page: () => <PreviewPage change={change} preview={preview} words={words} />,
@@ -89,7 +89,7 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
   /** Reserves an address for a Service that does not exist yet, in the pool's annotation. */
   app.post("/reserve", async (c) => {
     const reservation = parseReservation(await c.req.parseBody());
-    const pool = reservation && parts.port.pool(reservation.pool);
+    const pool = reservation && port.pool(reservation.pool);
     if (!reservation || !pool) return await notUnderstood(c);
     return await showPreview(c, reserveChange(reservation, pool.policies));
   });
@@ -100,7 +100,7 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
     if (!change) return await notUnderstood(c);
     const { kind, name } =
       change.what === "create" ? { kind: change.kind, name: nameIn(change.text) } : change.target;
-    parts.port.recordWriter?.(kind, name, c.var.session?.identity.username ?? "");
+    port.recordWriter?.(kind, name, c.var.session?.identity.username ?? "");
     const done = await actions.apply(tokenOf(c), change, typeof version === "string" ? version : undefined);
     if (!done.ok) return await refuse(c, done.refusal);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);
@@ -125,8 +125,8 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
         ? undefined
         : tried.refusal.message;
     const objects = actions.objects().filter(({ kind }) => kind === "IPAddressPool");
-    const props = { ...{ text, podNodes, trial, objects, words }, ...(error !== undefined && { error }) };
-    return await show(c, parts, {
+    const props = { text, podNodes, trial, objects, words, error };
+    return await show(c, {
       title: t("trial.title"),
       section: "services",
       page: () => <PlaygroundPage {...props} />,
@@ -136,9 +136,9 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
 
   app.get("/speakers/:node/failure", async (c) => {
     const node = c.req.param("node");
-    if (!parts.port.speaker?.(node)) return c.notFound();
+    if (!port.speaker?.(node)) return c.notFound();
     const props = { node, failure: await actions.nodeFailure(node), words: c.var.words };
-    return await show(c, parts, {
+    return await show(c, {
       title: c.var.words.t("failure.title", { node }),
       section: "speakers",
       page: () => <NodeFailurePage {...props} />,
@@ -159,12 +159,12 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
     const { error, owner } = more;
     const props = {
       ...draft,
-      ...(error !== undefined && { error }),
-      ...(owner && { owner }),
+      error,
+      owner,
       objects: actions.objects(),
       words,
     };
-    return await show(c, parts, {
+    return await show(c, {
       title: draft.name ?? draft.kind,
       section: "configuration",
       status: error === undefined ? 200 : 422,
@@ -175,13 +175,13 @@ export function actionRoutes(parts: ConsoleParts, actions: ActionPort): Hono<Con
   async function refuse(c: Context<ConsoleEnv>, { code, message }: Refusal): Promise<Response> {
     const { t } = c.var.words;
     const sentences = [t(`refused.${code}`), ...(message === "" ? [] : [message])];
-    return await showMessage(c, parts, { status: statuses[code], title: t("refused.title"), sentences });
+    return await showMessage(c, { status: statuses[code], title: t("refused.title"), sentences });
   }
 
   async function notUnderstood(c: Context<ConsoleEnv>): Promise<Response> {
     const { t } = c.var.words;
     const sentences = [t("refused.form")];
-    return await showMessage(c, parts, { status: 422, title: t("refused.title"), sentences });
+    return await showMessage(c, { status: 422, title: t("refused.title"), sentences });
   }
   return app;
 }

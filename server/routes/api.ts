@@ -1,40 +1,45 @@
 import { Hono } from "hono";
 import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
 import { portFor } from "../access/scoped_port.ts";
+import type { TokenCheck } from "../access/token_check.ts";
 import { openApiDocument } from "../api/openapi.ts";
-import { operations } from "../api/operations.ts";
+import { type ApiRequest, operations } from "../api/operations.ts";
 import { shaped } from "../api/shape.ts";
-import type { ConsoleEnv, ConsoleParts } from "./context.ts";
+import type { ConsolePort } from "../ports.ts";
+import type { ConsoleEnv } from "./context.ts";
 import { sendList } from "./downloads.ts";
 import { InvalidQuery } from "./query.ts";
 
 /** The data of the pages as JSON, for a session or a bearer token. */
-export function apiRoutes(parts: ConsoleParts): Hono<ConsoleEnv> {
+export function apiRoutes(
+  port: ConsolePort,
+  tokens: TokenCheck,
+  shadow: ApiRequest["shadow"],
+): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
-  const { port } = parts;
   app.use(async (c, next) => {
     c.header("Cache-Control", "no-store");
-    const verdict = c.var.session
+    const result = c.var.session
       ? ({ ok: true, identity: c.var.session.identity } as const)
-      : await checkBearer(c, parts.tokens, port.now());
-    if (!verdict?.ok) return refuseJson(c, verdict);
-    const { namespaces } = verdict.identity;
+      : await checkBearer(c, tokens, port.now());
+    if (!result?.ok) return refuseJson(c, result);
+    const { namespaces } = result.identity;
     if (namespaces && !/^\/api\/v1\/((services|history)([./]|$)|openapi\.json$)/.test(c.req.path)) {
       const error = `this shows the whole cluster; the account may list Services in: ${namespaces.join(", ")}`;
       return c.json({ error }, 403);
     }
-    c.set("port", portFor(verdict.identity, port));
+    c.set("port", portFor(result.identity, port));
     return await next();
   });
   app.get("/:file{[a-z0-9]+\\.(csv|json)}", async (c, next) => {
     return sendList(c, c.req.param("file"), c.var.port) ?? (await next());
   });
-  app.get("/openapi.json", (c) => c.json(openApiDocument(parts.version)));
+  app.get("/openapi.json", (c) => c.json(openApiDocument(c.var.features.version)));
   for (const one of operations) {
     app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();
       await one.load?.(c.var.port, params);
-      const found = one.read({ port: c.var.port, shadow: parts.shadow, params, query: c.req.query() });
+      const found = one.read({ port: c.var.port, shadow, params, query: c.req.query() });
       if (found === undefined) return c.json({ error: one.missing?.(params) ?? "there is none" }, 404);
       return c.json(shaped(one.answer, found) as object);
     });

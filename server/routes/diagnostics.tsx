@@ -2,10 +2,10 @@
 import { type Context, Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "../access/rate_limit.ts";
-import type { DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
+import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
-import type { ConsoleEnv, ConsoleParts } from "./context.ts";
+import type { ConsoleEnv } from "./context.ts";
 import { show, showMessage } from "./show.tsx";
 
 const text = v.pipe(v.string(), v.trim(), v.maxLength(253));
@@ -15,7 +15,7 @@ const question = v.object({ node: text, address: text, port: v.exactOptional(por
 const usersMax = 1_000;
 
 /** Network questions and the support bundle, with the token of the logged-in user. */
-export function diagnosticsRoutes(parts: ConsoleParts, diagnostics: DiagnosticsPort): Hono<ConsoleEnv> {
+export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   const probes = new RateLimit({ capacity: 10, refillMs: 3_000, keysMax: usersMax });
   const bundles = new RateLimit({ capacity: 2, refillMs: 60_000, keysMax: usersMax });
@@ -24,23 +24,23 @@ export function diagnosticsRoutes(parts: ConsoleParts, diagnostics: DiagnosticsP
 
   app.get("/diagnostics", (c) => {
     const { node, address } = c.req.query();
-    return showPage(c, { ...(node !== undefined && { node }), ...(address !== undefined && { address }) });
+    return showPage(c, { node, address });
   });
 
   app.post("/diagnostics/probe", async (c) => {
-    const { port, ...form } = await c.req.parseBody();
+    const { port: tcpPort, ...form } = await c.req.parseBody();
     const read = v.safeParse(question, {
       ...form,
-      ...(port !== "" && port !== undefined && { port }),
+      ...(tcpPort !== "" && tcpPort !== undefined && { port: tcpPort }),
     });
     if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
-    const waitMs = probes.take(userOf(c), parts.port.now());
+    const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
     return await showPage(c, read.output, await diagnostics.probe(tokenOf(c), read.output));
   });
 
   app.post("/diagnostics/bundle", async (c) => {
-    const waitMs = isBundling ? 10_000 : bundles.take(userOf(c), parts.port.now());
+    const waitMs = isBundling ? 10_000 : bundles.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
     isBundling = true;
     keepOpen(c);
@@ -67,14 +67,14 @@ export function diagnosticsRoutes(parts: ConsoleParts, diagnostics: DiagnosticsP
   ): Promise<Response> {
     const { words } = c.var;
     const props = {
-      overview: parts.port.overview(),
-      surroundings: await diagnostics.surroundings(tokenOf(c)),
+      overview: port.overview(),
+      otherComponents: await diagnostics.otherComponents(tokenOf(c)),
       question,
-      ...(outcome && { outcome }),
-      now: parts.port.now(),
+      outcome,
+      now: port.now(),
       words,
     };
-    return await show(c, parts, {
+    return await show(c, {
       title: words.t("nav.diagnostics"),
       section: "diagnostics",
       status: outcome?.ok === false && outcome.why === "forbidden" ? 403 : 200,
@@ -90,7 +90,7 @@ export function diagnosticsRoutes(parts: ConsoleParts, diagnostics: DiagnosticsP
 
   async function refuse(c: Context<ConsoleEnv>, status: 422 | 429, sentence: string): Promise<Response> {
     const title = c.var.words.t("nav.diagnostics");
-    return await showMessage(c, parts, { status, title, sentences: [sentence], section: "diagnostics" });
+    return await showMessage(c, { status, title, sentences: [sentence], section: "diagnostics" });
   }
   return app;
 }

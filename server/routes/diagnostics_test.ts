@@ -16,7 +16,7 @@ class FixtureDiagnostics implements DiagnosticsPort {
     return this.outcome;
   }
 
-  async surroundings() {
+  async otherComponents() {
     return { kubeProxy: "everywhere", hasOldConfig: false } as const;
   }
 

@@ -149,9 +149,12 @@ export function parseHistoryQuery(query: Record<string, string>, now: number): H
   const until = day === "" ? undefined : Date.parse(day) + 24 * hourMs;
   if (Number.isNaN(until)) throw new InvalidQuery("until", day, "YYYY-MM-DD");
   return {
-    ...{ ...rest, hours, day, pageSize: size },
+    ...rest,
+    hours,
+    day,
+    pageSize: size,
     ...(node !== "" && { node }),
-    ...(until !== undefined && { until }),
+    until,
     ...(hours > 0 && { since: (until ?? now) - hours * hourMs }),
   };
 }

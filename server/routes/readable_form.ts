@@ -1,7 +1,7 @@
 import type { Context, MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { requestBytesMax } from "../serve.ts";
-import type { ConsoleEnv, ConsoleParts } from "./context.ts";
+import type { ConsoleEnv } from "./context.ts";
 import { showMessage } from "./show.tsx";
 
 /** The editor sends a pool twice, as text and as fields: 10,000 IPv6 ranges are 2.3 MiB when they are encoded. */
@@ -11,9 +11,9 @@ const formBytesMax = 4 * 2 ** 20;
  * A body that is too large, or does not fit its Content-Type, is the client's error. Only a user who is logged in may
  * send a large one. Hono keeps the parsed form for the route.
  */
-export function requireReadableForm(parts: ConsoleParts): MiddlewareHandler<ConsoleEnv> {
+export function requireReadableForm(): MiddlewareHandler<ConsoleEnv> {
   const refuse = async (c: Context<ConsoleEnv>, status: 413 | 422, sentence: string): Promise<Response> =>
-    showMessage(c, parts, { status, title: c.var.words.t("refused.title"), sentences: [sentence] });
+    showMessage(c, { status, title: c.var.words.t("refused.title"), sentences: [sentence] });
   return async (c, next) => {
     const { t } = c.var.words;
     const maxSize = c.var.session ? formBytesMax : requestBytesMax;

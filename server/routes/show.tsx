@@ -4,7 +4,7 @@ import type { JSX } from "hono/jsx/jsx-runtime";
 import type { ConsoleSection } from "../views/frame.ts";
 import { type Done, Layout } from "../views/layout.tsx";
 import { MessagePage } from "../views/message.tsx";
-import type { ConsoleEnv, ConsoleParts } from "./context.ts";
+import type { ConsoleEnv } from "./context.ts";
 
 type Element = JSX.Element;
 type Status = 200 | 401 | 403 | 404 | 409 | 413 | 422 | 429 | 500 | 503;
@@ -12,6 +12,11 @@ type Status = 200 | 401 | 403 | 404 | 409 | 413 | 422 | 429 | 500 | 503;
 /** htmx requests a part of a page with this header; whole pages, boosted links and the browser's history use `full`. */
 export function isFragment(c: Context): boolean {
   return c.req.header("HX-Request-Type") === "partial";
+}
+
+/** A search form submits every field; the address bar gets the short URL. A refresh after a poke keeps it. */
+export function setCanonicalUrl(c: Context, url: string): void {
+  if (isFragment(c) && c.req.header("HX-Source")?.startsWith("form")) c.header("HX-Replace-Url", url);
 }
 
 interface View {
@@ -26,8 +31,8 @@ interface View {
 }
 
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
-export function show(c: Context<ConsoleEnv>, parts: ConsoleParts, view: View): Response | Promise<Response> {
-  const { words, theme, session, port } = c.var;
+export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Response> {
+  const { words, theme, session, port, features } = c.var;
   c.header("Cache-Control", "no-store");
   c.header("Vary", "HX-Request-Type");
   const { status = 200 } = view;
@@ -37,16 +42,16 @@ export function show(c: Context<ConsoleEnv>, parts: ConsoleParts, view: View): R
     <Layout
       words={words}
       theme={theme}
-      version={parts.version}
+      version={features.version}
       now={port.now()}
       title={view.title}
-      {...(view.section === undefined ? {} : { section: view.section })}
-      {...(view.apiPath === undefined ? {} : { apiPath: view.apiPath })}
-      {...(session === undefined ? {} : { user: session.identity.username })}
-      {...(session === undefined || status === 500 ? {} : { strip: { overview: port.overview(), words } })}
-      {...doneProps(c.req.query("done"))}
-      isShadow={parts.shadow !== undefined}
-      hasDiagnostics={parts.diagnostics !== undefined}
+      section={view.section}
+      apiPath={view.apiPath}
+      user={session?.identity.username}
+      strip={session === undefined || status === 500 ? undefined : { overview: port.overview(), words }}
+      done={doneIn(c.req.query("done"))}
+      isShadow={features.isShadow}
+      hasDiagnostics={features.hasDiagnostics}
       isNamespaced={session?.identity.namespaces !== undefined}
     >
       {view.page()}
@@ -58,17 +63,16 @@ export function show(c: Context<ConsoleEnv>, parts: ConsoleParts, view: View): R
 /** A page with only a message. */
 export function showMessage(
   c: Context<ConsoleEnv>,
-  parts: ConsoleParts,
   message: { status: Status; title: string; sentences: string[]; section?: ConsoleSection },
 ): Response | Promise<Response> {
   const { words } = c.var;
-  return show(c, parts, {
+  return show(c, {
     ...message,
     page: () => <MessagePage title={message.title} sentences={message.sentences} words={words} />,
   });
 }
 
 /** The result of a write, from the URL that it redirected to. */
-function doneProps(done: string | undefined): { done?: Done } {
-  return done === "create" || done === "replace" || done === "delete" ? { done } : {};
+function doneIn(done: string | undefined): Done | undefined {
+  return done === "create" || done === "replace" || done === "delete" ? done : undefined;
 }

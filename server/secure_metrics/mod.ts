@@ -8,7 +8,7 @@
  */
 export { createSecureMetrics, type SecureMetricsOptions } from "./secure_metrics.ts";
 export {
-  type SecureMetricsParts,
   type SecureMetricsSettings,
+  type ServeSecureMetricsOptions,
   serveSecureMetrics,
 } from "./serve_secure_metrics.ts";

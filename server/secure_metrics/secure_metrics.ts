@@ -1,5 +1,5 @@
 import { type Context, Hono } from "hono";
-import { type GuardVerdict, PathGuard } from "../access/path_guard.ts";
+import { type GuardResult, PathGuard } from "../access/path_guard.ts";
 import { bearerToken } from "../access/token_check.ts";
 import type { MetricsPort, PathAccessPort } from "../ports/access.ts";
 import { serveMetrics } from "../routes/metrics.ts";
@@ -24,33 +24,33 @@ export function createSecureMetrics({ metrics, access, now }: SecureMetricsOptio
   const clock = now ?? (() => performance.now());
   app.get(path, async (c, next) => {
     const token = bearerToken(c.req.header("Authorization"));
-    const verdict =
+    const result =
       token === undefined ? undefined : await guard.check(token, path, remoteAddress(c), clock());
-    return verdict?.code === "allowed" ? await next() : refuse(c, verdict);
+    return result?.code === "allowed" ? await next() : refuse(c, result);
   });
   app.get(path, serveMetrics(metrics));
   app.notFound((c) => c.text(`${c.req.method} ${c.req.path} is not served here; GET ${path} is\n`, 404));
   return app;
 }
 
-function refuse(c: Context, verdict: Exclude<GuardVerdict, { code: "allowed" }> | undefined): Response {
-  if (verdict?.code === "forbidden") {
+function refuse(c: Context, result: Exclude<GuardResult, { code: "allowed" }> | undefined): Response {
+  if (result?.code === "forbidden") {
     const rule = `nonResourceURLs: ["${path}"], verbs: [get]`;
     return c.text(
-      `${verdict.username} may not read ${path}: a ClusterRole with ${rule} would allow it\n`,
+      `${result.username} may not read ${path}: a ClusterRole with ${rule} would allow it\n`,
       403,
     );
   }
-  if (verdict?.code === "limited") {
-    c.header("Retry-After", String(Math.ceil(verdict.retryAfterMs / 1_000)));
+  if (result?.code === "limited") {
+    c.header("Retry-After", String(Math.ceil(result.retryAfterMs / 1_000)));
     return c.text("too many invalid tokens from this address; see the Retry-After header\n", 429);
   }
-  if (verdict?.code === "away") {
+  if (result?.code === "away") {
     c.header("Retry-After", "10");
     return c.text("the API server could not check the token; the log says why\n", 503);
   }
   c.header("WWW-Authenticate", "Bearer");
-  const reason = verdict
+  const reason = result
     ? "the bearer token is not valid"
     : "a bearer token is required: Authorization: Bearer <token>";
   return c.text(`${reason}\n`, 401);

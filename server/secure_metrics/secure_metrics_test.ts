@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
-import type { PathVerdict } from "../ports/access.ts";
+import type { PathAccess } from "../ports/access.ts";
 import { createSecureMetrics } from "./mod.ts";
 
-const verdicts: Record<string, PathVerdict> = {
+const results: Record<string, PathAccess> = {
   good: { code: "allowed" },
   ann: { code: "forbidden", username: "ann" },
 };
@@ -11,9 +11,9 @@ function get(path: string, authorization?: string, isAway = false): Promise<Resp
   const app = createSecureMetrics({
     metrics: { contentType: (accept) => `for ${accept}`, render: async () => "metallb_bgp_session_up 1\n" },
     access: {
-      async judge(token) {
+      async review(token) {
         if (isAway) throw new Error("ECONNREFUSED");
-        return verdicts[token] ?? { code: "unauthenticated" };
+        return results[token] ?? { code: "unauthenticated" };
       },
     },
     now: () => 0,

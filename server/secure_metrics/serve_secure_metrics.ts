@@ -17,7 +17,7 @@ export interface SecureMetricsSettings {
   checkMs?: number;
 }
 
-export interface SecureMetricsParts
+export interface ServeSecureMetricsOptions
   extends SecureMetricsOptions,
     Pick<ServeTlsOptions, "hostname" | "log" | "shown"> {
   /** Used if there is no folder. */
@@ -30,7 +30,7 @@ const requestBytesMax = 4 * 1024;
 /** Serves {@link createSecureMetrics} over TLS; does nothing without settings. */
 export async function serveSecureMetrics(
   settings: SecureMetricsSettings | undefined,
-  { hostname, log, shown, selfSigned, ...options }: SecureMetricsParts,
+  { hostname, log, shown, selfSigned, ...options }: ServeSecureMetricsOptions,
 ): Promise<Served | undefined> {
   if (!settings) return undefined;
   const { certificateDirectory, ...listening } = settings;
@@ -39,7 +39,7 @@ export async function serveSecureMetrics(
     ...listening,
     hostname,
     log,
-    ...(shown && { shown }),
+    shown,
     what: "metrics over HTTPS",
     certificate: certificateDirectory === undefined ? selfSigned : certificateFolder(certificateDirectory),
     requestBytesMax,

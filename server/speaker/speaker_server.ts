@@ -47,8 +47,8 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   app.route("/", createHealth(options.waitingFor ?? (() => [])));
   app.get("/metrics", serveMetrics(options.metrics));
   app.get("/api/v1/state", async (c) => {
-    const verdict = await checkBearer(c, tokens, Date.now());
-    if (!verdict?.ok) return refuseJson(c, verdict);
+    const result = await checkBearer(c, tokens, Date.now());
+    if (!result?.ok) return refuseJson(c, result);
     const parsed = v.safeParse(query, c.req.query());
     if (!parsed.success) {
       return c.json(
@@ -70,8 +70,8 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   const { probe } = options;
   if (probe) {
     app.post("/api/v1/probe", async (c) => {
-      const verdict = await checkBearer(c, tokens, Date.now());
-      if (!verdict?.ok) return refuseJson(c, verdict);
+      const result = await checkBearer(c, tokens, Date.now());
+      if (!result?.ok) return refuseJson(c, result);
       const request: unknown = await c.req.json().catch(() => undefined);
       const { status, body } = await probe(request, c.req.raw.signal);
       return c.json(body, status);

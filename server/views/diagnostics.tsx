@@ -3,7 +3,7 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { AttentionItem, Overview } from "#core/report/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
-import type { ProbeOutcome, ProbeQuestion, ProbeResult, Surroundings } from "../ports.ts";
+import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
 import { Heading } from "./layout.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
@@ -13,7 +13,7 @@ import { innerPath } from "./paths.ts";
 
 interface DiagnosticsProps {
   overview: Overview;
-  surroundings: Surroundings;
+  otherComponents: OtherComponents;
   /** The values of the form. */
   question: Partial<ProbeQuestion>;
   outcome?: ProbeOutcome;
@@ -163,7 +163,7 @@ const checks = [
 ] as const satisfies readonly { key: MessageKey; kinds: readonly AttentionItem["kind"][] }[];
 
 /** The checks of the overview and `metallb status` as a list, and the state of other components. */
-function Preflight({ overview, surroundings, now, words }: DiagnosticsProps) {
+function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) {
   const { t } = words;
   return (
     <section aria-labelledby="check-title">
@@ -182,8 +182,8 @@ function Preflight({ overview, surroundings, now, words }: DiagnosticsProps) {
         {checks.map(({ key, kinds }) => (
           <CheckRow title={t(key)} items={itemsOf(overview, kinds)} words={words} />
         ))}
-        <ProxyRow kubeProxy={surroundings.kubeProxy} words={words} />
-        {surroundings.hasOldConfig && overview.pools.length === 0 ? (
+        <ProxyRow kubeProxy={otherComponents.kubeProxy} words={words} />
+        {otherComponents.hasOldConfig && overview.pools.length === 0 ? (
           <Row tone="warning" title="ConfigMap config" words={words}>
             {t("check.oldConfig")}
           </Row>
@@ -227,14 +227,14 @@ function CheckRow({ title, items, words }: { title: string; items: AttentionItem
   );
 }
 
-const proxyTones: Record<Surroundings["kubeProxy"], Tone> = {
+const proxyTones: Record<OtherComponents["kubeProxy"], Tone> = {
   fine: "good",
   everywhere: "critical",
   absent: "info",
   unread: "info",
 };
 
-function ProxyRow({ kubeProxy, words }: { kubeProxy: Surroundings["kubeProxy"]; words: Words }) {
+function ProxyRow({ kubeProxy, words }: { kubeProxy: OtherComponents["kubeProxy"]; words: Words }) {
   return (
     <Row tone={proxyTones[kubeProxy]} title="kube-proxy" words={words}>
       {words.t(`check.proxy.${kubeProxy}`)}

@@ -49,10 +49,10 @@ export function FoundList({ found, text, words }: FoundProps) {
         <p class="muted">{words.t("search.nothing", { search: text })}</p>
       ) : (
         <ul>
-          {found.map(({ is, name, more, href }) => (
+          {found.map(({ kind, name, more, href }) => (
             <li>
               <a href={href}>
-                <span class="muted">{words.t(`find.${is}`)}</span>
+                <span class="muted">{words.t(`find.${kind}`)}</span>
                 <bdi>{name}</bdi>
                 {more === undefined ? null : <bdi class="muted address">{more}</bdi>}
               </a>
@@ -69,9 +69,9 @@ export function SearchPage({ found, text, words }: FoundProps) {
     <div class="search-page">
       <Heading title={words.t("find.title", { text })} />
       <ul class="calm lines">
-        {found.map(({ is, name, more, href }) => (
+        {found.map(({ kind, name, more, href }) => (
           <li>
-            <span class="muted">{words.t(`find.${is}`)}</span>
+            <span class="muted">{words.t(`find.${kind}`)}</span>
             <a href={href}>
               <bdi>{name}</bdi>
             </a>

@@ -53,7 +53,7 @@ function Stage({ stage, steps, isPassed, words }: StageProps) {
   const sorted = steps.toSorted((a, b) => weight[a.verdict] - weight[b.verdict]);
   const rest = sorted.slice(stepsShownMax);
   return (
-    <li data-verdict={isPassed && !isPartlyBlocked(stage, steps) ? "chosen" : stageVerdict(steps, isPassed)}>
+    <li data-verdict={isPassed && !isPartlyBlocked(stage, steps) ? "chosen" : stageOutcome(steps, isPassed)}>
       <h3>{words.t(`path.${stage}`)}</h3>
       {steps.length === 0 ? <p class="muted">{words.t("path.notReached")}</p> : null}
       <Steps steps={sorted.slice(0, stepsShownMax)} words={words} />
@@ -72,7 +72,7 @@ function Steps({ steps, words }: { steps: readonly TraceStep[]; words: Words }) 
     <ul>
       {steps.map((step) => (
         <li data-verdict={step.verdict}>
-          <Verdict step={step} words={words} />
+          <StepMark step={step} words={words} />
           <Subject step={step} />
           <span class="sentence">{words.reason(step.why)}</span>
         </li>
@@ -90,7 +90,7 @@ function Subject({ step }: { step: TraceStep }) {
 }
 
 /** A node that may not announce is excluded; any other blocked step ends the path. */
-function Verdict({ step, words }: { step: TraceStep; words: Words }) {
+function StepMark({ step, words }: { step: TraceStep; words: Words }) {
   if (step.verdict === "noted" && isFinding(step.why))
     return <Mark tone="warning" word={words.t("severity.warning")} />;
   if (step.stage === "node" && step.verdict === "blocked") {
@@ -105,7 +105,7 @@ function isPartlyBlocked(stage: TraceStep["stage"], steps: readonly TraceStep[])
 }
 
 /** The result of the stage, drawn on the line between the stages. */
-function stageVerdict(
+function stageOutcome(
   steps: readonly TraceStep[],
   isPassed: boolean,
 ): TraceStep["verdict"] | "partly" | "none" {

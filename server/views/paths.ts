@@ -40,14 +40,14 @@ export const serviceQueryDefault: ServiceQuery = {
 /** The shortest URL for the query: default values are left out. */
 export function servicesPath(query: Partial<ServiceQuery>): string {
   const full = { ...serviceQueryDefault, ...query };
-  const parts = new URLSearchParams();
-  if (full.search !== "") parts.set("search", full.search);
-  if (full.state !== serviceQueryDefault.state) parts.set("state", full.state);
-  if (full.sort !== serviceQueryDefault.sort) parts.set("sort", full.sort);
-  if (full.descending) parts.set("order", "descending");
-  if (full.page !== 1) parts.set("page", String(full.page));
-  if (full.pageSize !== pageSizeDefault) parts.set("size", String(full.pageSize));
-  return withQuery("/services", parts);
+  const params = new URLSearchParams();
+  if (full.search !== "") params.set("search", full.search);
+  if (full.state !== serviceQueryDefault.state) params.set("state", full.state);
+  if (full.sort !== serviceQueryDefault.sort) params.set("sort", full.sort);
+  if (full.descending) params.set("order", "descending");
+  if (full.page !== 1) params.set("page", String(full.page));
+  if (full.pageSize !== pageSizeDefault) params.set("size", String(full.pageSize));
+  return withQuery("/services", params);
 }
 
 export const poolSorts = ["use", "name", "services"] as const;
@@ -60,11 +60,11 @@ export interface PoolQuery {
 }
 
 export function poolsPath({ search, sort, descending }: PoolQuery): string {
-  const parts = new URLSearchParams();
-  if (search !== "") parts.set("search", search);
-  if (sort !== "use") parts.set("sort", sort);
-  if (descending) parts.set("order", "descending");
-  return withQuery("/pools", parts);
+  const params = new URLSearchParams();
+  if (search !== "") params.set("search", search);
+  if (sort !== "use") params.set("sort", sort);
+  if (descending) params.set("order", "descending");
+  return withQuery("/pools", params);
 }
 
 export const routeSorts = ["state", "prefix", "service"] as const;
@@ -82,24 +82,24 @@ export interface RouteQuery {
 export const pastHoursDefault = 24;
 
 export function peerPath(peer: string, query: Partial<RouteQuery> = {}): string {
-  return withQuery(`/bgp/${encodeURIComponent(peer)}`, routeParts(query));
+  return withQuery(`/bgp/${encodeURIComponent(peer)}`, routeParams(query));
 }
 
 /** The same routes under `/api/v1`. */
 export function routesPath(peer: string, query: Partial<RouteQuery>): string {
   const { hours: _, ...rest } = query;
-  return withQuery("/routes", new URLSearchParams([["peer", peer], ...routeParts(rest)]));
+  return withQuery("/routes", new URLSearchParams([["peer", peer], ...routeParams(rest)]));
 }
 
-function routeParts(query: Partial<RouteQuery>): URLSearchParams {
+function routeParams(query: Partial<RouteQuery>): URLSearchParams {
   const { search = "", sort = "state", descending = false, page = 1, hours = pastHoursDefault } = query;
-  const parts = new URLSearchParams();
-  if (search !== "") parts.set("search", search);
-  if (sort !== "state") parts.set("sort", sort);
-  if (descending) parts.set("order", "descending");
-  if (page !== 1) parts.set("page", String(page));
-  if (hours !== pastHoursDefault) parts.set("hours", String(hours));
-  return parts;
+  const params = new URLSearchParams();
+  if (search !== "") params.set("search", search);
+  if (sort !== "state") params.set("sort", sort);
+  if (descending) params.set("order", "descending");
+  if (page !== 1) params.set("page", String(page));
+  if (hours !== pastHoursDefault) params.set("hours", String(hours));
+  return params;
 }
 
 export interface ListQuery {
@@ -108,10 +108,10 @@ export interface ListQuery {
 }
 
 export function listPath(path: string, query: Partial<ListQuery>): string {
-  const parts = new URLSearchParams();
-  if (query.search) parts.set("search", query.search);
-  if (query.page !== undefined && query.page !== 1) parts.set("page", String(query.page));
-  return withQuery(path, parts);
+  const params = new URLSearchParams();
+  if (query.search) params.set("search", query.search);
+  if (query.page !== undefined && query.page !== 1) params.set("page", String(query.page));
+  return withQuery(path, params);
 }
 
 export interface HistoryFilter {
@@ -132,18 +132,18 @@ export function historyPath({
   day,
   page = 1,
 }: HistoryFilter): string {
-  const parts = new URLSearchParams();
-  if (search) parts.set("search", search);
-  if (group !== "all") parts.set("group", group);
-  if (node) parts.set("node", node);
-  if (hours !== 0) parts.set("hours", String(hours));
-  if (day) parts.set("until", day);
-  if (page !== 1) parts.set("page", String(page));
-  return withQuery("/history", parts);
+  const params = new URLSearchParams();
+  if (search) params.set("search", search);
+  if (group !== "all") params.set("group", group);
+  if (node) params.set("node", node);
+  if (hours !== 0) params.set("hours", String(hours));
+  if (day) params.set("until", day);
+  if (page !== 1) params.set("page", String(page));
+  return withQuery("/history", params);
 }
 
-function withQuery(path: string, parts: URLSearchParams): string {
-  const text = parts.toString();
+function withQuery(path: string, params: URLSearchParams): string {
+  const text = params.toString();
   return text === "" ? path : `${path}?${text}`;
 }
 

@@ -26,16 +26,16 @@ export function SpeakerMembers({ speaker: { node, fellows }, now, words }: Membe
   const { t } = words;
   const sorted = fellows.toSorted((a, b) => harm[a.state] - harm[b.state]);
   return (
-    <section aria-labelledby="fellows-title">
-      <h2 id="fellows-title">{t("speaker.fellows")}</h2>
+    <section aria-labelledby="others-title">
+      <h2 id="others-title">{t("speaker.others")}</h2>
       {sorted.length === 0 ? (
-        <p class="muted">{t("speaker.noFellows")}</p>
+        <p class="muted">{t("speaker.noOthers")}</p>
       ) : (
         <Table
-          caption={t("speaker.fellows")}
+          caption={t("speaker.others")}
           columns={[
             { label: t("column.state"), width: 9 },
-            { label: t("speaker.fellow") },
+            { label: t("speaker.otherNode") },
             { label: t("speakers.address"), width: 14 },
             { label: t("speaker.by"), width: 10 },
             { label: t("speaker.since"), width: 7, isNumber: true },
@@ -63,7 +63,7 @@ function Member({ member, now, words }: { member: SpeakerMember; now: Instant; w
   const { t } = words;
   const { node, address, state, since, by, lastHeardAt, roundTripMs } = member;
   return (
-    <tr id={`fellow:${node}`}>
+    <tr id={`member:${node}`}>
       <td>
         <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
       </td>

@@ -56,8 +56,8 @@ export function SpeakerRing({ ring, now, words }: RingProps) {
               <dd class="number">{words.number(ring.vetoes)}</dd>
             </div>
           </dl>
-          <h3 class="more">{t("speaker.verdicts")}</h3>
-          <Verdicts ring={ring} now={now} words={words} />
+          <h3 class="more">{t("speaker.failures")}</h3>
+          <RecentFailures ring={ring} now={now} words={words} />
         </>
       )}
     </section>
@@ -78,22 +78,22 @@ function Nodes({ names, words }: { names: readonly string[]; words: Words }) {
   );
 }
 
-function Verdicts({ ring, now, words }: { ring: RingSummary; now: Instant; words: Words }) {
+function RecentFailures({ ring, now, words }: { ring: RingSummary; now: Instant; words: Words }) {
   const { t } = words;
-  if (ring.verdicts.length === 0) return <p class="muted">{t("speaker.verdictsNone")}</p>;
+  if (ring.verdicts.length === 0) return <p class="muted">{t("speaker.failuresNone")}</p>;
   return (
     <ul class="attention">
       {ring.verdicts.map(({ at, node, silentMs, accusers, hasWitness }) => (
         <li>
           <Mark tone="info" word={t("severity.info")} />
           <div class="attention-text">
-            <strong>{t("speaker.verdict", { node })}</strong>
+            <strong>{t("speaker.failure", { node })}</strong>
             <p>
               {[
                 ...(silentMs === undefined
                   ? []
                   : [
-                      t("speaker.verdictHow", {
+                      t("speaker.failureHow", {
                         silent: Math.round(silentMs),
                         accusers: accusers.length === 0 ? t("speaker.nobody") : accusers.join(", "),
                       }),

@@ -65,13 +65,13 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
     ...(request.userInfo?.username && { username: request.userInfo.username }),
     ...(request.dryRun && { isDryRun: true }),
   };
-  const verdict = port.review(reviewed);
-  if (!verdict) return undefined;
+  const result = port.review(reviewed);
+  if (!result) return undefined;
   // A dry run checks one object at a time (kubectl diff, Argo CD): another file of the same change may resolve a
   // conflict.
-  const passing = request.dryRun ? verdict.issues.filter(isConflict) : [];
-  const issues = verdict.issues.filter((issue) => !passing.includes(issue));
-  const warnings = [...passing.map(({ message }) => message), ...verdict.warnings];
+  const passing = request.dryRun ? result.issues.filter(isConflict) : [];
+  const issues = result.issues.filter((issue) => !passing.includes(issue));
+  const warnings = [...passing.map(({ message }) => message), ...result.warnings];
   return answer({
     allowed: issues.length === 0,
     ...(issues.length > 0 && { status: denial(kind, reviewed.name, issues) }),
@@ -98,7 +98,7 @@ function toResource(reviewed: ReviewedObject, name: string): Resource {
       labels: labels ?? {},
       annotations: annotations ?? {},
     },
-    ...(spec !== undefined && { spec }),
+    spec,
   };
 }
 

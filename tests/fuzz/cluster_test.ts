@@ -1,7 +1,6 @@
 /** What arrives from the API server: objects, watches and reviews. */
 import { expect } from "bun:test";
 import { Admission } from "#controller/admission.ts";
-import { none } from "#core/config/testing/fixtures.ts";
 import {
   type ConfigResources,
   lint,
@@ -10,6 +9,7 @@ import {
   parseConfig,
   poolAnnotations,
 } from "#core/config/mod.ts";
+import { none } from "#core/config/testing/fixtures.ts";
 import { AnswerParser } from "#k8s/http/parser.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { configKinds } from "#k8s/schema/definitions.ts";

@@ -130,7 +130,7 @@ describe("metrics over HTTPS", () => {
     );
     const { client } = await connectKubernetes({ kubeconfig, userAgent: "test" });
     const access = new PathAccess(client, silent);
-    await expect(access.judge(reading, "/metrics")).rejects.toThrow("forbidden");
+    await expect(access.review(reading, "/metrics")).rejects.toThrow("forbidden");
     const manifests = join(import.meta.dir, "..", "..", "k8s", "manifests");
     for (const file of ["base/rbac.yaml", "with-prometheus-secure/access.yaml"]) {
       for (const document of parseAllDocuments(await Bun.file(join(manifests, file)).text())) {
@@ -139,8 +139,8 @@ describe("metrics over HTTPS", () => {
         if (object.kind === "ClusterRoleBinding") await cluster.client.create(bindings, object);
       }
     }
-    expect(await access.judge(reading, "/metrics")).toMatchObject({ code: "allowed" });
-    expect(await access.judge(tokens.other, "/metrics")).toMatchObject({ code: "forbidden" });
+    expect(await access.review(reading, "/metrics")).toMatchObject({ code: "allowed" });
+    expect(await access.review(tokens.other, "/metrics")).toMatchObject({ code: "forbidden" });
   });
 
   test("metrics can be closed on the console's port", async () => {

@@ -68,11 +68,7 @@ function strokesOf({ kind, at, from, to = [], why, count, subjects }: HistoryRow
   // For a conflict, `from` is another host.
   if (kind === "conflict") return [];
   const address = subjects.find(({ is }) => is === "address")?.name ?? "";
-  const move = {
-    ...{ at, what: count > 1 ? `${address} +${count - 1}` : address },
-    ...(from !== undefined && { from }),
-    ...(why && { why }),
-  };
+  const move = { at, what: count > 1 ? `${address} +${count - 1}` : address, from, why };
   if (from === undefined && to.length === 0) return [];
   return to.length === 0 ? [move] : to.map((node) => ({ ...move, to: node }));
 }

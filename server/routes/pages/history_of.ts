@@ -1,5 +1,5 @@
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
-import type { ConsolePort } from "../ports.ts";
+import type { ConsolePort } from "../../ports.ts";
 
 const shownMax = 10;
 

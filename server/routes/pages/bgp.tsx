@@ -1,0 +1,77 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import { BgpPage, type BgpProps, BgpRegion } from "../../views/bgp.tsx";
+import { byName } from "../../views/parts/order.ts";
+import { type ListQuery, listPath, peerPath, routesPath } from "../../views/paths.ts";
+import { PeerGone, PeerGonePage, PeerPage, PeerRegion } from "../../views/peer.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { findRoutes, peerSessions } from "../peer_page.ts";
+import { pageOf, parseListQuery, parsePast, parseRouteQuery } from "../query.ts";
+import { setCanonicalUrl, show } from "../show.tsx";
+
+/** The matrix shows at most 25 nodes by 32 peers. */
+const nodesPerPage = 25;
+
+export function bgpPages(): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/bgp", (c) => {
+    const { words, port } = c.var;
+    const found = matrixOf(port.sessions(), parseListQuery(c.req.query()));
+    setCanonicalUrl(c, listPath("/bgp", found.query));
+    const props = { ...found, now: port.now(), words, canAct: c.var.features.canAct };
+    return show(c, {
+      title: words.t("nav.bgp"),
+      section: "bgp",
+      apiPath: "/api/v1/bgp",
+      page: () => <BgpPage {...props} />,
+      fragment: () => <BgpRegion {...props} />,
+    });
+  });
+
+  app.get("/bgp/:peer", (c) => {
+    const { words, port } = c.var;
+    const peer = c.req.param("peer");
+    const { hours } = parsePast(c.req.query());
+    const sessions = peerSessions(port, peer, hours);
+    const view = { title: peer, section: "bgp" } as const;
+    if (sessions.length === 0) {
+      const gone = { peer, words };
+      return show(c, {
+        ...view,
+        status: 404,
+        page: () => <PeerGonePage {...gone} />,
+        fragment: () => <PeerGone {...gone} />,
+      });
+    }
+    const requested = parseRouteQuery(c.req.query());
+    const routes = findRoutes(port, { ...requested, peer });
+    const query = { ...requested, hours, page: routes.page };
+    setCanonicalUrl(c, peerPath(peer, query));
+    const props = { peer, sessions, routes, query, now: port.now(), words };
+    return show(c, {
+      ...view,
+      apiPath: `/api/v1${routesPath(peer, query)}`,
+      page: () => <PeerPage {...props} />,
+      fragment: () => <PeerRegion {...props} />,
+    });
+  });
+  return app;
+}
+
+/** The sessions on one page of the matrix: some of the nodes, and the peers they have. */
+function matrixOf(
+  all: readonly BgpSessionRow[],
+  query: ListQuery,
+): Pick<BgpProps, "nodes" | "peers" | "sessions" | "query"> {
+  const wanted = query.search.toLowerCase();
+  const matching = all.filter(({ node, peer, address, state }) =>
+    `${node} ${peer} ${address} ${state}`.toLowerCase().includes(wanted),
+  );
+  const nodes = pageOf([...new Set(matching.map((one) => one.node))].sort(byName), query.page, nodesPerPage);
+  const shown = new Set(nodes.rows);
+  const sessions = matching.filter((one) => shown.has(one.node));
+  const addresses = new Map(sessions.map((one) => [one.peer, one.address]));
+  const peers = [...addresses].sort(([a], [b]) => byName(a, b)).map(([name, address]) => ({ name, address }));
+  return { nodes, peers, sessions, query: { search: query.search, page: nodes.page } };
+}

@@ -1,0 +1,27 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import type { ActionPort } from "../../ports.ts";
+import { ConfigurationPage, ConfigurationRegion } from "../../views/configuration.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { show } from "../show.tsx";
+
+export function configurationPage(actions: ActionPort | undefined): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/configuration", (c) => {
+    const { words, port } = c.var;
+    const props = {
+      issues: port.issues(),
+      findings: port.findings?.() ?? [],
+      objects: actions?.objects(),
+      words,
+    };
+    return show(c, {
+      title: words.t("configuration.heading"),
+      section: "configuration",
+      apiPath: "/api/v1/configuration",
+      page: () => <ConfigurationPage {...props} />,
+      fragment: () => <ConfigurationRegion {...props} />,
+    });
+  });
+  return app;
+}

@@ -1,0 +1,33 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import { Layer2Page, Layer2Region } from "../../views/layer2.tsx";
+import { listPath, pageSizeDefault } from "../../views/paths.ts";
+import type { ConsoleEnv } from "../context.ts";
+import { clampPage, parseListQuery } from "../query.ts";
+import { setCanonicalUrl, show } from "../show.tsx";
+import { movesOf } from "./history_of.ts";
+
+const movesOnLayer2 = 50;
+
+export function layer2Page(): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/layer2", (c) => {
+    const { words, port } = c.var;
+    const { search, page: requested } = parseListQuery(c.req.query());
+    const rows = clampPage(requested, (page) => port.layer2({ search, page, pageSize: pageSizeDefault }));
+    const query = { search, page: rows.page };
+    setCanonicalUrl(c, listPath("/layer2", query));
+    const alarms = port
+      .overview()
+      .attention.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
+    const props = { rows, moves: movesOf(port, movesOnLayer2), alarms, query, now: port.now(), words };
+    return show(c, {
+      title: words.t("nav.layer2"),
+      section: "layer2",
+      apiPath: `/api/v1${listPath("/layer2", query)}`,
+      page: () => <Layer2Page {...props} />,
+      fragment: () => <Layer2Region {...props} />,
+    });
+  });
+  return app;
+}

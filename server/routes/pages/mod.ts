@@ -1,0 +1,30 @@
+import { Hono } from "hono";
+import type { ShadowReport } from "#core/report/mod.ts";
+import type { ActionPort } from "../../ports.ts";
+import type { ConsoleEnv } from "../context.ts";
+import { bgpPages } from "./bgp.tsx";
+import { configurationPage } from "./configuration.tsx";
+import { layer2Page } from "./layer2.tsx";
+import { overviewPages } from "./overview.tsx";
+import { poolPages } from "./pools.tsx";
+import { searchPages } from "./search.tsx";
+import { servicePages } from "./services.tsx";
+import { shadowPage } from "./shadow.tsx";
+import { speakerPages } from "./speakers.tsx";
+
+/** The pages: each route parses the query, reads from the port, and renders the page or a fragment. */
+export function pageRoutes(
+  actions: ActionPort | undefined,
+  shadow: (() => ShadowReport) | undefined,
+): Hono<ConsoleEnv> {
+  return new Hono<ConsoleEnv>()
+    .route("/", overviewPages())
+    .route("/", poolPages())
+    .route("/", servicePages(actions))
+    .route("/", layer2Page())
+    .route("/", bgpPages())
+    .route("/", speakerPages())
+    .route("/", configurationPage(actions))
+    .route("/", searchPages())
+    .route("/", shadowPage(shadow));
+}

@@ -1,0 +1,69 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import type { ActionPort } from "../../ports.ts";
+import { byName } from "../../views/parts/order.ts";
+import { servicePath, servicesPath } from "../../views/paths.ts";
+import { ServiceGone, ServiceGonePage, ServicePage, ServiceRegion } from "../../views/service.tsx";
+import { ServicesPage, ServicesRegion } from "../../views/services.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { clampPage, parseServiceQuery } from "../query.ts";
+import { setCanonicalUrl, show } from "../show.tsx";
+import { historyOf } from "./history_of.ts";
+
+export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/services", (c) => {
+    const { words, port } = c.var;
+    const requested = parseServiceQuery(c.req.query());
+    const services = clampPage(requested.page, (page) => port.services({ ...requested, page }));
+    const query = { ...requested, page: services.page };
+    const url = servicesPath(query);
+    setCanonicalUrl(c, url);
+    const props = { services, query, now: port.now(), words, canAct: c.var.features.canAct };
+    return show(c, {
+      title: words.t("nav.services"),
+      section: "services",
+      apiPath: `/api/v1${url}`,
+      page: () => <ServicesPage {...props} />,
+      fragment: () => <ServicesRegion {...props} />,
+    });
+  });
+
+  app.get("/services/:namespace/:name", async (c) => {
+    const { words, port } = c.var;
+    const { namespace, name } = c.req.param();
+    await port.loadEvents?.(namespace, name);
+    const service = port.service(namespace, name);
+    const apiPath = `/api/v1${servicePath(namespace, name)}`;
+    const view = { title: `${namespace}/${name}`, section: "services", apiPath } as const;
+    if (!service) {
+      const gone = { namespace, name, words };
+      return show(c, {
+        ...view,
+        status: 404,
+        page: () => <ServiceGonePage {...gone} />,
+        fragment: () => <ServiceGone {...gone} />,
+      });
+    }
+    const subject = { is: "service", name: `${namespace}/${name}` } as const;
+    const props = {
+      service,
+      now: port.now(),
+      words,
+      history: historyOf(port, subject),
+      pools: actions && poolNames(actions),
+    };
+    return show(c, {
+      ...view,
+      page: () => <ServicePage {...props} />,
+      fragment: () => <ServiceRegion {...props} />,
+    });
+  });
+  return app;
+}
+
+/** Also for users who see one namespace only: a Service may request any pool by name. */
+function poolNames(actions: ActionPort): string[] {
+  const pools = actions.objects().filter(({ kind }) => kind === "IPAddressPool");
+  return pools.map(({ name }) => name).sort(byName);
+}

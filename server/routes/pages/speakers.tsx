@@ -1,0 +1,57 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import { listPath, pageSizeDefault, speakerPath } from "../../views/paths.ts";
+import { SpeakerGone, SpeakerGonePage, SpeakerPage, SpeakerRegion } from "../../views/speaker.tsx";
+import { SpeakersPage, SpeakersRegion, silentFirst } from "../../views/speakers.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { pageOf, parseListQuery } from "../query.ts";
+import { setCanonicalUrl, show } from "../show.tsx";
+import { historyOf } from "./history_of.ts";
+
+export function speakerPages(): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/speakers", (c) => {
+    const { words, port } = c.var;
+    const { search, page } = parseListQuery(c.req.query());
+    const wanted = search.toLowerCase();
+    const matching = port
+      .speakers()
+      .filter(({ node, pod, address }) => `${node} ${pod} ${address}`.toLowerCase().includes(wanted));
+    const speakers = pageOf(silentFirst(matching), page, pageSizeDefault);
+    const query = { search, page: speakers.page };
+    setCanonicalUrl(c, listPath("/speakers", query));
+    const props = { speakers, membership: port.membership?.(), query, now: port.now(), words };
+    return show(c, {
+      title: words.t("nav.speakers"),
+      section: "speakers",
+      apiPath: "/api/v1/speakers",
+      page: () => <SpeakersPage {...props} />,
+      fragment: () => <SpeakersRegion {...props} />,
+    });
+  });
+
+  app.get("/speakers/:node", (c) => {
+    const { words, port } = c.var;
+    const node = c.req.param("node");
+    const speaker = port.speaker?.(node);
+    const view = { title: node, section: "speakers", apiPath: `/api/v1${speakerPath(node)}` } as const;
+    if (!speaker) {
+      const gone = { node, words };
+      return show(c, {
+        ...view,
+        status: 404,
+        page: () => <SpeakerGonePage {...gone} />,
+        fragment: () => <SpeakerGone {...gone} />,
+      });
+    }
+    const { canAct, hasDiagnostics } = c.var.features;
+    const history = historyOf(port, { is: "node", name: node });
+    const props = { speaker, now: port.now(), words, canAct, hasDiagnostics, history };
+    return show(c, {
+      ...view,
+      page: () => <SpeakerPage {...props} />,
+      fragment: () => <SpeakerRegion {...props} />,
+    });
+  });
+  return app;
+}
