@@ -1,51 +1,41 @@
+import { Deadline } from "#clock/mod.ts";
 import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
-import type { Logger } from "#io/mod.ts";
+import type { AddressRange } from "#core/net/mod.ts";
+import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import {
-  type Clock,
   type ConfigKind,
   type ConfigObject,
+  ConfigurationStateWriter,
+  configKinds,
   configObjects,
+  configVerdict,
   isDefined,
-  type KubeClient,
   configResources as resourceOf,
-  type SpeakerCaches,
 } from "#k8s/mod.ts";
-import { configResources, issuesOfNode, issuesOn } from "./cluster.ts";
+import { configResources, issuesOfNode, issuesOn, onConfigChange, onRelabelled } from "./cluster.ts";
 import { HeldConfiguration } from "./held_configuration.ts";
-import type { SpeakerMetrics } from "./metrics.ts";
+import type { Connection } from "./options.ts";
 
-interface Parts {
-  readonly node: string;
-  readonly client: KubeClient;
-  readonly cluster: SpeakerCaches;
-  readonly signal: AbortSignal;
-  readonly metrics: Pick<SpeakerMetrics, "configHeld" | "configLoaded" | "configStale" | "updateErrors">;
-  readonly log: Logger;
-  readonly clock: Clock;
-  /** {@link SpeakerConfiguration.read} returns a different result now, though no object changed. */
-  expired(): void;
-}
-
-/** The configuration in force on this node, with the objects that are rejected. */
+/** Reads the configuration objects, once for all changes of one turn, and sends the configuration in force on this node. */
 export class SpeakerConfiguration {
-  readonly #parts: Parts;
   readonly #held: HeldConfiguration<ConfigKind, ConfigObject>;
+  readonly #nextRead: Deadline;
+  readonly #state: ConfigurationStateWriter;
   #config: Config | undefined;
   #issues: readonly ConfigIssue[] = [];
-  #cancelHeld: (() => void) | undefined;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    const { client, signal, clock, expired: changed } = parts;
+  constructor(
+    private readonly connection: Connection,
+    private readonly send: (event: SpeakerEvent) => void,
+  ) {
+    const { options, client, signal, clock } = connection;
+    this.#nextRead = new Deadline(clock, signal, () => this.#read());
     this.#held = new HeldConfiguration<ConfigKind, ConfigObject>("pools", {
       isDefined: (kind) => isDefined(client, resourceOf[kind], signal, clock),
-      changed,
+      changed: () => this.#nextRead.within(0),
     });
-  }
-
-  /** Undefined before the first {@link read}. */
-  get inForce(): Config | undefined {
-    return this.#config;
+    const component = { type: "speaker", node: options.nodeName } as const;
+    this.#state = new ConfigurationStateWriter({ ...connection, component, podName: options.podName });
   }
 
   /** Rejected objects that concern this node. */
@@ -53,9 +43,24 @@ export class SpeakerConfiguration {
     return this.#issues;
   }
 
-  /** Reads the current objects. If one is rejected, its previous version stays in force. */
-  read(): Config {
-    const { node, cluster, metrics, log } = this.#parts;
+  /** Addresses of all pools. */
+  get ranges(): readonly AddressRange[] {
+    return (this.#config?.pools ?? []).flatMap(({ ranges }) => ranges);
+  }
+
+  /** Call it when the caches are complete. The first configuration is sent before it returns. */
+  start(): void {
+    const { cluster, options } = this.connection;
+    onConfigChange(cluster, () => this.#nextRead.within(0));
+    // The node's labels decide which conflicts apply to it.
+    onRelabelled(cluster, options.nodeName, () => this.#nextRead.within(0));
+    this.#read();
+  }
+
+  /** If an object is rejected, its previous version stays in force. */
+  #read(): void {
+    const { options, cluster, metrics, log } = this.connection;
+    const { nodeName: node } = options;
     const objects = { ...configResources(cluster, node), ...this.#objects() };
     const { config, issues: all } = parseConfig(objects, this.#config);
     const own = cluster.nodes.get(node);
@@ -70,27 +75,21 @@ export class SpeakerConfiguration {
       for (const issue of issues) log.warn("configuration object rejected", { ...issue });
       if (issues.length === 0) log.info("every configuration object is in force");
     }
-    return config;
-  }
-
-  stop(): void {
-    this.#cancelHeld?.();
+    this.#state.report(configVerdict(cluster, issues, configKinds));
+    this.send({ type: "config", config });
   }
 
   /** The existing objects, and those that stay for a while after all pools vanished. */
   #objects(): ReturnType<typeof configObjects> {
-    const { cluster, clock, log, metrics, expired } = this.#parts;
+    const { cluster, clock, log, metrics } = this.connection;
     const wasHolding = this.#held.isHolding;
-    const now = clock.steady();
-    const objects = this.#held.take(configObjects(cluster), now);
+    const objects = this.#held.take(configObjects(cluster), clock.steady());
     const { isHolding } = this.#held;
     metrics.configHeld.set(isHolding ? 1 : 0);
     if (isHolding && !wasHolding)
       log.error("all IPAddressPools vanished: what Services hold is announced by the last configuration");
     if (wasHolding && !isHolding) log.info("there are IPAddressPools again");
-    this.#cancelHeld?.();
-    const at = this.#held.nextDeadline();
-    this.#cancelHeld = at === undefined ? undefined : clock.after(at - now, expired);
+    this.#nextRead.set(this.#held.nextDeadline());
     return objects;
   }
 }

@@ -4,7 +4,7 @@ interface Named {
   readonly metadata: { readonly name: string };
 }
 
-interface Parts<Kind> {
+interface KindLookup<Kind> {
   /** Whether the API server still defines the kind; undefined if the speaker may not ask. */
   isDefined(kind: Kind): Promise<boolean | undefined>;
   /** An answer arrived, so other objects may be in force now. */
@@ -17,14 +17,14 @@ interface Parts<Kind> {
  */
 export class HeldConfiguration<Kind extends string, Item extends Named> {
   readonly #pools: Kind;
-  readonly #parts: Parts<Kind> | undefined;
+  readonly #lookup: KindLookup<Kind> | undefined;
   #arePoolsThere = false;
   readonly #kinds = new Map<Kind, VanishedObjects<Item>>();
 
-  /** Without `parts` the API server is not asked, and losing the last pool counts as losing its kind. */
-  constructor(pools: Kind, parts?: Parts<Kind>) {
+  /** Without `lookup` the API server is not asked, and losing the last pool counts as losing its kind. */
+  constructor(pools: Kind, lookup?: KindLookup<Kind>) {
     this.#pools = pools;
-    this.#parts = parts;
+    this.#lookup = lookup;
   }
 
   /** True if all pools were lost with their kind, and the old configuration is still in force. */
@@ -43,7 +43,7 @@ export class HeldConfiguration<Kind extends string, Item extends Named> {
       this.#kinds.set(kind, vanished);
       let kept = vanished.take(present, now, arePoolsThere);
       if (vanished.ask()) {
-        if (this.#parts) void this.#ask(kind, vanished, this.#parts);
+        if (this.#lookup) void this.#ask(kind, vanished, this.#lookup);
         else {
           vanished.answer(arePoolsThere || undefined);
           kept = vanished.take(present, now, arePoolsThere);
@@ -63,7 +63,7 @@ export class HeldConfiguration<Kind extends string, Item extends Named> {
   async #ask(
     kind: Kind,
     vanished: VanishedObjects<Item>,
-    { isDefined, changed }: Parts<Kind>,
+    { isDefined, changed }: KindLookup<Kind>,
   ): Promise<void> {
     vanished.answer(await isDefined(kind));
     changed();

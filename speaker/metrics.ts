@@ -1,20 +1,9 @@
 import type { AddressChange, BfdSessionRow } from "#core/cluster/mod.ts";
-import type { RingState as RingReport } from "#core/membership/ring/mod.ts";
+import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
+import type { Members, Speaker } from "#core/speaker/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
-import type { BfdPeers } from "./bfd.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
-import type { Members } from "./members.ts";
-import type { NodeView } from "./node_view.ts";
-import type { AnnouncementRecord } from "./record.ts";
-
-interface Sources {
-  readonly record: AnnouncementRecord;
-  readonly bgp: BgpSpeaker;
-  readonly bfd: Pick<BfdPeers, "list">;
-  readonly members: Members;
-  readonly view: Pick<NodeView, "ring">;
-}
 
 /** A speaker's metrics. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -49,14 +38,14 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** Reads the current state at each scrape. */
-  follow({ record, bgp, bfd, members, view }: Sources): void {
-    this.#announced(record);
-    this.#layer2(record);
-    this.#conflicts(record);
+  watch(speaker: Speaker, bgp: BgpSpeaker): void {
+    this.#announced(speaker);
+    this.#layer2(speaker);
+    this.#conflicts(speaker);
     this.#bgp(bgp);
-    this.#bfd(bfd);
-    this.#members(members);
-    this.#ring(() => view.ring);
+    this.#bfd(speaker);
+    this.#members(speaker.members);
+    this.#ring(() => speaker.node.ring);
   }
 
   /** This node took an address over, or gave it up. */
@@ -66,23 +55,23 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** A conflict's series appears with its first frame, and disappears when the conflict is over. */
-  #conflicts({ layer2 }: AnnouncementRecord): void {
+  #conflicts({ layer2 }: Speaker): void {
     this.live(
       "metallb_speaker_address_conflicts",
       "Other hosts that speak as an address which this node announces or is to announce",
       ["ip", "node", "phase"],
       (gauge) => {
-        for (const { address, phase } of layer2.conflicts())
+        for (const { address, phase } of layer2.records.conflicts())
           gauge.inc({ ip: address, node: this.#node, phase });
       },
     );
   }
 
   /** The ring's series exist while this node takes part in it. */
-  #ring(report: () => RingReport | undefined): void {
-    const read = (name: string, help: string, value: (ring: RingReport) => number) =>
+  #ring(state: () => RingState | undefined): void {
+    const read = (name: string, help: string, value: (ring: RingState) => number) =>
       this.live(name, help, [], (gauge) => {
-        const ring = report();
+        const ring = state();
         if (ring) gauge.set(value(ring));
         else gauge.remove();
       });
@@ -97,7 +86,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "Round trips to the members that were asked, the median and the longest",
       ["quantile"],
       (gauge) => {
-        const trips = (report()?.members ?? []).flatMap(({ roundTripMs }) => roundTripMs ?? []);
+        const trips = (state()?.members ?? []).flatMap(({ roundTripMs }) => roundTripMs ?? []);
         const sorted = trips.sort((a, b) => a - b);
         const [median, longest] = [sorted[Math.floor((sorted.length - 1) / 2)], sorted.at(-1)];
         if (median !== undefined) gauge.set({ quantile: "0.5" }, median / 1000);
@@ -105,9 +94,9 @@ export class SpeakerMetrics extends ComponentMetrics {
       },
     );
     for (const field of ["accusations", "vetoes"] as const) {
-      const help = `${field === "vetoes" ? "Vetoes" : "Accusations"} of fellow speakers that this node took part in`;
+      const help = `${field === "vetoes" ? "Vetoes" : "Accusations"} of other speakers that this node took part in`;
       this.liveCounter(`metallb_speaker_ring_${field}_total`, help, [], (counter) => {
-        for (const member of report()?.members ?? []) counter.inc(member[field]);
+        for (const member of state()?.members ?? []) counter.inc(member[field]);
       });
     }
   }
@@ -117,10 +106,10 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.conflictFrames.remove({ ip: address });
   }
 
-  #announced({ layer2, bgp }: AnnouncementRecord): void {
+  #announced({ layer2, bgp }: Speaker): void {
     const node = this.#node;
     this.listed("gauge", "metallb_speaker_announced", "1 for each address this node announces", () =>
-      [...layer2.list(), ...bgp.list()].flatMap(({ address, protocol, services, state }) => {
+      [...layer2.records.list(), ...bgp.records.list()].flatMap(({ address, protocol, services, state }) => {
         if (state !== "announced") return [];
         const ip = address.replace(address.includes(":") ? /\/128$/ : /\/32$/, "");
         return services.map((service) => ({ labels: { ip, node, protocol, service }, value: 1 }));
@@ -128,7 +117,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     );
   }
 
-  #layer2(record: AnnouncementRecord): void {
+  #layer2({ layer2 }: Speaker): void {
     const node = this.#node;
     const families = [
       ["requests_received", "ARP and NDP requests for announced addresses", "requests"],
@@ -138,7 +127,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     for (const [name, help, field] of families) {
       for (const spelling of [`metallb_layer2_${name}`, `metallb_layer2_${name}_total`]) {
         this.listed("counter", spelling, help, () =>
-          Array.from(record.counters(), (each) => ({
+          Array.from(layer2.records.counters(), (each) => ({
             labels: { ip: each.address, node },
             value: each[field],
           })),
@@ -187,7 +176,7 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** Named as in FRR's exporter, whose counters have no `_total`. */
-  #bfd(bfd: Pick<BfdPeers, "list">): void {
+  #bfd({ bfd }: Speaker): void {
     const labels = ["peer", "vrf"];
     const sessions = () =>
       bfd.list().map((session) => ({
@@ -213,7 +202,7 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   #members(members: Members): void {
-    this.live("metallb_speaker_members", "Fellow speakers by state", ["state"], (gauge) => {
+    this.live("metallb_speaker_members", "Other speakers by state", ["state"], (gauge) => {
       for (const state of ["alive", "dead", "left"]) gauge.set({ state }, 0);
       for (const { state } of members.list()) gauge.inc({ state });
     });

@@ -1,12 +1,31 @@
-import type { Clock, connectKubernetes } from "#k8s/mod.ts";
+import type { Logger } from "#io/mod.ts";
+import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
+import type { SpeakerMetrics } from "./metrics.ts";
 import type { openDataPlane } from "./open_data_plane.ts";
+import type { Version } from "./status.ts";
 
 /** What tests replace: the clock, the connection to the API server, the data plane. */
-export interface Surroundings {
+export interface SpeakerDependencies {
   clock?: Clock;
   connect?: typeof connectKubernetes;
   dataPlaneOf?: typeof openDataPlane;
+}
+
+/** A running speaker's connection to the cluster, with what it is observed by. */
+export interface Connection {
+  readonly options: SpeakerOptions;
+  readonly client: KubeClient;
+  /** MetalLB's namespace. */
+  readonly namespace: string;
+  readonly cluster: SpeakerCaches;
+  readonly recorder: EventRecorder;
+  readonly metrics: SpeakerMetrics;
+  readonly version: Version;
+  readonly log: Logger;
+  readonly clock: Clock;
+  /** Aborted when the speaker stops. */
+  readonly signal: AbortSignal;
 }
 
 /** The settings of `metallb speaker`, from flags and METALLB_* variables. */

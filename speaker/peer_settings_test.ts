@@ -18,7 +18,7 @@ const peer: BgpPeer = {
 };
 
 function settingsOf(change: Partial<BgpPeer>) {
-  return peerSettings([{ ...peer, ...change }], {})[0];
+  return peerSettings([{ ...peer, ...change }])[0];
 }
 
 describe("peerSettings()", () => {
@@ -32,7 +32,7 @@ describe("peerSettings()", () => {
 
   test("takes dynamicASN for the peer's", () => {
     const { peerASN: _, ...unnumbered } = peer;
-    expect(peerSettings([{ ...unnumbered, dynamicASN: "external" }], {})[0]?.peerASN).toBe("external");
+    expect(peerSettings([{ ...unnumbered, dynamicASN: "external" }])[0]?.peerASN).toBe("external");
   });
 
   test("a time of zero is a time", () => {

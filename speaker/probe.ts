@@ -22,8 +22,8 @@ import {
   rangeContains,
   sameAddress,
 } from "#core/net/mod.ts";
+import type { InterfaceState } from "#core/speaker/mod.ts";
 import { arpFilter, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
-import type { InterfaceState } from "./data_plane/mod.ts";
 
 const requestsMax = 3;
 const requestEveryMs = 400;

@@ -1,20 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Logger } from "#io/mod.ts";
-import { type Clock, type KubeClient, secretValue } from "#k8s/mod.ts";
-import type { SpeakerOptions } from "./options.ts";
+import { secretValue } from "#k8s/mod.ts";
+import type { Connection, SpeakerOptions } from "./options.ts";
 
 const key = "secretkey";
 
 type Settings = Pick<SpeakerOptions, "secretKeyPath" | "memberlistSecretName">;
-
-interface Parts {
-  readonly client: Pick<KubeClient, "list">;
-  readonly namespace: string;
-  readonly log: Pick<Logger, "info" | "warn">;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
 
 /**
  * The secret that all speakers share: the file `secretkey` in the folder where its Secret is mounted. At the first
@@ -23,14 +14,19 @@ interface Parts {
  */
 export async function ringSecret(
   { secretKeyPath: folder, memberlistSecretName: name = "memberlist" }: Settings,
-  parts: Parts,
+  {
+    client,
+    namespace,
+    log,
+    clock,
+    signal,
+  }: Pick<Connection, "client" | "namespace" | "log" | "clock" | "signal">,
 ): Promise<Uint8Array | undefined> {
   if (folder === undefined) return undefined;
   const path = join(folder, key);
   try {
     return new Uint8Array(await readFile(path));
   } catch (cause) {
-    const { client, namespace, log, clock, signal } = parts;
     const error = (cause as NodeJS.ErrnoException).code === "ENOENT" ? undefined : { path, error: cause };
     if (error) log.warn("cannot read the secret key", error);
     else log.info("waiting for the speakers' secret", { path, secret: `${namespace}/${name}` });

@@ -2,33 +2,31 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import fc from "fast-check";
 import type { BgpRoute } from "#core/bgp/routes/mod.ts";
 import { formatAddress, parsePrefix } from "#core/net/mod.ts";
-import { keptLog } from "#k8s/testing/mod.ts";
-import { AnnouncementDriver } from "./announcement_driver.ts";
+import type { Speaker } from "#core/speaker/mod.ts";
+import { testSpeaker } from "#core/speaker/testing/mod.ts";
 import { type FakeConnection, FakeRouter } from "./bgp/fake_router.ts";
 import { address, peer, settle } from "./bgp/fake_world.ts";
 import { BgpSpeaker } from "./bgp/mod.ts";
-import { AnnouncementRecord } from "./record.ts";
 import { Routes } from "./routes.ts";
 
 const prefixes = ["192.0.2.1/32", "192.0.2.2/32", "192.0.2.0/24"] as const;
 const peers = { tor: "10.99.0.3", spine: "10.99.0.4" } as const;
 type Peer = keyof typeof peers;
 const names = ["tor", "spine"] as const;
-const clock = { now: () => Date.now(), after: () => () => {} };
 
 type Holdings = [peer: Peer, prefixes: string[]][];
 
-/** The real sessions, driver and record of one node, with a router for each peer. */
+/** The real sessions and state of one node, with a router for each peer. */
 class Node {
   readonly routers = { tor: new FakeRouter(64513), spine: new FakeRouter(64513) };
-  readonly record: AnnouncementRecord;
+  readonly speaker: Speaker;
   readonly #lost = new Set<FakeConnection>();
   readonly #before = new Map<string, readonly BgpRoute[]>();
   readonly #routes: Routes;
   readonly #bgp: BgpSpeaker;
 
   constructor(isRecordOnly = false) {
-    this.record = new AnnouncementRecord("node1", { isRecordOnly });
+    this.speaker = testSpeaker({ recordOnly: isRecordOnly });
     this.#bgp = new BgpSpeaker(
       { nodeName: "node1" },
       {
@@ -40,18 +38,9 @@ class Node {
         interfaceAddresses: () => [],
       },
     );
-    this.#routes = new Routes(this.#bgp);
-    const driver = new AnnouncementDriver({
-      ...{ node: "node1", record: this.record, dataPlane: undefined, log: keptLog(), routes: this.#routes },
-      clock,
-      members: { get: () => undefined, isAlive: () => true, isCapable: () => true, list: () => [] },
-      statuses: { set() {}, incumbentOf: () => undefined },
-      events: { nodeAssigned() {} } as never,
-      metrics: { moved() {}, forget() {}, conflictFrames: { inc() {} } } as never,
-      neighbourMacs: () => new Map(),
-      changed() {},
+    this.#routes = new Routes(this.#bgp, (services) => {
+      this.speaker.apply({ type: "routes-delivered", services }, { epochMs: Date.now(), steadyMs: 0 });
     });
-    driver.started();
   }
 
   async play(step: Step): Promise<void> {
@@ -76,7 +65,7 @@ class Node {
 
   /** Their routes according to the record. */
   recorded(): Holdings {
-    const { addresses = [], routes } = this.record.state();
+    const { addresses = [], routes } = this.speaker.state();
     const announced = addresses.filter(({ state }) => state === "announced");
     expect(routes.map(({ prefix }) => prefix)).toEqual(announced.map(({ address: prefix }) => prefix));
     for (const { peers: sent } of routes) expect(sent).not.toBeEmpty();
@@ -170,10 +159,10 @@ describe("the record of routes", () => {
   test("lists what a record-only speaker would announce", async () => {
     const node = new Node(true);
     await node.play({ do: "routes", service: "shop/web", prefixes: ["192.0.2.1/32"], peers: [] });
-    expect(node.record.state().routes).toMatchObject([
+    expect(node.speaker.state().routes).toMatchObject([
       { prefix: "192.0.2.1/32", services: ["shop/web"], peers: [] },
     ]);
     await node.play({ do: "routes", service: "shop/web", prefixes: [], peers: [] });
-    expect(node.record.state().routes).toEqual([]);
+    expect(node.speaker.state().routes).toEqual([]);
   });
 });

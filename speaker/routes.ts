@@ -1,27 +1,13 @@
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
 import { type MergedRoute, type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
 import { formatPrefix, type IpAddress, type Prefix, parsePrefix, prefixContains } from "#core/net/mod.ts";
-import type { BgpSpeaker, PeerSettings, RouteDelivery } from "./bgp/mod.ts";
+import type { ServiceRoute } from "#core/speaker/mod.ts";
+import type { BgpSpeaker, PeerSettings } from "./bgp/mod.ts";
 
-/** One route of a Service, with its delivery to each peer that it is meant for. */
-export interface ServiceRoute {
-  readonly prefix: string;
-  /** In the order of the BGPPeers. */
-  readonly peers: readonly RouteDelivery[];
-}
+/** By Service, `namespace/name`. */
+type Deliveries = ReadonlyMap<string, readonly ServiceRoute[]>;
 
-/**
- * The routes of this node's Services: passes each change to the BGP sessions, and knows the state of each route.
- *
- * ```ts
- * routes.onDelivery((services) => {
- *   for (const service of services) {
- *     for (const { prefix, peers } of routes.of(service)) console.log(prefix, peers);
- *     // 192.0.2.1/32 [{ peer: "tor", state: "sent" }, { peer: "spine", state: "down", why: … }]
- *   }
- * });
- * ```
- */
+/** The routes of this node's Services: passes each change to the BGP sessions, and knows the state of each route. */
 export class Routes {
   readonly #table = new RouteTable();
   readonly #bgp: BgpSpeaker;
@@ -29,10 +15,12 @@ export class Routes {
   readonly #prefixes = new Map<string, readonly string[]>();
   /** Undefined until setPeers(): a speaker that only records has no sessions. */
   #peers: readonly string[] | undefined;
-  readonly #listeners: ((services: ReadonlySet<string>) => void)[] = [];
+  readonly #onDelivery: (services: Deliveries) => void;
 
-  constructor(bgp: BgpSpeaker) {
+  /** Calls back with the Services whose routes were sent, withdrawn, withheld, or lost with their session. */
+  constructor(bgp: BgpSpeaker, onDelivery: (services: Deliveries) => void) {
     this.#bgp = bgp;
+    this.#onDelivery = onDelivery;
     bgp.onDelivery((changed) => this.#delivered(changed));
   }
 
@@ -43,21 +31,6 @@ export class Routes {
     for (const peer of this.#peers) if (!before.has(peer)) this.#bgp.setRoutes(peer, this.#allFor(peer));
   }
 
-  /**
-   * Calls back with the Services (`namespace/name`) whose routes were sent, withdrawn, withheld, or lost with their
-   * session; at most once per turn of the event loop.
-   */
-  onDelivery(listener: (services: ReadonlySet<string>) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  /** Calls back with the peers that were sent the routes of a Service, in the order of the BGPPeers. */
-  onServicePeers(listener: (service: string, peers: string[]) => void): void {
-    this.onDelivery((services) => {
-      for (const service of services) listener(service, this.#peersSent(service));
-    });
-  }
-
   /** The delivery of a Service's routes; with an address, only of those that cover it. */
   of(service: string, address?: IpAddress): ServiceRoute[] {
     return (this.#prefixes.get(service) ?? []).flatMap((text) => {
@@ -66,11 +39,6 @@ export class Routes {
       const peers = (this.#peers ?? []).flatMap((peer) => this.#bgp.delivery(peer, prefix) ?? []);
       return [{ prefix: text, peers }];
     });
-  }
-
-  /** While the node drains, its routes stay, marked so that routers prefer others (RFC 8326). */
-  setDraining(isDraining: boolean): void {
-    this.#bgp.setDraining(isDraining);
   }
 
   apply(changes: readonly RouteChange[]): void {
@@ -92,16 +60,8 @@ export class Routes {
   }
 
   #notify(services: ReadonlySet<string>): void {
-    if (services.size > 0) for (const listener of this.#listeners) listener(services);
-  }
-
-  #peersSent(service: string): string[] {
-    const sent = new Set(
-      this.of(service).flatMap(({ peers }) =>
-        peers.filter(({ state }) => state === "sent").map(({ peer }) => peer),
-      ),
-    );
-    return (this.#peers ?? []).filter((peer) => sent.has(peer));
+    if (services.size > 0)
+      this.#onDelivery(new Map(Array.from(services, (service) => [service, this.of(service)])));
   }
 
   #send(peer: string, touched: ReadonlySet<string>): void {
@@ -127,6 +87,6 @@ function engineRoute(route: MergedRoute): Route {
   return {
     prefix: route.prefix,
     communities: route.communities.flatMap((text) => parseCommunity(text) ?? []),
-    ...(route.localPref === undefined ? {} : { localPref: route.localPref }),
+    localPref: route.localPref,
   };
 }

@@ -2,6 +2,8 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import type { BgpRoute, RouteChange } from "#core/bgp/routes/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import { BgpAnnouncer } from "#core/speaker/bgp_announcer.ts";
+import { History, type SpeakerAction } from "#core/speaker/mod.ts";
 import { FakeRouter } from "./bgp/fake_router.ts";
 import { address, pass, peer, settle, speakerFor } from "./bgp/fake_world.ts";
 import { Routes } from "./routes.ts";
@@ -16,9 +18,14 @@ function change(service: string, after: BgpRoute[], before: BgpRoute[] = []): Ro
 
 /** The real BGP speaker; every peer leads to the same router, which sees all sessions. */
 function open(router = new FakeRouter(64513)) {
-  const routes = new Routes(speakerFor(router).speaker);
-  const servicePeers = new Map<string, string[]>();
-  routes.onServicePeers((service, names) => servicePeers.set(service, names));
+  const servicePeers = new Map<string, readonly string[]>();
+  const actions: SpeakerAction[] = [];
+  const announcer = new BgpAnnouncer({ node: "node1", isRecordOnly: false }, new History(), actions);
+  const routes = new Routes(speakerFor(router).speaker, (services) => {
+    announcer.delivered(services, { now: 0, isStarting: false });
+    for (const action of actions.splice(0))
+      if (action.do === "write-bgp-status") servicePeers.set(action.service, action.peers);
+  });
   return { router, routes, servicePeers };
 }
 

@@ -1,22 +1,13 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import type { Logger } from "#io/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
-import { type Clock, type KubeClient, PathAccess, TokenReviewer } from "#k8s/mod.ts";
+import { PathAccess, TokenReviewer } from "#k8s/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { createSpeakerServer, registryMetrics, serve, serveHealth } from "#server/speaker/mod.ts";
-import type { SpeakerMetrics } from "./metrics.ts";
-import type { SpeakerOptions } from "./options.ts";
+import type { Connection } from "./options.ts";
 import type { Prober } from "./probe.ts";
-import type { Version } from "./status.ts";
 
-interface Parts {
-  readonly options: SpeakerOptions;
-  readonly client: KubeClient;
-  readonly namespace: string;
-  readonly metrics: SpeakerMetrics;
-  readonly version: Version;
-  readonly log: Logger;
-  readonly clock: Clock;
+/** What the endpoints answer with. */
+interface Endpoints {
   state(): SpeakerState;
   /** Undefined if announcements are only recorded. */
   readonly prober: Prober | undefined;
@@ -25,22 +16,24 @@ interface Parts {
 }
 
 /** Serves state, metrics and health checks. */
-export async function serveSpeaker(parts: Parts): Promise<{ port: number; stop(): Promise<void> }> {
-  const { options, client, metrics, version, log, clock, prober, state, waitingFor } = parts;
+export async function serveSpeaker(
+  { options, client, namespace, metrics, version, log, clock }: Connection,
+  { state, prober, waitingFor }: Endpoints,
+): Promise<{ port: number; stop(): Promise<void> }> {
   const scraped = registryMetrics(metrics.registry);
   const app = createSpeakerServer({
     state,
     version: () => version.number,
     waitingFor,
     waitForChange: (after, timeoutMs, signal) => version.wait(after, timeoutMs, signal),
-    auth: new TokenReviewer(client, { rememberMs: 60_000, ownNamespace: parts.namespace }),
+    auth: new TokenReviewer(client, { rememberMs: 60_000, ownNamespace: namespace }),
     probe: prober && ((request, signal) => prober.ask(request, signal)),
     metrics: options.isPlainMetricsOff ? undefined : scraped,
   });
   const served = await serve(app, {
     hostname: options.host,
     port: options.port,
-    ...(options.unixSocket !== undefined && { unixSocket: options.unixSocket }),
+    unixSocket: options.unixSocket,
   });
   const health = await serveHealth("127.0.0.1", options.healthPort ?? 0, waitingFor);
   const secureMetrics = await serveSecureMetrics(options.secureMetrics, {

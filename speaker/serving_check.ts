@@ -29,7 +29,7 @@ export class ServingChecks {
   }
 
   /** The whole set. */
-  follow(checks: readonly ServingCheck[]): void {
+  set(checks: readonly ServingCheck[]): void {
     this.#wanted = new Map(checks.map((check) => [check.service, check]));
     if (!this.#isRunning && checks.length > 0) void this.#run();
   }

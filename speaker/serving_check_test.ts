@@ -64,12 +64,12 @@ test("ServingChecks asks again until the Service is served, then stops", async (
     found(_, result) {
       results.push(result);
       if (result !== "serves") return;
-      checks.follow([]);
+      checks.set([]);
       done.resolve();
     },
     signal: ended.signal,
   });
-  checks.follow([{ ...check, healthCheckNodePort }]);
+  checks.set([{ ...check, healthCheckNodePort }]);
   await done.promise;
   expect(results).toEqual(["not-yet", "not-yet", "serves"]);
   ended.abort();

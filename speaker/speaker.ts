@@ -1,11 +1,26 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import { whenAnswered } from "#k8s/mod.ts";
-import { followCluster } from "./follow_cluster.ts";
-import type { SpeakerOptions, Surroundings } from "./options.ts";
-import { openParts, type SpeakerParts } from "./parts.ts";
+import { Speaker } from "#core/speaker/mod.ts";
+import { createLogger } from "#io/mod.ts";
+import {
+  ApiContact,
+  connectKubernetes,
+  EventRecorder,
+  speakerSelector,
+  systemClock,
+  watchForSpeaker,
+} from "#k8s/mod.ts";
+import { carryOut, type Outputs } from "./actions.ts";
+import { sendClusterEvents } from "./cluster_events.ts";
+import { SpeakerConfiguration } from "./configuration.ts";
+import { kernelTables } from "./kernel_tables.ts";
+import { Inbox, runLoop } from "./loop.ts";
+import { SpeakerMetrics } from "./metrics.ts";
+import { openDataPlane } from "./open_data_plane.ts";
+import { openMemberlist } from "./open_memberlist.ts";
+import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
+import { openOutputs } from "./outputs.ts";
 import { Prober } from "./probe.ts";
-import { reportHandler } from "./report_handler.ts";
-import { ringPeers } from "./ring_peers.ts";
+import { ringSecret } from "./ring_secret.ts";
 import { serveSpeaker } from "./serving.ts";
 import { contactState, Version } from "./status.ts";
 
@@ -19,128 +34,126 @@ export interface RunningSpeaker {
   stop(): Promise<void>;
 }
 
-/**
- * Runs one node's speaker. `decisions` turns facts from the cluster and the data plane into announcements,
- * `announcements` applies and records them, and the server shows the record.
- */
+/** Runs one node's speaker: connects the cluster and the network to the loop around `core/speaker`, and serves its state. */
 export async function runSpeaker(
   options: SpeakerOptions,
-  surroundings: Surroundings = {},
+  dependencies: SpeakerDependencies = {},
 ): Promise<RunningSpeaker> {
+  const { recordOnly } = options;
+  const { dataPlaneOf = openDataPlane } = dependencies;
   const ended = new AbortController();
-  const version = new Version();
-  const { signal } = ended;
-  const parts = await openParts(options, surroundings, { signal, changed: () => version.bump() });
-  const speaker = new Speaker(parts, version);
-  const served = await speaker.serve();
+  const { connection, contact } = await connectCluster(options, dependencies, ended.signal);
+  const { cluster, log, clock, metrics } = connection;
+  const secret = recordOnly ? undefined : await ringSecret(options, connection);
+  const gossip = await openMemberlist(options, log, secret);
+  const dataPlane = await dataPlaneOf(options, log, secret);
+
+  const speaker = new Speaker({ ...options, hasDataPlane: dataPlane !== undefined }, kernelTables);
+  const inbox = new Inbox();
+  const outputs = openOutputs(connection, { dataPlane, gossip }, speaker, inbox.send);
+  const configuration = new SpeakerConfiguration(connection, inbox.send);
+  metrics.watch(speaker, outputs.bgp);
+  const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
-  void speaker.begin();
+  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, inbox.send);
+
+  const startedAt = clock.now();
+  const served = await serveSpeaker(connection, {
+    state: () => ({
+      ...stateOf(options, speaker, outputs),
+      ...contactState(contact),
+      startedAt,
+      issues: [...configuration.issues],
+    }),
+    waitingFor: () => (speaker.isSynced ? [] : ["Services, nodes and configuration are not listed yet"]),
+    prober: recordOnly
+      ? undefined
+      : new Prober({ interfaces: () => speaker.node.interfaces ?? [], pools: () => configuration.ranges }),
+  });
+  log.info("speaker started", { version: options.version, port: served.port, recordOnly });
   return {
     async stop() {
-      if (signal.aborted) return;
+      if (ended.signal.aborted) return;
       ended.abort();
-      await speaker.leave();
-      await served.stop();
-      parts.log.info("speaker stopped");
+      await Promise.all([leave(speaker, outputs, inbox), connection.recorder.flush()]);
+      inbox.close();
+      await Promise.all([loop, served.stop()]);
+      log.info("speaker stopped");
     },
   };
 }
 
-class Speaker {
-  readonly #parts: SpeakerParts;
-  readonly #version: Version;
-  readonly #startedAt: number;
-  /** Resolves when every live speaker has had time to send a heartbeat. */
-  readonly #settled = Promise.withResolvers<void>();
-  #areCachesComplete = false;
+async function connectCluster(
+  options: SpeakerOptions,
+  { clock = systemClock, connect = connectKubernetes }: SpeakerDependencies,
+  signal: AbortSignal,
+): Promise<{ connection: Connection; contact: ApiContact }> {
+  const { nodeName: node } = options;
+  const log = createLogger({ level: options.logLevel, component: "speaker" }).with({ node });
+  const metrics = new SpeakerMetrics({ node, version: options.version });
+  const version = new Version();
+  const contact = new ApiContact({ part: "speaker", log, clock, changed: () => version.bump(), signal });
+  metrics.watchContact(contact);
+  const { client, namespace, ask } = await connect({
+    clock,
+    contact,
+    kubeconfig: options.kubeconfig,
+    namespace: options.namespace,
+    userAgent: `metallb-speaker/${options.version}`,
+    observe: (verb, resource, code, seconds) =>
+      metrics.apiDuration.observe(seconds, { verb, resource, code }),
+  });
+  const speakerLabels = options.memberlistLabels || speakerSelector;
+  const cluster = watchForSpeaker({ client, namespace, speakerLabels, log, signal, clock });
+  contact.follow(Object.values(cluster), ask);
+  const recorder = new EventRecorder(client, { component: "metallb-speaker", host: node, log, clock });
+  return {
+    connection: { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal },
+    contact,
+  };
+}
 
-  constructor(parts: SpeakerParts, version: Version) {
-    this.#parts = parts;
-    this.#version = version;
-    this.#startedAt = parts.clock.now();
-    parts.dataPlane?.onReport(
-      reportHandler({
-        ...parts,
-        settled: () => this.#settled.resolve(),
-        refreshed: () => version.refresh(parts.cluster.services.size),
-      }),
-    );
-    followCluster(parts, () => this.#followSpeakers());
-  }
+function stateOf(
+  options: SpeakerOptions,
+  speaker: Speaker,
+  { bgp, dhcp, gossip, version }: Outputs,
+): Omit<SpeakerState, "startedAt" | "issues"> {
+  const {
+    nodeName: node,
+    podName: pod,
+    version: build,
+    recordOnly,
+    ignoreExcludeLabel,
+    loadBalancerClass,
+  } = options;
+  return {
+    version: version.number,
+    node,
+    pod,
+    build,
+    recordOnly,
+    flags: { ignoreExcludeLabel, loadBalancerClass },
+    ...speaker.state(),
+    sessions: bgp.sessionsWithRoutes(),
+    dhcp: dhcp.reports(),
+    readsDhcpIdentity: true,
+    memberlist: gossip?.state(),
+  };
+}
 
-  async serve(): Promise<{ stop(): Promise<void> }> {
-    const { options, log, view, decisions } = this.#parts;
-    const { recordOnly, version } = options;
-    const served = await serveSpeaker({
-      ...this.#parts,
-      version: this.#version,
-      prober: recordOnly
-        ? undefined
-        : new Prober({ interfaces: () => view.interfaces, pools: () => decisions.ranges }),
-      state: () => this.#state(),
-      waitingFor: () =>
-        this.#areCachesComplete ? [] : ["Services, nodes and configuration are not listed yet"],
-    });
-    log.info("speaker started", { version, port: served.port, recordOnly });
-    return served;
-  }
-
-  /**
-   * Announces nothing until the live speakers are known: a node that restarts would otherwise answer at the same time
-   * as its backup.
-   */
-  async begin(): Promise<void> {
-    const { cluster, dataPlane, decisions, statuses, bgpStatuses, signal, log } = this.#parts;
-    await whenAnswered(cluster);
-    this.#areCachesComplete = true;
-    this.#followSpeakers();
-    if (dataPlane) await this.#settled.promise;
-    if (signal.aborted) return;
-    decisions.start();
-    statuses.start();
-    bgpStatuses?.start();
-    log.info("caches complete", { services: cluster.services.size, nodes: cluster.nodes.size });
-  }
-
-  /** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
-  async leave(): Promise<void> {
-    const { dataPlane, members, bgp, bfd, memberlist, recorder } = this.#parts;
-    for (const part of ["decisions", "announcements", "dhcp", "metrics"] as const) this.#parts[part].stop();
-    const canHandOver = members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
-    // Routers may take the end of BFD for a failure, so it ends after BGP.
-    const bfdMs = bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
-    await Promise.all([
-      dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs)),
-      memberlist?.leave(),
-      bgp.stop("speaker shutting down").then(() => bfd.stop()),
-      recorder.flush(),
-    ]);
-  }
-
-  #followSpeakers(): void {
-    if (!this.#areCachesComplete) return;
-    const { options, members, cluster, clock, dataPlane, memberlist, decisions } = this.#parts;
-    members.setPods(cluster.speakers.values(), clock.now());
-    dataPlane?.peers(ringPeers(options, members, cluster.nodes));
-    memberlist?.follow();
-    decisions.mark("nodes");
-  }
-
-  #state(): SpeakerState {
-    const { node, options, record, bgp, bfd, view, decisions, contact, memberlist } = this.#parts;
-    const { podName: pod, version: build, recordOnly } = options;
-    return {
-      ...{ version: this.#version.number, node, pod, build, startedAt: this.#startedAt, recordOnly },
-      flags: { ignoreExcludeLabel: options.ignoreExcludeLabel, loadBalancerClass: options.loadBalancerClass },
-      ...record.state(),
-      sessions: bgp.sessionsWithRoutes(),
-      bfd: bfd.list(),
-      dhcp: this.#parts.dhcp.reports(),
-      readsDhcpIdentity: true,
-      ...view.state(),
-      issues: [...decisions.issues],
-      ...contactState(contact),
-      ...(memberlist && { memberlist: memberlist.state() }),
-    };
-  }
+/** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
+async function leave(
+  speaker: Speaker,
+  { dataPlane, gossip, bgp, dhcp, metrics }: Outputs,
+  inbox: Inbox,
+): Promise<void> {
+  inbox.send({ type: "stop" });
+  dhcp.stop();
+  metrics.stop();
+  const bfdMs = speaker.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
+  await Promise.all([
+    dataPlane?.stop(Math.max(speaker.canHandOver ? handoverGraceMs : 0, bfdMs)),
+    gossip?.leave(),
+    bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
+  ]);
 }

@@ -61,8 +61,5 @@ export class Version {
 export function contactState(contact: ApiContact): Pick<SpeakerState, "cachedSince" | "denials"> {
   const { cachedSince } = contact;
   const denials = contact.denials();
-  return {
-    ...(cachedSince !== undefined && { cachedSince }),
-    ...(denials.length > 0 && { denials }),
-  };
+  return { cachedSince, denials: denials.length > 0 ? denials : undefined };
 }

@@ -32,7 +32,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   cluster: ["ipam", "config", "net", "bytes", "reason"],
   l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
   bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  speaker: ["l2", "bgp", "cluster", "ipam", "config", "net", "bytes", "reason"],
+  speaker: ["l2", "bgp", "bfd", "membership", "cluster", "ipam", "config", "net", "bytes", "reason"],
   report: ["l2", "bgp", "cluster", "ipam", "config", "net", "bytes", "reason"],
   bfd: ["net", "bytes"],
   dhcp: ["net", "bytes"],

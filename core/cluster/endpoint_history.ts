@@ -59,7 +59,7 @@ export class EndpointHistory {
    * Advances to `nowMs`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
    * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
    */
-  advance(nowMs: number, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
+  tick(nowMs: number, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
     const due = new Set<string>();
     const isFirst = this.#nowMs === Number.NEGATIVE_INFINITY;
     if (nowMs < this.#nowMs) {

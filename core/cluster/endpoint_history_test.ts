@@ -10,25 +10,25 @@ test("endpoints at the start are old, and later ones count from the first decisi
   const ages = new EndpointHistory();
   ages.setDelays([5_000, 0]);
   ages.changed("a", [], on("node1"));
-  expect([...ages.advance(1_000)]).toEqual([]);
+  expect([...ages.tick(1_000)]).toEqual([]);
   expect([young(ages), ages.next]).toEqual([[], undefined]);
   ages.changed("a", on("node1"), on("node1", "node2"));
-  ages.advance(2_000);
+  ages.tick(2_000);
   expect([young(ages), ages.next]).toEqual([[["node2", 2_000]], 7_000]);
-  expect([...ages.advance(6_999)]).toEqual([]);
-  expect([...ages.advance(7_000)]).toEqual(["a"]);
+  expect([...ages.tick(6_999)]).toEqual([]);
+  expect([...ages.tick(7_000)]).toEqual(["a"]);
   expect(ages.next).toBeUndefined();
-  ages.advance(62_000);
+  ages.tick(62_000);
   expect(young(ages)).toEqual([]);
 });
 
 test("an endpoint that cannot serve is ignored, and one that disappears before a decision leaves nothing", () => {
   const ages = new EndpointHistory();
-  ages.advance(0);
+  ages.tick(0);
   ages.changed("a", [], [{ addresses: ["10.244.0.2"], nodeName: "node1", canServe: false }]);
   ages.changed("a", [], on("node2"));
   ages.changed("a", on("node2"), []);
-  ages.advance(1_000);
+  ages.tick(1_000);
   expect(young(ages)).toEqual([]);
 });
 
@@ -38,28 +38,28 @@ test.each([
 ])("the ages of a Service that is not Local %s", (_, delays, expected) => {
   const ages = new EndpointHistory();
   ages.setDelays(delays);
-  ages.advance(0);
+  ages.tick(0);
   for (const service of ["cluster", "local"]) ages.changed(service, [], on("node1"));
-  ages.advance(1_000, (service) => service === "local");
+  ages.tick(1_000, (service) => service === "local");
   expect<unknown>([young(ages, "cluster"), young(ages, "local")]).toEqual([expected, [["node1", 1_000]]]);
 });
 
 test("a clock that is set back makes all endpoints old, and returns the young ones", () => {
   const ages = new EndpointHistory();
   ages.setDelays([60_000]);
-  ages.advance(100_000);
+  ages.tick(100_000);
   ages.changed("a", [], on("node1"));
-  ages.advance(101_000);
-  expect([...ages.advance(50_000)]).toEqual(["a"]);
+  ages.tick(101_000);
+  expect([...ages.tick(50_000)]).toEqual(["a"]);
   expect([young(ages), ages.next]).toEqual([[], undefined]);
 });
 
 test("the arrivals of a burst are forgotten after a minute, without another change", () => {
   const ages = new EndpointHistory();
-  ages.advance(0);
+  ages.tick(0);
   for (let index = 0; index < 300; index++) ages.changed(`s${index}`, [], on("node1"));
-  ages.advance(1_000);
+  ages.tick(1_000);
   expect(ages.next).toBe(61_000);
-  ages.advance(61_000);
+  ages.tick(61_000);
   expect([ages.of("s299"), ages.next]).toEqual([undefined, undefined]);
 });

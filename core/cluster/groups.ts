@@ -80,6 +80,10 @@ export class AddressGroups {
     return typeof holders === "string" ? new Set<string>().add(holders) : (holders ?? noServices);
   }
 
+  get serviceCount(): number {
+    return this.#addressesOf.size;
+  }
+
   services(): IterableIterator<string> {
     return this.#addressesOf.keys();
   }

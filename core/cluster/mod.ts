@@ -25,7 +25,6 @@ export {
 } from "./nodes.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export {
-  announcedAgainAnnotation,
   hasEndpoint,
   isReadyOn,
   isServedOn,

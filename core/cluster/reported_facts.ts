@@ -1,5 +1,4 @@
 import { sameFacts } from "./nodes.ts";
-import { decodeSpeakerFacts, type SpeakerFactsFault } from "./speaker_facts.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 /** Time for one of our speakers to send its facts after it was found alive. */
@@ -40,9 +39,7 @@ export class ReportedFacts {
   }
 
   /** Stores reported facts; returns true if they changed. */
-  receive(node: string, bytes: Uint8Array): boolean | SpeakerFactsFault {
-    const facts = decodeSpeakerFacts(bytes);
-    if (typeof facts === "string") return facts;
+  receive(node: string, facts: SpeakerFacts): boolean {
     const { awaitedSince, flaps = 0, stableSince, ...before } = this.#reported.get(node) ?? {};
     // Its own count may be lower than expected here, when earlier failures have expired.
     const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
 import { factsGraceMs, ReportedFacts } from "./reported_facts.ts";
-import { encodeSpeakerFacts } from "./speaker_facts.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 const facts = (flaps = 0): SpeakerFacts => ({
@@ -12,67 +11,59 @@ const facts = (flaps = 0): SpeakerFacts => ({
 });
 const alive = { isAlive: true, isCapable: true };
 const dead = { isAlive: false, isCapable: true };
-const bytes = (flaps = 0) => encodeSpeakerFacts(facts(flaps));
 
 function ring() {
   const reported = new ReportedFacts("node1");
-  reported.receive("node1", bytes());
+  reported.receive("node1", facts());
   return reported;
 }
 
 describe("ReportedFacts", () => {
   test("returns a speaker's facts, and whether they changed", () => {
     const reported = ring();
-    expect(reported.receive("node2", bytes())).toBe(true);
+    expect(reported.receive("node2", facts())).toBe(true);
     expect(reported.of("node2", alive, 0)).toEqual(facts());
-    expect(reported.receive("node2", bytes())).toBe(false);
-    expect(reported.receive("node2", bytes(3))).toBe(true);
+    expect(reported.receive("node2", facts())).toBe(false);
+    expect(reported.receive("node2", facts(3))).toBe(true);
     expect(reported.of("node2", alive, 0)?.flaps).toBe(3);
-  });
-
-  test("returns the fault of unreadable facts, and keeps the last ones", () => {
-    const reported = ring();
-    reported.receive("node2", bytes());
-    expect(reported.receive("node2", new Uint8Array([9]))).toBe("version");
-    expect(reported.of("node2", alive, 0)).toEqual(facts());
   });
 
   test("a returning speaker counts as just started until it sends its facts", () => {
     const reported = ring();
-    reported.receive("node2", bytes(1));
+    reported.receive("node2", facts(1));
     expect(reported.of("node2", dead, 1_000)?.flaps).toBe(1);
     expect(reported.of("node2", alive, 200_000)).toEqual({ ...facts(1), stableSince: 200 });
     expect(reported.nextDeadline(200_000)).toBe(200_000 + factsGraceMs);
-    expect(reported.receive("node2", bytes(1))).toBe(true);
+    expect(reported.receive("node2", facts(1))).toBe(true);
     expect(reported.nextDeadline(200_000)).toBeUndefined();
     expect(reported.of("node2", alive, 200_001)).toEqual(facts(1));
   });
 
   test("a failure counts before the failed speaker knows of it", () => {
     const reported = ring();
-    reported.receive("node2", bytes(2));
+    reported.receive("node2", facts(2));
     reported.of("node2", { ...dead, hasFailed: true }, 1_000);
     reported.of("node2", { ...dead, hasFailed: true }, 2_000);
     expect(reported.of("node2", alive, 200_000)?.flaps).toBe(3);
-    expect(reported.receive("node2", bytes(0))).toBe(true);
+    expect(reported.receive("node2", facts(0))).toBe(true);
     expect(reported.of("node2", alive, 200_001)).toEqual({ ...facts(3), stableSince: 200 });
-    expect(reported.receive("node2", bytes(3))).toBe(true);
+    expect(reported.receive("node2", facts(3))).toBe(true);
     expect(reported.of("node2", alive, 200_002)).toEqual(facts(3));
   });
 
   test("a lower count of failures is accepted once it includes the last one", () => {
     const reported = ring();
-    reported.receive("node2", bytes(2));
+    reported.receive("node2", facts(2));
     reported.of("node2", { ...dead, hasFailed: true }, 1_000);
-    reported.receive("node2", encodeSpeakerFacts({ ...facts(0), stableSince: 200 }));
+    reported.receive("node2", { ...facts(0), stableSince: 200 });
     expect(reported.of("node2", alive, 200_000)?.flaps).toBe(3);
-    reported.receive("node2", encodeSpeakerFacts({ ...facts(1), stableSince: 200 }));
+    reported.receive("node2", { ...facts(1), stableSince: 200 });
     expect(reported.of("node2", alive, 200_001)?.flaps).toBe(1);
   });
 
   test("if a returning speaker has no new facts, its last ones are valid again", () => {
     const reported = ring();
-    reported.receive("node2", bytes(1));
+    reported.receive("node2", facts(1));
     reported.of("node2", dead, 1_000);
     reported.of("node2", alive, 200_000);
     expect(reported.of("node2", alive, 200_000 + factsGraceMs)).toEqual(facts(1));
@@ -93,7 +84,7 @@ describe("ReportedFacts", () => {
 
   test("MetalLB's speaker is not waited for, even where ours ran before", () => {
     const reported = ring();
-    reported.receive("node2", bytes());
+    reported.receive("node2", facts());
     reported.of("node2", dead, 1_000);
     expect(reported.of("node2", { isAlive: true, isCapable: false }, 2_000)).toBeUndefined();
   });

@@ -2,9 +2,6 @@ import { matchesAnySelector } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import type { AnnouncedService } from "./types.ts";
 
-/** Annotation of a Service with a time as its value: after each change its announcer sends gratuitous frames again. */
-export const announcedAgainAnnotation = "metallb.io/announced-again";
-
 /** Nodes with an endpoint that can serve; `terminating` makes no difference, as in MetalLB. */
 export function servingNodes(endpoints: readonly EndpointView[]): Set<string> {
   const nodes = new Set<string>();

@@ -63,6 +63,7 @@ export interface ServingCheck {
  * one pass over all Services.
  */
 export class Announcements {
+  readonly addresses = new KnownAddresses();
   readonly #options: AnnouncementsOptions;
   readonly #known = new KnownServices();
   readonly #allocated = new AllocatedAddresses();
@@ -91,18 +92,15 @@ export class Announcements {
   #bgpAdvertisements: readonly BgpAdvertisement[] = [];
   #hasDecided = false;
 
-  constructor(
-    options: AnnouncementsOptions,
-    readonly addresses = new KnownAddresses(),
-  ) {
+  constructor(options: AnnouncementsOptions) {
     this.#options = options;
     const services = {
       groups: this.#groups,
       announced: (key: string) => this.#announced(key),
-      incumbentOf: (key: string) => this.#known.of(key).incumbent,
+      incumbentOf: (key: string) => this.incumbentOf(key),
       isUnproven: (key: string) => this.#isUnproven(key),
     };
-    this.#layer2 = new Layer2Places(options.node, services, addresses);
+    this.#layer2 = new Layer2Places(options.node, services, this.addresses);
   }
 
   setConfig(config: Config): void {
@@ -148,7 +146,7 @@ export class Announcements {
     const before = this.#known.setEndpoints(key, endpoints);
     this.#history.changed(key, before, endpoints);
     if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
-    this.#followProof(key, before, endpoints);
+    this.#updateProof(key, before, endpoints);
     this.#markGroup(key);
   }
 
@@ -176,6 +174,26 @@ export class Announcements {
     return isChanged;
   }
 
+  /** The Services with addresses. */
+  services(): IterableIterator<string> {
+    return this.#groups.services();
+  }
+
+  get serviceCount(): number {
+    return this.#groups.serviceCount;
+  }
+
+  incumbentOf(key: string): string | undefined {
+    return this.#known.of(key).incumbent;
+  }
+
+  /** The addresses that the node announced last, and that have no announcer now. */
+  *orphansOf(node: string): Generator<string> {
+    for (const key of this.#groups.services())
+      if (this.incumbentOf(key) === node && this.#layer2.electionOf(key)?.blocked)
+        yield* this.#groups.addressesOf(key);
+  }
+
   *layer2(): Generator<Layer2Entry> {
     for (const { entry } of this.addresses.values()) if (entry) yield entry;
   }
@@ -201,14 +219,7 @@ export class Announcements {
       const [address] = ingress;
       if (address === undefined || !this.#isUnproven(service)) return [];
       const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
-      return [
-        {
-          service,
-          address,
-          ...(healthCheckNodePort !== undefined && { healthCheckNodePort }),
-          ...(port !== undefined && { port }),
-        },
-      ];
+      return [{ service, address, healthCheckNodePort, port }];
     });
   }
 
@@ -233,9 +244,9 @@ export class Announcements {
 
   /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
   decide(nowMs: number): AnnouncementChanges {
-    for (const service of this.#history.advance(nowMs, this.#mayBeLocal)) this.#markGroup(service);
-    for (const service of this.#readyAgain.advance(nowMs)) this.#marked.add(service);
-    for (const service of this.#proofs.advance(nowMs)) this.#markGroup(service);
+    for (const service of this.#history.tick(nowMs, this.#mayBeLocal)) this.#markGroup(service);
+    for (const service of this.#readyAgain.tick(nowMs)) this.#marked.add(service);
+    for (const service of this.#proofs.tick(nowMs)) this.#markGroup(service);
     for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
     const { isEverything, touched } = this.#layer2.tick(nowMs);
     if (isEverything) this.#markAll();
@@ -304,7 +315,7 @@ export class Announcements {
   }
 
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
-  #followProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
+  #updateProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksServing = false } = this.#options;
     if (!checksServing || !this.#hasDecided || !this.#mayBeLocal(key)) return;
     if (!isServedOn(after, node)) this.#proofs.drop(key);

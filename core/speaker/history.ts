@@ -1,4 +1,5 @@
 import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
+import type { SpeakerAction } from "./events.ts";
 
 /** Changes within this time after the last one join its entry. */
 const togetherMs = 2_000;
@@ -96,4 +97,11 @@ function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): 
     // A second change of the same address starts a new entry.
     !changes.has(change.address)
   );
+}
+
+/** The line in the log for a change. */
+export function logOf(change: AddressChange): SpeakerAction {
+  const { kind, why } = change;
+  const level = kind === "conflict" || kind === "lost" ? "warn" : "info";
+  return { do: "log", level, message: `address ${kind}`, fields: { ...change, why: why.code } };
 }

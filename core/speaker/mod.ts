@@ -1,6 +1,18 @@
-/** What one node announces, at layer 2 and over BGP, and the history of its changes. */
+/**
+ * The state of one speaker: events go in, and actions come out.
+ *
+ * ```ts
+ * const speaker = new Speaker(settings, kernel);
+ * for (const action of speaker.apply({ type: "service", service: "shop/web", view }, now)) carryOut(action);
+ * speaker.nextDeadline(now); // when to apply { type: "tick" }
+ * ```
+ */
 
 export { Announcements, type ServingCheck } from "./announcements.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
+export type * from "./data_plane.ts";
+export type { BfdState, ServiceRoute, SpeakerAction, SpeakerEvent } from "./events.ts";
 export { History } from "./history.ts";
+export type { GossipMember, Members } from "./members.ts";
 export type { ServingCheckResult } from "./serving_proofs.ts";
+export { type KernelTables, Speaker } from "./speaker.ts";

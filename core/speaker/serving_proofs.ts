@@ -51,7 +51,7 @@ export class ServingProofs {
   }
 
   /** Advances to `nowMs`, epoch ms, and returns the Services whose limit has passed. */
-  advance(nowMs: number): string[] {
+  tick(nowMs: number): string[] {
     const due: string[] = [];
     for (const [service, proof] of this.#pending) {
       // A clock that was set back must not extend the wait.

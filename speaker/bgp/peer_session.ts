@@ -13,6 +13,7 @@ import {
   type Session,
 } from "#core/bgp/mod.ts";
 import { type IpAddress, type Prefix, sameAddress } from "#core/net/mod.ts";
+import type { BfdState } from "#core/speaker/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
 import type { Dial } from "./dial.ts";
 import type { FsmDriver, RouteAction } from "./fsm_driver.ts";
@@ -29,7 +30,7 @@ import { type AcceptsPassword, rotatePassword } from "./password_rotation.ts";
 import { oversizedText, PeerProblems, type Problem } from "./peer_problems.ts";
 import { bgpIdentifier, liveParameters, sessionParameters } from "./settings.ts";
 import { lowTtlText } from "./silence.ts";
-import type { BfdState, PeerSettings, PeerTarget } from "./types.ts";
+import type { PeerSettings, PeerTarget } from "./types.ts";
 
 /** Without TTL security an OPEN is acknowledged long before this. */
 const ttlCheckMs = 1_500;

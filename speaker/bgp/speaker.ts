@@ -2,6 +2,7 @@ import { systemClock, type TimeSource } from "#clock/mod.ts";
 import type { JournalEntry, Route } from "#core/bgp/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
+import type { BfdState } from "#core/speaker/mod.ts";
 import { RateLimit } from "#io/mod.ts";
 import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
@@ -10,7 +11,7 @@ import type { AcceptsPassword } from "./password_rotation.ts";
 import { PeerSession, type SessionWorld } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
-import type { BfdState, BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
+import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { messageLog, peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
 
@@ -324,7 +325,7 @@ export class BgpSpeaker {
     setImmediate(() => {
       this.#isChangeScheduled = false;
       this.#reportDeliveries();
-      this.#options.onChange?.();
+      this.#options.onChange?.(this.sessions());
     });
   }
 

@@ -1,3 +1,4 @@
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
@@ -43,18 +44,12 @@ export interface PeerSettings {
   readonly enableGracefulRestart?: boolean;
   /** VRF device the connection is bound to. */
   readonly vrf?: string;
-  /** BFDProfile of the peer; without one {@link BfdState} is ignored. A change does not affect the session. */
+  /** BFDProfile of the peer; without one BFD's state is ignored. A change does not affect the session. */
   readonly bfdProfile?: string;
 }
 
 /** A peer whose address is known. */
 export type PeerTarget = PeerSettings & { readonly address: IpAddress };
-
-/**
- * RFC 5880 §6.2 as a client sees it. The peer sends `adminDown`, which does not mean that the path failed (RFC 5882
- * §4.2).
- */
-export type BfdState = "up" | "down" | "adminDown";
 
 /** The delivery of a route to one of its peers. */
 export interface RouteDelivery {
@@ -105,7 +100,7 @@ export interface BgpSpeakerOptions {
   /** The router ID of IPv6 sessions without a configured one is derived from it. */
   readonly nodeName: string;
   /** A session, a prefix counter or an error changed; called at most once per turn of the event loop. */
-  readonly onChange?: () => void;
+  readonly onChange?: (sessions: Omit<BgpSessionRow, "node">[]) => void;
   /** Writes one log line for a session event. */
   readonly log?: (level: "info" | "warn", peer: string, message: string) => void;
 }

@@ -3,10 +3,10 @@
  * BGPSessionState the state of each session. Each speaker writes only its own objects.
  *
  * ```ts
- * const statuses = openBgpStatuses({ options, client, namespace, log, signal });
- * routes.onServicePeers((service, peers) => statuses?.servicePeers(service, peers));
- * statuses?.sessions(bgp.sessions()); // after each change
- * statuses?.start();                  // after the first decision
+ * const statuses = new BgpStatuses({ options, client, namespace, log, signal });
+ * statuses.servicePeers("shop/web", ["tor"]);
+ * statuses.sessions(bgp.sessions()); // after each change
+ * statuses.start();                  // after the first decision
  * ```
  */
 export { BgpStatuses, openBgpStatuses } from "./bgp_statuses.ts";

@@ -1,15 +1,13 @@
-import { EventFd } from "#io/mod.ts";
-import type { BfdSessionSettings } from "./bfd/types.ts";
-import { OwnChanges } from "./own_changes.ts";
 import type {
+  BfdSessionSettings,
+  DataPlaneEvent,
   HeartbeatPeer,
   OwnedAddress,
-  Report,
   StandbyAddress,
-  WireCommand,
-  WorkerData,
-  WorkerOptions,
-} from "./protocol.ts";
+} from "#core/speaker/mod.ts";
+import { EventFd } from "#io/mod.ts";
+import { OwnChanges } from "./own_changes.ts";
+import type { WireCommand, WorkerData, WorkerOptions } from "./protocol.ts";
 
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
@@ -19,7 +17,7 @@ export class DataPlane {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #bell = new EventFd();
-  readonly #listeners = new Set<(report: Report) => void>();
+  readonly #listeners = new Set<(report: DataPlaneEvent) => void>();
   readonly #ended: Promise<void>;
   readonly #ownChanges = new OwnChanges();
   #isStopping = false;
@@ -30,7 +28,7 @@ export class DataPlane {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     port1.addEventListener("message", (event) => {
-      const reports: readonly Report[] = (event as MessageEvent).data;
+      const reports: readonly DataPlaneEvent[] = (event as MessageEvent).data;
       for (const report of reports) for (const listener of this.#listeners) listener(report);
     });
     port1.start();
@@ -54,7 +52,7 @@ export class DataPlane {
   }
 
   /** Subscribes to all reports, in order; returns the function that unsubscribes. */
-  onReport(listener: (report: Report) => void): () => void {
+  onEvent(listener: (report: DataPlaneEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }

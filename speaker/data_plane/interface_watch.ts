@@ -1,8 +1,8 @@
 import { compileExclusions, type Link, type LinkEvent, LinkTable, unusableReason } from "#core/l2/mod.ts";
+import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
 import { LinkMonitor } from "#io/mod.ts";
 import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { ServingLink } from "./port_protocol.ts";
-import type { InterfaceState, Report } from "./protocol.ts";
 
 /** Events report every change; the rescan repairs the effects of a lost event. */
 const rescanMs = 10_000;
@@ -13,7 +13,7 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 export class InterfaceWatch implements Source, Timed {
   readonly slackMs = checkSlackMs;
   readonly #excluded: RegExp | undefined;
-  readonly #report: (report: Report) => void;
+  readonly #report: (report: DataPlaneEvent) => void;
   readonly #changed: (usable: ServingLink[], all: Link[]) => void;
   #monitor: LinkMonitor;
   #table = new LinkTable();
@@ -23,7 +23,7 @@ export class InterfaceWatch implements Source, Timed {
   constructor(
     excluded: readonly string[],
     now: number,
-    report: (report: Report) => void,
+    report: (report: DataPlaneEvent) => void,
     changed: (usable: ServingLink[], all: Link[]) => void,
   ) {
     this.#excluded = compileExclusions(excluded);

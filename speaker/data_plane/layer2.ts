@@ -10,6 +10,7 @@ import {
   Probing,
   type Rival,
 } from "#core/l2/mod.ts";
+import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 import { Frames } from "./frames.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
 import type { Timed } from "./loop.ts";
@@ -17,7 +18,7 @@ import type { Port } from "./port.ts";
 import type { ServingLink } from "./port_protocol.ts";
 import { Ports } from "./ports.ts";
 import type { Problems } from "./problems.ts";
-import type { OwnChange, OwnedAddress, Report, StandbyAddress } from "./protocol.ts";
+import type { OwnChange } from "./protocol.ts";
 
 /** Frames read, and addresses announced and probed, per interface and turn. */
 const turnBudget = 64;
@@ -33,7 +34,7 @@ const catchUpMs = 1_000;
 
 export interface Layer2Options {
   clock: TimeSource;
-  report: (report: Report) => void;
+  report: (report: DataPlaneEvent) => void;
   problems: Problems;
   timing: GratuitousTiming;
   messenger: Messenger;

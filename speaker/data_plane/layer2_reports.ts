@@ -1,8 +1,8 @@
 import type { TimeSource } from "#clock/mod.ts";
 import { ConflictLimiter, conflictIntervalMs, type Owned, type OwnedTable } from "#core/l2/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
+import type { AddressCounters, DataPlaneEvent } from "#core/speaker/mod.ts";
 import { RateLimit } from "#io/mod.ts";
-import type { AddressCounters, Report } from "./protocol.ts";
 
 /** For each address. */
 const countersIntervalMs = 500;
@@ -25,7 +25,7 @@ interface Place {
 /** Reports on the owned addresses to the main thread: each event once, counters at most twice a second. */
 export class Layer2Reports {
   readonly #clock: TimeSource;
-  readonly #report: (report: Report) => void;
+  readonly #report: (report: DataPlaneEvent) => void;
   readonly #conflicts = new ConflictLimiter(conflictIntervalMs);
   readonly #rivals = new WeakMap<Owned, RateLimit>();
   /** Where each address was announced. */
@@ -36,7 +36,7 @@ export class Layer2Reports {
   #roundAt = -Infinity;
   #pieceAt = -Infinity;
 
-  constructor(clock: TimeSource, report: (report: Report) => void) {
+  constructor(clock: TimeSource, report: (report: DataPlaneEvent) => void) {
     this.#clock = clock;
     this.#report = report;
   }

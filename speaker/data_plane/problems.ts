@@ -1,14 +1,14 @@
-import type { Report } from "./protocol.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 
 const repeatMs = 10_000;
 const rememberedMax = 256;
 
 /** Reports system problems, each message at most once in ten seconds: a link that is down can fail a thousand sends. */
 export class Problems {
-  readonly #send: (report: Report) => void;
+  readonly #send: (report: DataPlaneEvent) => void;
   readonly #reportedAt = new Map<string, number>();
 
-  constructor(send: (report: Report) => void) {
+  constructor(send: (report: DataPlaneEvent) => void) {
     this.#send = send;
   }
 

@@ -1,16 +1,16 @@
 import { expect, test } from "bun:test";
 import { OwnedTable } from "#core/l2/mod.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
 import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
-import type { Report } from "./protocol.ts";
 
 const clock = { steady: () => 0, now: () => 1_700_000_000_000 };
 const eth0 = { index: 2, name: "eth0", macText: "02:00:00:00:00:01" };
 const eth1 = { index: 3, name: "eth1", macText: "02:00:00:00:00:02" };
 
 function setUp() {
-  const reported: Report[] = [];
+  const reported: DataPlaneEvent[] = [];
   const owned = new OwnedTable();
   const entry = owned.set("192.0.2.1", [])?.entry;
   if (!entry) throw new Error("nothing owned");
@@ -61,7 +61,7 @@ test("Layer2Reports sends the counters at most twice a second, and only when one
 });
 
 test("Problems reports the same message once in ten seconds", () => {
-  const reported: Report[] = [];
+  const reported: DataPlaneEvent[] = [];
   const problems = new Problems((report) => reported.push(report));
   for (const now of [0, 9_999, 10_000]) problems.report("link is down", now);
   problems.report("another", 10_001);
@@ -96,7 +96,7 @@ test("with thousands of addresses the count of gratuitous frames waits, but that
 test("the announcements of one turn are one message, and no other report waits or overtakes them", () => {
   const messages: string[] = [];
   const outbox = new Outbox((reports) => messages.push(reports.map(({ type }) => type).join()));
-  const announced: Report = { type: "announced", address: "192.0.2.1", interfaces: [], at: 0 };
+  const announced: DataPlaneEvent = { type: "announced", address: "192.0.2.1", interfaces: [], at: 0 };
   for (const report of [announced, { type: "ready" } as const, announced, announced]) outbox.add(report);
   expect([messages, outbox.nextDeadline()]).toEqual([["announced,ready"], -Infinity]);
   outbox.expire();

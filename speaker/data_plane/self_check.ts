@@ -1,9 +1,9 @@
 import { type Owned, type OwnedTable, sameMacBytes } from "#core/l2/mod.ts";
+import type { SelfCheckFault } from "#core/speaker/mod.ts";
 import { bpfInstructionBytes, groupsOf, MemoryBlock, runBpf, SystemError } from "#io/mod.ts";
 import { checkSlackMs, type Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
-import type { SelfCheckFault } from "./protocol.ts";
 
 const intervalMs = 1_000;
 /** Consecutive failures of one interface and protocol before they are reported; each one replaces the socket. */

@@ -6,6 +6,7 @@
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { Ending } from "./ending.ts";
@@ -16,14 +17,14 @@ import { Layer2 } from "./layer2.ts";
 import { Loop } from "./loop.ts";
 import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
-import type { Report, WireCommand, WorkerData } from "./protocol.ts";
+import type { WireCommand, WorkerData } from "./protocol.ts";
 import { RingDriver } from "./ring/mod.ts";
 import { SelfCheck } from "./self_check.ts";
 
 const { options, port, bell: bellFd }: WorkerData = workerData;
 const clock = systemClock;
 const outbox = new Outbox((reports) => port.postMessage(reports));
-const report = (each: Report) => outbox.add(each);
+const report = (each: DataPlaneEvent) => outbox.add(each);
 const problems = new Problems(report);
 const bell = new EventFd(bellFd);
 const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0, 6) || 1;

@@ -7,7 +7,7 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { type Logger, SystemError } from "#io/mod.ts";
 import { type DhcpInterface, DhcpLink } from "./link.ts";
 
-export interface DhcpParts {
+export interface DhcpOptions {
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
@@ -25,7 +25,7 @@ const clockStepMs = 5_000;
 
 /** The DHCP clients of one pool. */
 export class PoolClients {
-  readonly #parts: DhcpParts;
+  readonly #options: DhcpOptions;
   readonly #clients = new Map<Mac, DhcpClient>();
   #reports: readonly DhcpReport[] = [];
   #pattern = "";
@@ -35,8 +35,8 @@ export class PoolClients {
   #offsetMs = 0;
   #cancel: (() => void) | undefined;
 
-  constructor(parts: DhcpParts) {
-    this.#parts = parts;
+  constructor(options: DhcpOptions) {
+    this.#options = options;
   }
 
   get reports(): readonly DhcpReport[] {
@@ -77,7 +77,7 @@ export class PoolClients {
     const hostName = hostNameOf(service, record);
     const stored = lease && { lease: { ...lease, expiresAt: lease.expiresAt - this.#offsetMs } };
     return new DhcpClient(
-      { mac, clientId, hostName, random: () => this.#parts.clock.random(), ...stored },
+      { mac, clientId, hostName, random: () => this.#options.clock.random(), ...stored },
       now,
     );
   }
@@ -93,12 +93,12 @@ export class PoolClients {
     this.#cancel?.();
     if (clients.length === 0) return;
     const idleMs = this.#link ? 0 : Math.min(...clients.map(({ nextDeadline }) => nextDeadline)) - now;
-    this.#cancel = this.#parts.clock.after(Math.max(readEveryMs, idleMs), () => this.#turn());
+    this.#cancel = this.#options.clock.after(Math.max(readEveryMs, idleMs), () => this.#turn());
   }
 
   #send(request: DhcpRequest | undefined): void {
     if (!request) return;
-    const usable = this.#parts.interfaces().filter(({ isUsable }) => isUsable);
+    const usable = this.#options.interfaces().filter(({ isUsable }) => isUsable);
     const on = usable.find(({ name }) => matchesInterface([this.#pattern], name));
     if (on?.index !== this.#link?.on.index || on?.mac !== this.#link?.on.mac) this.#closeLink();
     this.#sendError = on
@@ -113,7 +113,7 @@ export class PoolClients {
     try {
       this.#link ??= new DhcpLink(on);
       this.#link.send(request);
-      this.#parts.log.debug("DHCP message sent", {
+      this.#options.log.debug("DHCP message sent", {
         type: request.type,
         mac: request.mac,
         ip: request.address,
@@ -133,7 +133,7 @@ export class PoolClients {
     });
     if (Bun.deepEquals(reports, this.#reports)) return;
     this.#reports = reports;
-    this.#parts.changed();
+    this.#options.changed();
   }
 
   #stored({ address, server, expiresAt }: DhcpLease): DhcpLease {
@@ -141,7 +141,7 @@ export class PoolClients {
   }
 
   #problemOf(mac: Mac, { failure }: DhcpClient): Reason | undefined {
-    const where = { node: this.#parts.node, interface: this.#pattern };
+    const where = { node: this.#options.node, interface: this.#pattern };
     if (this.#sendError !== undefined)
       return reason("dhcp.cannot-send", { ...where, message: this.#sendError });
     if (!failure) return undefined;
@@ -152,7 +152,7 @@ export class PoolClients {
   }
 
   #now(): number {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const now = clock.steady();
     if (Math.abs(clock.now() - now - this.#offsetMs) > clockStepMs) this.#offsetMs = clock.now() - now;
     return now;

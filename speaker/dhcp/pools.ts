@@ -1,23 +1,22 @@
-import type { NodeFacts } from "#core/cluster/mod.ts";
-import type { Config } from "#core/config/mod.ts";
+import type { Pool } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
-import { electDhcpNode } from "#core/l2/election/mod.ts";
-import { type DhcpParts, PoolClients } from "./pool_clients.ts";
+import { type DhcpOptions, PoolClients } from "./pool_clients.ts";
 
 /** Starts and ends the clients of each pool, as pools and nodes come and go. */
 export class DhcpPools {
-  readonly #parts: DhcpParts;
+  readonly #options: DhcpOptions;
   readonly #pools = new Map<string, PoolClients>();
 
-  constructor(parts: DhcpParts) {
-    this.#parts = parts;
+  constructor(options: DhcpOptions) {
+    this.#options = options;
   }
 
-  follow({ pools, l2Advertisements }: Config, nodes: readonly NodeFacts[]): void {
+  /** Runs the clients of the pools in `own`. The leases of a pool that is no longer among `pools` are released. */
+  set(own: readonly Pool[], pools: readonly Pool[]): void {
     const ended = new Map(this.#pools);
-    for (const pool of pools) {
-      if (!pool.dhcp || electDhcpNode(pool, l2Advertisements, nodes) !== this.#parts.node) continue;
-      const clients = this.#pools.get(pool.name) ?? new PoolClients(this.#parts);
+    for (const pool of own) {
+      if (!pool.dhcp) continue;
+      const clients = this.#pools.get(pool.name) ?? new PoolClients(this.#options);
       this.#pools.set(pool.name, clients);
       ended.delete(pool.name);
       clients.set(pool.dhcp.interface, pool.dhcp.clients);

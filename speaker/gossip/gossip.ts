@@ -8,6 +8,7 @@ import {
   type MemberView,
   Wire,
 } from "#core/membership/memberlist/mod.ts";
+import type { GossipMember } from "#core/speaker/mod.ts";
 import { WakeTimer } from "../wake_timer.ts";
 import { canonicalAddress } from "./address.ts";
 import { AesGcm } from "./aes_gcm.ts";
@@ -17,7 +18,7 @@ import { gossipKey } from "./key.ts";
 import { gossipMember } from "./member.ts";
 import { Seeds } from "./seeds.ts";
 import { StreamFaultError, Streams } from "./streams.ts";
-import type { GossipChange, GossipMember, GossipOptions, GossipState } from "./types.ts";
+import type { GossipChange, GossipOptions, GossipState } from "./types.ts";
 
 const rebindAfterMs = 5000;
 /** MetalLB also takes a second for its goodbye. */
@@ -291,11 +292,12 @@ export class Gossip {
     this.#join();
   }
 
-  #changed(view: MemberView, was: MemberView["state"] | undefined): void {
+  #changed(view: MemberView, previous: MemberView["state"] | undefined): void {
     const member = this.#viewOf(view);
     const { node, address, state } = member;
-    if (state !== was) this.#options.log.info("memberlist member", { member: node, address, state, was });
-    const change = { member, ...(was === undefined ? {} : { was }) };
+    if (state !== previous)
+      this.#options.log.info("memberlist member", { member: node, address, state, was: previous });
+    const change = { member, previous };
     for (const listener of this.#listeners) listener(change);
     // A seed that is no longer a member is tried again.
     if (state === "dead" || state === "left") this.#joinsAt = this.#now();

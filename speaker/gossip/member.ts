@@ -1,5 +1,5 @@
 import { decodeMetadata, type MemberView } from "#core/membership/memberlist/mod.ts";
-import type { GossipMember } from "./types.ts";
+import type { GossipMember } from "#core/speaker/mod.ts";
 
 /** Every state that the speaker serves lists all members. */
 const decoded = new WeakMap<Uint8Array, ReturnType<typeof decodeMetadata>>();

@@ -3,7 +3,7 @@
  *
  * ```ts
  * const gossip = new Gossip({ node, address, port: 7946, settings: await gossipSettings(settingsFile, false), … });
- * gossip.onChange(({ member, was }) => members.updateFromMemberlist(member));
+ * gossip.onChange(({ member }) => console.log(member.node, member.state));
  * await gossip.start();
  * gossip.setSeeds(["192.168.1.12", "192.168.1.13"]);
  * await gossip.leave();
@@ -14,4 +14,4 @@ export type { Complaint, ComplaintCode } from "./complaints.ts";
 export { Gossip } from "./gossip.ts";
 export { gossipKey } from "./key.ts";
 export { gossipSettings, settingsFile } from "./settings.ts";
-export type { GossipChange, GossipMember, GossipOptions, GossipState } from "./types.ts";
+export type { GossipChange, GossipOptions, GossipState } from "./types.ts";

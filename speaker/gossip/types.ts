@@ -1,5 +1,6 @@
 import type { TimeSource } from "#clock/mod.ts";
 import type { MemberlistSettings, NodeState } from "#core/membership/memberlist/mod.ts";
+import type { GossipMember } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Complaint } from "./complaints.ts";
 
@@ -21,30 +22,10 @@ export interface GossipOptions {
   readonly random?: () => number;
 }
 
-/** Another speaker as memberlist sees it. */
-export interface GossipMember {
-  readonly node: string;
-  readonly address: string;
-  readonly port: number;
-  readonly state: NodeState;
-  /** Start of the current state, epoch ms. */
-  readonly since: number;
-  readonly incarnation: number;
-  /** Versions of memberlist's protocol: minimum, maximum and current. */
-  readonly protocol: readonly number[];
-  /** One of our speakers: 1; absent for MetalLB's. */
-  readonly capability?: number;
-  readonly fastPort?: number;
-  /** Of the last direct probe. */
-  readonly rttMs?: number;
-  /** The members that suspect it, while it is suspect. */
-  readonly accusers?: readonly string[];
-}
-
 export interface GossipChange {
   readonly member: GossipMember;
   /** Absent for a new member. */
-  readonly was?: NodeState;
+  readonly previous?: NodeState;
 }
 
 /** For `/api/v1/state`. */

@@ -18,18 +18,10 @@ export class Incumbents<View extends ServiceL2StatusView> {
     });
   }
 
-  /** Undefined if no object names it. */
-  of(service: string): string | undefined {
-    return incumbentOf(this.#byService.get(service));
-  }
-
-  services(): IterableIterator<string> {
-    return this.#byService.keys();
-  }
-
-  /** Calls back with the Service and its last announcer after a change. */
+  /** Calls back with the Service and its last announcer for the known ones, and after each change. */
   onChange(listener: Listener): void {
     this.#listeners.push(listener);
+    for (const [service, objects] of this.#byService) listener(service, incumbentOf(objects));
   }
 
   objectsOf(service: string): readonly View[] {
@@ -38,12 +30,13 @@ export class Incumbents<View extends ServiceL2StatusView> {
   }
 
   #change(service: string, before: View | undefined, after: View | undefined): void {
-    const was = this.#byService.get(service);
-    const is = replaced(was, (after ?? before)?.name, after);
-    if (is === undefined) this.#byService.delete(service);
-    else this.#byService.set(service, is);
-    const incumbent = incumbentOf(is);
-    if (incumbent !== incumbentOf(was)) for (const listener of this.#listeners) listener(service, incumbent);
+    const previous = this.#byService.get(service);
+    const current = replaced(previous, (after ?? before)?.name, after);
+    if (current === undefined) this.#byService.delete(service);
+    else this.#byService.set(service, current);
+    const incumbent = incumbentOf(current);
+    if (incumbent !== incumbentOf(previous))
+      for (const listener of this.#listeners) listener(service, incumbent);
   }
 }
 

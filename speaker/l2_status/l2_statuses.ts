@@ -41,14 +41,12 @@ interface Options {
 export class L2Statuses {
   readonly #node: string;
   readonly #isSplit: Options["isSplit"];
-  readonly #informer: Informer<Status>;
   readonly #incumbents: Incumbents<Status>;
   readonly #written: ObjectReconciler | undefined;
 
   constructor({ node, informer, pod, isRecordOnly, isSplit, ...options }: Options) {
     this.#node = node;
     this.#isSplit = isSplit;
-    this.#informer = informer;
     this.#incumbents = new Incumbents(informer);
     if (isRecordOnly) return;
     const owner = labelValue(node);
@@ -83,30 +81,12 @@ export class L2Statuses {
     this.#written?.set(service, wantedStatus(service, this.#node, addresses, this.#isSplit?.(service)));
   }
 
-  /** The last announcer of the Service, as all speakers see it; undefined if no object names it. */
-  incumbentOf(service: string): string | undefined {
-    return this.#incumbents.of(service);
-  }
-
-  /** The Services that this node announced last. */
-  announcedBy(node: string): string[] {
-    return [...this.#incumbents.services()].filter((service) => this.#incumbents.of(service) === node);
-  }
-
   /** The addresses that each object of the Service names; undefined for MetalLB's and those of older releases. */
   announcedOf(service: string): (readonly string[] | undefined)[] {
     return this.#incumbents.objectsOf(service).map(announcedAddresses);
   }
 
-  /** Calls back with each new or changed object, as {@link announcedOf} gives it. */
-  onAnnounced(listener: (service: string, addresses: readonly string[] | undefined) => void): void {
-    this.#informer.subscribe({
-      changed: (after) => listener(after.service, announcedAddresses(after)),
-      removed() {},
-    });
-  }
-
-  /** Calls back with the Service and its last announcer after a change. */
+  /** Calls back with the Service and its last announcer: for the known ones at once, and after each change. */
   onIncumbent(listener: (service: string, node: string | undefined) => void): void {
     this.#incumbents.onChange(listener);
   }

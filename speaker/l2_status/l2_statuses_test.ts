@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { type Layer2Address, type Layer2Event, Layer2Records } from "#core/l2/announcement/mod.ts";
+import type { Layer2Address, Layer2Event } from "#core/l2/announcement/mod.ts";
 import { reason } from "#core/reason/mod.ts";
+import { Layer2Records } from "#core/speaker/layer2_records.ts";
 import { createInformer, resources, serviceL2StatusView } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { L2Statuses, wantedStatus } from "./l2_statuses.ts";
@@ -10,12 +11,12 @@ const service = "shop/web";
 const address = "192.0.2.1";
 const elected = { type: "elected", services: [service], allowed: [], isProbed: false } as const;
 const sent = { type: "sent", on: [{ name: "eth0", mac: "02:00:00:00:00:01" }], at: 1 } as const;
-const deposed = (to?: string): Layer2Event => ({
-  type: "deposed",
+const lostElection = (to?: string): Layer2Event => ({
+  type: "lost-election",
   why: reason("move.withdrawn"),
   canTake: to !== undefined,
   isUnwanted: false,
-  ...(to !== undefined && { to }),
+  to,
 });
 
 /** Speakers of some nodes, each with its record, on one API server. */
@@ -35,7 +36,7 @@ function cluster() {
     const pod = async () => ({ name: `speaker-${node}`, uid: `uid-${node}` });
     const statuses = new L2Statuses({ ...options, node, informer, pod, isRecordOnly: false });
     if (isComplete) statuses.start();
-    const follow = () => statuses.set(service, records.ofService(service));
+    const write = () => statuses.set(service, records.ofService(service));
     return {
       statuses,
       stop: () => ended.abort(),
@@ -44,11 +45,11 @@ function cluster() {
           events.map((event) => [address, event]),
           clock.now(),
         );
-        follow();
+        write();
       },
-      look() {
-        records.advance(clock.now());
-        follow();
+      tick() {
+        records.tick(clock.now());
+        write();
       },
     };
   };
@@ -69,7 +70,7 @@ describe("L2Statuses", () => {
     c.statuses.onIncumbent((_, node) => seen.push(node));
     a.play(elected, sent);
     await clock.advance(2_000);
-    a.play(deposed("b"));
+    a.play(lostElection("b"));
     b.play(elected);
     await clock.advance(3_000);
     expect(nodes()).toEqual(["a"]);
@@ -78,7 +79,9 @@ describe("L2Statuses", () => {
     await clock.advance(3_000);
     expect(nodes()).toEqual(["b"]);
     expect(seen).toEqual(["a", "b"]);
-    expect([c.statuses.announcedBy("b"), c.statuses.incumbentOf(service)]).toEqual([[service], "b"]);
+    const known: unknown[] = [];
+    c.statuses.onIncumbent((...incumbent) => known.push(incumbent));
+    expect(known).toEqual([[service, "b"]]);
   });
 
   test("the object of a failed node is deleted by the node that takes over, however long it has known it", async () => {
@@ -98,7 +101,7 @@ describe("L2Statuses", () => {
     const a = start("a");
     a.play(elected, sent);
     await clock.advance(2_000);
-    a.play(deposed());
+    a.play(lostElection());
     await clock.advance(2_000);
     expect(nodes()).toEqual([]);
   });
@@ -106,15 +109,15 @@ describe("L2Statuses", () => {
   test("if the next announcer never writes an object, the old one is deleted with the record of the address", async () => {
     const { clock, start, nodes } = cluster();
     const a = start("a");
-    a.play(elected, sent, deposed("b"), { type: "released", to: "b" });
+    a.play(elected, sent, lostElection("b"), { type: "released", to: "b" });
     a.play(elected, sent);
     await clock.advance(2_000);
-    a.play(deposed("b"), { type: "released", to: "b" });
+    a.play(lostElection("b"), { type: "released", to: "b" });
     await clock.advance(14_000);
-    a.look();
+    a.tick();
     expect(nodes()).toEqual(["a"]);
     await clock.advance(2_000);
-    a.look();
+    a.tick();
     await clock.advance(2_000);
     expect(nodes()).toEqual([]);
   });

@@ -3,7 +3,7 @@
  * per line.
  */
 
-import type { BfdSessionReport, BfdSessionSettings } from "#speaker/data_plane/bfd/types.ts";
+import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
 import { benchWorkerOptions, setBusy } from "./main_thread.ts";
 
@@ -20,9 +20,9 @@ export interface BenchState {
   downs: number;
 }
 
-const reports = new Map<string, BfdSessionReport>();
+const reports = new Map<string, BfdSessionStatus>();
 const dataPlane = new DataPlane(benchWorkerOptions);
-dataPlane.onReport((report) => {
+dataPlane.onEvent((report) => {
   if (report.type === "bfd") for (const each of report.sessions) reports.set(each.key, each);
   else if (report.type === "problem") console.error(report.message);
 });

@@ -2,10 +2,16 @@ import { afterAll, afterEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { systemClock } from "#clock/mod.ts";
+import type { Members } from "#core/speaker/mod.ts";
+import { testSpeaker } from "#core/speaker/testing/mod.ts";
 import { createLogger } from "#io/mod.ts";
 import type { PodView } from "#k8s/mod.ts";
-import { type MemberlistBridge, openMemberlist } from "#speaker/memberlist_bridge.ts";
-import { Members } from "#speaker/members.ts";
+import { carryOut, type Outputs } from "#speaker/actions.ts";
+import type { Gossip } from "#speaker/gossip/mod.ts";
+import { Inbox, runLoop } from "#speaker/loop.ts";
+import { openMemberlist } from "#speaker/open_memberlist.ts";
+import { Version } from "#speaker/status.ts";
 import { eventually } from "./harness/eventually.ts";
 
 const log = createLogger({ level: "none", component: "test" });
@@ -32,8 +38,10 @@ const quick = {
 
 interface Node {
   members: Members;
-  bridge: MemberlistBridge | undefined;
-  changes: { isBack: boolean; isDecisive: boolean }[];
+  gossip: Gossip | undefined;
+  inbox: Inbox;
+  /** Each state that the other node had. */
+  states: (string | undefined)[];
 }
 const running: Node[] = [];
 
@@ -43,9 +51,8 @@ async function start(
 ): Promise<Node> {
   if (!options.keepsFile) writeFileSync(settingsFile, JSON.stringify(quick));
   const { isMemberlistDisabled = false } = options;
-  const members = new Members(nodeName, { isDisabled: isMemberlistDisabled });
-  const changes: Node["changes"] = [];
-  const bridge = await openMemberlist(
+  const speaker = testSpeaker({ nodeName, isMemberlistDisabled });
+  const gossip = await openMemberlist(
     {
       nodeName,
       podName: `speaker-${nodeName}`,
@@ -62,19 +69,28 @@ async function start(
       version: "test",
     },
     log,
-    members,
-    (change) => void changes.push(change),
     new TextEncoder().encode("abcdefghijklmnopqrstuv"),
   );
-  const node = { members, bridge, changes };
+  const node: Node = { members: speaker.members, gossip, inbox: new Inbox(), states: [] };
   running.push(node);
-  members.setPods(["node1", "node2"].map(pod), Date.now());
-  bridge?.follow();
+  const outputs = { gossip, log, version: new Version() } as Outputs;
+  gossip?.onChange(({ member }) => node.inbox.send({ type: "gossip", member }));
+  void runLoop(speaker, node.inbox, systemClock, (action) => {
+    carryOut(action, outputs);
+    const state = speaker.members.list()[0]?.state;
+    if (state !== node.states.at(-1)) node.states.push(state);
+  });
+  node.inbox.send({ type: "pods", pods: ["node1", "node2"].map(pod) });
   return node;
 }
 
 afterEach(async () => {
-  await Promise.all(running.splice(0).map(({ bridge }) => bridge?.leave()));
+  await Promise.all(
+    running.splice(0).map(({ gossip, inbox }) => {
+      inbox.close();
+      return gossip?.leave();
+    }),
+  );
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -92,24 +108,23 @@ describe.skipIf(process.platform !== "linux")("memberlist beside the ring", () =
       );
       expect(node.members.isCapable(other)).toBe(true);
     }
-    expect(one.bridge?.state()).toMatchObject({ isListening: true, isEncrypted: true, port: 17_947 });
-    await two.bridge?.leave();
+    expect(one.gossip?.state()).toMatchObject({ isListening: true, isEncrypted: true, port: 17_947 });
+    await two.gossip?.leave();
     await eventually("its leave is known", () => one.members.get("node2")?.state === "left", patienceMs);
-    expect(one.changes.at(-1)).toEqual({ isBack: false, isDecisive: true });
+    expect(one.states).toEqual(["alive", "left"]);
   }, 60_000);
 
   test("the ring's verdict is sent to memberlist; a wrong one is refuted, and the node returns from the dead", async () => {
     const [one] = [await start("node1"), await start("node2")];
     await eventually("node2 is known", () => one.members.get("node2")?.by === "memberlist", patienceMs);
-    one.bridge?.judged("node2", "dead");
-    expect(one.members.isAlive("node2")).toBe(false);
-    await eventually("node2 denied", () => one.members.isAlive("node2"), patienceMs);
-    expect(one.changes.some(({ isBack, isDecisive }) => isBack && isDecisive)).toBe(true);
+    carryOut({ do: "declare-dead", node: "node2" }, one as unknown as Outputs);
+    await eventually("node2 denied", () => one.states.length > 2, patienceMs);
+    expect(one.states).toEqual(["alive", "dead", "alive"]);
   }, 60_000);
 
   test("disabled as in MetalLB: there is no memberlist, and every node counts as having a speaker", async () => {
     const one = await start("node1", { isMemberlistDisabled: true });
-    expect(one.bridge).toBeUndefined();
+    expect(one.gossip).toBeUndefined();
     expect([one.members.isAlive("node2"), one.members.isAlive("node9")]).toEqual([true, true]);
   });
 

@@ -1,5 +1,6 @@
 /** The routes that a node announces for Services, and which peers were sent them. */
 
+export type { PeerDelivery } from "./route_record.ts";
 export { BgpRecords } from "./route_records.ts";
 export { type MergedRoute, RouteTable } from "./route_table.ts";
 export { announceBgp, NodeRoutes } from "./service_routes.ts";

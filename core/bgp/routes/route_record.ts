@@ -34,7 +34,7 @@ export type BgpRouteEvent =
   /** No Service uses it any longer. */
   | { readonly type: "withdrawn" }
   /** Time passed. */
-  | { readonly type: "look" };
+  | { readonly type: "recheck" };
 
 export interface BgpSituation {
   readonly node: string;
@@ -51,50 +51,50 @@ type Step = readonly [BgpRouteRecord | undefined, readonly AddressChange[]];
  */
 export function routeTransition(
   prefix: string,
-  is: BgpRouteRecord | undefined,
+  record: BgpRouteRecord | undefined,
   event: BgpRouteEvent,
   situation: BgpSituation,
 ): Step {
-  if (event.type === "delivered") return delivered(prefix, is, event, situation);
+  if (event.type === "delivered") return delivered(prefix, record, event, situation);
   const { node, now } = situation;
-  if (!is) return [undefined, []];
-  if (is.state === "withdrawn") return [now >= is.since + withdrawnMs ? undefined : is, []];
-  if (event.type === "look") return [is, []];
+  if (!record) return [undefined, []];
+  if (record.state === "withdrawn") return [now >= record.since + withdrawnMs ? undefined : record, []];
+  if (event.type === "recheck") return [record, []];
   const why = reason("move.withdrawn");
   const change = { kind: "withdrawn", protocol: "bgp", at: now, address: prefix, from: node, why } as const;
-  const { arrival: _, ...kept } = is;
+  const { arrival: _, ...kept } = record;
   return [
     { ...kept, state: "withdrawn", why, since: now, peers: [] },
-    is.state === "announced" ? [change] : [],
+    record.state === "announced" ? [change] : [],
   ];
 }
 
 function delivered(
   prefix: string,
-  is: BgpRouteRecord | undefined,
+  record: BgpRouteRecord | undefined,
   { peers, isStarting = false }: Extract<BgpRouteEvent, { type: "delivered" }>,
   situation: BgpSituation,
 ): Step {
   const { node, now } = situation;
-  const { state, why } = judge(peers, situation);
-  const isNew = !is || is.state === "withdrawn";
-  const since = is?.state === state ? is.since : now;
+  const { state, why } = deriveState(peers, situation);
+  const isNew = !record || record.state === "withdrawn";
+  const since = record?.state === state ? record.since : now;
   const next: BgpRouteRecord = { prefix, state, why, since, peers };
   const how = { protocol: "bgp", at: now, address: prefix } as const;
   const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
   const first = { kind: "started", why: reason("move.first"), startedAt: now } as const;
-  const arrival: BgpRouteRecord["arrival"] = isNew ? (isStarting ? back : first) : is.arrival;
+  const arrival: BgpRouteRecord["arrival"] = isNew ? (isStarting ? back : first) : record.arrival;
   if (state === "announced") {
     if (!arrival) return [next, []];
     const { startedAt, ...came } = arrival;
     const tookMs = startedAt === undefined ? undefined : now - startedAt;
-    return [next, [{ ...how, ...came, to: node, ...(tookMs !== undefined && { tookMs }) }]];
+    return [next, [{ ...how, ...came, to: node, tookMs }]];
   }
-  if (is?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];
+  if (record?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];
   return [{ ...next, arrival: { ...back, startedAt: now } }, [{ ...how, kind: "lost", from: node, why }]];
 }
 
-function judge(
+function deriveState(
   peers: readonly PeerDelivery[],
   { node, isRecordOnly }: BgpSituation,
 ): Pick<BgpRouteRecord, "state" | "why"> {

@@ -50,9 +50,9 @@ export class BgpRecords {
   }
 
   /** Call it at {@link nextDeadline}. */
-  advance(now: number): void {
+  tick(now: number): void {
     for (const [prefix, at] of this.#withdrawnAt)
-      if (at + withdrawnMs <= now) this.#apply(prefix, { type: "look" }, now);
+      if (at + withdrawnMs <= now) this.#apply(prefix, { type: "recheck" }, now);
   }
 
   /** Epoch ms; Infinity if no change depends on time alone. */

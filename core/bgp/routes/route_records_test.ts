@@ -41,7 +41,7 @@ describe("BgpRecords", () => {
     expect(records.setService("shop/web", [], { now: 6_000 })).toMatchObject([{ kind: "withdrawn" }]);
     expect(records.list()).toMatchObject([{ state: "withdrawn", services: ["shop/web"] }]);
     expect(records.nextDeadline()).toBe(21_000);
-    records.advance(21_000);
+    records.tick(21_000);
     expect(records.list()).toEqual([]);
   });
 
@@ -110,7 +110,7 @@ describe("the record of a route", () => {
     const records = new BgpRecords("node1");
     records.setService("shop/web", over(peer("sent")), { now: 1 });
     records.setService("shop/web", [], { now: 2 });
-    records.advance(now);
+    records.tick(now);
     expect(records.setService("shop/db", over(peer("sent")), { now })).toMatchObject([{ kind: "started" }]);
     expect(records.list()).toMatchObject([{ services: ["shop/db"] }]);
     expect([records.nextDeadline(), records.isAnnounced("shop/web")]).toEqual([Infinity, false]);

@@ -1,14 +1,34 @@
+import { assert } from "#core/bytes/mod.ts";
 import {
   type AddressArrival,
   type AddressChange,
   type AddressState,
   type Conflict,
+  sameEach,
   withdrawnMs,
 } from "#core/cluster/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
+
+/*
+ * What one node does for one address. An address is in one of four phases:
+ *
+ *     nothing ── elected, taken ──► elected ── lost-election ──► handing-over ── released ──► withdrawn ── 15 s ──► nothing
+ *
+ * - `elected`: the data plane is told to answer. Whether it does is derived from the interfaces, the frames that were
+ *   sent and the conflicts, and shown as the state pending, probing, blocked or announced. Only a frame on the wire
+ *   makes an address announced.
+ * - `handing-over`: another node won. This one answers until that one does, so that no request is lost. If there is no
+ *   such node, or nothing was answered yet, the phase is skipped.
+ * - `withdrawn`: nothing is answered. The record stays for a while, so that readers see where the address went.
+ *
+ * The data plane takes addresses over from a failed node before the election knows of the failure (`taken`). The
+ * election then confirms that (`elected`), names another node (`lost-election`), or passes the address over (`decided`).
+ *
+ * Reports of the data plane can be late, so every event can arrive in every phase. One without a row changes nothing.
+ */
 
 /** If a node cannot announce and no other replaces it within this time, the address counts as lost. */
 export const replacedWithinMs = 2_000;
@@ -57,7 +77,7 @@ export type Layer2Event =
     }
   /** This node should stop announcing it. */
   | {
-      readonly type: "deposed";
+      readonly type: "lost-election";
       readonly why: Reason;
       /** The next announcer; undefined if no node may announce it. */
       readonly to?: string;
@@ -87,7 +107,7 @@ export type Layer2Event =
       readonly at: number;
     }
   /** Interfaces or their self-check changed, or a deadline passed. */
-  | { readonly type: "look" };
+  | { readonly type: "recheck" };
 
 /** Orders for the data plane (answer, answer until `to` does, or stop), and entries for the history. */
 export type Layer2Action =
@@ -117,53 +137,85 @@ export interface NodeSituation {
   readonly isRecordOnly: boolean;
 }
 
+type Phase = "nothing" | "elected" | "handing-over" | "withdrawn";
 type Step = readonly [Layer2Address | undefined, readonly Layer2Action[]];
 type EventOf<Type extends Layer2Event["type"]> = Extract<Layer2Event, { type: Type }>;
+
+/** For each event: what handles it, and the other phases that it can lead to. */
+type Row = {
+  readonly [Type in Layer2Event["type"]]?: readonly [
+    handle: (record: Layer2Address, event: EventOf<Type>, situation: NodeSituation) => Step,
+    ...to: Phase[],
+  ];
+};
+
+const transitions: Readonly<Record<Phase, Row>> = {
+  nothing: {
+    elected: [begin, "elected"],
+    taken: [takeOver, "elected"],
+  },
+  elected: {
+    elected: [keep],
+    sent: [confirm],
+    conflict: [noteConflict],
+    recheck: [recheck],
+    decided: [dropUnconfirmed, "nothing"],
+    "lost-election": [handOver, "handing-over", "withdrawn"],
+  },
+  "handing-over": {
+    elected: [keep, "elected"],
+    taken: [takeOver, "elected"],
+    sent: [noteFrames],
+    recheck: [expireConflicts],
+    "lost-election": [handOver, "withdrawn"],
+    released: [release, "withdrawn"],
+  },
+  withdrawn: {
+    elected: [begin, "elected"],
+    taken: [takeOver, "elected"],
+    recheck: [expire, "nothing"],
+  },
+};
 
 /**
  * Applies an event to an address on this node, and returns the new record and the actions. Undefined: the address does
  * not concern this node.
- *
- *     (nothing) ── elected, taken ──► pending, probing or blocked ── sent ──► announced
- *     pending, probing or announced ── deposed ──► handing-over ── released ──► withdrawn ── 15 s ──► (nothing)
- *
- * While this node is elected, only {@link judge} decides which of the first four states applies.
  */
 export function transition(
-  at: { readonly address: string; readonly family: Family; readonly is: Layer2Address | undefined },
+  {
+    address,
+    family,
+    record,
+  }: { readonly address: string; readonly family: Family; readonly record: Layer2Address | undefined },
   event: Layer2Event,
   situation: NodeSituation,
 ): Step {
-  const { is } = at;
-  if (event.type === "elected") return elected(at, event, situation);
-  if (event.type === "taken") return is && isElected(is) ? [is, []] : taken(at, event, situation);
-  if (!is) return [undefined, []];
-  switch (event.type) {
-    case "deposed":
-      return deposed(is, event, situation);
-    case "decided":
-      // The data plane also drops it with the next orders.
-      return is.takenFor !== undefined && is.takenFor <= event.loss ? [undefined, []] : [is, []];
-    case "sent":
-      return sent(is, event, situation);
-    case "released":
-      return is.state === "handing-over" && is.to === event.to
-        ? withdraw(is, { why: is.leaving ?? is.why, to: event.to }, situation)
-        : [is, []];
-    case "conflict":
-      return isElected(is) && !situation.speakerMacs.has(event.conflict.mac)
-        ? conflict(is, event, situation)
-        : [is, []];
-    case "look":
-      return look(is, situation);
-  }
+  const from = phaseOf(record);
+  const row = transitions[from][event.type];
+  if (!row) return [record, []];
+  const step = row[0](record ?? fresh(address, family, situation), event as never, situation);
+  const [next] = step;
+  const to = phaseOf(next);
+  assert(to === from || row.includes(to), "an event leads only to the phases of its row");
+  assert(to !== "handing-over" || next?.to !== undefined, "a handover has a next announcer");
+  assert(to === "elected" || next?.takenFor === undefined, "only an elected address awaits the election");
+  assert(
+    next?.state !== "announced" || next.sentOn.length > 0 || situation.isRecordOnly,
+    "an announced address was sent on an interface",
+  );
+  return step;
 }
 
-/** When {@link transition} needs a "look" without another event, epoch ms. */
-export function nextDeadline(is: Layer2Address): number {
-  if (is.state === "withdrawn") return is.since + withdrawnMs;
-  const lostAt = isUnreplaced(is) ? is.since + replacedWithinMs : Infinity;
-  return Math.min(lostAt, conflictsOverAt(is.conflicts));
+function phaseOf(record: Layer2Address | undefined): Phase {
+  if (!record) return "nothing";
+  return record.state === "handing-over" || record.state === "withdrawn" ? record.state : "elected";
+}
+
+/** When {@link transition} needs a "recheck" without another event, epoch ms. */
+export function nextDeadline(record: Layer2Address): number {
+  if (record.state === "withdrawn") return record.since + withdrawnMs;
+  const lostAt = isUnreplaced(record) ? record.since + replacedWithinMs : Infinity;
+  return Math.min(lostAt, conflictsOverAt(record.conflicts));
 }
 
 /** Whether the address is answered, as far as the network has confirmed it. */
@@ -171,62 +223,65 @@ export function isAnswered({ state }: Pick<Layer2Address, "state">): boolean {
   return state === "announced" || state === "handing-over";
 }
 
-/** Whether this node should announce it. */
-export function isElected({ state }: Pick<Layer2Address, "state">): boolean {
-  return state !== "handing-over" && state !== "withdrawn";
-}
-
-function elected(
-  { address, family, is }: Parameters<typeof transition>[0],
+function begin(
+  { address, family }: Layer2Address,
   { services, allowed, isProbed, arrival }: EventOf<"elected">,
   situation: NodeSituation,
 ): Step {
-  const isNew = !is || is.state === "withdrawn";
-  const held = isNew ? fresh(address, family, situation) : is;
-  const isTaken = held.takenFor !== undefined;
-  const next: Layer2Address = {
-    ...held,
-    services,
-    allowed,
-    isProbed: isNew ? isProbed : held.isProbed,
-    to: undefined,
-    leaving: undefined,
-    // A node that keeps its address neither takes it over nor reports a move.
-    arrival: arrival && (isNew || isTaken) ? arrival : held.arrival,
-    takenFor: undefined,
-  };
-  const isOther = isNew || isTaken || is.state === "handing-over" || !sameNames(is.allowed, allowed);
-  return judged(next, situation, isOther ? [{ do: "answer" }] : []);
+  const next = { ...fresh(address, family, situation), services, allowed, isProbed, arrival };
+  return withDerivedState(next, situation, [{ do: "answer" }]);
 }
 
-function taken(
-  { address, family }: Parameters<typeof transition>[0],
+function takeOver(
+  { address, family }: Layer2Address,
   { services, allowed, isProbed, loss }: EventOf<"taken">,
   situation: NodeSituation,
 ): Step {
-  return judged(
-    { ...fresh(address, family, situation), services, allowed, isProbed, takenFor: loss },
-    situation,
-  );
+  const next = { ...fresh(address, family, situation), services, allowed, isProbed, takenFor: loss };
+  return withDerivedState(next, situation);
 }
 
-function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSituation): Step {
-  if (is.state === "withdrawn") return [is, []];
+function keep(
+  record: Layer2Address,
+  { services, allowed, arrival }: EventOf<"elected">,
+  situation: NodeSituation,
+): Step {
+  const isTaken = record.takenFor !== undefined;
+  const next: Layer2Address = {
+    ...record,
+    services,
+    allowed,
+    to: undefined,
+    leaving: undefined,
+    // A node that keeps its address neither takes it over nor reports a move.
+    arrival: (isTaken ? arrival : undefined) ?? record.arrival,
+    takenFor: undefined,
+  };
+  const isOtherOrder =
+    isTaken || record.state === "handing-over" || !sameEach(record.allowed, allowed, Object.is);
+  return withDerivedState(next, situation, isOtherOrder ? [{ do: "answer" }] : []);
+}
+
+/** The data plane also drops it with the next orders. */
+function dropUnconfirmed(record: Layer2Address, { loss }: EventOf<"decided">): Step {
+  return [record.takenFor !== undefined && record.takenFor <= loss ? undefined : record, []];
+}
+
+function handOver(record: Layer2Address, event: EventOf<"lost-election">, situation: NodeSituation): Step {
   const { why, to, canTake, isUnwanted } = event;
   // The data plane may answer already while its report is under way, so only it knows whether there is something to hand over.
-  const mayAnswer = is.sentOn.length > 0 || (is.state !== "blocked" && !situation.isRecordOnly);
-  if (to === undefined || !canTake || !mayAnswer)
-    return withdraw(is, { why, isUnwanted, ...(to !== undefined && { to }) }, situation);
-  if (is.to === to) return [is, []];
+  const mayAnswer = record.sentOn.length > 0 || (record.state !== "blocked" && !situation.isRecordOnly);
+  if (to === undefined || !canTake || !mayAnswer) return withdraw(record, { why, isUnwanted, to }, situation);
+  if (record.to === to) return [record, []];
   const { node, now } = situation;
   return [
     {
-      ...is,
+      ...record,
       state: "handing-over",
       why: reason("state.handing-over", { node, to }),
       since: now,
       to,
-      leaving: is.leaving ?? why,
+      leaving: record.leaving ?? why,
       // Under bounded spread the election may choose another node than the backup, which then hands over like any announcer.
       takenFor: undefined,
     },
@@ -234,61 +289,93 @@ function deposed(is: Layer2Address, event: EventOf<"deposed">, situation: NodeSi
   ];
 }
 
+function release(record: Layer2Address, { to }: EventOf<"released">, situation: NodeSituation): Step {
+  return record.to === to
+    ? withdraw(record, { why: record.leaving ?? record.why, to }, situation)
+    : [record, []];
+}
+
 function withdraw(
-  is: Layer2Address,
+  record: Layer2Address,
   { why, to, isUnwanted = false }: { why: Reason; to?: string; isUnwanted?: boolean },
   situation: NodeSituation,
 ): Step {
   const { node, now } = situation;
-  const { address, family, services, allowed, sentAt } = is;
+  const { address, family, services, allowed, sentAt } = record;
   const next: Layer2Address = {
     ...fresh(address, family, situation),
-    ...{ services, allowed, why, to },
+    services,
+    allowed,
+    why,
+    to,
     state: "withdrawn",
   };
   const kind = to !== undefined ? "moved" : isUnwanted ? "withdrawn" : "lost";
   // An address that this node never announced cannot be lost, and one that is lost already is not lost again.
-  const isReported = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && is.arrival));
-  const change: AddressChange = {
-    ...{ kind, protocol: "layer2", at: now, address, from: node, why },
-    ...(to !== undefined && { to }),
-  };
+  const isReported = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && record.arrival));
+  const change: AddressChange = { kind, protocol: "layer2", at: now, address, from: node, to, why };
   return [next, [{ do: "stop" }, ...(isReported ? [{ do: "record", change } as const] : [])]];
 }
 
-function sent(is: Layer2Address, { on, at }: EventOf<"sent">, situation: NodeSituation): Step {
-  if (is.state === "withdrawn") return [is, []];
-  const next = { ...is, sentOn: on, sentAt: at, isProbed: on.length === 0 };
-  if (is.state === "handing-over") return [next, []];
-  if (is.conflicts.length === 0) return judged(next, situation);
-  // The host that answered the probes has given the address up.
-  return judged({ ...next, conflicts: is.conflicts.filter(({ phase }) => phase === "owned") }, situation);
+function noteFrames(record: Layer2Address, { on, at }: EventOf<"sent">): readonly [Layer2Address, []] {
+  return [{ ...record, sentOn: on, sentAt: at, isProbed: on.length === 0 }, []];
 }
 
-function conflict(
-  is: Layer2Address,
+function confirm(record: Layer2Address, event: EventOf<"sent">, situation: NodeSituation): Step {
+  const [next] = noteFrames(record, event);
+  if (record.conflicts.length === 0) return withDerivedState(next, situation);
+  // The host that answered the probes has given the address up.
+  return withDerivedState(
+    { ...next, conflicts: record.conflicts.filter(({ phase }) => phase === "owned") },
+    situation,
+  );
+}
+
+function noteConflict(
+  record: Layer2Address,
   { conflict: reported, at }: EventOf<"conflict">,
   situation: NodeSituation,
 ): Step {
-  const { address } = is;
-  const { conflicts, isNews } = addConflict(is.conflicts, { ...reported, address, since: at, lastAt: at });
-  const next = { ...is, conflicts };
-  if (!isNews) return judged(next, situation);
+  if (situation.speakerMacs.has(reported.mac)) return [record, []];
+  const { address } = record;
+  const { conflicts, isNews } = addConflict(record.conflicts, {
+    ...reported,
+    address,
+    since: at,
+    lastAt: at,
+  });
+  const next = { ...record, conflicts };
+  if (!isNews) return withDerivedState(next, situation);
   const { node } = situation;
   const { mac, ownMac, interface: on, phase } = reported;
   const why = reason(`conflict.${phase}`, { address, mac, ownMac, interface: on, node });
   const change: AddressChange = {
-    ...{ kind: "conflict", protocol: "layer2", at, address, from: mac, to: node, why },
+    kind: "conflict",
+    protocol: "layer2",
+    at,
+    address,
+    from: mac,
+    to: node,
+    why,
   };
-  return judged(next, situation, [{ do: "record", change }]);
+  return withDerivedState(next, situation, [{ do: "record", change }]);
 }
 
-function look(is: Layer2Address, situation: NodeSituation): Step {
-  const { now, node, speakerMacs } = situation;
-  if (is.state === "withdrawn") return [now >= is.since + withdrawnMs ? undefined : is, []];
-  const looked = { ...is, conflicts: openConflicts(is.conflicts, speakerMacs, now) };
-  if (is.state === "handing-over") return [looked, []];
-  const next = judged(looked, situation);
+function expire(record: Layer2Address, _: EventOf<"recheck">, { now }: NodeSituation): Step {
+  return [now >= record.since + withdrawnMs ? undefined : record, []];
+}
+
+function expireConflicts(
+  record: Layer2Address,
+  _: EventOf<"recheck">,
+  { speakerMacs, now }: NodeSituation,
+): readonly [Layer2Address, []] {
+  return [{ ...record, conflicts: openConflicts(record.conflicts, speakerMacs, now) }, []];
+}
+
+function recheck(record: Layer2Address, event: EventOf<"recheck">, situation: NodeSituation): Step {
+  const { now, node } = situation;
+  const next = withDerivedState(expireConflicts(record, event, situation)[0], situation);
   const [after] = next;
   if (!after || !isUnreplaced(after) || now < after.since + replacedWithinMs) return next;
   const { address, since: startedAt, why } = after;
@@ -303,44 +390,45 @@ function isUnreplaced({ state, sentAt, arrival }: Layer2Address): boolean {
 }
 
 /** Finds the state of an address that this node should announce; the first frame completes its arrival. */
-function judged(is: Layer2Address, situation: NodeSituation, actions: readonly Layer2Action[] = []): Step {
+function withDerivedState(
+  record: Layer2Address,
+  situation: NodeSituation,
+  actions: readonly Layer2Action[] = [],
+): Step {
   const { interfaces, now } = situation;
-  const usable = interfaces?.filter(({ families }) => families.includes(is.family));
+  const usable = interfaces?.filter(({ families }) => families.includes(record.family));
   const carrying = usable?.filter(
-    ({ name }) => is.allowed.length === 0 || matchesInterface(is.allowed, name),
+    ({ name }) => record.allowed.length === 0 || matchesInterface(record.allowed, name),
   );
   const sentOn = carrying
-    ? is.sentOn.filter((on) => carrying.some(({ name, mac }) => name === on.name && mac === on.mac))
-    : is.sentOn;
-  const { state, why } = judge(is, { usable, carrying, sentOn }, situation);
+    ? record.sentOn.filter((on) => carrying.some(({ name, mac }) => name === on.name && mac === on.mac))
+    : record.sentOn;
+  const { state, why } = deriveState(record, { usable, carrying, sentOn }, situation);
   const isAnnounced = state === "announced";
-  const arrival = isAnnounced && is.takenFor === undefined ? is.arrival : undefined;
+  const arrival = isAnnounced && record.takenFor === undefined ? record.arrival : undefined;
   const next: Layer2Address = {
-    ...is,
-    sentOn: sentOn.length === is.sentOn.length ? is.sentOn : sentOn,
+    ...record,
+    sentOn: sentOn.length === record.sentOn.length ? record.sentOn : sentOn,
     state,
-    why: state === is.state && isSameReason(is.why, why) ? is.why : why,
-    since: state === is.state ? is.since : now,
-    sentAt: isAnnounced ? (is.sentAt ?? now) : is.sentAt,
-    arrival: arrival ? undefined : is.arrival,
+    why: state === record.state && isSameReason(record.why, why) ? record.why : why,
+    since: state === record.state ? record.since : now,
+    sentAt: isAnnounced ? (record.sentAt ?? now) : record.sentAt,
+    arrival: arrival ? undefined : record.arrival,
   };
   if (!arrival) return [next, actions];
-  return [next, [...actions, { do: "record", change: arrivalChange(is, arrival, situation) }]];
+  return [next, [...actions, { do: "record", change: arrivalChange(record, arrival, situation) }]];
 }
 
 function arrivalChange(
-  is: Layer2Address,
+  record: Layer2Address,
   { kind, from, why, startedAt }: AddressArrival,
   { node, now }: NodeSituation,
 ): AddressChange {
-  const { address, sentAt = now } = is;
+  const { address, sentAt = now } = record;
   // If only the self-check failed, the address is back without another frame.
   const at = startedAt === undefined || sentAt > startedAt ? sentAt : now;
-  return {
-    ...{ kind, protocol: "layer2", at, address, to: node, why },
-    ...(from !== undefined && { from }),
-    ...(startedAt !== undefined && { tookMs: Math.max(0, Math.round(at - startedAt)) }),
-  };
+  const tookMs = startedAt === undefined ? undefined : Math.max(0, Math.round(at - startedAt));
+  return { kind, protocol: "layer2", at, address, from, to: node, why, tookMs };
 }
 
 /** The node's interfaces for one address. */
@@ -353,7 +441,7 @@ interface Reach {
   readonly sentOn: readonly SentOn[];
 }
 
-function judge(
+function deriveState(
   { allowed, conflicts, isProbed, family }: Layer2Address,
   { usable, carrying, sentOn }: Reach,
   { node, isRecordOnly }: NodeSituation,
@@ -365,9 +453,9 @@ function judge(
     return { state: "blocked", why: reason("state.no-such-interface", why) };
   }
   if (sentOn.length === 0) {
-    const rival = conflicts.find(({ phase }) => phase === "probe");
-    if (rival) {
-      const { address, mac, ownMac, interface: on } = rival;
+    const other = conflicts.find(({ phase }) => phase === "probe");
+    if (other) {
+      const { address, mac, ownMac, interface: on } = other;
       const why = reason("conflict.probe", { address, mac, ownMac, interface: on, node });
       return { state: "blocked", why };
     }
@@ -410,8 +498,4 @@ function isSameReason(a: Reason, b: Reason): boolean {
 
 function names(interfaces: readonly { readonly name: string }[]): string {
   return interfaces.map(({ name }) => name).join(", ");
-}
-
-function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, index) => name === b[index]);
 }

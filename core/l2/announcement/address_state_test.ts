@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { AddressArrival } from "#core/cluster/arrival.ts";
+import type { AddressArrival } from "#core/cluster/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import {
   type Layer2Action,
@@ -26,8 +26,8 @@ const elected = {
   allowed: [],
   isProbed: false,
 } as const satisfies Layer2Event;
-const deposed = {
-  type: "deposed",
+const lostElection = {
+  type: "lost-election",
   why: reason("move.preferred", { to: "node2" }),
   to: "node2",
   canTake: true,
@@ -42,18 +42,24 @@ const rival = (phase: "probe" | "owned") =>
     at: 1_000,
   }) as const satisfies Layer2Event;
 const blocked = reason("announce.no-endpoints");
-const { to: _, ...nobody } = { ...deposed, why: blocked, canTake: false };
+const { to: _, ...nobody } = { ...lostElection, why: blocked, canTake: false };
 
 /** Applies events one after another. */
 function play(events: readonly Layer2Event[], at: Partial<NodeSituation> = {}, from?: Layer2Address) {
-  let is = from;
+  let record = from;
   const actions: Layer2Action[] = [];
   for (const event of events) {
-    const [next, done] = transition({ address, family: "ipv4", is }, event, { ...situation, ...at });
-    is = next;
+    const [next, done] = transition({ address, family: "ipv4", record }, event, { ...situation, ...at });
+    record = next;
     actions.push(...done);
   }
-  return { is, actions, state: is?.state ?? "nothing", changes: changes(actions), orders: orders(actions) };
+  return {
+    record,
+    actions,
+    state: record?.state ?? "nothing",
+    changes: changes(actions),
+    orders: orders(actions),
+  };
 }
 
 const changes = (actions: readonly Layer2Action[]) =>
@@ -67,7 +73,7 @@ const states = {
   pending: [elected],
   probing: [{ ...elected, isProbed: true }],
   announced: [elected, sent],
-  "handing-over": [elected, sent, deposed],
+  "handing-over": [elected, sent, lostElection],
   "blocked by a missing interface": [{ ...elected, allowed: ["eth7"] }],
   "blocked by another host": [{ ...elected, isProbed: true }, rival("probe")],
   withdrawn: [elected, sent, nobody],
@@ -76,9 +82,9 @@ const states = {
 
 const events = {
   elected,
-  "deposed, the next one can take it": deposed,
-  "deposed, the next one cannot": { ...deposed, canTake: false },
-  "deposed, there is nobody": nobody,
+  "lost election, the next one can take it": lostElection,
+  "lost election, the next one cannot": { ...lostElection, canTake: false },
+  "lost election, there is nobody": nobody,
   "taken over": taken,
   "decided without the loss": { type: "decided", loss: 2 },
   "decided with the loss": { type: "decided", loss: 3 },
@@ -87,7 +93,7 @@ const events = {
   "released to another": { type: "released", to: "node3" },
   "conflict while probing": rival("probe"),
   "conflict while announced": rival("owned"),
-  look: { type: "look" },
+  recheck: { type: "recheck" },
 } as const satisfies Record<string, Layer2Event>;
 
 describe("an address at layer 2: every state and every event", () => {
@@ -97,41 +103,41 @@ describe("an address at layer 2: every state and every event", () => {
   const expected: Readonly<Record<State, Row>> = {
     nothing: { elected: "pending answer", "taken over": "pending" },
     pending: {
-      "deposed, the next one can take it": "handing-over hand-over",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "handing-over hand-over",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
       sent: "announced",
       "conflict while probing": "blocked",
     },
     probing: {
-      "deposed, the next one can take it": "handing-over hand-over",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "handing-over hand-over",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
       sent: "announced",
       "conflict while probing": "blocked",
     },
     announced: {
-      "deposed, the next one can take it": "handing-over hand-over",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "handing-over hand-over",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
     },
     "handing-over": {
       elected: "announced answer",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
       "taken over": "pending",
       "released to the next one": "withdrawn stop",
     },
     "blocked by a missing interface": {
       elected: "pending answer",
-      "deposed, the next one can take it": "withdrawn stop",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "withdrawn stop",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
     },
     "blocked by another host": {
-      "deposed, the next one can take it": "withdrawn stop",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "withdrawn stop",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
       sent: "announced",
       // The same host, seen after this node's own frames.
       "conflict while announced": "probing",
@@ -139,17 +145,17 @@ describe("an address at layer 2: every state and every event", () => {
     withdrawn: { elected: "pending answer", "taken over": "pending" },
     "taken over before the election": {
       elected: "announced answer",
-      "deposed, the next one can take it": "handing-over hand-over",
-      "deposed, the next one cannot": "withdrawn stop",
-      "deposed, there is nobody": "withdrawn stop",
+      "lost election, the next one can take it": "handing-over hand-over",
+      "lost election, the next one cannot": "withdrawn stop",
+      "lost election, there is nobody": "withdrawn stop",
       "decided with the loss": "nothing",
     },
   };
   for (const [state, before] of Object.entries(states)) {
     for (const [name, event] of Object.entries(events)) {
       test(`${state}: ${name}`, () => {
-        const { is, state: was } = play(before);
-        const { state: now, orders } = play([event], {}, is);
+        const { record, state: was } = play(before);
+        const { state: now, orders } = play([event], {}, record);
         const wanted = expected[state as State][name as keyof typeof events];
         expect([now, ...orders].join(" ")).toBe(wanted ?? was);
       });
@@ -174,7 +180,7 @@ describe("an address at layer 2", () => {
         { ...sent, at: 2_100 },
       ],
       {},
-      before.is,
+      before.record,
     );
     const { startedAt: _, ...how } = arrival;
     const change = { ...how, protocol: "layer2", at: 1_012, address, to: "node1", tookMs: 612 } as const;
@@ -184,28 +190,38 @@ describe("an address at layer 2", () => {
   test("a takeover by the data plane is reported once the election agrees, with the time of its first frame", () => {
     const before = play([taken, { ...sent, at: 950 }]);
     expect([before.state, before.changes]).toEqual(["announced", []]);
-    expect(play([{ ...elected, arrival }], {}, before.is).changes).toMatchObject([{ at: 950, tookMs: 550 }]);
+    expect(play([{ ...elected, arrival }], {}, before.record).changes).toMatchObject([
+      { at: 950, tookMs: 550 },
+    ]);
   });
 
   test("a backup that took over answers until the elected node does", () => {
-    expect(play([taken, sent, deposed, { type: "decided", loss: 3 }]).state).toBe("handing-over");
+    expect(play([taken, sent, lostElection, { type: "decided", loss: 3 }]).state).toBe("handing-over");
   });
 
   test("a host that turns out to be a speaker during a handover is no conflict afterwards", () => {
-    const { is } = play([elected, sent, rival("owned"), deposed]);
-    expect(is?.conflicts).toHaveLength(1);
+    const { record } = play([elected, sent, rival("owned"), lostElection]);
+    expect(record?.conflicts).toHaveLength(1);
     const speakerMacs = new Set([rival("owned").conflict.mac]);
-    expect(play([{ type: "look" }, elected], { speakerMacs }, is).is?.conflicts).toEqual([]);
+    expect(play([{ type: "recheck" }, elected], { speakerMacs }, record).record?.conflicts).toEqual([]);
   });
 
   test("a planned move is reported by the old announcer when the new one answers", () => {
     const before = play(states["handing-over"]);
     expect(before.changes).toEqual([]);
-    const { changes, is } = play([{ type: "released", to: "node2" }], {}, before.is);
+    const { changes, record } = play([{ type: "released", to: "node2" }], {}, before.record);
     expect(changes).toEqual([
-      { kind: "moved", protocol: "layer2", at: 1_000, address, from: "node1", to: "node2", why: deposed.why },
+      {
+        kind: "moved",
+        protocol: "layer2",
+        at: 1_000,
+        address,
+        from: "node1",
+        to: "node2",
+        why: lostElection.why,
+      },
     ]);
-    expect(is).toMatchObject({ to: "node2", why: deposed.why });
+    expect(record).toMatchObject({ to: "node2", why: lostElection.why });
   });
 
   test("with no candidate left it is lost, with no Service left it is withdrawn", () => {
@@ -220,87 +236,87 @@ describe("an address at layer 2", () => {
   });
 
   test("without its interface it is blocked, and lost unless another node takes it; with the interface it returns", () => {
-    const { is } = play(states.announced);
-    const look = [{ type: "look" }] as const;
-    const gone = play(look, { interfaces: [] }, is);
-    expect([gone.state, gone.changes, gone.is?.why.code]).toEqual(["blocked", [], "state.no-interface"]);
-    expect(gone.is && nextDeadline(gone.is)).toBe(3_000);
-    const lost = play(look, { interfaces: [], now: 3_000 }, gone.is);
+    const { record } = play(states.announced);
+    const recheck = [{ type: "recheck" }] as const;
+    const gone = play(recheck, { interfaces: [] }, record);
+    expect([gone.state, gone.changes, gone.record?.why.code]).toEqual(["blocked", [], "state.no-interface"]);
+    expect(gone.record && nextDeadline(gone.record)).toBe(3_000);
+    const lost = play(recheck, { interfaces: [], now: 3_000 }, gone.record);
     expect(lost.changes).toMatchObject([{ kind: "lost", at: 1_000, from: "node1" }]);
-    expect(play(look, { interfaces: [], now: 9_000 }, lost.is).changes).toEqual([]);
-    const again = play(look, { now: 60_000 }, lost.is);
+    expect(play(recheck, { interfaces: [], now: 9_000 }, lost.record).changes).toEqual([]);
+    const again = play(recheck, { now: 60_000 }, lost.record);
     expect([again.state, again.changes]).toEqual(["pending", []]);
-    const back = play([{ ...sent, at: 60_010 }], { now: 60_010 }, again.is);
+    const back = play([{ ...sent, at: 60_010 }], { now: 60_010 }, again.record);
     expect([back.state, back.changes]).toMatchObject(["announced", [{ kind: "returned", tookMs: 59_010 }]]);
   });
 
   test("names the allowed and the existing interfaces", () => {
-    const { is } = play(states.announced, { interfaces: [eth0, eth1] });
-    const other = play([{ ...elected, allowed: ["ens18"] }], { interfaces: [eth0, eth1] }, is);
-    expect(other.is?.why).toEqual(
+    const { record } = play(states.announced, { interfaces: [eth0, eth1] });
+    const other = play([{ ...elected, allowed: ["ens18"] }], { interfaces: [eth0, eth1] }, record);
+    expect(other.record?.why).toEqual(
       reason("state.no-such-interface", { node: "node1", wanted: "ens18", present: "eth0, eth1" }),
     );
     expect(other.state).toBe("blocked");
   });
 
   test("IPv6 needs an interface that can carry it", () => {
-    const v6 = { address: "2001:db8::1", family: "ipv6", is: undefined } as const;
-    const [is] = transition(v6, elected, { ...situation, interfaces: [eth1] });
-    expect(is).toMatchObject({ state: "blocked", why: { code: "state.no-interface" } });
+    const v6 = { address: "2001:db8::1", family: "ipv6", record: undefined } as const;
+    const [record] = transition(v6, elected, { ...situation, interfaces: [eth1] });
+    expect(record).toMatchObject({ state: "blocked", why: { code: "state.no-interface" } });
   });
 
   test("a new MAC on the interface needs new frames", () => {
-    const { is } = play(states.announced);
+    const { record } = play(states.announced);
     const interfaces = [{ ...eth0, mac: "02:00:00:00:00:77" }];
-    expect(play([{ type: "look" }], { interfaces }, is).state).toBe("pending");
+    expect(play([{ type: "recheck" }], { interfaces }, record).state).toBe("pending");
   });
 
   test("the self-check matters only if it finds faults on every interface of the address", () => {
     const faulty = { ...eth0, faults: { ipv4: "its socket has another filter" } };
     const both = play([elected, { ...sent, on: [eth0, eth1] }], { interfaces: [faulty, eth1] });
     expect(both.state).toBe("announced");
-    const one = play([{ type: "look" }], { interfaces: [faulty] }, play(states.announced).is);
-    expect([one.state, one.is?.why.params.fault]).toEqual(["blocked", "its socket has another filter"]);
+    const one = play([{ type: "recheck" }], { interfaces: [faulty] }, play(states.announced).record);
+    expect([one.state, one.record?.why.params.fault]).toEqual(["blocked", "its socket has another filter"]);
   });
 
   test("a conflict is reported once, and is over when the other host is silent", () => {
-    const { is, changes, state } = play([elected, sent, rival("owned"), rival("owned")]);
+    const { record, changes, state } = play([elected, sent, rival("owned"), rival("owned")]);
     expect([state, changes.map(({ kind }) => kind)]).toEqual(["announced", ["conflict"]]);
-    expect(is?.conflicts).toMatchObject([{ address, mac: "02:00:00:00:00:99", since: 1_000 }]);
-    expect(is && nextDeadline(is)).toBe(301_000);
-    expect(play([{ type: "look" }], { now: 301_000 }, is).is?.conflicts).toEqual([]);
+    expect(record?.conflicts).toMatchObject([{ address, mac: "02:00:00:00:00:99", since: 1_000 }]);
+    expect(record && nextDeadline(record)).toBe(301_000);
+    expect(play([{ type: "recheck" }], { now: 301_000 }, record).record?.conflicts).toEqual([]);
   });
 
   test("another speaker that answers too is no conflict, even if it is recognized only later", () => {
     const speakerMacs = new Set(["02:00:00:00:00:99"]);
     expect(play([elected, sent, rival("owned")], { speakerMacs }).changes).toEqual([]);
-    const { is } = play([elected, sent, rival("owned")]);
-    expect(play([{ type: "look" }], { speakerMacs }, is).is?.conflicts).toEqual([]);
+    const { record } = play([elected, sent, rival("owned")]);
+    expect(play([{ type: "recheck" }], { speakerMacs }, record).record?.conflicts).toEqual([]);
   });
 
   test("is forgotten 15 s after it was withdrawn", () => {
-    const { is } = play(states.withdrawn);
-    expect(play([{ type: "look" }], { now: 15_999 }, is).state).toBe("withdrawn");
-    expect(play([{ type: "look" }], { now: 16_000 }, is).state).toBe("nothing");
+    const { record } = play(states.withdrawn);
+    expect(play([{ type: "recheck" }], { now: 15_999 }, record).state).toBe("withdrawn");
+    expect(play([{ type: "recheck" }], { now: 16_000 }, record).state).toBe("nothing");
   });
 
   test("counts as announced once decided, if announcements are only recorded", () => {
-    const { state, is } = play([elected], { isRecordOnly: true });
-    expect([state, is?.why.code]).toEqual(["announced", "state.recorded"]);
+    const { state, record } = play([elected], { isRecordOnly: true });
+    expect([state, record?.why.code]).toEqual(["announced", "state.recorded"]);
   });
 });
 
 describe("what the record tells an admin", () => {
   const first: AddressArrival = { kind: "started", why: reason("move.first") };
   const broken = { interfaces: [{ ...eth0, faults: { ipv4: "no answer" } }] };
-  const look = { type: "look" } as const;
+  const recheck = { type: "recheck" } as const;
 
   test.each([{}, { interfaces: [] }, broken, { isRecordOnly: true }])(
     "each reason has all its values: %j",
     (at) => {
       for (const events of Object.values(states)) {
-        const { is, changes } = play(events, at);
-        for (const { why } of [...changes, ...(is ? [is] : [])])
+        const { record, changes } = play(events, at);
+        for (const { why } of [...changes, ...(record ? [record] : [])])
           expect(reasonText(why)).not.toMatch(/\{\w+\}/);
         for (const { protocol } of changes) expect(protocol).toBe("layer2");
       }
@@ -308,37 +324,45 @@ describe("what the record tells an admin", () => {
   );
 
   test("`since` is the start of the state", () => {
-    const { is } = play(states.pending);
-    expect([look, sent].map((event) => play([event], { now: 5_000 }, is).is?.since)).toEqual([1_000, 5_000]);
+    const { record } = play(states.pending);
+    expect([recheck, sent].map((event) => play([event], { now: 5_000 }, record).record?.since)).toEqual([
+      1_000, 5_000,
+    ]);
   });
 
   test("a move without a handover names the next announcer, and leaves nothing behind", () => {
-    const { is, changes } = play([elected, sent, rival("owned"), { ...deposed, canTake: false }]);
-    expect(is).toMatchObject({ state: "withdrawn", to: "node2", sentOn: [], conflicts: [], isProbed: false });
+    const { record, changes } = play([elected, sent, rival("owned"), { ...lostElection, canTake: false }]);
+    expect(record).toMatchObject({
+      state: "withdrawn",
+      to: "node2",
+      sentOn: [],
+      conflicts: [],
+      isProbed: false,
+    });
     expect(changes.at(-1)).toMatchObject({ kind: "moved", to: "node2" });
-    expect(play([{ type: "released", to: "node2" }], {}, is).actions).toEqual([]);
+    expect(play([{ type: "released", to: "node2" }], {}, record).actions).toEqual([]);
   });
 
   test("an arrival is reported once, and without a duration if its start is unknown", () => {
     const arriving = { ...elected, arrival: first };
-    expect(play([arriving, sent, arriving], { now: 1_500 }).changes).toStrictEqual([
+    expect(play([arriving, sent, arriving], { now: 1_500 }).changes).toEqual([
       { ...first, protocol: "layer2", address, to: "node1", at: sent.at },
     ]);
   });
 
   test("an address that the self-check lost is not lost twice, and returns without a new frame", () => {
-    const { is } = play([look], { ...broken, now: 3_000 }, play(states.announced, broken).is);
-    expect(play([nobody], broken, is).changes).toEqual([]);
-    expect(play([{ ...nobody, isUnwanted: true }], broken, is).changes).toMatchObject([
+    const { record } = play([recheck], { ...broken, now: 3_000 }, play(states.announced, broken).record);
+    expect(play([nobody], broken, record).changes).toEqual([]);
+    expect(play([{ ...nobody, isUnwanted: true }], broken, record).changes).toMatchObject([
       { kind: "withdrawn" },
     ]);
-    expect(play([look], { now: 9_000 }, is).changes).toMatchObject([
+    expect(play([recheck], { now: 9_000 }, record).changes).toMatchObject([
       { kind: "returned", at: 9_000, tookMs: 8_000, why: reason("move.back", { to: "node1" }) },
     ]);
   });
 
   test("the first frame ends a conflict of the probes, but not a later one", () => {
-    const left = (phase: "probe" | "owned") => play([elected, rival(phase), sent]).is?.conflicts.length;
+    const left = (phase: "probe" | "owned") => play([elected, rival(phase), sent]).record?.conflicts.length;
     expect([left("probe"), left("owned")]).toEqual([0, 1]);
   });
 
@@ -348,8 +372,8 @@ describe("what the record tells an admin", () => {
       ...event,
       conflict: { ...event.conflict, mac: `02:00:00:00:09:${10 + index}` },
     }));
-    const { is, changes } = play([elected, sent, ...hosts]);
-    expect([is?.conflicts.length, changes.length]).toEqual([16, 16]);
+    const { record, changes } = play([elected, sent, ...hosts]);
+    expect([record?.conflicts.length, changes.length]).toEqual([16, 16]);
   });
 
   test("an address is probed for again when the data plane starts over", () => {
@@ -362,6 +386,6 @@ test.each([
   [["eth0", "eth2"], ["answer"]],
   [["eth0", "eth1", "eth2"], ["answer"]],
 ])("changing the interfaces from eth0 and eth1 to %j gives the orders %j", (allowed, expected) => {
-  const { is } = play([{ ...elected, allowed: ["eth0", "eth1"] }, sent]);
-  expect<string[]>(play([{ ...elected, allowed }], {}, is).orders).toEqual([...expected]);
+  const { record } = play([{ ...elected, allowed: ["eth0", "eth1"] }, sent]);
+  expect<string[]>(play([{ ...elected, allowed }], {}, record).orders).toEqual([...expected]);
 });

@@ -4,13 +4,13 @@ import type { Layer2Change, Layer2Entry } from "../election/types.ts";
 import type { Layer2Address, Layer2Event } from "./address_state.ts";
 
 /** Facts of this node besides the election. */
-export interface Circumstances {
+export interface ElectionContext {
   readonly node: string;
   readonly now: number;
   /** These are the first decisions of this speaker, about addresses that were most likely announced before. */
   readonly isStarting: boolean;
   /** The address's current record on this node. */
-  readonly is: Layer2Address | undefined;
+  readonly record: Layer2Address | undefined;
   /** Since when the address has no announcer, and the last one. */
   readonly lost: { readonly from?: string; readonly at: number } | undefined;
   /** The last announcer of a Service, from its ServiceL2Status. */
@@ -27,37 +27,37 @@ export interface Circumstances {
  * Converts a decision of the election to an event for the address's record; undefined if this node did not have the
  * address.
  */
-export function electionEvent(change: Layer2Change, circumstances: Circumstances): Layer2Event | undefined {
+export function electionEvent(change: Layer2Change, context: ElectionContext): Layer2Event | undefined {
   const { after } = change;
-  const { node, is, canTake } = circumstances;
+  const { node, record, canTake } = context;
   if (after?.winner === node) {
     const { services, interfaces: allowed, isProbed = false } = after;
-    const arrival = arrivalOf(change, circumstances);
-    return { type: "elected", services, allowed, isProbed, ...(arrival && { arrival }) };
+    const arrival = arrivalOf(change, context);
+    return { type: "elected", services, allowed, isProbed, arrival };
   }
-  if (!is) return undefined;
+  if (!record) return undefined;
   // The election names the next announcer only for a while after this node gave the address up.
-  const to = after?.blocked ? undefined : (after?.winner ?? (after && is.to));
+  const to = after?.blocked ? undefined : (after?.winner ?? (after && record.to));
   return {
-    type: "deposed",
-    why: whyDeposed(after, to),
+    type: "lost-election",
+    why: whyLeaving(after, to),
     canTake: to !== undefined && canTake(to),
     isUnwanted: !after || after.blocked?.code === "announce.no-advertisement",
-    ...(to !== undefined && { to }),
+    to,
   };
 }
 
 /** Undefined if the last announcer is alive and reports the move itself, or was this node. */
 function arrivalOf(
   { before, after }: Layer2Change,
-  { node, now, isStarting, lost, incumbentOf, member }: Circumstances,
+  { node, now, isStarting, lost, incumbentOf, member }: ElectionContext,
 ): AddressArrival | undefined {
   const from = before?.winner;
   const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
   if (isStarting) return after?.services.some((service) => incumbentOf(service) === node) ? back : undefined;
   if (from === undefined) {
     if (!lost) return { kind: "started", why: reason("move.first"), startedAt: now };
-    return { ...back, startedAt: lost.at, ...(lost.from !== undefined && { from: lost.from }) };
+    return { ...back, startedAt: lost.at, from: lost.from };
   }
   const { state, lastHeardAt: startedAt = now } = member(from) ?? {};
   if (state === "alive" || from === node) return undefined;
@@ -65,7 +65,7 @@ function arrivalOf(
   return { kind: "moved", from, why, startedAt };
 }
 
-function whyDeposed(after: Layer2Entry | undefined, to: string | undefined): Reason {
+function whyLeaving(after: Layer2Entry | undefined, to: string | undefined): Reason {
   if (to === undefined) return after?.blocked ?? after?.whyIneligible ?? reason("move.withdrawn");
   return after?.whyIneligible ?? reason("move.preferred", { to });
 }

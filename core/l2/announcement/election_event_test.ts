@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
 import type { Layer2Entry } from "../election/types.ts";
-import { type Circumstances, electionEvent } from "./election_event.ts";
+import { type ElectionContext, electionEvent } from "./election_event.ts";
 
 const address = "192.0.2.1";
 const entry = (
@@ -12,8 +12,8 @@ const entry = (
   ...{ address, place, services: ["shop/web"], interfaces: [], ...more },
   ...(winner !== undefined && { winner }),
 });
-const circumstances: Circumstances = {
-  ...{ node: "node1", now: 1_000, isStarting: false, is: undefined, lost: undefined },
+const context: ElectionContext = {
+  ...{ node: "node1", now: 1_000, isStarting: false, record: undefined, lost: undefined },
   incumbentOf: () => undefined,
   member: () => ({ state: "alive", lastHeardAt: 990 }),
   canTake: () => true,
@@ -21,7 +21,7 @@ const circumstances: Circumstances = {
 
 describe("electionEvent()", () => {
   const here = entry("first", "node1");
-  test.each<[string, Layer2Entry | undefined, Partial<Circumstances>, object | undefined]>([
+  test.each<[string, Layer2Entry | undefined, Partial<ElectionContext>, object | undefined]>([
     ["nobody had it", undefined, {}, { kind: "started", startedAt: 1_000 }],
     [
       "nobody has had it since a loss",
@@ -55,16 +55,13 @@ describe("electionEvent()", () => {
       undefined,
     ],
   ])("this node is elected: %s", (_, before, more, arrival) => {
-    const event = electionEvent(
-      { address, after: here, ...(before && { before }) },
-      { ...circumstances, ...more },
-    );
+    const event = electionEvent({ address, after: here, ...(before && { before }) }, { ...context, ...more });
     expect(event).toMatchObject({ type: "elected", services: ["shop/web"], isProbed: false });
     if (arrival) expect(event).toMatchObject({ arrival });
-    else expect(event).not.toHaveProperty("arrival");
+    else expect(event).toHaveProperty("arrival", undefined);
   });
 
-  const is = { address, state: "announced" } as Circumstances["is"];
+  const record = { address, state: "announced" } as ElectionContext["is"];
   const noEndpoints = reason("announce.no-endpoints");
   test.each<[string, Layer2Entry | undefined, object]>([
     [
@@ -80,23 +77,23 @@ describe("electionEvent()", () => {
     ["the Service is gone", undefined, { canTake: false, isUnwanted: true, why: { code: "move.withdrawn" } }],
   ])("this node had it: %s", (_, after, expected) => {
     const change = { address, before: here, ...(after && { after }) };
-    expect(electionEvent(change, { ...circumstances, is })).toMatchObject({ type: "deposed", ...expected });
-    expect(electionEvent(change, circumstances)).toBeUndefined();
+    expect(electionEvent(change, { ...context, record })).toMatchObject({
+      type: "lost-election",
+      ...expected,
+    });
+    expect(electionEvent(change, context)).toBeUndefined();
   });
 });
 
 test("a restarted speaker returns to a shared address if it announced any of its Services", () => {
   const after = entry("first", "node1", { services: ["shop/new", "shop/web"] });
   const incumbentOf = (service: string) => (service === "shop/web" ? "node1" : undefined);
-  const event = electionEvent({ address, after }, { ...circumstances, isStarting: true, incumbentOf });
+  const event = electionEvent({ address, after }, { ...context, isStarting: true, incumbentOf });
   expect(event).toHaveProperty("arrival.kind", "returned");
 });
 
 test("an address does not move from this node to itself", () => {
   const own = entry("first", "node1");
-  const event = electionEvent(
-    { address, before: own, after: own },
-    { ...circumstances, member: () => undefined },
-  );
-  expect(event).not.toHaveProperty("arrival");
+  const event = electionEvent({ address, before: own, after: own }, { ...context, member: () => undefined });
+  expect(event).toHaveProperty("arrival", undefined);
 });

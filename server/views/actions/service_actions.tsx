@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import { announcedAgainAnnotation } from "#core/cluster/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { Change } from "../../ports.ts";
@@ -72,7 +72,7 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
         />
         {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
           <ChangeButton
-            change={annotate({ [announcedAgainAnnotation]: new Date(now).toISOString() })}
+            change={annotate({ [serviceAnnotations.announcedAgain.name]: new Date(now).toISOString() })}
             label={t("actions.announceAgain")}
           />
         ) : null}

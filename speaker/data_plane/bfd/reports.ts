@@ -7,8 +7,8 @@ import {
   toMs,
   transmitInterval,
 } from "#core/bfd/mod.ts";
+import type { BfdSessionStatus } from "#core/speaker/mod.ts";
 import type { DrivenSession } from "./session.ts";
-import type { BfdSessionReport } from "./types.ts";
 
 /** For counters and intervals; a change of state is reported at once. */
 const countersIntervalMs = 500;
@@ -18,11 +18,11 @@ const intervalPerSessionMs = 10;
 /** Reports the sessions to the main thread. */
 export class BfdReports {
   readonly #clock: TimeSource;
-  readonly #report: (report: { type: "bfd"; sessions: BfdSessionReport[] }) => void;
+  readonly #report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void;
   readonly #changed = new Set<DrivenSession>();
   #dueAt = -Infinity;
 
-  constructor(clock: TimeSource, report: (report: { type: "bfd"; sessions: BfdSessionReport[] }) => void) {
+  constructor(clock: TimeSource, report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void) {
     this.#clock = clock;
     this.#report = report;
   }
@@ -58,7 +58,7 @@ export class BfdReports {
     lastDown,
     lastDiscard,
     problem,
-  }: DrivenSession): BfdSessionReport {
+  }: DrivenSession): BfdSessionStatus {
     const { bfd, since, remote, transmitAt } = session;
     const detectionUs = detectionTime(session);
     const echoUs = isEchoActive(session) ? echoInterval(session) : undefined;

@@ -18,9 +18,9 @@ import {
   transition,
 } from "#core/bfd/mod.ts";
 import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import type { BfdCounters, BfdSessionSettings } from "#core/speaker/mod.ts";
 import { isForwarding } from "#io/mod.ts";
 import type { Sender } from "./sockets.ts";
-import type { BfdCounters, BfdSessionSettings } from "./types.ts";
 
 /** At 50 ms, three ticks lie within the jitter. */
 export const tickMs = 4;

@@ -2,6 +2,7 @@ import type { TimeSource } from "#clock/mod.ts";
 import { receiveControlPacket } from "#core/bfd/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
 import type { Datagram } from "#io/mod.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
@@ -10,7 +11,6 @@ import { BfdReports } from "./reports.ts";
 import { DrivenSession, sendsEcho, sessionParameters, tickMs } from "./session.ts";
 import { SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
-import type { BfdSessionReport, BfdSessionSettings } from "./types.ts";
 
 /** At most one message about packets from unknown senders in this time. */
 const strangersIntervalMs = 10_000;
@@ -43,7 +43,7 @@ export class BfdSessions implements Timed {
   /** `changed` is called when the set of sources changes. */
   constructor(
     clock: TimeSource,
-    report: (report: { type: "bfd"; sessions: BfdSessionReport[] }) => void,
+    report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void,
     problems: Problems,
     changed: () => void,
   ) {

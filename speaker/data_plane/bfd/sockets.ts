@@ -1,5 +1,6 @@
 import { bfdPorts, singleHopTtl, sourcePorts, yourDiscriminatorAt } from "#core/bfd/mod.ts";
 import { type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import type { BfdSessionSettings } from "#core/speaker/mod.ts";
 import {
   type Datagram,
   DatagramSocket,
@@ -13,7 +14,6 @@ import {
 import { FloodGuard } from "../flood_guard.ts";
 import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
-import type { BfdSessionSettings } from "./types.ts";
 
 /** Which sessions a port is for. */
 export interface ReceiverKind {

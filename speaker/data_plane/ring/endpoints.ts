@@ -1,6 +1,6 @@
+import type { HeartbeatPeer } from "#core/speaker/mod.ts";
 import { type UdpDestination, udpDestination } from "#io/mod.ts";
 import type { Problems } from "../problems.ts";
-import type { HeartbeatPeer } from "../protocol.ts";
 
 /** The addresses of the other speakers. */
 export class Endpoints {

@@ -21,10 +21,10 @@ import {
   parseAddress,
   sameAddress,
 } from "#core/net/mod.ts";
+import type { InterfaceState } from "#core/speaker/mod.ts";
 import { arpFilter, errnoName, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
-import type { InterfaceState } from "../protocol.ts";
 
 /** An interface on which the gateway can be asked. */
 export interface OwnLink {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { decodeArp, decodeNdp, encodeArp, encodeNdp, ndpOptionType, ndpType } from "#core/l2/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
-import type { InterfaceState } from "../protocol.ts";
+import type { InterfaceState } from "#core/speaker/mod.ts";
 import { ownLinks, questionFor } from "./gateway_witness.ts";
 
 const link = (name: string, changes: Partial<InterfaceState> = {}): InterfaceState => ({

@@ -10,11 +10,12 @@ import {
   receiverBootWordAt,
   type WitnessAnswer,
 } from "#core/membership/ring/mod.ts";
+import type { DataPlaneEvent, HeartbeatPeer, InterfaceState } from "#core/speaker/mod.ts";
 import { defaultGateways, errnoName, MemoryBlock, UdpSocket, udpFilter } from "#io/mod.ts";
 import { FloodGuard } from "../flood_guard.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
-import type { HeartbeatPeer, InterfaceState, Report, WorkerOptions } from "../protocol.ts";
+import type { WorkerOptions } from "../protocol.ts";
 import { Authenticator } from "./authenticator.ts";
 import { Endpoints } from "./endpoints.ts";
 import { GatewayWitness, ownLinks } from "./gateway_witness.ts";
@@ -38,7 +39,7 @@ export type FlapsHandler = (count: number, now: number) => void;
 export class RingDriver implements Source, Timed {
   readonly #node: string;
   readonly #clock: TimeSource;
-  readonly #report: (report: Report) => void;
+  readonly #report: (report: DataPlaneEvent) => void;
   readonly #problems: Problems;
   readonly #ownAddress: string;
   readonly #socket: UdpSocket;
@@ -62,7 +63,7 @@ export class RingDriver implements Source, Timed {
     options: WorkerOptions,
     boot: Boot,
     clock: TimeSource,
-    report: (report: Report) => void,
+    report: (report: DataPlaneEvent) => void,
     problems: Problems,
     { random = Math.random, gateways = defaultGateways } = {},
   ) {

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { encodeDatagram } from "#core/membership/ring/mod.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { MemoryBlock, UdpSocket, udpDestination } from "#io/mod.ts";
 import { Problems } from "../problems.ts";
-import type { Report } from "../protocol.ts";
 import { Authenticator } from "./authenticator.ts";
 import { RingDriver } from "./ring_driver.ts";
 
@@ -11,7 +11,7 @@ const key = new Uint8Array(32).fill(7);
 
 interface Speaker {
   driver: RingDriver;
-  reports: Report[];
+  reports: DataPlaneEvent[];
 }
 
 /** Real sockets on loopback, and a clock that only the test advances; sent data arrives before the next turn. */
@@ -21,7 +21,7 @@ class Loopback {
   #boots = 0;
 
   start(node: string, withKey = key): Speaker {
-    const reports: Report[] = [];
+    const reports: DataPlaneEvent[] = [];
     const clock = { steady: () => this.now, now: () => 1e12 + this.now };
     const options = {
       node,
@@ -32,7 +32,7 @@ class Loopback {
       gratuitousRefreshMs: 60_000,
       excludedInterfaces: [],
     };
-    const report = (each: Report) => void reports.push(each);
+    const report = (each: DataPlaneEvent) => void reports.push(each);
     // There is no gateway on loopback, whatever this machine has.
     const world = { random: () => 0.5, gateways: () => [] };
     const driver = new RingDriver(options, ++this.#boots, clock, report, new Problems(report), world);
@@ -66,8 +66,8 @@ class Loopback {
   }
 }
 
-const of = <Type extends Report["type"]>({ reports }: Speaker, type: Type) =>
-  reports.filter((each): each is Extract<Report, { type: Type }> => each.type === type);
+const of = <Type extends DataPlaneEvent["type"]>({ reports }: Speaker, type: Type) =>
+  reports.filter((each): each is Extract<DataPlaneEvent, { type: Type }> => each.type === type);
 const states = (speaker: Speaker) => of(speaker, "member").map(({ node, state }) => `${node} ${state}`);
 
 let lan = new Loopback();

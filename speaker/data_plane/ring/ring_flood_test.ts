@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { encodeDatagram } from "#core/membership/ring/mod.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { MemoryBlock, PollSet, type UdpDestination, UdpSocket, udpDestination } from "#io/mod.ts";
 import { Problems } from "../problems.ts";
-import type { Report } from "../protocol.ts";
 import { Authenticator } from "./authenticator.ts";
 import { RingDriver } from "./mod.ts";
 
@@ -18,7 +18,7 @@ const options = {
 };
 
 test("a datagram of a speaker arrives behind more invalid and empty ones than the socket holds", () => {
-  const reports: Report[] = [];
+  const reports: DataPlaneEvent[] = [];
   const clock = { now: () => 0, steady: () => 0 };
   const ring = new RingDriver(options, boot, clock, (report) => reports.push(report), new Problems(() => {}));
   const socket = new UdpSocket("127.0.0.1", 0);

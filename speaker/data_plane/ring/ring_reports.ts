@@ -1,6 +1,6 @@
 import type { TimeSource } from "#clock/mod.ts";
 import type { RingMessage, RingState } from "#core/membership/ring/mod.ts";
-import type { Report } from "../protocol.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 
 /** Minimum time between two reports. */
 const gapMs = 500;
@@ -10,7 +10,7 @@ const refreshMs = 10_000;
 /** Reports changes of the ring's state to the main thread. */
 export class RingReports {
   readonly #clock: TimeSource;
-  readonly #report: (report: Report) => void;
+  readonly #report: (report: DataPlaneEvent) => void;
   #dueAt = Infinity;
   #lookedAt = -Infinity;
   #reportedAt = -Infinity;
@@ -18,7 +18,7 @@ export class RingReports {
   /** Some awareness is above 0; it returns there without a message of its own. */
   #isRecovering = false;
 
-  constructor(clock: TimeSource, report: (report: Report) => void) {
+  constructor(clock: TimeSource, report: (report: DataPlaneEvent) => void) {
     this.#clock = clock;
     this.#report = report;
   }

@@ -12,7 +12,7 @@ export interface NodeCommand {
 
 const dataPlane = new DataPlane(benchWorkerOptions);
 let announced = 0;
-dataPlane.onReport((report) => {
+dataPlane.onEvent((report) => {
   if (report.type === "announced") announced++;
 });
 

@@ -5,9 +5,11 @@
  */
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { familyBits, maskAddress, parseAddress } from "#core/net/mod.ts";
-import { BfdPeers } from "#speaker/bfd.ts";
+import { BfdPeers } from "#core/speaker/bfd_peers.ts";
+import type { SpeakerAction } from "#core/speaker/mod.ts";
 import { BgpSpeaker } from "#speaker/bgp/mod.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
+import { kernelTables } from "#speaker/kernel_tables.ts";
 import { peerSettings } from "#speaker/peer_settings.ts";
 import type { BfdBgpCommand, BfdBgpState } from "./bfd_bgp_speaker.ts";
 
@@ -21,24 +23,26 @@ const dataPlane = new DataPlane({
   gratuitousRefreshMs: 60_000,
   excludedInterfaces: [],
 });
+const actions: SpeakerAction[] = [];
+const bfd = new BfdPeers(kernelTables.isConnected, actions);
 const bgp = new BgpSpeaker({
   nodeName: "speaker",
-  onChange: () => bfd.follow(),
+  onChange: (sessions) => withBfd(() => bfd.setSessions(sessions)),
   log: (level, peer, message) => log.push(`${level} ${peer}: ${message}`),
 });
-const bfd = new BfdPeers({
-  bgp,
-  send: (sessions) => dataPlane.bfd(sessions),
-  log: {
-    info: (...words) => log.push(JSON.stringify(words)),
-    warn: (...words) => log.push(JSON.stringify(words)),
-  },
-  changed() {},
-});
-dataPlane.onReport((report) => {
-  if (report.type === "bfd") bfd.update(report.sessions);
+dataPlane.onEvent((report) => {
+  if (report.type === "bfd") withBfd(() => bfd.update(report.sessions));
   else if (report.type === "problem") log.push(report.message);
 });
+
+function withBfd(change: () => void): void {
+  change();
+  for (const action of actions.splice(0)) {
+    if (action.do === "set-bfd-sessions") dataPlane.bfd(action.sessions);
+    else if (action.do === "set-bfd-state") bgp.bfdChanged(action.address, action.vrf, action.state);
+    else if (action.do === "log") log.push(JSON.stringify([action.message, action.fields]));
+  }
+}
 
 function address(text: string) {
   const parsed = parseAddress(text);
@@ -52,7 +56,10 @@ function busy(ms: number): void {
 
 /** As the speaker does when it ends. */
 async function stop(): Promise<void> {
-  await Promise.all([dataPlane.stop(2_000), bgp.stop("the test ends").then(() => bfd.stop())]);
+  await Promise.all([
+    dataPlane.stop(2_000),
+    bgp.stop("the test ends").then(() => withBfd(() => bfd.setPeers([], []))),
+  ]);
 }
 
 async function obey(command: BfdBgpCommand): Promise<BfdBgpState> {
@@ -82,8 +89,8 @@ async function obey(command: BfdBgpCommand): Promise<BfdBgpState> {
         ...profile,
       }),
     );
-    bgp.setPeers(peerSettings(peers, {}));
-    bfd.setPeers(peers, profiles);
+    bgp.setPeers(peerSettings(peers));
+    withBfd(() => bfd.setPeers(peers, profiles));
   } else if (command.do === "churn") {
     // Services are created and deleted while other work blocks the main thread.
     for (let each = 0; each < command.changes; each++) {

@@ -1,4 +1,4 @@
-import type { BfdSessionReport, BfdSessionSettings } from "#speaker/data_plane/bfd/types.ts";
+import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
 import { eventually } from "./eventually.ts";
 import { LineProcess } from "./line_process.ts";
 
@@ -9,7 +9,7 @@ export type BfdCommand =
   | { do: "leave" };
 
 export interface BfdChildState {
-  sessions: BfdSessionReport[];
+  sessions: BfdSessionStatus[];
   /** Every state that was reported, oldest first. */
   moves: { key: string; state: string; at: number; why?: string }[];
   problems: string[];
@@ -55,7 +55,7 @@ export class BfdProcess {
     return this.send({ do: "look" });
   }
 
-  async session(key: string): Promise<BfdSessionReport | undefined> {
+  async session(key: string): Promise<BfdSessionStatus | undefined> {
     return (await this.look()).sessions.find((each) => each.key === key);
   }
 
@@ -63,10 +63,10 @@ export class BfdProcess {
   async until(
     key: string,
     what: string,
-    isSo: (session: BfdSessionReport) => boolean,
+    isSo: (session: BfdSessionStatus) => boolean,
     timeoutMs = 15_000,
-  ): Promise<BfdSessionReport> {
-    let last: BfdSessionReport | undefined;
+  ): Promise<BfdSessionStatus> {
+    let last: BfdSessionStatus | undefined;
     try {
       return await eventually(
         what,
@@ -84,7 +84,7 @@ export class BfdProcess {
     }
   }
 
-  up(key: string): Promise<BfdSessionReport> {
+  up(key: string): Promise<BfdSessionStatus> {
     return this.until(
       key,
       "up on both sides",

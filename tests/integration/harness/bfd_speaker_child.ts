@@ -4,15 +4,15 @@
  */
 import { readSync, writeSync } from "node:fs";
 import { systemClock } from "#clock/mod.ts";
+import type { BfdSessionStatus } from "#core/speaker/mod.ts";
 import { BfdSessions } from "#speaker/data_plane/bfd/sessions.ts";
-import type { BfdSessionReport } from "#speaker/data_plane/bfd/types.ts";
 import { InterfaceWatch } from "#speaker/data_plane/interface_watch.ts";
 import { Loop } from "#speaker/data_plane/loop.ts";
 import { Problems } from "#speaker/data_plane/problems.ts";
 import type { BfdChildState, BfdCommand } from "./bfd_speaker.ts";
 
 const clock = systemClock;
-const sessions = new Map<string, BfdSessionReport>();
+const sessions = new Map<string, BfdSessionStatus>();
 const state: BfdChildState = { sessions: [], moves: [], problems: [] };
 const problems = new Problems((report) => {
   if (report.type === "problem") state.problems.push(report.message);
@@ -38,7 +38,7 @@ function watch(): void {
   loop.watch([{ fd: 0, serve: readCommands }, interfaces, ...bfd.sources()]);
 }
 
-function onReport({ sessions: reported }: { sessions: BfdSessionReport[] }): void {
+function onReport({ sessions: reported }: { sessions: BfdSessionStatus[] }): void {
   for (const report of reported) {
     if (sessions.get(report.key)?.state !== report.state) {
       const { key, state: to, diagnostic } = report;

@@ -1,13 +1,14 @@
-import type { Command, Report } from "#speaker/data_plane/protocol.ts";
+import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { Command } from "#speaker/data_plane/protocol.ts";
 import type { L2Lan } from "./l2_lan.ts";
 
-type ReportOf<Type extends Report["type"]> = Extract<Report, { type: Type }>;
+type ReportOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { type: Type }>;
 
 const child = new URL("./l2_node_child.ts", import.meta.url).pathname;
 
 /** A node of the LAN: a real data plane in a process inside the station's namespace. */
 export class L2Node {
-  readonly reports: Report[] = [];
+  readonly reports: DataPlaneEvent[] = [];
   readonly #waiting = new Set<() => void>();
   readonly #process;
 
@@ -44,7 +45,7 @@ export class L2Node {
   }
 
   /** The next matching report of a type; an earlier one counts, unless `after` gives how many are known. */
-  async until<Type extends Report["type"]>(
+  async until<Type extends DataPlaneEvent["type"]>(
     type: Type,
     fits: (report: ReportOf<Type>) => boolean = () => true,
     { after = 0, timeoutMs = 5_000 } = {},

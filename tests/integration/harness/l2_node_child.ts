@@ -14,7 +14,7 @@ const dataPlane = new DataPlane({
   gratuitousRefreshMs: Number(process.env.MLBT_REFRESH_MS ?? 60_000),
   excludedInterfaces: ["^lo$", "^dummy.*"],
 });
-dataPlane.onReport((report) => process.stdout.write(`${JSON.stringify(report)}\n`));
+dataPlane.onEvent((report) => process.stdout.write(`${JSON.stringify(report)}\n`));
 
 let graceMs = 0;
 for await (const line of console) {

@@ -21,7 +21,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unhealed-partition": {
     breaks: "one-announcer",
     seed: 727,
-    file: "speaker/members.ts",
+    file: "core/speaker/members.ts",
     find: "this.#verdicts.set(node,",
     replace: `if (this.#verdicts.get(node)?.state !== "dead") $&`,
   },
@@ -77,8 +77,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "stalled-loop": {
     breaks: "on-time",
     seed: 716,
-    file: "speaker/decisions.ts",
-    find: "this.#election.setEndpoints(",
+    file: "core/speaker/speaker.ts",
+    find: "this.#announcements.setEndpoints(",
     replace: `if (this.#phase === "running") Bun.sleepSync(2_000); $&`,
   },
 };

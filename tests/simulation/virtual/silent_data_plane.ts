@@ -1,4 +1,5 @@
-import type { DataPlane, OwnedAddress, Report, StandbyAddress } from "../../../speaker/data_plane/mod.ts";
+import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
+import type { DataPlane } from "../../../speaker/data_plane/mod.ts";
 import { OwnChanges } from "../../../speaker/data_plane/own_changes.ts";
 
 /**
@@ -6,7 +7,7 @@ import { OwnChanges } from "../../../speaker/data_plane/own_changes.ts";
  * start a gratuitous burst: a new address, or one to announce again.
  */
 export class SilentDataPlane {
-  readonly #listeners = new Set<(report: Report) => void>();
+  readonly #listeners = new Set<(report: DataPlaneEvent) => void>();
   readonly #changes = new OwnChanges();
   readonly owned = new Set<string>();
   bursts = 0;
@@ -20,7 +21,7 @@ export class SilentDataPlane {
     return this as unknown as DataPlane;
   }
 
-  onReport(listener: (report: Report) => void): () => void {
+  onEvent(listener: (report: DataPlaneEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -55,7 +56,7 @@ export class SilentDataPlane {
   }
 
   /** Never within the command, as with a worker. */
-  #report(report: Report): void {
+  #report(report: DataPlaneEvent): void {
     setImmediate(() => {
       for (const listener of this.#listeners) listener(report);
     });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
+import type { Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { Layer2Records } from "./address_records.ts";
-import type { Layer2Event, NodeInterface } from "./address_state.ts";
+import { Layer2Records } from "./layer2_records.ts";
 
 const at = (index: number) => `192.0.2.${index}`;
 const eth = (index: number, more: Partial<NodeInterface> = {}): NodeInterface => ({
@@ -80,8 +80,14 @@ describe("Layer2Records", () => {
     ]);
     expect(records.apply([[at(1), elected(["shop/web"])]], 2).areOrdersChanged).toBe(false);
     const why = { code: "move.withdrawn", params: {} } as const;
-    const deposed: Layer2Event = { type: "deposed", why, to: "node2", canTake: true, isUnwanted: false };
-    expect(records.apply([[at(1), deposed]], 3).areOrdersChanged).toBe(true);
+    const lostElection: Layer2Event = {
+      type: "lost-election",
+      why,
+      to: "node2",
+      canTake: true,
+      isUnwanted: false,
+    };
+    expect(records.apply([[at(1), lostElection]], 3).areOrdersChanged).toBe(true);
     expect(records.orders()[0]).toEqual({ address: at(1), interfaces: [], yieldingTo: "node2" });
     records.apply([[at(1), { type: "released", to: "node2" }]], 4);
     expect(records.orders().length).toBe(2);
@@ -90,11 +96,11 @@ describe("Layer2Records", () => {
   test("drop withdrawn addresses after their time", () => {
     const records = announcing();
     const why = { code: "move.withdrawn", params: {} } as const;
-    records.apply([[at(1), { type: "deposed", why, canTake: false, isUnwanted: true }]], 1_000);
+    records.apply([[at(1), { type: "lost-election", why, canTake: false, isUnwanted: true }]], 1_000);
     expect(records.nextDeadline()).toBe(16_000);
-    records.advance(15_999);
+    records.tick(15_999);
     expect(records.get(at(1))?.state).toBe("withdrawn");
-    expect(records.advance(16_000).updates).toMatchObject([{ address: at(1) }]);
+    expect(records.tick(16_000).updates).toMatchObject([{ address: at(1) }]);
     expect([records.get(at(1)), records.nextDeadline()]).toEqual([undefined, Infinity]);
   });
 });
@@ -102,8 +108,8 @@ describe("Layer2Records", () => {
 describe("the outcome of an event", () => {
   const nothing = { areOrdersChanged: false, changes: [], updates: [] };
   const why = reason("move.withdrawn");
-  const deposed = (canTake: boolean): Layer2Event => ({
-    type: "deposed",
+  const lostElection = (canTake: boolean): Layer2Event => ({
+    type: "lost-election",
     why,
     to: "node2",
     canTake,
@@ -113,7 +119,8 @@ describe("the outcome of an event", () => {
   test("is empty if nothing changed", () => {
     const records = announcing();
     expect(records.setInterfaces([eth(0), eth(1)], 2)).toEqual(nothing);
-    for (const index of [1, 3, 9]) expect(records.apply([[at(index), { type: "look" }]], 2)).toEqual(nothing);
+    for (const index of [1, 3, 9])
+      expect(records.apply([[at(index), { type: "recheck" }]], 2)).toEqual(nothing);
     expect(records.apply([["no address", elected(["shop/web"])]], 2)).toEqual(nothing);
   });
 
@@ -154,7 +161,7 @@ describe("the outcome of an event", () => {
 
   test("shows in the list: interfaces while the address is answered, and the next announcer", () => {
     const records = announcing();
-    records.apply([[at(2), deposed(true)]], 2);
+    records.apply([[at(2), lostElection(true)]], 2);
     expect(records.list().map(({ protocol, interfaces, to }) => [protocol, interfaces, to])).toEqual([
       ["layer2", ["eth0", "eth1"], undefined],
       ["layer2", ["eth1"], "node2"],
@@ -170,8 +177,8 @@ describe("the outcome of an event", () => {
 
   test("withdrawn addresses are forgotten one after the other", () => {
     const records = announcing();
-    for (const index of [1, 2, 3]) records.apply([[at(index), deposed(false)]], index);
-    records.advance(15_001);
+    for (const index of [1, 2, 3]) records.apply([[at(index), lostElection(false)]], index);
+    records.tick(15_001);
     expect([[...records.values()].length, records.nextDeadline()]).toEqual([2, 15_002]);
   });
 });

@@ -1,17 +1,24 @@
 import type { NodeView } from "#core/ipam/mod.ts";
-import type { Informer } from "#k8s/mod.ts";
-import type { HeartbeatPeer } from "./data_plane/mod.ts";
+import type { HeartbeatPeer } from "./data_plane.ts";
 import type { Members } from "./members.ts";
-import type { SpeakerOptions } from "./options.ts";
+
+export interface RingSettings {
+  readonly nodeName: string;
+  /** Address by which the other speakers reach this one. */
+  readonly memberlistAddress: string;
+  /** Port of memberlist; heartbeats use the next one. */
+  readonly memberlistPort: number;
+  readonly isMemberlistDisabled?: boolean;
+}
 
 /** kubernetes.io "Well-Known Labels": watchers are chosen from different zones. */
 const zoneLabel = "topology.kubernetes.io/zone";
 
 /** The members of the ring: every speaker with a Pod, and this node, whose zone counts too. */
 export function ringPeers(
-  options: Pick<SpeakerOptions, "nodeName" | "memberlistAddress" | "memberlistPort" | "isMemberlistDisabled">,
+  options: RingSettings,
   members: Pick<Members, "list">,
-  nodes: Pick<Informer<NodeView>, "get">,
+  nodes: Pick<ReadonlyMap<string, NodeView>, "get">,
 ): HeartbeatPeer[] {
   if (options.isMemberlistDisabled) return [];
   const port = options.memberlistPort + 1;

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { Member } from "./members.ts";
+import type { KnownSpeaker } from "./members.ts";
 import { ringPeers } from "./ring_peers.ts";
 
 const options = {
@@ -8,7 +8,7 @@ const options = {
   memberlistPort: 7946,
   isMemberlistDisabled: false,
 };
-const member = (node: string, parts: Partial<Member> = {}): Member => ({
+const member = (node: string, parts: Partial<KnownSpeaker> = {}): KnownSpeaker => ({
   node,
   address: `192.0.2.${node.at(-1)}`,
   state: "alive",
@@ -29,7 +29,7 @@ const nodes = {
 };
 
 test("the ring is this node and every speaker with a Pod, each with its zone and the port it asks for", () => {
-  const gossip = { state: "alive", fastPort: 8000 } as unknown as NonNullable<Member["gossip"]>;
+  const gossip = { state: "alive", fastPort: 8000 } as unknown as NonNullable<KnownSpeaker["gossip"]>;
   const list = () => [member("node2"), member("node3", { gossip })];
   expect(ringPeers(options, { list }, nodes)).toEqual([
     { node: "node1", address: "192.0.2.1", port: 7947, zone: "a" },

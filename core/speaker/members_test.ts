@@ -1,7 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { PodView } from "#k8s/mod.ts";
-import type { GossipMember } from "./gossip/mod.ts";
-import { Members } from "./members.ts";
+import { type GossipMember, Members } from "./members.ts";
 
 const gossip = (
   node: string,

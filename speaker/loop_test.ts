@@ -1,23 +1,17 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
-import {
-  type KubeObject,
-  ownPod,
-  type ResourceType,
-  resources,
-  watchForSpeaker,
-  whenAnswered,
-} from "#k8s/mod.ts";
+import type { DataPlaneEvent, OwnedAddress, SpeakerEvent } from "#core/speaker/mod.ts";
+import { testSpeaker } from "#core/speaker/testing/mod.ts";
+import { type KubeObject, type ResourceType, resources, watchForSpeaker } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
-import { AnnouncementDriver } from "./announcement_driver.ts";
-import type { OwnedAddress } from "./data_plane/mod.ts";
-import { Decisions } from "./decisions.ts";
-import { SpeakerEvents } from "./events.ts";
-import { followCluster } from "./follow_cluster.ts";
-import { L2Statuses } from "./l2_status/mod.ts";
-import { Members } from "./members.ts";
+import { carryOut } from "./actions.ts";
+import { sendClusterEvents } from "./cluster_events.ts";
+import { SpeakerConfiguration } from "./configuration.ts";
+import { Inbox, runLoop } from "./loop.ts";
 import { SpeakerMetrics } from "./metrics.ts";
-import { AnnouncementRecord } from "./record.ts";
+import type { Connection } from "./options.ts";
+import { openOutputs } from "./outputs.ts";
+import { Version } from "./status.ts";
 
 const namespace = "metallb-system";
 const mac = "02:00:00:00:00:01" as never;
@@ -30,7 +24,7 @@ function configured(kind: string, name: string, spec: object): KubeObject {
   return { apiVersion: "metallb.io/v1beta1", kind, metadata: { name, namespace }, spec };
 }
 
-/** The deciding part of a speaker on node1, complete except for the network. */
+/** A speaker on node1, complete except for the network. */
 async function speaker(nodes = ["node1", "node2", "node3"]) {
   const [api, clock, log, end] = [new MemoryApi(), new ManualClock(), keptLog(), new AbortController()];
   ended.push(end);
@@ -61,34 +55,33 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   const dataPlane = {
     own: (addresses: OwnedAddress[]) => orders.push(addresses),
     announce: (addresses: string[]) => again.push(addresses),
-    ...{ standby() {}, backups() {} },
+    ...{ standby() {}, backups() {}, peers() {}, onEvent() {} },
   };
-  const members = new Members(node);
-  const record = new AnnouncementRecord(node, { isRecordOnly: false });
-  const statuses = new L2Statuses({
-    ...{ ...common, node, isRecordOnly: false, informer: cluster.l2Statuses },
-    pod: ownPod(api, namespace, "speaker-node1"),
-  });
   const recorded: string[] = [];
   const recorder = {
     record: ({ name }: { name: string }, _: string, reason: string) =>
       void recorded.push(`${reason} ${name}`),
   };
-  const events = new SpeakerEvents({ recorder, node, service: (key) => cluster.services.get(key), clock });
   const metrics = new SpeakerMetrics({ node, version: "test" });
-  const routes = { of: () => [], onDelivery() {}, apply() {}, setPeers() {}, setDraining() {} } as never;
-  const parts = { ...common, members, record, dataPlane, routes, statuses, metrics, changed() {} };
-  const neighbourMacs = () => new Map([["192.168.1.13", "02:00:00:00:00:13"]]);
-  const announcements = new AnnouncementDriver({ ...parts, node, events, neighbourMacs });
-  const decisions = new Decisions({
-    ...{ ...parts, cluster, announcements },
-    options: { nodeName: node, ignoreExcludeLabel: false, recordOnly: false },
-    dhcp: { follow() {} },
-    watchPeers() {},
-    judged() {},
-  });
-  const options = { loadBalancerClass: "" };
-  followCluster({ cluster, node, options, decisions, announcements }, () => {});
+  const options = { nodeName: node, podName: "speaker-node1", recordOnly: false };
+  const connection = {
+    ...common,
+    options,
+    cluster,
+    recorder,
+    metrics,
+    version: new Version(clock),
+  } as unknown as Connection;
+  const core = testSpeaker({}, { neighbourMacs: () => new Map([["192.168.1.13", "02:00:00:00:00:13"]]) });
+  const inbox = new Inbox();
+  end.signal.addEventListener("abort", () => inbox.close());
+  const outputs = openOutputs(connection, { dataPlane: dataPlane as never }, core, inbox.send);
+  const configuration = new SpeakerConfiguration(connection, inbox.send);
+  metrics.watch(core, outputs.bgp);
+  void runLoop(core, inbox, clock, (action) => carryOut(action, outputs));
+  // The test chooses when the caches count as complete.
+  const unlessSynced = (event: SpeakerEvent) => event.type !== "synced" && inbox.send(event);
+  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, unlessSynced);
   // Lets all caches list and watch.
   await clock.advance(0);
   const pass = async (ms = 0) => {
@@ -96,40 +89,30 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
     await clock.advance(0);
   };
   /** The data plane sends the first frame of every address that it should answer for. */
-  const send = () => {
+  const send = async () => {
     for (const { address } of orders.at(-1) ?? [])
-      announcements.announced({
-        type: "announced",
-        address,
-        interfaces: [{ name: "eth0", mac }],
-        at: clock.now(),
-      });
+      inbox.send({ type: "announced", address, interfaces: [{ name: "eth0", mac }], at: clock.now() });
+    await pass();
   };
   return {
-    ...{
-      announcements,
-      clock,
-      decisions,
-      log,
-      members,
-      metrics,
-      again,
-      orders,
-      record,
-      recorded,
-      pass,
-      send,
+    ...{ clock, core, configuration, inbox, metrics, again, orders, recorded, pass, send },
+    async report(event: DataPlaneEvent) {
+      inbox.send(event);
+      await pass();
     },
     async start() {
-      await whenAnswered(cluster);
-      members.setPods(cluster.speakers.values(), clock.now());
-      decisions.start();
+      await pass();
+      inbox.send({ type: "synced" });
       await pass();
     },
     /** A Service with this address, and an endpoint on the node. */
     serve(name: string, address: string, on = "node1", spec: object = {}, annotations = {}) {
       const metadata = { name, namespace: "shop", uid: name, annotations };
-      decisions.setEndpoints(`shop/${name}`, [{ addresses: ["10.1.0.1"], nodeName: on, canServe: true }]);
+      inbox.send({
+        type: "endpoints",
+        service: `shop/${name}`,
+        endpoints: [{ addresses: ["10.1.0.1"], nodeName: on, canServe: true }],
+      });
       put(resources.services, {
         metadata,
         spec: { type: "LoadBalancer", ports: [{ port: 80 }], ...spec },
@@ -140,8 +123,13 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
       put(resources.l2Advertisements, configured("L2Advertisement", name, spec)),
     /** The ring reports that a node failed. */
     fail(failed: string) {
-      members.updateFromRing(failed, "dead", clock.now() - 600, clock.now());
-      decisions.speakerLost(failed);
+      inbox.send({
+        type: "member",
+        node: failed,
+        state: "dead",
+        lastHeardAt: clock.now() - 600,
+        at: clock.now(),
+      });
     },
     facts: (macs: string[]) =>
       encodeSpeakerFacts({
@@ -160,9 +148,9 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   };
 }
 
-describe("Decisions", () => {
-  test("decide nothing before start(), and then decide all changes of a turn together", async () => {
-    const { start, serve, orders, pass, decisions } = await speaker(["node1"]);
+describe("the loop", () => {
+  test("decides nothing before the caches are complete, and then all changes of a turn together", async () => {
+    const { start, serve, orders, pass, inbox } = await speaker(["node1"]);
     serve("a", "192.0.2.1");
     await pass(100);
     expect(orders).toEqual([]);
@@ -172,7 +160,7 @@ describe("Decisions", () => {
     await pass(10);
     expect(orders.length).toBe(2);
     expect(orders.at(-1)?.length).toBe(49);
-    decisions.stop();
+    inbox.send({ type: "stop" });
     serve("late", "192.0.2.200");
     await pass(10);
     expect(orders.length).toBe(2);
@@ -196,19 +184,19 @@ describe("Decisions", () => {
   });
 
   test("1,121 addresses of a node that fails are one entry of the history, and none is missing", async () => {
-    const { start, serve, pass, send, fail, record, recorded } = await speaker(["node1", "node2"]);
+    const { start, serve, pass, send, fail, core, recorded } = await speaker(["node1", "node2"]);
     const addresses = Array.from({ length: 1_121 }, (_, index) => `10.0.${index >> 8}.${index & 255}`);
     await start();
     for (const [index, address] of addresses.entries()) serve(`s${index}`, address);
     await pass(10);
-    send();
-    const own = new Set([...record.layer2.values()].map(({ address }) => address));
+    await send();
+    const own = new Set([...core.layer2.records.values()].map(({ address }) => address));
     expect(own.size).toBeGreaterThan(400);
     expect(own.size).toBeLessThan(700);
     fail("node2");
     await pass(10);
-    send();
-    const moved = record.history.list().filter(({ kind }) => kind === "moved");
+    await send();
+    const moved = core.history.list().filter(({ kind }) => kind === "moved");
     expect(moved).toMatchObject([{ from: "node2", to: "node1", why: { code: "move.node-lost" } }]);
     expect(moved[0]?.count).toBe(addresses.length - own.size);
     expect([...own, ...(moved[0]?.addresses ?? [])].sort()).toEqual(addresses.sort());
@@ -218,7 +206,7 @@ describe("Decisions", () => {
 
   test("if the only node that could announce fails under externalTrafficPolicy Local, one speaker reports the loss", async () => {
     const local = { externalTrafficPolicy: "Local" };
-    const { start, serve, pass, fail, record, announcedBy } = await speaker();
+    const { start, serve, pass, fail, core, announcedBy } = await speaker();
     serve("only", "192.0.2.1", "node3", local);
     serve("everywhere", "192.0.2.2", "node3");
     announcedBy("only", "node3");
@@ -226,43 +214,34 @@ describe("Decisions", () => {
     await start();
     fail("node3");
     await pass(10);
-    const lost = () => record.history.list().filter(({ kind }) => kind === "lost");
+    const lost = () => core.history.list().filter(({ kind }) => kind === "lost");
     expect(lost()).toMatchObject([
       { from: "node3", addresses: ["192.0.2.1"], why: { code: "move.no-successor" } },
     ]);
   });
 
   test("a change of the interfaces blocks addresses that cannot be sent, with an event, and affects no others", async () => {
-    const { start, serve, pass, send, record, configure, announcements, recorded, metrics } = await speaker([
-      "node1",
-    ]);
+    const { start, serve, pass, send, core, configure, report, recorded, metrics } = await speaker(["node1"]);
     const interfaces = [
       { name: "eth0", index: 2, mac, isUp: true, hasCarrier: true, isUsable: true, addresses: [] },
     ];
-    announcements.interfaces({ type: "interfaces", interfaces });
+    await report({ type: "interfaces", interfaces });
     await start();
     serve("a", "192.0.2.1");
     await pass(10);
-    send();
-    metrics.follow({
-      record,
-      bgp: { metrics: () => [] } as never,
-      bfd: { list: () => [] },
-      members: new Members("node1"),
-      view: { ring: undefined },
-    });
-    const states = () => record.state().addresses?.map(({ state, why }) => `${state} ${why.code}`);
+    await send();
+    const states = () => core.state().addresses?.map(({ state, why }) => `${state} ${why.code}`);
     expect(states()).toEqual(["announced state.announced"]);
     expect(await metrics.registry.metrics()).toContain('metallb_speaker_announced{ip="192.0.2.1"');
     configure("l2", { interfaces: ["ens18"] });
     await pass(10);
     expect(states()).toEqual(["blocked state.no-such-interface"]);
-    expect(record.state().announcements).toEqual([]);
+    expect(core.state().announcements).toEqual([]);
     expect(await metrics.registry.metrics()).not.toContain('metallb_speaker_announced{ip="192.0.2.1"');
     expect(recorded).toEqual(["nodeAssigned a", "announceFailed a"]);
     configure("l2", {});
     await pass(10);
-    send();
+    await send();
     expect(states()).toEqual(["announced state.announced"]);
   });
 
@@ -273,7 +252,7 @@ describe("Decisions", () => {
     serveAgain("2026-01-31T12:00:00Z");
     serve("b", "192.0.2.2");
     await start();
-    send();
+    await send();
     await pass(10);
     expect(again).toEqual([]);
     serveAgain("2026-01-31T12:05:00Z");
@@ -283,33 +262,33 @@ describe("Decisions", () => {
   });
 
   test("a rejected object is listed, and its previous version stays in force", async () => {
-    const { start, serve, pass, configure, decisions, orders } = await speaker(["node1"]);
+    const { start, serve, pass, configure, configuration, orders } = await speaker(["node1"]);
     await start();
     serve("a", "192.0.2.1");
     configure("l2", { ipAddressPools: ["pool"], nodeSelectors: [{ matchLabels: { "a b": "c" } }] });
     await pass(10);
-    expect(decisions.issues).toMatchObject([{ kind: "L2Advertisement", name: "l2" }]);
+    expect(configuration.issues).toMatchObject([{ kind: "L2Advertisement", name: "l2" }]);
     expect(orders.at(-1)).toMatchObject([{ address: "192.0.2.1" }]);
   });
 
   test("other speakers are no conflict, including MetalLB's; another host is one", async () => {
-    const { start, serve, pass, send, announcements, record, recorded, facts } = await speaker();
+    const { start, serve, pass, send, report, core, recorded, facts, clock } = await speaker();
     await start();
     for (let index = 1; index < 20; index++) serve(`s${index}`, `192.0.2.${index}`);
     await pass(10);
-    send();
-    const [{ address } = { address: "" }] = record.layer2.values();
+    await send();
+    const [{ address } = { address: "" }] = core.layer2.records.values();
     const conflictWith = (other: string) =>
-      announcements.conflict({
+      report({
         ...{ type: "conflict", address, mac: other as never, ownMac: mac, interface: "eth0" },
-        ...{ phase: "owned", at: 1 },
+        ...{ phase: "owned", at: clock.now() },
       });
-    announcements.facts({ type: "facts", node: "node2", facts: facts(["02:00:00:00:00:12"]) });
-    conflictWith("02:00:00:00:00:12");
-    conflictWith("02:00:00:00:00:13");
-    expect(record.state().conflicts).toEqual([]);
-    conflictWith("02:00:00:00:00:99");
-    expect(record.state().conflicts).toMatchObject([{ mac: "02:00:00:00:00:99" }]);
+    await report({ type: "facts", node: "node2", facts: facts(["02:00:00:00:00:12"]) });
+    await conflictWith("02:00:00:00:00:12");
+    await conflictWith("02:00:00:00:00:13");
+    expect(core.state().conflicts).toEqual([]);
+    await conflictWith("02:00:00:00:00:99");
+    expect(core.state().conflicts).toMatchObject([{ mac: "02:00:00:00:00:99" }]);
     expect(recorded.filter((event) => event.startsWith("addressConflict")).length).toBe(1);
   });
 });

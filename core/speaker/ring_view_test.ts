@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { RingState } from "#core/membership/ring/mod.ts";
-import type { Member } from "./members.ts";
+import type { KnownSpeaker } from "./members.ts";
 import { membersView, ringView } from "./ring_view.ts";
 
 const report = (more: Partial<RingState> = {}): RingState => ({
@@ -18,7 +18,7 @@ const report = (more: Partial<RingState> = {}): RingState => ({
   received: 0,
   ...more,
 });
-const member = (node: string, by: Member["by"], more: Partial<Member> = {}): Member => ({
+const member = (node: string, by: KnownSpeaker["by"], more: Partial<KnownSpeaker> = {}): KnownSpeaker => ({
   node,
   address: "192.0.2.1",
   state: "alive",
@@ -29,7 +29,7 @@ const member = (node: string, by: Member["by"], more: Partial<Member> = {}): Mem
 });
 
 describe("ringView()", () => {
-  test.each<[string, Member[], Partial<RingState>, boolean]>([
+  test.each<[string, KnownSpeaker[], Partial<RingState>, boolean]>([
     ["all are heard", [member("b", "ring")], {}, false],
     ["one of several is heard", [member("b", "ring"), member("c", "memberlist")], {}, false],
     ["others live, by memberlist's word only", [member("b", "memberlist")], {}, true],

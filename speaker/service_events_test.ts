@@ -2,12 +2,12 @@ import { describe, expect, test } from "bun:test";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
-import { SpeakerEvents } from "./events.ts";
+import { ServiceEvents } from "./service_events.ts";
 
 function open() {
   const clock = new ManualClock();
   const recorded: string[] = [];
-  const events = new SpeakerEvents({
+  const events = new ServiceEvents({
     recorder: {
       record: ({ kind, namespace, name }, type, reason, message) => {
         recorded.push(`${type} ${reason} ${kind} ${namespace}/${name}: ${message}`);
@@ -31,7 +31,7 @@ const conflict = {
   lastAt: 0,
 } as const;
 
-describe("SpeakerEvents", () => {
+describe("ServiceEvents", () => {
   test("nodeAssigned is MetalLB's, word for word", () => {
     const { recorded, events } = open();
     events.nodeAssigned("shop/web", "layer2");

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { BfdPeers, wantedSessions } from "./bfd.ts";
-import type { BfdSessionReport, BfdSessionSettings } from "./data_plane/mod.ts";
+import { BfdPeers, wantedSessions } from "./bfd_peers.ts";
+import type { BfdSessionSettings, BfdSessionStatus } from "./data_plane.ts";
+import type { SpeakerAction } from "./events.ts";
 
 const profile: BfdProfile = {
   name: "fast",
@@ -28,7 +29,7 @@ const peer: BgpPeer = {
   dualStackAddressFamily: false,
 };
 
-function report(change: Partial<BfdSessionReport> = {}): BfdSessionReport {
+function report(change: Partial<BfdSessionStatus> = {}): BfdSessionStatus {
   return {
     key: "10.99.0.3",
     state: "Up",
@@ -42,38 +43,36 @@ function report(change: Partial<BfdSessionReport> = {}): BfdSessionReport {
 }
 
 function lab(peers: BgpPeer[] = [peer], profiles = [profile]) {
-  const reported: string[] = [];
-  const sent: BfdSessionSettings[][] = [];
-  const log: string[] = [];
-  const bfd = new BfdPeers({
-    bgp: {
-      sessions: () => [],
-      bfdChanged: (...words) => reported.push(words.join(" ")),
-    },
-    send: (sessions) => sent.push(sessions),
-    log: { info: (text) => log.push(text), warn: (text) => log.push(text) },
-    changed() {},
-    isConnected: () => true,
-  });
+  const actions: SpeakerAction[] = [];
+  const bfd = new BfdPeers(() => true, actions);
   bfd.setPeers(peers, profiles);
-  return { bfd, reported, sent, log };
+  return {
+    bfd,
+    reported: () =>
+      actions.flatMap((each) =>
+        each.do === "set-bfd-state" ? `${each.address} ${each.vrf} ${each.state}` : [],
+      ),
+    sent: (): BfdSessionSettings[][] =>
+      actions.flatMap((each) => (each.do === "set-bfd-sessions" ? [each.sessions] : [])),
+    log: () => actions.filter((each) => each.do === "log"),
+  };
 }
 
 describe("BfdPeers", () => {
   test("sends the data plane the whole set, and again only when it differs", () => {
     const { bfd, sent } = lab();
-    bfd.follow();
+    bfd.setSessions([]);
     bfd.setPeers([peer], [profile]);
-    expect(sent).toHaveLength(1);
+    expect(sent()).toHaveLength(1);
     bfd.setPeers([peer], [{ ...profile, transmitIntervalMs: 70 }]);
-    expect(sent.at(-1)).toMatchObject([{ key: "10.99.0.3", transmitIntervalMs: 70 }]);
+    expect(sent().at(-1)).toMatchObject([{ key: "10.99.0.3", transmitIntervalMs: 70 }]);
     bfd.setPeers([{ ...peer, name: "other" }], []);
-    expect(sent.at(-1)).toEqual([]);
+    expect(sent().at(-1)).toEqual([]);
   });
 
   test("sends nothing where no peer is watched", () => {
     const { bfdProfile: _, ...plain } = peer;
-    expect(lab([plain]).sent).toEqual([]);
+    expect(lab([plain]).sent()).toEqual([]);
   });
 
   test.each([
@@ -81,26 +80,26 @@ describe("BfdPeers", () => {
     ["down", { state: "Down", remoteState: "Down" }],
     ["down", { state: "Init", remoteState: "Down" }],
     ["adminDown", { state: "Down", remoteState: "AdminDown" }],
-  ] as [string, Partial<BfdSessionReport>][])("reports %s to BGP for %p", (state, change) => {
+  ] as [string, Partial<BfdSessionStatus>][])("reports %s to BGP for %p", (state, change) => {
     const { bfd, reported } = lab();
     bfd.update([report(change)]);
-    expect(reported).toEqual([`10.99.0.3  ${state}`]);
+    expect(reported()).toEqual([`10.99.0.3  ${state}`]);
   });
 
   test("reports only changes to BGP, and repeats the state for new sessions", () => {
     const { bfd, reported, log } = lab();
     for (const localDiscr of [1, 1, 1]) bfd.update([report({ localDiscr })]);
-    expect(reported).toHaveLength(1);
-    expect(log).toHaveLength(1);
-    bfd.follow();
-    expect(reported).toEqual(["10.99.0.3  up", "10.99.0.3  up"]);
+    expect(reported()).toHaveLength(1);
+    expect(log()).toHaveLength(1);
+    bfd.setSessions([]);
+    expect(reported()).toEqual(["10.99.0.3  up", "10.99.0.3  up"]);
   });
 
   test("a session that restarts on another path is no failure", () => {
     const { bfd, reported } = lab();
     bfd.update([report()]);
     bfd.setPeers([{ ...peer, ebgpMultiHop: true }], [profile]);
-    expect(reported).toEqual(["10.99.0.3  up", "10.99.0.3  adminDown"]);
+    expect(reported()).toEqual(["10.99.0.3  up", "10.99.0.3  adminDown"]);
     expect(bfd.list()).toEqual([]);
   });
 

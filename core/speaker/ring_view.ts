@@ -1,19 +1,19 @@
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
-import type { RingState as RingReport } from "#core/membership/ring/mod.ts";
-import type { Member } from "./members.ts";
+import type { RingState } from "#core/membership/ring/mod.ts";
+import type { KnownSpeaker } from "./members.ts";
 
 /**
  * The ring as shown to users. Its port counts as blocked if all speakers had time to send a heartbeat, others of ours
  * are alive, and none of them is reached over the ring. If only one is missing, the problem is on that node.
  */
-export function ringView(report: RingReport, members: readonly Member[], port: number): RingSummary {
-  const { isSettled, watchers, targets, awareness, verdicts } = report;
+export function ringView(ring: RingState, members: readonly KnownSpeaker[], port: number): RingSummary {
+  const { isSettled, watchers, targets, awareness, verdicts } = ring;
   const expected = members.filter(
     ({ state, by, isCapable }) => state === "alive" && (isCapable || by === "pod"),
   );
   const isReached = expected.some(({ by }) => by === "ring");
   const sum = (field: "accusations" | "vetoes") =>
-    report.members.reduce((total, member) => total + member[field], 0);
+    ring.members.reduce((total, member) => total + member[field], 0);
   return {
     port,
     isBlocked: isSettled && expected.length > 0 && !isReached,
@@ -33,18 +33,15 @@ export function ringView(report: RingReport, members: readonly Member[], port: n
 }
 
 /** The members, with the ring's round trips if it has them: these are measured on the thread that answers. */
-export function membersView(members: readonly Member[], report: RingReport | undefined): SpeakerMember[] {
-  const roundTrips = new Map(report?.members.map(({ node, roundTripMs }) => [node, roundTripMs]));
-  return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs }) => {
-    const tripMs = roundTrips.get(node) ?? roundTripMs;
-    return {
-      node,
-      address,
-      state,
-      since,
-      by,
-      ...(lastHeardAt !== undefined && { lastHeardAt }),
-      ...(tripMs !== undefined && { roundTripMs: tripMs }),
-    };
-  });
+export function membersView(members: readonly KnownSpeaker[], ring: RingState | undefined): SpeakerMember[] {
+  const roundTrips = new Map(ring?.members.map(({ node, roundTripMs }) => [node, roundTripMs]));
+  return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs }) => ({
+    node,
+    address,
+    state,
+    since,
+    by,
+    lastHeardAt,
+    roundTripMs: roundTrips.get(node) ?? roundTripMs,
+  }));
 }

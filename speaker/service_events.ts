@@ -30,7 +30,7 @@ export interface Takeover {
  * Events on Services: `nodeAssigned` and `announceFailed` as in MetalLB, plus `announcerLost` and `addressConflict`.
  * They are written only after a change.
  */
-export class SpeakerEvents {
+export class ServiceEvents {
   readonly #options: Options;
   readonly #reportedAt = new Map<string, number>();
   readonly #losses: TokenBucket;

@@ -1,7 +1,32 @@
-import type { PodView } from "#k8s/mod.ts";
-import type { GossipMember } from "./gossip/mod.ts";
+import type { NodeState } from "#core/membership/memberlist/mod.ts";
 
-export interface Member {
+export interface SpeakerPod {
+  readonly nodeName?: string;
+  readonly podIP?: string;
+  readonly ready: boolean;
+}
+
+/** Another speaker as memberlist sees it. */
+export interface GossipMember {
+  readonly node: string;
+  readonly address: string;
+  readonly port: number;
+  readonly state: NodeState;
+  /** Start of the current state, epoch ms. */
+  readonly since: number;
+  readonly incarnation: number;
+  /** Versions of memberlist's protocol: minimum, maximum and current. */
+  readonly protocol: readonly number[];
+  /** One of our speakers: 1; absent for MetalLB's. */
+  readonly capability?: number;
+  readonly fastPort?: number;
+  /** Of the last direct probe. */
+  readonly rttMs?: number;
+  /** The members that suspect it, while it is suspect. */
+  readonly accusers?: readonly string[];
+}
+
+export interface KnownSpeaker {
   readonly node: string;
   readonly address: string;
   readonly state: "alive" | "dead" | "left";
@@ -20,7 +45,7 @@ export interface Member {
 }
 
 interface RingVerdict {
-  readonly state: Member["state"];
+  readonly state: KnownSpeaker["state"];
   readonly since: number;
   readonly lastHeardAt: number;
 }
@@ -59,7 +84,7 @@ export class Members {
   }
 
   /** Sets the speakers' current Pods. */
-  setPods(pods: Iterable<PodView>, now: number): void {
+  setPods(pods: Iterable<SpeakerPod>, now: number): void {
     const present = new Set<string>();
     for (const pod of pods) {
       if (pod.nodeName === undefined || pod.podIP === undefined || pod.nodeName === this.#node) continue;
@@ -83,7 +108,7 @@ export class Members {
    * Applies a verdict of the ring of watchers. Returns true if the node was dead and is alive again: after a partition,
    * both sides may have announced its addresses.
    */
-  updateFromRing(node: string, state: Member["state"], lastHeardAt: number, at: number): boolean {
+  updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: number, at: number): boolean {
     const before = this.get(node)?.state;
     this.#verdicts.set(node, { state, since: at, lastHeardAt });
     return before === "dead" && this.get(node)?.state === "alive";
@@ -117,7 +142,7 @@ export class Members {
     );
   }
 
-  get(node: string): Member | undefined {
+  get(node: string): KnownSpeaker | undefined {
     const pod = this.#pods.get(node);
     const gossip = this.#gossip.get(node);
     // A node without a Pod has no speaker, unless memberlist reaches one there, whatever the API server reports.
@@ -126,19 +151,19 @@ export class Members {
     return {
       node,
       address,
-      ...this.#judge(node),
+      ...this.#liveness(node),
       isCapable: this.isCapable(node),
-      ...(gossip ? { gossip } : {}),
-      ...(gossip?.rttMs === undefined ? {} : { roundTripMs: gossip.rttMs }),
+      gossip,
+      roundTripMs: gossip?.rttMs,
     };
   }
 
-  list(): Member[] {
+  list(): KnownSpeaker[] {
     const nodes = new Set([...this.#pods.keys(), ...this.#gossip.keys()]);
     return [...nodes].sort().flatMap((node) => this.get(node) ?? []);
   }
 
-  #judge(node: string): Pick<Member, "state" | "since" | "lastHeardAt" | "by"> {
+  #liveness(node: string): Pick<KnownSpeaker, "state" | "since" | "lastHeardAt" | "by"> {
     const verdict = this.#verdicts.get(node);
     const gossip = this.#gossip.get(node);
     if (verdict && !isSuperseded(verdict, gossip)) return { ...verdict, by: "ring" };
@@ -170,7 +195,7 @@ function isThere({ state }: GossipMember): boolean {
   return state === "alive" || state === "suspect";
 }
 
-function stateOf(member: GossipMember): Member["state"] {
+function stateOf(member: GossipMember): KnownSpeaker["state"] {
   if (isThere(member)) return "alive";
   return member.state === "left" ? "left" : "dead";
 }

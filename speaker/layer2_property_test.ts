@@ -1,13 +1,14 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import type { Layer2Entry } from "#core/l2/election/mod.ts";
-import { keptLog } from "#k8s/testing/mod.ts";
-import { AnnouncementDriver } from "./announcement_driver.ts";
-import type { OwnedAddress, Report, StandbyAddress } from "./data_plane/mod.ts";
+import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
+import { KnownAddresses } from "#core/speaker/addresses.ts";
+import { Layer2Announcer } from "#core/speaker/layer2_announcer.ts";
+import { LocalNode } from "#core/speaker/local_node.ts";
+import { type KnownSpeaker, Members } from "#core/speaker/members.ts";
+import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
+import { History, type SpeakerAction } from "#core/speaker/mod.ts";
 import { OwnChanges } from "./data_plane/own_changes.ts";
 import type { WireCommand } from "./data_plane/protocol.ts";
-import type { Member } from "./members.ts";
-import { AnnouncementRecord } from "./record.ts";
 
 const addresses = ["192.0.2.1", "192.0.2.2"] as const;
 const others = ["node2", "node3"] as const;
@@ -31,7 +32,7 @@ interface Entry {
 class Network {
   readonly entries = new Map<string, Entry>();
   readonly commands: WireCommand[] = [];
-  readonly reports: Report[] = [];
+  readonly reports: DataPlaneEvent[] = [];
   readonly #changes = new OwnChanges();
   readonly #up = new Set<Name>(["eth0", "eth1"]);
   #standby: StandbyAddress[] = [];
@@ -44,8 +45,6 @@ class Network {
   standby(wanted: StandbyAddress[], unwanted: string[] = []): void {
     this.commands.push({ type: "standby", addresses: wanted, unwanted });
   }
-
-  announce(): void {}
 
   answers(address: string): boolean {
     const entry = this.entries.get(address);
@@ -154,39 +153,36 @@ class Network {
   }
 }
 
-/** The main thread: the real driver and record, with an election controlled by the test. */
+/** The main thread: the real records, with an election controlled by the test. */
 class Speaker {
   readonly network = new Network();
-  readonly record = new AnnouncementRecord("node1", { isRecordOnly: false });
-  readonly #entries = new Map<string, Layer2Entry>();
-  readonly #driver: AnnouncementDriver;
-  #timers: { at: number; run: () => void }[] = [];
+  readonly #addresses = new KnownAddresses();
+  readonly #actions: SpeakerAction[] = [];
+  readonly #node = new LocalNode(new Members("node1"), 7947);
+  readonly #layer2: Layer2Announcer;
   #now = 0;
 
   constructor() {
-    const clock = {
-      now: () => this.#now,
-      after: (ms: number, run: () => void) => {
-        const timer = { at: this.#now + ms, run };
-        this.#timers.push(timer);
-        return () => {
-          this.#timers = this.#timers.filter((each) => each !== timer);
-        };
-      },
-    };
-    const member = { state: "alive", isCapable: true } as Member;
-    this.#driver = new AnnouncementDriver({
-      ...{ node: "node1", record: this.record, dataPlane: this.network, log: keptLog() },
-      clock: clock as never,
-      members: { get: () => member, isAlive: () => true, isCapable: () => true, list: () => [] },
-      routes: { of: () => [], onDelivery() {} },
-      statuses: { set() {}, incumbentOf: () => undefined },
-      events: { nodeAssigned() {}, announceFailed() {}, announcerLost() {}, addressConflict() {} } as never,
-      metrics: { moved() {}, forget() {}, conflictFrames: { inc() {} } } as never,
-      neighbourMacs: () => new Map(),
-      changed() {},
-    });
-    this.#driver.started();
+    const member = { state: "alive", isCapable: true } as KnownSpeaker;
+    this.#layer2 = new Layer2Announcer(
+      { node: "node1", isRecordOnly: false },
+      { addresses: this.#addresses, incumbentOf: () => undefined, *orphansOf() {} },
+      { get: () => member, isAlive: () => true, isCapable: () => true, list: () => [] },
+      new History(),
+      this.#actions,
+    );
+  }
+
+  #decided(changes: Layer2Change[]): void {
+    this.#layer2.decided(changes, { now: this.#now, isStarting: false });
+    this.#carryOut();
+  }
+
+  #carryOut(): void {
+    for (const action of this.#actions.splice(0)) {
+      if (action.do === "answer") this.network.own(action.addresses, action.losses);
+      if (action.do === "stand-by") this.network.standby(action.addresses, action.unwanted);
+    }
   }
 
   decide(
@@ -195,7 +191,7 @@ class Speaker {
     interfaces: readonly string[],
     isSecond: boolean,
   ): void {
-    const before = this.#entries.get(address);
+    const before = this.#addresses.get(address)?.entry;
     const place = winner === "node1" ? "first" : isSecond ? "second" : "later";
     const after: Layer2Entry | undefined =
       winner === undefined
@@ -204,23 +200,25 @@ class Speaker {
             ...{ address, services: ["shop/web"], place, winner, interfaces },
             ...(winner === "node1" && !before && { isProbed: true }),
           };
-    if (after) this.#entries.set(address, after);
-    else this.#entries.delete(address);
-    this.#driver.decided([{ address, ...(before && { before }), ...(after && { after }) }]);
+    this.#addresses.of(address).entry = after;
+    this.#decided([{ address, before, after }]);
   }
 
   /** Handles one report. The addresses of a lost node go to this node or to another one. */
   receive(isFirst: boolean): void {
     const report = this.network.reports.shift();
-    if (report?.type === "taken") this.#driver.taken(report);
-    else if (report?.type === "announced") this.#driver.announced(report);
-    else if (report?.type === "released") this.#driver.released(report);
-    else if (report?.type === "interfaces") this.#driver.interfaces(report);
-    else if (report?.type === "member") {
-      this.#driver.speakerLost();
+    if (report?.type === "taken" || report?.type === "announced" || report?.type === "released")
+      this.#layer2.confirm(report, this.#now);
+    else if (report?.type === "interfaces") {
+      this.#node.interfaces = report.interfaces;
+      this.#layer2.setInterfaces(this.#node.usableInterfaces(), this.#now);
+    } else if (report?.type === "member") {
+      this.#layer2.speakerLost(report.node);
       const next = isFirst ? "node1" : others.find((node) => node !== report.node);
-      const lost = [...this.#entries.values()].filter(({ winner }) => winner === report.node);
-      if (lost.length === 0) this.#driver.decided([]);
+      const lost = [...this.#addresses.values()]
+        .flatMap(({ entry }) => entry ?? [])
+        .filter(({ winner }) => winner === report.node);
+      if (lost.length === 0) this.#decided([]);
       for (const { address, interfaces } of lost) this.decide(address, next, interfaces, false);
     }
   }
@@ -237,9 +235,8 @@ class Speaker {
 
   pass(ms: number): void {
     this.#now += ms;
-    const due = this.#timers.filter(({ at }) => at <= this.#now);
-    this.#timers = this.#timers.filter(({ at }) => at > this.#now);
-    for (const { run } of due) run();
+    if (this.#layer2.nextDeadline() <= this.#now) this.#layer2.tick(this.#now);
+    this.#carryOut();
   }
 
   /** Delivers all commands and reports. */
@@ -256,17 +253,16 @@ class Speaker {
   /** Addresses that the election gave this node and an interface carries. */
   elected(): string[] {
     return addresses.filter((address) => {
-      const { winner, interfaces = [] } = this.#entries.get(address) ?? {};
+      const { winner, interfaces = [] } = this.#addresses.get(address)?.entry ?? {};
       return winner === "node1" && this.network.carriers(interfaces).length > 0;
     });
   }
 
   /** Addresses that are answered according to the record. */
   answered(): string[] {
-    const { addresses = [] } = this.record.state();
-    return addresses.flatMap(({ address, state }) =>
-      state === "announced" || state === "handing-over" ? address : [],
-    );
+    return this.#layer2.records
+      .list()
+      .flatMap(({ address, state }) => (state === "announced" || state === "handing-over" ? address : []));
   }
 }
 

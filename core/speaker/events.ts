@@ -1,0 +1,103 @@
+import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
+import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
+import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
+import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
+import type { Layer2Address } from "#core/l2/announcement/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import type { ServingCheck } from "./announcements.ts";
+import type {
+  BfdSessionSettings,
+  DataPlaneEvent,
+  HeartbeatPeer,
+  OwnedAddress,
+  StandbyAddress,
+} from "./data_plane.ts";
+import type { GossipMember, SpeakerPod } from "./members.ts";
+import type { ServingCheckResult } from "./serving_proofs.ts";
+
+/** Everything that can happen to a speaker. A `service` is `namespace/name`. */
+export type SpeakerEvent =
+  | DataPlaneEvent
+  /** The deadline has passed. */
+  | { type: "tick" }
+  /** The process stops: nothing more is decided. */
+  | { type: "stop" }
+  // From the cluster
+  /** Every cache is complete, and the configuration was sent. */
+  | { type: "synced" }
+  | { type: "config"; config: Config }
+  /** Without `view` the object was deleted. */
+  | { type: "node"; name: string; view?: NodeView }
+  | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
+  | { type: "endpoints"; service: string; endpoints: readonly EndpointView[] }
+  /** The Pods of all speakers. */
+  | { type: "pods"; pods: readonly SpeakerPod[] }
+  /** The last announcer, by the Service's ServiceL2Status objects. */
+  | { type: "incumbent"; service: string; node: string | undefined }
+  /** A ServiceL2Status says that these addresses were announced. MetalLB's and those of older releases name none. */
+  | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
+  // From the network
+  | { type: "gossip"; member: GossipMember }
+  | { type: "gateways"; gateways: string[] }
+  | { type: "serving-check"; service: string; result: ServingCheckResult }
+  /** The delivery of these Services' routes may have changed. */
+  | { type: "routes-delivered"; services: ReadonlyMap<string, readonly ServiceRoute[]> }
+  /** All sessions, by BGPPeer name; the address of an unnumbered peer is found by its session. */
+  | { type: "bgp-sessions"; sessions: readonly { readonly peer: string; readonly address: string }[] }
+  /** All sessions have ended, after "stop". */
+  | { type: "bgp-stopped" };
+
+/** One route of a Service, with its delivery to each peer that it is meant for, in the order of the BGPPeers. */
+export interface ServiceRoute {
+  readonly prefix: string;
+  readonly peers: readonly PeerDelivery[];
+}
+
+/**
+ * RFC 5880 §6.2 as a client sees it. The peer sends `adminDown`, which does not mean that the path failed (RFC 5882
+ * §4.2).
+ */
+export type BfdState = "up" | "down" | "adminDown";
+
+/** Everything that a speaker does, to be carried out in order. */
+export type SpeakerAction =
+  // The data plane
+  /** All addresses to answer for, decided after this many failures of other speakers. */
+  | { do: "answer"; addresses: OwnedAddress[]; losses: number }
+  | { do: "stand-by"; addresses: StandbyAddress[]; unwanted: string[] }
+  | { do: "announce-again"; addresses: string[] }
+  | { do: "set-backups"; nodes: string[] }
+  | { do: "set-ring"; peers: HeartbeatPeer[] }
+  | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
+  // BGP
+  | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
+  | { do: "change-routes"; changes: readonly RouteChange[] }
+  | { do: "set-bfd-state"; address: string; vrf: string; state: BfdState }
+  // memberlist
+  | { do: "join"; addresses: string[] }
+  | { do: "probe-rarely"; isRare: boolean }
+  | { do: "declare-dead"; node: string }
+  | { do: "confirm-alive"; node: string }
+  // DHCP and kube-proxy
+  /** The DHCP clients of the pools in `own` run on this node; those of the other `pools` on other nodes. */
+  | { do: "run-dhcp"; own: readonly Pool[]; pools: readonly Pool[] }
+  | { do: "check-serving"; checks: readonly ServingCheck[] }
+  // Status objects and events
+  | { do: "write-l2-status"; service: string; addresses: readonly Layer2Address[] }
+  | { do: "write-bgp-status"; service: string; peers: readonly string[] }
+  /** The first decision is taken, so objects of an earlier run that it did not confirm are outdated. */
+  | { do: "delete-old-statuses" }
+  | { do: "report-assigned"; service: string; protocol: "layer2" | "bgp" }
+  | { do: "report-failure"; services: readonly string[]; why: Reason }
+  | { do: "report-takeover"; services: readonly string[]; address: string; from: string; tookMs: number }
+  | { do: "report-conflict"; services: readonly string[]; conflict: Conflict }
+  // Metrics, the log and readers of the state
+  | { do: "count-move"; change: AddressChange }
+  | { do: "count-decision" }
+  | { do: "count-ring-verdicts"; count: number }
+  | { do: "forget-address"; address: string }
+  | { do: "log"; level: "info" | "warn"; message: string; fields?: Record<string, unknown> }
+  /** The state that the API serves changed. */
+  | { do: "publish" }
+  /** Only its counters and round trips did. Reading it costs more, the more Services there are. */
+  | { do: "publish-measurements"; services: number };

@@ -1,0 +1,92 @@
+import type { SpeakerFacts, SpeakerFactsState, SpeakerState } from "#core/cluster/mod.ts";
+import type { NodeInterface } from "#core/l2/announcement/mod.ts";
+import type { RingState } from "#core/membership/ring/mod.ts";
+import { formatPrefix } from "#core/net/mod.ts";
+import type { InterfaceState, SelfCheckFault } from "./data_plane.ts";
+import type { Members } from "./members.ts";
+import { membersView, ringView } from "./ring_view.ts";
+
+/** A node cannot fail twice within this time, because it must send a heartbeat in between. */
+const sameVerdictMs = 500;
+/** fe80::/10 (RFC 4291 §2.4): announcements over IPv6 come from such an address. */
+const linkLocalText = /^fe[89ab][0-9a-f]:/;
+
+/** This node and its part in the ring, as last reported by the data plane. */
+export class LocalNode {
+  /** All that are not excluded by name; undefined until they are listed. */
+  interfaces: readonly InterfaceState[] | undefined;
+  faults: readonly SelfCheckFault[] = [];
+  gateways: string[] = [];
+  /** As sent to the other speakers. */
+  facts: SpeakerFacts | undefined;
+  ring: RingState | undefined;
+
+  constructor(
+    private readonly members: Members,
+    private readonly ringPort: number,
+  ) {}
+
+  /** The interfaces that addresses can be announced on. */
+  usableInterfaces(): NodeInterface[] | undefined {
+    return this.interfaces
+      ?.filter(({ isUsable }) => isUsable)
+      .map(({ name, mac, addresses }) => {
+        const faults = this.faults.filter((fault) => fault.interface === name);
+        return {
+          name,
+          mac,
+          families: addresses.some((text) => linkLocalText.test(text)) ? ["ipv4", "ipv6"] : ["ipv4"],
+          faults: Object.fromEntries(faults.map(({ family, why }) => [family, why])),
+        };
+      });
+  }
+
+  /** Returns the number of new verdicts. */
+  setRing(ring: RingState): number {
+    const known = this.ring?.verdicts ?? [];
+    // Each event converts its times by the wall clock, which may have been set in between.
+    const isKnown = ({ node, at }: (typeof known)[number]) =>
+      known.some((one) => one.node === node && Math.abs(one.at - at) < sameVerdictMs);
+    this.ring = ring;
+    return ring.verdicts.filter((one) => !isKnown(one)).length;
+  }
+
+  state(): Pick<SpeakerState, "interfaces" | "gateways" | "prefixes" | "facts" | "ring" | "members"> {
+    const { interfaces = [], gateways, facts, ring } = this;
+    const members = this.members.list();
+    return {
+      interfaces: interfaces.map(({ name, mac, isUsable, unusable, addresses }) => ({
+        name,
+        mac,
+        isUsable,
+        addresses,
+        unusable,
+      })),
+      prefixes: interfaces.flatMap(({ name, prefixes = [] }) =>
+        prefixes.map((prefix) => ({ interface: name, prefix })),
+      ),
+      gateways,
+      members: membersView(members, ring),
+      facts: facts && factsView(facts),
+      ring: ring && ringView(ring, members, this.ringPort),
+    };
+  }
+}
+
+function factsView({
+  interfaces,
+  isTruncated,
+  stableSince,
+  flaps,
+  isAnswering,
+  ranksReadiness,
+}: SpeakerFacts): SpeakerFactsState {
+  return {
+    interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
+    isTruncated,
+    stableSince: stableSince * 1000,
+    flaps,
+    isAnswering,
+    ranksReadiness,
+  };
+}

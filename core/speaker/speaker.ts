@@ -1,0 +1,435 @@
+import { assert } from "#core/bytes/mod.ts";
+import type { NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
+import { decodeSpeakerFacts, isDraining, nodeFacts, peersOf, ReportedFacts } from "#core/cluster/mod.ts";
+import { type Config, serviceAnnotations } from "#core/config/mod.ts";
+import type { NodeView } from "#core/ipam/mod.ts";
+import { electDhcpNode } from "#core/l2/election/mod.ts";
+import type { IpAddress } from "#core/net/mod.ts";
+import { Announcements } from "./announcements.ts";
+import { BfdPeers } from "./bfd_peers.ts";
+import { BgpAnnouncer } from "./bgp_announcer.ts";
+import type { SpeakerAction, SpeakerEvent } from "./events.ts";
+import { History } from "./history.ts";
+import { Layer2Announcer } from "./layer2_announcer.ts";
+import { LocalNode } from "./local_node.ts";
+import { Members } from "./members.ts";
+import { type RingSettings, ringPeers } from "./ring_peers.ts";
+
+/*
+ * The state of one speaker. Call `apply` with each event, carry out the actions that it returns, and send "tick" at
+ * `nextDeadline`.
+ *
+ * Events only store facts. What to announce is decided in the next tick, so the changes of one turn of the event loop
+ * are decided together. Nothing is decided until the caches are complete and the live speakers are known: a node that
+ * restarts would otherwise answer at the same time as its backup.
+ */
+
+export interface SpeakerSettings extends RingSettings {
+  readonly loadBalancerClass: string;
+  readonly ignoreExcludeLabel: boolean;
+  /** Decides and shows everything, but sends nothing on the network. */
+  readonly recordOnly: boolean;
+  /** Without a data plane there are no heartbeats to wait for. */
+  readonly hasDataPlane: boolean;
+}
+
+/** Tables of the kernel that are too large to send with events, and rarely needed. */
+export interface KernelTables {
+  /** By address. */
+  neighbourMacs(): ReadonlyMap<string, string>;
+  /** The address is in the subnet of one of the node's interfaces. */
+  isConnected(address: IpAddress): boolean;
+}
+
+export interface SpeakerTime {
+  /** For times that people and other nodes read. It may be set. */
+  readonly epochMs: number;
+  /** Monotonic, for deadlines. */
+  readonly steadyMs: number;
+}
+
+type EventOf<Type extends SpeakerEvent["type"]> = Extract<SpeakerEvent, { type: Type }>;
+
+/** Changes that may concern all Services. They are decided at once. */
+type Outdated = "config" | "nodes" | "peers" | "announcements";
+
+/**
+ * After a decision about Services the next one waits, because the data plane's orders are compared as a whole: 1 ms for
+ * each 40 Services.
+ */
+const servicesPerPauseMs = 40;
+const pauseMaxMs = 250;
+/** The latest changes are listed one by one; the history has all of them. */
+const movesMax = 200;
+const memberMessages = { alive: "speaker joined", dead: "speaker failed", left: "speaker left" } as const;
+
+export class Speaker {
+  readonly members: Members;
+  readonly node: LocalNode;
+  readonly layer2: Layer2Announcer;
+  readonly bgp: BgpAnnouncer;
+  readonly bfd: BfdPeers;
+  readonly history = new History();
+  readonly #settings: SpeakerSettings;
+  readonly #kernel: KernelTables;
+  readonly #actions: SpeakerAction[] = [];
+  readonly #announcements: Announcements;
+  readonly #facts: ReportedFacts;
+  readonly #nodes = new Map<string, NodeView>();
+  #nodeFacts: readonly NodeFacts[] = [];
+  #config: Config | undefined;
+  /** "starting" lasts from the first decision to the next tick. */
+  #phase: "waiting" | "starting" | "running" | "stopped" = "waiting";
+  readonly #awaited: Set<"synced" | "settled">;
+  /** They say which addresses were announced, which is known only with the configuration. */
+  readonly #earlyStatuses: EventOf<"l2-status">[] = [];
+  readonly #outdated = new Set<Outdated>(["config", "nodes", "peers"]);
+  #areServicesChanged = false;
+  /** Steady ms: until when changes of Services wait, and when a result changes by time alone. */
+  #pausedUntil = 0;
+  #decideAgainAt = Infinity;
+  #backups = "";
+
+  constructor(settings: SpeakerSettings, kernel: KernelTables) {
+    const { nodeName: node, ignoreExcludeLabel, recordOnly: isRecordOnly } = settings;
+    const { history } = this;
+    const actions = this.#actions;
+    this.#settings = settings;
+    this.#awaited = new Set(settings.hasDataPlane ? ["synced", "settled"] : ["synced"]);
+    this.#announcements = new Announcements({ node, ignoreExcludeLabel, checksServing: !isRecordOnly });
+    this.#facts = new ReportedFacts(node);
+    this.members = new Members(node, { isDisabled: settings.isMemberlistDisabled });
+    this.node = new LocalNode(this.members, settings.memberlistPort + 1);
+    this.layer2 = new Layer2Announcer(
+      { node, isRecordOnly },
+      this.#announcements,
+      this.members,
+      history,
+      actions,
+    );
+    this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
+    this.bfd = new BfdPeers(kernel.isConnected, actions);
+    this.#kernel = kernel;
+  }
+
+  apply(event: SpeakerEvent, now: SpeakerTime): SpeakerAction[] {
+    this.#handlers[event.type](event as never, now);
+    return this.#actions.splice(0);
+  }
+
+  /** When to send "tick", steady ms. */
+  nextDeadline({ epochMs, steadyMs }: SpeakerTime): number | undefined {
+    if (this.#phase === "waiting" || this.#phase === "stopped") return undefined;
+    if (this.#phase === "starting") return steadyMs;
+    const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
+    const at = Math.min(this.#nextDecision(), steadyMs + (records - epochMs));
+    return at === Infinity ? undefined : Math.max(at, steadyMs);
+  }
+
+  /** Whether every cache is complete. */
+  get isSynced(): boolean {
+    return !this.#awaited.has("synced");
+  }
+
+  /** Whether another speaker takes this one's addresses in a handover. */
+  get canHandOver(): boolean {
+    return this.members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
+  }
+
+  /** Its part of `GET /api/v1/state`. */
+  state() {
+    const routes = this.bgp.records.list();
+    const { records } = this.layer2;
+    return {
+      addresses: records.list().concat(routes),
+      history: this.history.list(),
+      announcements: records.announcements(),
+      routes: routes.flatMap(({ address: prefix, state, services, peers = [], since }) =>
+        state === "announced" ? { prefix, services: [...services], peers: [...peers], since } : [],
+      ),
+      moves: this.history
+        .changes(movesMax)
+        .flatMap(({ kind, protocol, ...move }) => (protocol === "layer2" && kind !== "conflict" ? move : [])),
+      conflicts: records.conflicts(),
+      bfd: this.bfd.list(),
+      ...this.node.state(),
+    } satisfies Partial<SpeakerState>;
+  }
+
+  readonly #handlers: {
+    readonly [Type in SpeakerEvent["type"]]: (event: EventOf<Type>, now: SpeakerTime) => void;
+  } = {
+    tick: (_, now) => this.#tick(now),
+    synced: ({ type }, now) => this.#arrived(type, now),
+    settled: ({ type }, now) => this.#arrived(type, now),
+    stop: () => {
+      this.#phase = "stopped";
+    },
+
+    config: ({ config }) => {
+      this.#config = config;
+      this.#outdated.add("config");
+    },
+    node: ({ name, view }) => {
+      if (view) this.#nodes.set(name, view);
+      else this.#nodes.delete(name);
+      this.#outdated.add("nodes").add("peers");
+    },
+    service: (event) => this.#setService(event),
+    endpoints: ({ service, endpoints }) => {
+      this.#announcements.setEndpoints(service, endpoints);
+      this.#servicesChanged(true);
+    },
+    incumbent: ({ service, node }) => this.#servicesChanged(this.#announcements.setIncumbent(service, node)),
+    "l2-status": (event) => {
+      if (this.#phase === "waiting") this.#earlyStatuses.push(event);
+      this.#servicesChanged(this.#announcements.setAnnounced(event.service, event.addresses));
+    },
+    "serving-check": ({ service, result }) =>
+      this.#servicesChanged(this.#announcements.setServingCheck(service, result)),
+
+    pods: (event, { epochMs }) => this.#setPods(event, epochMs),
+    member: (event) => this.#setRingMember(event),
+    gossip: (event) => this.#setGossipMember(event),
+    facts: (event, { epochMs }) => this.#setFacts(event, epochMs),
+    ring: ({ ring, isRefresh }) => {
+      const services = this.#announcements.serviceCount;
+      this.#do({ do: "count-ring-verdicts", count: this.node.setRing(ring) });
+      this.#do(isRefresh ? { do: "publish-measurements", services } : { do: "publish" });
+    },
+
+    gateways: ({ gateways }) => {
+      this.node.gateways = gateways;
+    },
+    interfaces: ({ interfaces }, { epochMs }) => {
+      this.node.interfaces = interfaces;
+      this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
+      this.#do({ do: "publish" });
+    },
+    "self-check": ({ faults }, { epochMs }) => {
+      if (faults.length > 0) this.#log("warn", "the self-check fails", { faults });
+      this.node.faults = faults;
+      this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
+    },
+    taken: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
+    announced: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
+    released: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
+    conflict: (event, { epochMs }) => {
+      if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, epochMs);
+    },
+    // Counters alone do not wake readers; they are delivered with the next change.
+    counters: ({ addresses }) => this.layer2.records.count(addresses),
+
+    "routes-delivered": ({ services }, { epochMs }) =>
+      this.bgp.delivered(services, { now: epochMs, isStarting: this.#phase === "starting" }),
+    "bgp-sessions": ({ sessions }) => {
+      this.bfd.setSessions(sessions);
+      this.#do({ do: "publish" });
+    },
+    // Routers may take the end of BFD for a failure, so it ends after BGP.
+    "bgp-stopped": () => this.bfd.setPeers([], []),
+    bfd: ({ sessions }) => this.bfd.update(sessions),
+    problem: ({ message }) => this.#log("warn", message),
+    ready() {},
+  };
+
+  // Deciding
+
+  #arrived(what: "synced" | "settled", now: SpeakerTime): void {
+    if (what === "settled") {
+      this.members.settle();
+      this.#outdated.add("nodes");
+      this.#do({ do: "publish" });
+    }
+    this.#awaited.delete(what);
+    if (this.#awaited.size > 0 || this.#phase !== "waiting") return;
+    this.#phase = "starting";
+    this.#refresh(now.epochMs);
+    this.#findAnnounced();
+    this.#decide(now);
+    this.#pausedUntil = 0;
+    this.#do({ do: "publish" });
+    this.#log("info", "caches complete", {
+      services: this.#announcements.serviceCount,
+      nodes: this.#nodes.size,
+    });
+  }
+
+  /** What was announced before this speaker started. MetalLB's speakers never probe, and old ones write no status. */
+  #findAnnounced(): void {
+    const statuses = this.#earlyStatuses.splice(0);
+    for (const { service, addresses } of statuses) this.#announcements.setAnnounced(service, addresses);
+    const isMetallbThere = this.members.list().some(({ gossip, isCapable }) => gossip && !isCapable);
+    if (!isMetallbThere || statuses.length > 0) return;
+    for (const service of this.#announcements.services()) this.#announcements.setAnnounced(service);
+  }
+
+  #tick(now: SpeakerTime): void {
+    if (this.#phase === "waiting" || this.#phase === "stopped") return;
+    // Not earlier: the first routes are reported in between.
+    if (this.#phase === "starting") this.#do({ do: "delete-old-statuses" });
+    this.#phase = "running";
+    this.layer2.tick(now.epochMs);
+    this.bgp.records.tick(now.epochMs);
+    if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
+    if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
+  }
+
+  /** Steady ms. */
+  #nextDecision(): number {
+    if (this.#outdated.size > 0) return -Infinity;
+    return Math.min(this.#decideAgainAt, this.#areServicesChanged ? this.#pausedUntil : Infinity);
+  }
+
+  #decide({ epochMs, steadyMs }: SpeakerTime): void {
+    const isAnnouncedAgain = this.#outdated.has("announcements");
+    const wasOutdated = this.#outdated.size > 0;
+    this.#refresh(epochMs);
+    const { layer2, routes, areBackupsChanged } = this.#announcements.decide(epochMs);
+    this.layer2.decided(layer2, { now: epochMs, isStarting: this.#phase === "starting" });
+    if (areBackupsChanged) this.#sendBackups();
+    if (isAnnouncedAgain) this.layer2.announceAgain();
+    if (routes.length > 0) this.#do({ do: "change-routes", changes: routes });
+    this.#do({ do: "check-serving", checks: this.#announcements.servingChecks() }, { do: "count-decision" });
+    if (wasOutdated || routes.length > 0) this.#do({ do: "publish" });
+
+    this.#areServicesChanged = false;
+    const pauseMs = Math.floor(this.#announcements.serviceCount / servicesPerPauseMs);
+    this.#pausedUntil = steadyMs + Math.min(pauseMaxMs, pauseMs);
+    const at = Math.min(
+      this.#announcements.nextDeadline() ?? Infinity,
+      this.#facts.nextDeadline(epochMs) ?? Infinity,
+    );
+    // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
+    this.#decideAgainAt = steadyMs + Math.max(0, at - epochMs) + 1;
+  }
+
+  /** Passes on what changed about the configuration and the nodes. */
+  #refresh(epochMs: number): void {
+    const [config, outdated] = [this.#config, this.#outdated];
+    assert(config, "the configuration comes before the first decision");
+    const { nodeName: name, recordOnly } = this.#settings;
+    if (outdated.has("config")) this.#announcements.setConfig(config);
+    if (outdated.has("nodes")) {
+      this.#nodeFacts = Array.from(this.#nodes.values(), (node) => this.#factsOf(node, epochMs));
+      this.#announcements.setNodes(this.#nodeFacts);
+    }
+    if (!recordOnly && outdated.size > 0) {
+      const { pools, l2Advertisements } = config;
+      const own = pools.filter((pool) => electDhcpNode(pool, l2Advertisements, this.#nodeFacts) === name);
+      this.#do({ do: "run-dhcp", own, pools });
+    }
+    if (!recordOnly && (outdated.has("config") || outdated.has("peers"))) {
+      const node = this.#nodes.get(name) ?? { name, labels: {}, annotations: {} };
+      const peers = peersOf(node, config.peers);
+      this.#do({ do: "set-peers", peers, isDraining: isDraining(node) });
+      this.bfd.setPeers(peers, config.bfdProfiles);
+    }
+    outdated.clear();
+  }
+
+  #factsOf(node: NodeView, epochMs: number): NodeFacts {
+    const { name } = node;
+    const isAlive = this.members.isAlive(name);
+    const { state, by } = this.members.get(name) ?? {};
+    const standing = {
+      isAlive,
+      hasFailed: state === "dead" && by !== "pod",
+      isCapable: this.members.isCapable(name),
+    };
+    return nodeFacts(node, { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, epochMs) });
+  }
+
+  /** A member that finds this node dead informs its backups first. */
+  #sendBackups(): void {
+    const nodes = this.#announcements.backups();
+    if (nodes.join() === this.#backups) return;
+    this.#backups = nodes.join();
+    this.#do({ do: "set-backups", nodes });
+  }
+
+  // Services
+
+  #setService({ service, view, previous }: EventOf<"service">): void {
+    // Other types have no class; their external IPs are announced if a pool allows it.
+    const isOurs =
+      view?.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === this.#settings.loadBalancerClass;
+    this.#announcements.setService(service, isOurs ? view : undefined);
+    this.#servicesChanged(true);
+    if (!view || !previous) return;
+    const { addresses, announcedAgain } = serviceAnnotations;
+    const isChanged = (annotation: string) =>
+      view.annotations[annotation] !== previous.annotations[annotation];
+    if (isChanged(addresses.name)) this.layer2.writeStatus(service);
+    if (isChanged(announcedAgain.name) && announcedAgain.name in view.annotations)
+      this.layer2.announceAgain([...view.ingress, ...(view.externalIPs ?? [])]);
+  }
+
+  #servicesChanged(isChanged: boolean): void {
+    this.#areServicesChanged ||= isChanged;
+  }
+
+  // Other speakers
+
+  #setPods({ pods }: EventOf<"pods">, epochMs: number): void {
+    const { members } = this;
+    members.setPods(pods, epochMs);
+    this.#outdated.add("nodes");
+    this.#do(
+      { do: "set-ring", peers: ringPeers(this.#settings, members, this.#nodes) },
+      { do: "join", addresses: members.list().map(({ address }) => address) },
+      { do: "probe-rarely", isRare: members.areAllInRing },
+    );
+  }
+
+  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">): void {
+    this.#log("info", memberMessages[state], { member: node, state });
+    // After a partition both sides may have announced, so the remaining announcer sends its frames again.
+    if (this.members.updateFromRing(node, state, lastHeardAt, at)) this.#outdated.add("announcements");
+    this.#outdated.add("nodes");
+    if (state === "alive") this.layer2.speakerBack(node);
+    else this.layer2.speakerLost(node);
+    // So MetalLB's speakers learn of a failure as fast as ours.
+    if (state === "dead") this.#do({ do: "declare-dead", node });
+    this.#do({ do: "probe-rarely", isRare: this.members.areAllInRing }, { do: "publish" });
+  }
+
+  #setGossipMember({ member }: EventOf<"gossip">): void {
+    const { node } = member;
+    const previous = this.members.get(node)?.state;
+    if (this.members.updateFromMemberlist(member)) this.#outdated.add("announcements");
+    const { state, by } = this.members.get(node) ?? {};
+    if (state !== previous) this.#outdated.add("nodes");
+    this.#do({ do: "probe-rarely", isRare: this.members.areAllInRing }, { do: "publish" });
+    if (member.state === "suspect" && by === "ring" && state === "alive")
+      this.#do({ do: "confirm-alive", node });
+  }
+
+  #setFacts({ node, facts: bytes }: EventOf<"facts">, epochMs: number): void {
+    const facts = decodeSpeakerFacts(bytes);
+    if (typeof facts === "string") {
+      this.#log("warn", "cannot read the facts of a speaker", { member: node, fault: facts });
+      return;
+    }
+    if (node === this.#settings.nodeName) this.node.facts = facts;
+    this.layer2.setMacs(node, facts.macs ?? [], epochMs);
+    if (this.#facts.receive(node, facts)) this.#outdated.add("nodes");
+    this.#do({ do: "publish" });
+  }
+
+  /** MetalLB's speakers do not report their MACs, but the kernel knows them from memberlist packets. */
+  #isMetallbSpeaker(mac: string): boolean {
+    const others = this.members.list().filter(({ isCapable }) => !isCapable);
+    if (others.length === 0) return false;
+    const macs = this.#kernel.neighbourMacs();
+    return others.some(({ address }) => macs.get(address) === mac);
+  }
+
+  #do(...actions: SpeakerAction[]): void {
+    this.#actions.push(...actions);
+  }
+
+  #log(level: "info" | "warn", message: string, fields?: Record<string, unknown>): void {
+    this.#do({ do: "log", level, message, fields });
+  }
+}

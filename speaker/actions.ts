@@ -1,0 +1,89 @@
+import type { SpeakerAction } from "#core/speaker/mod.ts";
+import type { Logger } from "#io/mod.ts";
+import type { BgpSpeaker } from "./bgp/mod.ts";
+import type { BgpStatuses } from "./bgp_status/mod.ts";
+import type { DataPlane } from "./data_plane/mod.ts";
+import type { DhcpPools } from "./dhcp/mod.ts";
+import type { Gossip } from "./gossip/mod.ts";
+import type { L2Statuses } from "./l2_status/mod.ts";
+import type { SpeakerMetrics } from "./metrics.ts";
+import { peerSettings } from "./peer_settings.ts";
+import type { Routes } from "./routes.ts";
+import type { ServiceEvents } from "./service_events.ts";
+import type { ServingChecks } from "./serving_check.ts";
+import type { Version } from "./status.ts";
+
+/** What a speaker acts on. One that only records has no data plane, memberlist or BGP statuses. */
+export interface Outputs {
+  readonly dataPlane?: DataPlane;
+  readonly gossip?: Gossip;
+  readonly bgp: BgpSpeaker;
+  readonly routes: Routes;
+  readonly dhcp: DhcpPools;
+  readonly servingChecks: ServingChecks;
+  readonly l2Statuses: L2Statuses;
+  readonly bgpStatuses?: BgpStatuses;
+  readonly events: ServiceEvents;
+  readonly metrics: SpeakerMetrics;
+  readonly version: Version;
+  readonly log: Logger;
+}
+
+const handlers: {
+  readonly [Name in SpeakerAction["do"]]: (
+    action: Extract<SpeakerAction, { do: Name }>,
+    outputs: Outputs,
+  ) => void;
+} = {
+  answer: ({ addresses, losses }, { dataPlane }) => dataPlane?.own(addresses, losses),
+  "stand-by": ({ addresses, unwanted }, { dataPlane }) => dataPlane?.standby(addresses, unwanted),
+  "announce-again": ({ addresses }, { dataPlane }) => dataPlane?.announce(addresses),
+  "set-backups": ({ nodes }, { dataPlane }) => dataPlane?.backups(nodes),
+  "set-ring": ({ peers }, { dataPlane }) => dataPlane?.peers(peers),
+  "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
+
+  "set-peers"({ peers, isDraining }, { routes, bgp }) {
+    routes.setPeers(peerSettings(peers));
+    bgp.setDraining(isDraining);
+  },
+  "change-routes": ({ changes }, { routes }) => routes.apply(changes),
+  "set-bfd-state": ({ address, vrf, state }, { bgp }) => bgp.bfdChanged(address, vrf, state),
+
+  join({ addresses }, { gossip }) {
+    // It listens only from now on: others elect a member, so it must not be one while it waits for the API server.
+    void gossip?.start();
+    gossip?.setSeeds(addresses);
+  },
+  "probe-rarely": ({ isRare }, { gossip }) => gossip?.probeRarely(isRare),
+  "declare-dead": ({ node }, { gossip }) => gossip?.declareDead(node),
+  "confirm-alive": ({ node }, { gossip }) => gossip?.confirmAlive(node),
+
+  "run-dhcp": ({ own, pools }, { dhcp }) => dhcp.set(own, pools),
+  "check-serving": ({ checks }, { servingChecks }) => servingChecks.set(checks),
+
+  "write-l2-status": ({ service, addresses }, { l2Statuses }) => l2Statuses.set(service, addresses),
+  "write-bgp-status": ({ service, peers }, { bgpStatuses }) => bgpStatuses?.servicePeers(service, peers),
+  "delete-old-statuses"(_, { l2Statuses, bgpStatuses }) {
+    l2Statuses.start();
+    bgpStatuses?.start();
+  },
+  "report-assigned": ({ service, protocol }, { events }) => events.nodeAssigned(service, protocol),
+  "report-failure": ({ services, why }, { events }) => events.announceFailed(services, why),
+  "report-takeover": (takeover, { events }) => events.announcerLost(takeover.services, takeover),
+  "report-conflict"({ services, conflict }, { events, metrics }) {
+    metrics.conflictFrames.inc({ ip: conflict.address });
+    events.addressConflict(services, conflict);
+  },
+
+  "count-move": ({ change }, { metrics }) => metrics.moved(change),
+  "count-decision": (_, { metrics }) => metrics.updates.inc(),
+  "count-ring-verdicts": ({ count }, { metrics }) => metrics.ringVerdicts.inc(count),
+  "forget-address": ({ address }, { metrics }) => metrics.forget(address),
+  log: ({ level, message, fields }, { log }) => log[level](message, fields),
+  publish: (_, { version }) => version.bump(),
+  "publish-measurements": ({ services }, { version }) => version.refresh(services),
+};
+
+export function carryOut(action: SpeakerAction, outputs: Outputs): void {
+  handlers[action.do](action as never, outputs);
+}

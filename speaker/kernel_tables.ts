@@ -1,0 +1,15 @@
+import { networkInterfaces } from "node:os";
+import { type IpAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
+import type { KernelTables } from "#core/speaker/mod.ts";
+import { neighbourMacs } from "#io/mod.ts";
+
+export const kernelTables: KernelTables = { neighbourMacs, isConnected };
+
+function isConnected(address: IpAddress): boolean {
+  return Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .some(({ cidr }) => {
+      const prefix = cidr === null ? undefined : parsePrefix(cidr);
+      return prefix !== undefined && prefixContains(prefix, address);
+    });
+}

@@ -1,0 +1,53 @@
+import { type Clock, Deadline } from "#clock/mod.ts";
+import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
+
+/** The events that wait for the speaker's loop, in the order in which they happened. */
+export class Inbox {
+  #events: SpeakerEvent[] = [];
+  #wake: (() => void) | undefined;
+  #isClosed = false;
+
+  readonly send = (event: SpeakerEvent): void => {
+    if (this.#isClosed) return;
+    this.#events.push(event);
+    this.#wake?.();
+  };
+
+  /** Waits for events, and returns all that have arrived; none after {@link close}. */
+  async receive(): Promise<SpeakerEvent[]> {
+    if (this.#events.length === 0 && !this.#isClosed) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+    const events = this.#events;
+    this.#events = [];
+    this.#wake = undefined;
+    return events;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#wake?.();
+  }
+}
+
+/** Applies each event and carries out its actions, until the inbox is closed. */
+export async function runLoop(
+  speaker: Speaker,
+  inbox: Inbox,
+  clock: Clock,
+  carryOut: (action: SpeakerAction) => void,
+): Promise<void> {
+  const now = () => ({ epochMs: clock.now(), steadyMs: clock.steady() });
+  const closed = new AbortController();
+  const deadline = new Deadline(clock, closed.signal, () => inbox.send({ type: "tick" }));
+  for (let events = await inbox.receive(); events.length > 0; events = await inbox.receive()) {
+    for (const event of events) for (const action of speaker.apply(event, now())) carryOut(action);
+    const time = now();
+    const at = speaker.nextDeadline(time);
+    // An earlier timer stays, so that a stream of events cannot put the tick off.
+    if (at !== undefined) deadline.within(Math.ceil(at - time.steadyMs));
+  }
+  closed.abort();
+}

@@ -1,0 +1,80 @@
+import { addressCount } from "#core/config/mod.ts";
+import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
+import { defaultGateways } from "#io/mod.ts";
+import { ownPod, sharedValue } from "#k8s/mod.ts";
+import type { Outputs } from "./actions.ts";
+import { BgpSpeaker } from "./bgp/mod.ts";
+import { openBgpStatuses } from "./bgp_status/mod.ts";
+import { DhcpPools } from "./dhcp/mod.ts";
+import { L2Statuses } from "./l2_status/mod.ts";
+import type { Connection } from "./options.ts";
+import { Routes } from "./routes.ts";
+import { ServiceEvents } from "./service_events.ts";
+import { ServingChecks } from "./serving_check.ts";
+
+/** Opens what a speaker acts on. What they learn from the network is sent back as events. */
+export function openOutputs(
+  connection: Connection,
+  { dataPlane, gossip }: Pick<Outputs, "dataPlane" | "gossip">,
+  speaker: Speaker,
+  send: (event: SpeakerEvent) => void,
+): Outputs {
+  const { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal } = connection;
+  const { nodeName: node, recordOnly } = options;
+  const api = { client, namespace, log, clock, signal };
+
+  dataPlane?.onEvent((event) => {
+    if (event.type === "interfaces") send({ type: "gateways", gateways: defaultGateways() });
+    // Thousands of addresses have the same interfaces.
+    send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);
+  });
+  gossip?.onChange(({ member }) => send({ type: "gossip", member }));
+
+  const bgpStatuses = openBgpStatuses({ ...api, options });
+  const bgp = new BgpSpeaker({
+    nodeName: node,
+    onChange(sessions) {
+      send({ type: "bgp-sessions", sessions });
+      bgpStatuses?.sessions(sessions);
+    },
+    log: (level, peer, message) => log[level](message, { protocol: "bgp", peer }),
+  });
+  const routes = new Routes(bgp, (services) => send({ type: "routes-delivered", services }));
+
+  const dhcp = new DhcpPools({
+    node,
+    log,
+    clock,
+    interfaces: () => speaker.node.interfaces ?? [],
+    changed: () => version.bump(),
+  });
+  const servingChecks = new ServingChecks({
+    nodeAddresses: () => [...(cluster.nodes.get(node)?.internalIPs ?? []), "127.0.0.1"],
+    found: (service, result) => send({ type: "serving-check", service, result }),
+    signal,
+    clock,
+  });
+  const l2Statuses = new L2Statuses({
+    ...api,
+    node,
+    informer: cluster.l2Statuses,
+    isSplit: (service) => addressCount(cluster.services.get(service)?.annotations ?? {}) !== 1,
+    pod: ownPod(client, namespace, options.podName),
+    isRecordOnly: recordOnly,
+  });
+  const events = new ServiceEvents({ recorder, node, service: (key) => cluster.services.get(key), clock });
+  return {
+    dataPlane,
+    gossip,
+    bgp,
+    routes,
+    dhcp,
+    servingChecks,
+    l2Statuses,
+    bgpStatuses,
+    events,
+    metrics,
+    version,
+    log,
+  };
+}
