@@ -63,7 +63,7 @@ export async function runController(
   const contact = new ApiContact({ part: "controller", log, clock, signal, changed });
   const base = { options, log, clock, signal, topics, contact };
   const cluster = await openCluster(base, connect, (verb, resource, code, seconds) =>
-    metrics.apiDuration.observe(seconds, { verb, resource, code }),
+    metrics.apiDuration.observe({ verb, resource, code }, seconds),
   );
   const parts = openParts(base, cluster);
   const { metrics, leader, shadow } = parts;

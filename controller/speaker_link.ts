@@ -1,5 +1,5 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import type { HttpAnswer, PodView } from "#k8s/mod.ts";
+import type { PodView } from "#k8s/mod.ts";
 import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
@@ -8,14 +8,11 @@ import { speakerPort } from "./options.ts";
 export type SpeakerFetch = (
   url: string,
   init: { headers: Record<string, string>; signal: AbortSignal },
-) => Promise<HttpAnswer>;
-
-/** Each speaker holds a request open, and `fetch` alone would send only 256 at a time. */
-const speakersMax = 4_096;
+) => Promise<Response>;
 
 /** Requests over the network. */
 export function speakerFetch(): SpeakerFetch {
-  const pool = new ConnectionPool({ connectionsMax: speakersMax });
+  const pool = new ConnectionPool();
   return (url, init) => pool.fetch(url, { method: "GET", ...init });
 }
 
@@ -141,7 +138,7 @@ class SilentError extends Error {
   }
 }
 
-async function refusal(response: HttpAnswer, hadToken: boolean): Promise<string> {
+async function refusal(response: Response, hadToken: boolean): Promise<string> {
   if (response.status === 401 && !hadToken) {
     return "it asks for a bearer token, and the controller's credentials hold none";
   }

@@ -2,7 +2,6 @@ import { expect, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { Informer, PodView } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
-import { speakerFetch } from "./speaker_link.ts";
 import { Speakers } from "./speakers.ts";
 import { speakerPod, speakerState } from "./testing.ts";
 
@@ -106,23 +105,6 @@ test("after a change of many rows the next poll waits longer, until a console is
   speakers.watched(true);
   await clock.advance(0);
   expect(polls).toContain("node1");
-});
-
-test("400 speakers can hold a request open at the same time", async () => {
-  const speakers = 400;
-  const allAsked = Promise.withResolvers<void>();
-  let asked = 0;
-  await using server = Bun.serve({
-    ...{ hostname: "127.0.0.1", port: 0 },
-    async fetch() {
-      if (++asked === speakers) allAsked.resolve();
-      await allAsked.promise;
-      return new Response(null, { status: 304, headers: { Connection: "close" } });
-    },
-  });
-  const [fetch, { signal }] = [speakerFetch(), new AbortController()];
-  const polls = Array.from({ length: speakers }, () => fetch(server.url.href, { headers: {}, signal }));
-  expect((await Promise.all(polls)).filter(({ status }) => status === 304)).toHaveLength(speakers);
 });
 
 test("networks are unknown while a speaker starts or is replaced, but a lost node is not waited for for ever", async () => {

@@ -1,6 +1,6 @@
 import type { Clock } from "#clock/mod.ts";
 import { listQuery, resourcePath } from "./paths.ts";
-import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
+import { type ContactListener, type KubeRequest, Transport, type TransportOptions } from "./transport.ts";
 import {
   type CallLimits,
   isOlderVersion,
@@ -10,8 +10,9 @@ import {
   type ListOptions,
   type PatchType,
   type ResourceType,
+  withoutManagedFields,
 } from "./types.ts";
-import { batched, WatchDecoder, type WatchEvent } from "./watch_stream.ts";
+import { WatchDecoder, type WatchEvent } from "./watch_stream.ts";
 
 const pageSize = 500;
 const listTimeoutMs = 30_000;
@@ -43,7 +44,6 @@ interface WriteOptions extends CallLimits {
   force?: boolean;
   dryRun?: boolean;
   gracePeriodSeconds?: number;
-  ignoresAnswer?: boolean;
 }
 
 interface ListBody {
@@ -121,7 +121,7 @@ export class RestClient implements KubeClient {
   }
 
   create(resource: ResourceType, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
-    const request = {
+    return this.#write({
       verb: "POST",
       resource: resource.plural,
       path: resourcePath(resource, object.metadata.namespace) + writeQuery(options),
@@ -129,8 +129,7 @@ export class RestClient implements KubeClient {
       timeoutMs: options.timeoutMs ?? callTimeoutMs,
       signal: options.signal,
       mayGo: options.mayGo,
-    };
-    return options.ignoresAnswer ? this.#transport.unread(request, object) : this.#transport.json(request);
+    });
   }
 
   patch(
@@ -140,7 +139,7 @@ export class RestClient implements KubeClient {
     body: unknown,
     options: WriteOptions = {},
   ): Promise<KubeObject> {
-    return this.#transport.json<KubeObject>({
+    return this.#write({
       verb: "PATCH",
       resource: target.subresource ? `${resource.plural}/${target.subresource}` : resource.plural,
       path: resourcePath(resource, target.namespace, target.name, target.subresource) + writeQuery(options),
@@ -150,6 +149,10 @@ export class RestClient implements KubeClient {
       signal: options.signal,
       mayGo: options.mayGo,
     });
+  }
+
+  async #write(request: KubeRequest): Promise<KubeObject> {
+    return withoutManagedFields(await this.#transport.json<KubeObject>(request));
   }
 
   async remove(
@@ -195,7 +198,7 @@ export class RestClient implements KubeClient {
       if (!response.body) throw new Error(`The watch of ${resource.plural} has no body`);
       options.onOpen?.();
       const decoder = new WatchDecoder();
-      for await (const chunk of batched(response.body, this.#clock, options.signal, options.readPauseMs)) {
+      for await (const chunk of response.body) {
         silence.heard();
         this.#contact?.answered();
         let count = 0;

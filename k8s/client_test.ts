@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
-import type { HttpRequest } from "./http/mod.ts";
+import type { HttpRequest } from "./http.ts";
 import { ManualClock } from "./testing/mod.ts";
 import type { ContactListener } from "./transport.ts";
 import { KubeError, resources } from "./types.ts";
@@ -94,10 +94,12 @@ describe("RestClient", () => {
     ]);
   });
 
-  test("create() that ignores the answer returns what it sent, and still reports a refusal", async () => {
-    const { client } = scripted(json(service("a", "2"), 201), json({ reason: "Invalid" }, 422));
-    const create = () => client.create(resources.services, service("a", "1"), { ignoresAnswer: true });
-    expect(await create()).toEqual(service("a", "1"));
+  test("create() returns the stored object without managedFields, and reports a refusal", async () => {
+    const { metadata } = service("a", "2");
+    const stored = { metadata: { ...metadata, managedFields: [{ manager: "kubectl" }] } };
+    const { client } = scripted(json(stored, 201), json({ reason: "Invalid" }, 422));
+    const create = () => client.create(resources.services, service("a", "1"));
+    expect(await create()).toEqual({ metadata });
     await expect(create()).rejects.toMatchObject({ code: 422 });
   });
 

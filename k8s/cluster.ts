@@ -65,12 +65,11 @@ export function watchForSpeaker(options: ClusterOptions) {
     slices: watch({ ...slices, project: announcedSliceView }),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
     ...watchShared(options, ({ status: _, ...object }) => configObject(object)),
-    /** The announcer of each Service, as the speakers write it. They do so in batches, and no announcement waits for it. */
+    /** The announcer of each Service, as the speakers write it. */
     l2Statuses: watch({
       resource: resources.serviceL2Statuses,
       namespace,
       project: serviceL2StatusView,
-      readPauseMs: 250,
     }),
     /** For the passwords of BGPPeers. */
     secrets: watch({ resource: resources.secrets, namespace, project: secretFacts }),
@@ -120,10 +119,7 @@ function watchShared(options: ClusterOptions, project: (object: KubeObject) => C
 function watcher({ client, log, signal, clock = systemClock, after }: ClusterOptions) {
   const common = { log, signal, clock, ...(after && { after }) };
   return <T>(
-    what: Pick<
-      InformerOptions<T>,
-      "resource" | "namespace" | "labelSelector" | "fieldSelector" | "readPauseMs"
-    > & {
+    what: Pick<InformerOptions<T>, "resource" | "namespace" | "labelSelector" | "fieldSelector"> & {
       project: (object: KubeObject) => T;
     },
   ): Informer<T> => createInformer<T>(client, { ...common, ...what });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
-import { ConnectionPool } from "./http/mod.ts";
+import { ConnectionPool } from "./http.ts";
 import { resourcePath } from "./paths.ts";
 import { proxyFor } from "./proxy.ts";
 import { readServiceAccount, serviceAccountDirectory } from "./service_account.ts";
@@ -58,7 +58,7 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
     credentials,
     userAgent: options.userAgent,
     observe: options.observe,
-    fetch: (url, init) => pool.fetch(url, init),
+    fetch: pool.fetch,
     contact: options.contact,
     clock,
   };

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Clock } from "#clock/mod.ts";
-import type { TlsOptions } from "./http/mod.ts";
+import type { TlsOptions } from "./http.ts";
 
 /** The credentials of one request. */
 export interface Access {

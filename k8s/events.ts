@@ -188,7 +188,7 @@ export class EventRecorder {
       }
     }
     const object = this.#toObject(event);
-    await this.#client.create(resources.events, object, { ignoresAnswer: true });
+    await this.#client.create(resources.events, object);
     event.series.name = object.metadata.name;
   }
 
@@ -199,12 +199,11 @@ export class EventRecorder {
     const { apiVersion, kind, name, namespace, uid } = subject;
     // client-go's names: the object's name and a number that is never used twice.
     const suffix = BigInt(this.#clock.now()) * 1_000_000n + BigInt(Math.floor(this.#clock.random() * 1e6));
-    const lastTimestamp = iso(lastAt);
     return {
       apiVersion: "v1",
       kind: "Event",
       metadata: { name: objectName(`${name}.${suffix.toString(16)}`), namespace: namespaceOf(event) },
-      involvedObject: { apiVersion, kind, name, ...(namespace && { namespace }), ...(uid && { uid }) },
+      involvedObject: { apiVersion, kind, name, namespace: namespace || undefined, uid: uid || undefined },
       type,
       reason,
       message: cut(message, messageBytesMax),
@@ -212,8 +211,8 @@ export class EventRecorder {
       reportingComponent: component,
       reportingInstance: cut(host ?? "", instanceBytesMax),
       count,
-      firstTimestamp: firstAt === lastAt ? lastTimestamp : iso(firstAt),
-      lastTimestamp,
+      firstTimestamp: iso(firstAt),
+      lastTimestamp: iso(lastAt),
     };
   }
 }
@@ -228,14 +227,9 @@ function namespaceOf(event: Queued): string {
   return event.subject.namespace ?? "default";
 }
 
-let lastTime = { seconds: Number.NaN, text: "" };
-
 /** metav1.Time has whole seconds. */
 function iso(epochMs: number): string {
-  const seconds = Math.floor(epochMs / 1_000);
-  if (seconds !== lastTime.seconds)
-    lastTime = { seconds, text: new Date(seconds * 1_000).toISOString().replace(".000", "") };
-  return lastTime.text;
+  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
 /** The text, truncated to the limit. */

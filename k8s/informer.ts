@@ -9,6 +9,7 @@ import type {
   ListOptions,
   ResourceType,
 } from "./types.ts";
+import { withoutManagedFields } from "./types.ts";
 import { forgetKey, sharedKey } from "./views/shared.ts";
 
 export interface InformerOptions<T> extends ListOptions {
@@ -22,8 +23,6 @@ export interface InformerOptions<T> extends ListOptions {
   /** Ends list and watch. */
   signal: AbortSignal;
   clock?: Clock;
-  /** See {@link KubeClient.watch}. */
-  readPauseMs?: number;
   /** Lists start only after this has resolved. */
   after?: Promise<unknown>;
 }
@@ -32,17 +31,11 @@ export interface InformerOptions<T> extends ListOptions {
 export function createInformer<T>(client: KubeClient, options: InformerOptions<T>): Informer<T> {
   const { resource, namespace, labelSelector, fieldSelector, log, signal, clock = systemClock } = options;
   const store = new Store<T>(options);
-  const scope: ListOptions = {
-    ...(namespace !== undefined && { namespace }),
-    ...(labelSelector !== undefined && { labelSelector }),
-    ...(fieldSelector !== undefined && { fieldSelector }),
-  };
+  const scope: ListOptions = { namespace, labelSelector, fieldSelector };
   const relist = () => store.relist;
-  const { readPauseMs } = options;
-  const run = () =>
-    reflect({ client, resource, scope, sink: store, log, clock, signal, relist, readPauseMs });
+  const run = () => reflect({ client, resource, scope, sink: store, log, clock, signal, relist });
   (options.after ? options.after.then(run) : run()).catch((error: unknown) => {
-    log.error("the reflector ended by a fault of its own", {
+    log.error("the reflector crashed", {
       resource: resource.plural,
       error: String(error),
     });
@@ -50,34 +43,11 @@ export function createInformer<T>(client: KubeClient, options: InformerOptions<T
   return store;
 }
 
-/** There are tens of thousands, so uid and version are stored as numbers if possible, to save memory. */
 interface Entry<T> {
   readonly key: string;
-  uid: Identity;
-  resourceVersion: Identity;
+  readonly uid: string | undefined;
+  resourceVersion: string | undefined;
   value: T;
-}
-
-type Identity = string | number | undefined;
-
-/** The first 48 of a uid's 122 random bits: enough to distinguish two successive objects of one name. */
-function uidOf(uid: string | undefined): Identity {
-  if (uid?.[8] !== "-" || uid[13] !== "-") return uid;
-  let bits = 0;
-  for (let at = 0; at < 13; at++) {
-    const code = uid.charCodeAt(at);
-    if (code >= 0x30 && code <= 0x39) bits = bits * 16 + code - 0x30;
-    else if (code >= 0x61 && code <= 0x66) bits = bits * 16 + code - 0x61 + 10;
-    else if (at !== 8) return uid;
-  }
-  return bits;
-}
-
-const decimal = /^[1-9]\d{0,14}$/;
-
-/** Opaque by the Kubernetes API concepts, but in practice a number. */
-function versionOf(version: string | undefined): Identity {
-  return version !== undefined && decimal.test(version) ? Number(version) : version;
 }
 
 /** The local copy: a reflector fills it, and it calls the handlers. */
@@ -189,7 +159,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
   }
 
   changed(object: KubeObject): void {
-    const version = versionOf(object.metadata.resourceVersion);
+    const version = object.metadata.resourceVersion;
     if (version === undefined || this.#entries.get(keyOf(object))?.resourceVersion !== version)
       this.#take(object);
   }
@@ -197,8 +167,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
   /** Does not compare versions: after a restore of etcd, a list may have another content under a known one. */
   #take(object: KubeObject): void {
     const key = keyOf(object);
-    const uid = uidOf(object.metadata.uid);
-    const resourceVersion = versionOf(object.metadata.resourceVersion);
+    const { uid, resourceVersion } = object.metadata;
     let before = this.#entries.get(key);
     // Deleted and created again while the watch was down: two objects, not a change of one.
     if (before && before.uid !== uid) {
@@ -213,15 +182,15 @@ class Store<T> implements Informer<T>, ReflectorSink {
       log.error("cannot read an object", { resource: resource.plural, object: key, error: String(error) });
       return;
     }
-    if (object.metadata.managedFields) delete object.metadata.managedFields;
+    withoutManagedFields(object);
     const entry =
       before ?? this.#add({ key: this.#hasServices ? sharedKey(key) : key, uid, resourceVersion, value });
-    const was = before?.value;
+    const previous = before?.value;
     entry.resourceVersion = resourceVersion;
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
-    if (before && Bun.deepEquals(was, value)) return;
+    if (before && Bun.deepEquals(previous, value)) return;
     entry.value = value;
-    for (const handler of this.#handlers) this.#notify(handler, value, was, entry.key);
+    for (const handler of this.#handlers) this.#notify(handler, value, previous, entry.key);
   }
 
   #add(entry: Entry<T>): Entry<T> {

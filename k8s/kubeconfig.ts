@@ -5,7 +5,7 @@ import { type Clock, systemClock } from "#clock/mod.ts";
 import { accessByAuthProvider } from "./auth_provider.ts";
 import { type Access, type Credentials, remembered } from "./credentials.ts";
 import { accessByExec, execSchema } from "./exec_plugin.ts";
-import type { TlsOptions } from "./http/mod.ts";
+import type { TlsOptions } from "./http.ts";
 import { decodeText, readYaml } from "./yaml/mod.ts";
 
 const text = v.nullish(v.string());

@@ -44,7 +44,7 @@ export {
 } from "./diagnosis_kinds.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject, type RecorderOptions } from "./events.ts";
-export { ConnectionPool, type HttpAnswer } from "./http/mod.ts";
+export { ConnectionPool } from "./http.ts";
 export { createInformer, type InformerOptions } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
 export { KeyedQueue } from "./keyed_queue.ts";

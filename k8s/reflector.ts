@@ -19,7 +19,6 @@ export interface ReflectorOptions {
   client: KubeClient;
   resource: ResourceType;
   scope: ListOptions;
-  readPauseMs?: number | undefined;
   sink: ReflectorSink;
   log: Logger;
   clock: Clock;
@@ -138,7 +137,6 @@ async function watchOn(options: ReflectorOptions, from: string, cursor: Cursor):
     signal: AbortSignal.any([signal, options.relist()]),
     timeoutSeconds,
     checksVersion: cursor.isBroken ?? false,
-    readPauseMs: options.readPauseMs,
     onOpen: () => {
       cursor.aliveAt = clock.steady();
       sink.connection(undefined, false);

@@ -1,7 +1,6 @@
 import { type Clock, sleep } from "#clock/mod.ts";
 import type { Access, Credentials } from "./credentials.ts";
-import type { Fetch, HttpAnswer, HttpRequest } from "./http/mod.ts";
-import { parseWithoutManagedFields } from "./managed_fields.ts";
+import type { Fetch, HttpRequest } from "./http.ts";
 import { KubeError } from "./types.ts";
 
 export interface TransportOptions {
@@ -40,16 +39,6 @@ export interface KubeRequest {
   mayGo?: (() => void) | undefined;
 }
 
-type Headers = HttpRequest["headers"];
-type BodyReader<T> = (body: Buffer, request: KubeRequest) => T;
-
-/** `signal` aborts with the caller's signal, or by `expire`. */
-interface Limit {
-  readonly caller: AbortSignal | undefined;
-  readonly signal: AbortSignal;
-  readonly expire: () => void;
-}
-
 const methods: Record<string, string> = { LIST: "GET", WATCH: "GET" };
 const attemptsMax = 4;
 const retryAfterMaxMs = 30_000;
@@ -61,35 +50,24 @@ const refusalPausesMs = [1_000, 2_000, 4_000];
 
 /** One HTTP request to the API server, with credentials, TLS, time limit and metrics. Status objects become errors. */
 export class Transport {
-  /** Left by requests that ended in time, and used again: abort signals are slow to create. */
-  readonly #spareLimits: Limit[] = [];
-  /** For the current credentials: by content type, or by verb without a body. */
-  #headers: { readonly of: Access; readonly byKind: Map<string, Headers> } | undefined;
-
   constructor(private readonly options: TransportOptions) {}
 
   /** The successful response of a watch: headers read and body open. The time limit is for the headers only. */
-  open(request: KubeRequest): Promise<HttpAnswer> {
-    return this.#patiently(request, undefined);
+  open(request: KubeRequest): Promise<Response> {
+    return this.#withRetries(request, async (response) => response);
   }
 
-  /** The answer to a write may lack its `managedFields`. */
   json<T>(request: KubeRequest): Promise<T> {
-    return this.#patiently(request, parse<T>);
-  }
-
-  /** For a request whose answer nobody reads: resolves with `result` if it succeeds. */
-  unread<T>(request: KubeRequest, result: T): Promise<T> {
-    return this.#patiently(request, () => result);
+    return this.#withRetries(request, async (response) => parse<T>(await response.text(), request));
   }
 
   /** For answers that are not JSON, such as a Pod's log. */
   text(request: KubeRequest): Promise<string> {
-    return this.#patiently(request, (body) => body.toString());
+    return this.#withRetries(request, (response) => response.text());
   }
 
   /** Retries when the server asks for it (API Priority and Fairness, a restart), and before a refusal counts. */
-  async #patiently<T>(request: KubeRequest, read: BodyReader<T> | undefined): Promise<T> {
+  async #withRetries<T>(request: KubeRequest, read: (response: Response) => Promise<T>): Promise<T> {
     const { clock, contact } = this.options;
     for (let attempt = 1; ; attempt++) {
       try {
@@ -121,28 +99,27 @@ export class Transport {
     return isPostponed && attempt < attemptsMax ? Math.min(error.retryAfterMs, retryAfterMaxMs) : undefined;
   }
 
-  /** Without `read` it returns the response. */
-  async #exchange<T>(request: KubeRequest, read: BodyReader<T> | undefined): Promise<T> {
+  async #exchange<T>(request: KubeRequest, read: (response: Response) => Promise<T>): Promise<T> {
     const { credentials, fetch, clock, observe, contact } = this.options;
     const startedAt = performance.now();
-    const limit = this.#limitFor(request.signal);
-    const cancel = clock.after(request.timeoutMs, limit.expire);
+    const timeout = new AbortController();
+    const cancel = clock.after(request.timeoutMs, () => timeout.abort());
+    const signal = request.signal ? AbortSignal.any([timeout.signal, request.signal]) : timeout.signal;
     let code = "error";
     try {
-      const init = this.#init(request, await credentials.access(), limit.signal);
+      const init = this.#init(request, await credentials.access(), signal);
       request.mayGo?.();
       const response = await fetch(`${credentials.server}${request.path}`, init);
       // "Bad gateway" comes from a proxy, not from the API server.
       if (response.status < 500) contact?.answered();
       if (!response.ok) throw await toKubeError(response);
-      const answer = read ? read(bufferOf(await response.bytes()), request) : (response as T);
+      const answer = await read(response);
       code = String(response.status);
-      if (read && !limit.signal.aborted) this.#spareLimits.push(limit);
       return answer;
     } catch (error) {
       if (error instanceof KubeError) code = String(error.code);
       if (error instanceof KubeError || request.signal?.aborted) throw error;
-      if (limit.signal.aborted) throw silent(credentials.server, request, error);
+      if (timeout.signal.aborted) throw silent(credentials.server, request, error);
       throw unreachable(credentials.server, error);
     } finally {
       cancel();
@@ -150,51 +127,34 @@ export class Transport {
     }
   }
 
-  #limitFor(caller: AbortSignal | undefined): Limit {
-    const spare = this.#spareLimits.pop();
-    if (spare && spare.caller === caller) return spare;
-    const timeout = new AbortController();
-    const signal = caller ? AbortSignal.any([timeout.signal, caller]) : timeout.signal;
-    return { caller, signal, expire: () => timeout.abort() };
-  }
-
   #init(request: KubeRequest, access: Access, signal: AbortSignal): HttpRequest {
-    const { verb, body } = request;
-    const { proxy } = this.options.credentials;
-    const headers = this.#headersOf(request, access);
-    const init = { method: methods[verb] ?? verb, headers, body, signal, tls: access.tls };
-    return proxy ? { ...init, proxy } : init;
-  }
-
-  #headersOf({ verb, body, contentType = "application/json" }: KubeRequest, access: Access): Headers {
-    if (this.#headers?.of !== access) this.#headers = { of: access, byKind: new Map() };
-    const kind = body === undefined ? verb : contentType;
-    const known = this.#headers.byKind.get(kind);
-    if (known) return known;
+    const { verb, body, contentType = "application/json" } = request;
+    const { credentials, userAgent } = this.options;
     const headers = {
       Accept: "application/json",
       // The API server compresses only answers above 128 kB.
       "Accept-Encoding": verb === "WATCH" ? "identity" : "gzip",
-      "User-Agent": this.options.userAgent,
+      "User-Agent": userAgent,
       ...(body !== undefined && { "Content-Type": contentType }),
       ...access.headers,
     };
-    this.#headers.byKind.set(kind, headers);
-    return headers;
+    return {
+      method: methods[verb] ?? verb,
+      headers,
+      body,
+      signal,
+      tls: access.tls,
+      proxy: credentials.proxy,
+    };
   }
 }
 
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
-}
-
 /** A 200 from another server, such as a captive portal, does not count as an answer. */
-function parse<T>(body: Buffer, { verb, resource }: KubeRequest): T {
+function parse<T>(body: string, { verb, resource }: KubeRequest): T {
   try {
-    const isWrite = verb === "POST" || verb === "PATCH";
-    return (isWrite ? parseWithoutManagedFields(body) : JSON.parse(body.toString())) as T;
+    return JSON.parse(body) as T;
   } catch (cause) {
-    throw new Error(`the answer to ${verb} ${resource} is not JSON: "${body.toString("utf8", 0, 120)}"`, {
+    throw new Error(`the answer to ${verb} ${resource} is not JSON: "${body.slice(0, 120)}"`, {
       cause,
     });
   }
@@ -211,7 +171,7 @@ function unreachable(server: string, cause: unknown): Error {
   return new Error(`Cannot reach the API server ${server}: ${why}`, { cause });
 }
 
-async function toKubeError(response: HttpAnswer): Promise<KubeError> {
+async function toKubeError(response: Response): Promise<KubeError> {
   const text = await response.text().catch(() => "");
   const retryAfter = Number(response.headers.get("Retry-After") ?? Number.NaN);
   const retryAfterMs = Number.isFinite(retryAfter) && retryAfter >= 0 ? retryAfter * 1000 : undefined;

@@ -26,6 +26,15 @@ export interface KubeObject {
   [field: string]: unknown;
 }
 
+/**
+ * Only `get` and lists deliver `managedFields`. What is derived from them describes the time before this process saw
+ * the object, and must not come back with each event or write.
+ */
+export function withoutManagedFields(object: KubeObject): KubeObject {
+  delete object.metadata?.managedFields;
+  return object;
+}
+
 /** Identifies a kind in URLs: `{ group: "", version: "v1", plural: "services" }`. */
 export interface ResourceType {
   readonly group: string;
@@ -223,8 +232,7 @@ export interface KubeClient {
   create(
     resource: ResourceType,
     object: KubeObject,
-    /** `ignoresAnswer`: the result may be the object as it was sent, which saves parsing the stored one. */
-    options?: { fieldManager?: string; dryRun?: boolean; ignoresAnswer?: boolean } & CallLimits,
+    options?: { fieldManager?: string; dryRun?: boolean } & CallLimits,
   ): Promise<KubeObject>;
   patch(
     resource: ResourceType,
@@ -251,8 +259,6 @@ export interface KubeClient {
       timeoutSeconds: number;
       /** Asks first whether the server has reached the version; if not, the error is 410. */
       checksVersion?: boolean;
-      /** The time between two reads of a watch that keeps delivering events. Default: 50. */
-      readPauseMs?: number | undefined;
       /** Called when the server has answered and the stream is open. */
       onOpen?: () => void;
     },

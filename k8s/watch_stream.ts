@@ -1,7 +1,4 @@
-import { type Clock, sleep } from "#clock/mod.ts";
-import { parseWithoutManagedFields } from "./managed_fields.ts";
-import { TokenBucket } from "./token_bucket.ts";
-import { KubeError, type KubeObject } from "./types.ts";
+import { KubeError, type KubeObject, withoutManagedFields } from "./types.ts";
 
 export interface WatchEvent {
   type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
@@ -16,29 +13,6 @@ export class BrokenWatchError extends Error {
   }
 }
 
-/** After so many reads in quick succession, a watch is read only once per pause. */
-const promptReadsMax = 100;
-const readPauseMs = 50;
-/** A chunk of this size is a batch already, and more may wait behind it. */
-const batchBytes = 65_536;
-
-/** Lets the events of a busy watch collect for a moment: handled in a row, they cost less than with a wake-up each. */
-export async function* batched(
-  body: AsyncIterable<Uint8Array>,
-  clock: Clock,
-  signal: AbortSignal,
-  pauseMs: number = readPauseMs,
-): AsyncGenerator<Uint8Array> {
-  let readyAt = clock.steady();
-  const reads = new TokenBucket(promptReadsMax, 4 * pauseMs, readyAt);
-  for await (const chunk of body) {
-    const now = clock.steady();
-    yield chunk;
-    if (now > readyAt && chunk.length < batchBytes && !reads.take(now)) await sleep(clock, pauseMs, signal);
-    readyAt = clock.steady();
-  }
-}
-
 const lineMaxBytes = 16 * 1024 * 1024;
 const newline = 0x0a;
 const openingBrace = 0x7b;
@@ -46,7 +20,7 @@ const openingBrace = 0x7b;
 /**
  * The events of one watch response: JSON objects, one per line. A line that does not parse, or a stream that ends
  * inside a line, is an error and never skipped: after a lost event the local copy would be wrong. Empty lines are
- * allowed. Objects may lack their `managedFields`.
+ * allowed.
  */
 export class WatchDecoder {
   /** The start of a line that a later chunk completes. */
@@ -55,7 +29,7 @@ export class WatchDecoder {
 
   /** The events that this chunk completes. */
   *read(chunk: Uint8Array): Generator<WatchEvent> {
-    const bytes = Buffer.isBuffer(chunk) ? chunk : Buffer.from(chunk);
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     let start = 0;
     for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, start)) {
       const line = this.#completed(bytes.subarray(start, end));
@@ -90,7 +64,7 @@ function isBlank(line: Buffer): boolean {
 function parseLine(line: Buffer): WatchEvent {
   let event: { type?: unknown; object?: { metadata?: unknown } | null } | null;
   try {
-    event = parseWithoutManagedFields(line) as typeof event;
+    event = JSON.parse(line.toString());
   } catch (cause) {
     throw new BrokenWatchError(`Cannot parse a line of the watch: "${excerpt(line)}"`, { cause });
   }
@@ -102,7 +76,7 @@ function parseLine(line: Buffer): WatchEvent {
       `A line of the watch is not an event of a known type with an object: "${excerpt(line)}"`,
     );
   }
-  return { type, object: object as KubeObject };
+  return { type, object: withoutManagedFields(object as KubeObject) };
 }
 
 /** An ERROR event contains a Status object. */

@@ -108,13 +108,17 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   #announced({ layer2, bgp }: Speaker): void {
     const node = this.#node;
-    this.listed("gauge", "metallb_speaker_announced", "1 for each address this node announces", () =>
-      [...layer2.records.list(), ...bgp.records.list()].flatMap(({ address, protocol, services, state }) => {
-        if (state !== "announced") return [];
+    const labels = ["ip", "node", "protocol", "service"];
+    this.live("metallb_speaker_announced", "1 for each address this node announces", labels, (gauge) => {
+      for (const { address, protocol, services, state } of [
+        ...layer2.records.list(),
+        ...bgp.records.list(),
+      ]) {
+        if (state !== "announced") continue;
         const ip = address.replace(address.includes(":") ? /\/128$/ : /\/32$/, "");
-        return services.map((service) => ({ labels: { ip, node, protocol, service }, value: 1 }));
-      }),
-    );
+        for (const service of services) gauge.set({ ip, node, protocol, service }, 1);
+      }
+    });
   }
 
   #layer2({ layer2 }: Speaker): void {
@@ -126,12 +130,9 @@ export class SpeakerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, help, field] of families) {
       for (const spelling of [`metallb_layer2_${name}`, `metallb_layer2_${name}_total`]) {
-        this.listed("counter", spelling, help, () =>
-          Array.from(layer2.records.counters(), (each) => ({
-            labels: { ip: each.address, node },
-            value: each[field],
-          })),
-        );
+        this.liveCounter(spelling, help, ["ip", "node"], (counter) => {
+          for (const each of layer2.records.counters()) counter.inc({ ip: each.address, node }, each[field]);
+        });
       }
     }
   }

@@ -101,7 +101,7 @@ async function connectCluster(
     namespace: options.namespace,
     userAgent: `metallb-speaker/${options.version}`,
     observe: (verb, resource, code, seconds) =>
-      metrics.apiDuration.observe(seconds, { verb, resource, code }),
+      metrics.apiDuration.observe({ verb, resource, code }, seconds),
   });
   const speakerLabels = options.memberlistLabels || speakerSelector;
   const cluster = watchForSpeaker({ client, namespace, speakerLabels, log, signal, clock });

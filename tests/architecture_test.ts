@@ -176,7 +176,7 @@ describe("architecture", () => {
     expect([...loaded]).toContain("core/l2/election/mod.ts");
     expect([...loaded]).toContain("hono");
     const unused =
-      /^(controller|sandbox|server\/(views|i18n|webhooks|live)|core\/\w+\/shapes)\/|^@kubernetes\/|^@peculiar\/|^prom-client$/;
+      /^(controller|sandbox|server\/(views|i18n|webhooks|live)|core\/\w+\/shapes)\/|^@kubernetes\/|^@peculiar\//;
     expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
   });
 

@@ -6,6 +6,8 @@ export type AppletName = (typeof appletNames)[number];
 
 /** Environment of the runtime. `bun run bench rest scale` measures with it, and takes other values from its own environment. */
 export const runtimeEnvironment: Readonly<Record<string, string>> = {
+  // The controller holds a request open for each speaker. By default `fetch` sends 256 at a time, and the others wait.
+  BUN_CONFIG_MAX_HTTP_REQUESTS: "8192",
   // JavaScriptCore sizes its heap by the memory of the machine, which a Pod shares with all others. With 140 MB it
   // collects sooner. This is no limit: the heap still grows when it must.
   BUN_JSC_forceRAMSize: "140000000",

@@ -2,8 +2,8 @@ import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
 import { type EndpointView, type NodeView, onRemovalAnnotation, type ServiceView } from "#core/ipam/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, type Mutable, none, nothing, readShape, shapeReader, text, textMap, texts } from "./shape.ts";
-import { sharedField, sharedKey, sharedText, sharedValue } from "./shared.ts";
+import { flag, none, readShape, text, textMap, texts } from "./shape.ts";
+import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 import { statusWriterOf } from "./status_writer.ts";
 
 /** A Service with its resourceVersion, which is the precondition of a write. */
@@ -53,44 +53,42 @@ const serviceSchema = v.object({
   }),
   status: serviceStatusSchema,
 });
-const readService = shapeReader(serviceSchema);
 
 export function serviceView(object: KubeObject): VersionedService {
-  const { metadata, spec, status } = readService(object);
-  const view: Mutable<VersionedService> = {
+  const { metadata, spec, status } = readShape(serviceSchema, object);
+  const annotations = sharedValue(withoutManifest(metadata.annotations));
+  const isKept = annotations[onRemovalAnnotation] === "keep";
+  return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     creationTimestampMs: Date.parse(metadata.creationTimestamp) || 0,
-    labels: metadata.labels ? sharedValue(metadata.labels) : nothing,
-    annotations: metadata.annotations ? sharedAnnotations(withoutManifest(metadata.annotations)) : nothing,
+    labels: sharedValue(metadata.labels),
+    annotations,
     type: sharedText(spec.type ?? "ClusterIP"),
     // An older API server, or a Service without a cluster address, sets only the single field.
-    clusterIPs: spec.clusterIPs?.length ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : none,
-    ipFamilies: sharedFamilies(spec.ipFamilies ?? none),
+    clusterIPs: spec.clusterIPs.length > 0 ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : none,
+    ipFamilies: sharedValue(spec.ipFamilies),
     ipFamilyPolicy: sharedText(spec.ipFamilyPolicy ?? "SingleStack"),
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
-    selector: spec.selector ? sharedValue(spec.selector) : nothing,
+    selector: sharedValue(spec.selector),
     ports: sharedValue(
-      (spec.ports ?? none).map(({ name, protocol, port, nodePort }) => {
-        const each = { name: name ?? "", protocol: protocol ?? "TCP", port };
-        return nodePort ? { ...each, nodePort } : each;
-      }),
+      (spec.ports ?? none).map(({ name, protocol, port, nodePort }) => ({
+        name: name ?? "",
+        protocol: protocol ?? "TCP",
+        port,
+        nodePort: nodePort || undefined,
+      })),
     ),
     ingress: ingressAddresses(status),
+    loadBalancerClass: spec.loadBalancerClass ?? undefined,
+    loadBalancerIP: spec.loadBalancerIP || undefined,
+    externalIPs: spec.externalIPs.length > 0 ? spec.externalIPs : undefined,
+    hasIngressHostname: status?.loadBalancer?.ingress?.some(({ hostname }) => hostname) || undefined,
+    statusWriter: isKept && statusWriterOf(object) === "other" ? "other" : undefined,
   };
-  if (typeof spec.loadBalancerClass === "string") view.loadBalancerClass = spec.loadBalancerClass;
-  if (spec.loadBalancerIP) view.loadBalancerIP = spec.loadBalancerIP;
-  if (spec.externalIPs?.length) view.externalIPs = spec.externalIPs;
-  if (status?.loadBalancer?.ingress?.some(({ hostname }) => hostname)) view.hasIngressHostname = true;
-  if (view.annotations[onRemovalAnnotation] === "keep" && statusWriterOf(object) === "other")
-    view.statusWriter = "other";
-  return view;
 }
-
-const sharedAnnotations = sharedField<Readonly<Record<string, string>>>();
-const sharedFamilies = sharedField<readonly string[]>();
 
 /** kubectl keeps a copy of the whole manifest in it. */
 const manifestAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
@@ -104,9 +102,7 @@ function withoutManifest(annotations: Record<string, string>): Record<string, st
 /** An entry with only a hostname comes from another controller and is not an address. */
 export function ingressAddresses(status: v.InferInput<typeof serviceStatusSchema>): readonly string[] {
   const ingress = status?.loadBalancer?.ingress ?? none;
-  const only = ingress.length === 1 ? ingress[0]?.ip : undefined;
-  if (only) return [only];
-  return ingress.length === 0 ? none : ingress.flatMap(({ ip }) => ip || []);
+  return ingress.length === 0 ? none : ingress.filter(({ ip }) => ip).map(({ ip }) => ip as string);
 }
 
 /** One EndpointSlice: its Service and its endpoints. */
@@ -132,24 +128,21 @@ const endpointSliceSchema = v.object({
     ),
   ),
 });
-const readSlice = shapeReader(endpointSliceSchema);
 
 export function endpointSliceView(object: KubeObject): EndpointSliceView {
-  const { metadata, endpoints } = readSlice(object);
-  const owner = metadata.labels?.["kubernetes.io/service-name"];
-  const view = {
+  const { metadata, endpoints } = readShape(endpointSliceSchema, object);
+  const owner = metadata.labels["kubernetes.io/service-name"];
+  return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
-    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions }) => {
+    service: owner ? sharedKey(`${metadata.namespace}/${owner}`) : undefined,
+    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions }): EndpointView => {
       const isReady = conditions?.ready ?? true;
       const canServe = isReady || conditions?.serving === true;
-      const endpoint: Mutable<EndpointView> = { addresses: addresses ?? none, canServe };
-      if (nodeName) endpoint.nodeName = nodeName;
-      if (canServe && !isReady) endpoint.isTerminating = true;
-      return endpoint;
+      const isTerminating = (canServe && !isReady) || undefined;
+      return { addresses, canServe, nodeName: nodeName || undefined, isTerminating };
     }),
   };
-  return owner ? { ...view, service: sharedKey(`${metadata.namespace}/${owner}`) } : view;
 }
 
 const nodeSchema = v.object({

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
-import { type Mutable, none, shapeReader, text, textMap } from "./shape.ts";
+import { none, readShape, text, textMap } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
@@ -55,19 +55,18 @@ const statusSchema = v.object({
     }),
   ),
 });
-const readStatus = shapeReader(statusSchema);
 
 /**
  * Also a {@link StoredObject}, for the writer. Throws if the label for the node or the Service is missing; MetalLB
  * ignores such an object, too.
  */
 export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & StoredObject {
-  const read = readStatus(object);
+  const read = readShape(statusSchema, object);
   const { metadata } = read;
   const status = read.status ?? {};
-  const owner = metadata.labels?.[l2StatusLabels.node];
-  const serviceName = metadata.labels?.[l2StatusLabels.serviceName];
-  const serviceNamespace = metadata.labels?.[l2StatusLabels.serviceNamespace];
+  const owner = metadata.labels[l2StatusLabels.node];
+  const serviceName = metadata.labels[l2StatusLabels.serviceName];
+  const serviceNamespace = metadata.labels[l2StatusLabels.serviceNamespace];
   if (!owner || !serviceName || !serviceNamespace) {
     const labels = Object.values(l2StatusLabels).join(", ");
     throw new Error(`ServiceL2Status "${metadata.name}" must carry the labels ${labels}`);
@@ -77,66 +76,35 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     (status.node && status.node !== owner && labelValue(status.node) !== owner) ||
     (status.serviceName && status.serviceName !== serviceName) ||
     (status.serviceNamespace && status.serviceNamespace !== serviceNamespace);
-  const common = sharedCommon({
+  const common = sharedValue<Common>({
     owner,
     node: status.node || owner,
     isStuck: Boolean(isOther),
     interfaces: status.interfaces?.map(({ name }) => name ?? "").sort() ?? none,
-    ownerReferences: metadata.ownerReferences?.map(({ kind, uid }) => ({ kind, uid })) ?? none,
-    deletionTimestamp: metadata.deletionTimestamp,
+    ownerReferences: metadata.ownerReferences ?? none,
+    deletionTimestamp: metadata.deletionTimestamp || undefined,
     isOwnService,
-    status: isOwnService ? withoutService(status) : object.status,
+    status: isOwnService ? withoutService(object.status) : object.status,
   });
   const created = sharedText(metadata.creationTimestamp ?? "");
   const service = sharedKey(`${serviceNamespace}/${serviceName}`);
-  const addresses = metadata.annotations?.[announcedAddressesAnnotation];
+  const addresses = metadata.annotations[announcedAddressesAnnotation];
   return new CompactStatus(metadata.name, service, created, addresses, common);
 }
 
-function withoutService(status: Readonly<Record<string, unknown>>): object {
-  const rest: Record<string, unknown> = {};
-  for (const name in status)
-    if (name !== "serviceName" && name !== "serviceNamespace") rest[name] = status[name];
+function withoutService(status: unknown): object {
+  const { serviceName: _name, serviceNamespace: _namespace, ...rest } = status as Record<string, unknown>;
   return rest;
-}
-
-const ownersMax = 8_192;
-/** By owner: the values of its last object without and with a status, which the next one nearly always has too. */
-const lastCommon = [new Map<string, Common>(), new Map<string, Common>()] as const;
-
-function sharedCommon(common: Common): Common {
-  const byOwner = lastCommon[common.isOwnService ? 1 : 0];
-  const last = byOwner.get(common.owner);
-  if (last && isSame(last, common)) return last;
-  if (byOwner.size >= ownersMax) byOwner.clear();
-  const shared = sharedValue(common);
-  byOwner.set(shared.owner, shared);
-  return shared;
-}
-
-function isSame(a: Common, b: Common): boolean {
-  return (
-    a.isStuck === b.isStuck &&
-    a.deletionTimestamp === b.deletionTimestamp &&
-    a.ownerReferences.length === 1 &&
-    b.ownerReferences.length === 1 &&
-    a.ownerReferences[0]?.uid === b.ownerReferences[0]?.uid &&
-    a.ownerReferences[0]?.kind === b.ownerReferences[0]?.kind &&
-    (a.status === b.status || Bun.deepEquals(a.status, b.status))
-  );
 }
 
 /** Equal for nearly all objects of one speaker. */
 interface Common extends Pick<ServiceL2StatusView, "owner" | "node" | "isStuck" | "interfaces"> {
   readonly ownerReferences: readonly { readonly kind: string; readonly uid: string }[];
-  readonly deletionTimestamp: string | null | undefined;
+  readonly deletionTimestamp: string | undefined;
   /** The status names the Service of the labels. Then `status` lacks these two fields. */
   readonly isOwnService: boolean;
   readonly status: unknown;
 }
-
-/** The writer reads the metadata of one object many times in a row. */
-let lastRead: { of: CompactStatus; metadata: StoredObject["metadata"] } | undefined;
 
 /** Every speaker holds the objects of all nodes, so `metadata` and `status` are put together when they are read. */
 class CompactStatus implements ServiceL2StatusView, StoredObject {
@@ -169,11 +137,6 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
   }
 
   get metadata(): StoredObject["metadata"] {
-    if (lastRead?.of !== this) lastRead = { of: this, metadata: this.#metadata() };
-    return lastRead.metadata;
-  }
-
-  #metadata(): StoredObject["metadata"] {
     const { owner, ownerReferences, deletionTimestamp } = this.common;
     const slash = this.service.indexOf("/");
     const labels = {
@@ -181,16 +144,9 @@ class CompactStatus implements ServiceL2StatusView, StoredObject {
       [l2StatusLabels.serviceNamespace]: this.service.slice(0, slash),
       [l2StatusLabels.serviceName]: this.service.slice(slash + 1),
     };
-    const { creationTimestamp, addresses } = this;
-    const metadata: Mutable<StoredObject["metadata"]> = {
-      name: this.name,
-      labels,
-      ownerReferences,
-      creationTimestamp,
-    };
-    if (deletionTimestamp) metadata.deletionTimestamp = deletionTimestamp;
-    if (addresses !== undefined) metadata.annotations = { [announcedAddressesAnnotation]: addresses };
-    return metadata;
+    const { name, creationTimestamp, addresses } = this;
+    const annotations = addresses === undefined ? undefined : { [announcedAddressesAnnotation]: addresses };
+    return { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp };
   }
 
   get status(): unknown {

@@ -1,6 +1,6 @@
 import * as v from "valibot";
+import { isTextMap } from "#core/schema/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { conformsTo, textMapSchema } from "./conforms.ts";
 
 /** An object of the cluster that does not match its kind's schema: object, field, actual and expected value. */
 export class ShapeError extends Error {
@@ -20,25 +20,14 @@ export function readShape<Schema extends v.GenericSchema>(
   throw new ShapeError(`Cannot read ${kind} "${name}": ${details.slice(0, 5).join("; ")}`);
 }
 
-/**
- * For kinds with thousands of objects. The reader throws as {@link readShape} does, but returns a valid object as it is:
- * without defaults, and with all its fields.
- */
-export function shapeReader<Schema extends v.GenericSchema>(
-  schema: Schema,
-): (object: KubeObject) => v.InferInput<Schema> {
-  let conforms: ((value: unknown) => boolean) | undefined;
-  return (object) => {
-    conforms ??= conformsTo(schema);
-    return conforms(object) ? object : readShape(schema, object);
-  };
-}
-
-/** For a view that gets its optional fields by assignment, which is several times as fast as a conditional spread. */
-export type Mutable<View> = { -readonly [Field in keyof View]: View[Field] };
-
 export const none: readonly never[] = [];
 export const nothing: Readonly<Record<string, string>> = {};
+
+const validTextMap = v.custom<Record<string, string>>(() => true);
+/** Finds the key for the error. */
+const invalidTextMap = v.record(v.string(), v.string());
+/** Labels and annotations: see {@link isTextMap}. */
+const textMapSchema = v.lazy((value) => (isTextMap(value) ? validTextMap : invalidTextMap));
 
 /** Optional fields of Kubernetes JSON are absent or null; both mean the default. */
 export const textMap = v.nullish(textMapSchema, {});

@@ -15,15 +15,6 @@ export function sharedValue<Value extends object>(value: Value): Value {
   return firstOf(values, JSON.stringify(value), value) as Value;
 }
 
-/** {@link sharedValue} for one field of thousands of objects, where a value is mostly the same as the last one. */
-export function sharedField<Value extends object>(): (value: Value) => Value {
-  let last: Value | undefined;
-  return (value) => {
-    if (!last || !Bun.deepEquals(last, value)) last = sharedValue(value);
-    return last;
-  };
-}
-
 /** The first copy of a Service's `namespace/name`, which a dozen indexes hold. */
 export function sharedKey(key: string): string {
   return firstOf(keys, key, key, keysMax);

@@ -1,16 +1,7 @@
 import { X509Certificate } from "node:crypto";
-// Not from "prom-client" itself, which also loads a push gateway and cluster support: 10 MB on every node.
-import Counter from "prom-client/lib/counter.js";
-import Gauge from "prom-client/lib/gauge.js";
-import Registry from "prom-client/lib/registry.js";
+import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { watchEventLoop } from "./event_loop.ts";
-import { Histogram } from "./histogram.ts";
 import { processGauges } from "./process_metrics.ts";
-
-interface Sample {
-  readonly labels: Readonly<Record<string, string>>;
-  readonly value: number;
-}
 
 /**
  * The metrics that controller and speaker share, and helpers for their own. Most series are read from the live state at
@@ -90,9 +81,7 @@ export class ComponentMetrics {
   }
 
   protected histogram(name: string, help: string, buckets: number[], labelNames: string[] = []): Histogram {
-    const histogram = new Histogram(name, help, buckets, labelNames);
-    this.registry.registerMetric(histogram as unknown as Gauge);
-    return histogram;
+    return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
   }
 
   /** A gauge that `fill` sets at each scrape. */
@@ -116,15 +105,6 @@ export class ComponentMetrics {
       fill(counter);
     };
     const counter: Counter = new Counter({ name, help, labelNames, registers: [this.registry], collect });
-  }
-
-  /**
-   * A metric with a series for each address. `read` must list each series once: unlike prom-client's own classes, this
-   * neither indexes them nor keeps them until the next scrape.
-   */
-  protected listed(type: "gauge" | "counter", name: string, help: string, read: () => Sample[]): void {
-    const get = () => ({ type, name, help, values: read() });
-    this.registry.registerMetric({ type, name, help, get } as unknown as Gauge);
   }
 
   #process(version: string): void {

@@ -10,14 +10,13 @@ import {
   poolAnnotations,
 } from "#core/config/mod.ts";
 import { none } from "#core/config/testing/fixtures.ts";
-import { AnswerParser } from "#k8s/http/parser.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { configKinds } from "#k8s/schema/definitions.ts";
 import * as views from "#k8s/views/mod.ts";
 import { WatchDecoder } from "#k8s/watch_stream.ts";
 import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
 import { conversionPath, createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
-import { damageBytes, damageJson, damageText, inChunks } from "./damage.ts";
+import { damageJson, damageText, inChunks } from "./damage.ts";
 import { accepts, fuzz } from "./fuzz.ts";
 import { anyAnnotations, configExamples, valueOfSchema, varied } from "./generators/objects.ts";
 
@@ -125,35 +124,6 @@ fuzz("watch streams", {
         for (const { object } of decoder.read(chunk)) expect(object.metadata).toBeObject();
       decoder.end();
     }, /^(BrokenWatchError|KubeError)|ended inside a line/);
-  },
-});
-
-const httpAnswers = [
-  "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}",
-  "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{}\n\r\n0\r\nTrailer: a\r\n\r\n",
-  "HTTP/1.1 103 Early Hints\r\n\r\n",
-  "HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n",
-  `HTTP/1.0 502 Bad Gateway\r\n${"Via: proxy\r\n".repeat(40)}\r\nno server`,
-];
-
-fuzz("HTTP answers", {
-  runs: 2_000,
-  generate(choose) {
-    const text = choose.list(3, () => choose.pick(httpAnswers)).join("");
-    return inChunks(choose, damageBytes(choose, Buffer.from(text)));
-  },
-  check(chunks) {
-    let order = "";
-    const parser = new AnswerParser({
-      head: ({ status, headers }) =>
-        (order += Math.floor(status / 100) !== 1 && headers.length % 2 === 0 ? "h" : "?"),
-      body: () => (order += "b"),
-      complete: () => (order += "c"),
-    });
-    const isHttp = chunks.every((chunk) => parser.read(Buffer.from(chunk)) === undefined);
-    if (isHttp) parser.finish();
-    expect(order).toMatch(/^(hb*c)*(hb*)?$/);
-    return isHttp;
   },
 });
 

@@ -10,7 +10,6 @@ const decoders: Readonly<Record<string, string>> = {
   netlink: "io/netlink_codec.ts",
   configuration: "{core/config,core/input,core/schema,yaml,k8s/yaml,k8s/schema,cli/convert}/**",
   "objects and reviews": "{k8s/views/*,k8s/watch_stream.ts,server/webhooks/*}",
-  "HTTP answers": "k8s/http/parser.ts",
   "speaker states": "server/speaker_state.ts",
   kubeconfig: "k8s/kubeconfig.ts",
   "console forms": "server/{editor/*,routes/change.ts,routes/query.ts}",

@@ -2,7 +2,7 @@
  * The least that a part on Bun has to do: it answers probes, reads its watches, and writes what MetalLB's users expect
  * for a new Service. It has our HTTP client, but validates nothing, elects nobody, logs nothing and has no heartbeats.
  */
-import { ConnectionPool } from "#k8s/http/mod.ts";
+import { ConnectionPool } from "#k8s/http.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 
 export interface BareOptions {
@@ -19,9 +19,8 @@ const { unix, server, ca, namespace, nodes, station }: BareOptions = JSON.parse(
 const part = station === "controller" ? "controller" : "speaker";
 const Authorization = `Bearer ${part}`;
 const statuses = `apis/metallb.io/v1beta1/namespaces/${namespace}/servicel2statuses`;
-/** As many writes at a time, and as long a pause between reads, as ours have when they are busy. */
+/** As many writes at a time as ours have when they are busy. */
 const writers = Array.from({ length: 8 }, () => Promise.resolve());
-const readPauseMs = 50;
 const pool = new ConnectionPool();
 const common = { tls: { ca }, signal: new AbortController().signal };
 
@@ -52,7 +51,6 @@ async function watch(path: string, changed?: (object: KubeObject) => void): Prom
       versions.set(object.metadata.name, Number(object.metadata.resourceVersion));
       changed?.(object);
     }
-    if (chunk.length < 65_536) await Bun.sleep(readPauseMs);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { HttpRequest } from "#k8s/http/mod.ts";
+import type { HttpRequest } from "#k8s/http.ts";
 import type { Connection, ConnectOptions, KubeObject } from "#k8s/mod.ts";
 import { KubeError } from "#k8s/mod.ts";
 import type { ApiServer } from "#sandbox/api_server/mod.ts";

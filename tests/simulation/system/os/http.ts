@@ -55,7 +55,7 @@ export function fetch(url: string, init: RequestInit = {}): Promise<Response> {
   return promise;
 }
 
-/** In place of `k8s/http`, which speaks in bytes. */
+/** In place of `k8s/http.ts`. */
 export class ConnectionPool {
   readonly fetch = fetch;
 }

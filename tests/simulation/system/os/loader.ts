@@ -12,7 +12,7 @@ export interface Edit {
 
 const replacedModules: Readonly<Record<string, string>> = {
   "#io/mod.ts": "io.ts",
-  "./http/mod.ts": "http.ts",
+  "./http.ts": "http.ts",
   "node:crypto": "node/crypto.ts",
   "node:fs": "node/fs.ts",
   "node:fs/promises": "node/fs_promises.ts",
