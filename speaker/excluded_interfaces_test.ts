@@ -2,7 +2,8 @@ import { describe, expect, test } from "bun:test";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compileExclusions, defaultExcludedInterfaces } from "#core/l2/mod.ts";
+import { compileExclusions } from "#core/l2/mod.ts";
+import { defaultExcludedInterfaces } from "#core/l2/testing/mod.ts";
 import { parseExcludedInterfaces, readExcludedInterfaces } from "./excluded_interfaces.ts";
 
 const path = "/etc/metallb/excludel2.yaml";

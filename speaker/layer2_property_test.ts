@@ -38,8 +38,8 @@ class Network {
   #standby: StandbyAddress[] = [];
   #losses = 0;
 
-  own(wanted: OwnedAddress[], verdicts: number): void {
-    this.commands.push(...this.#changes.take(wanted, verdicts));
+  own(wanted: OwnedAddress[], losses: number): void {
+    this.commands.push(...this.#changes.take(wanted, losses));
   }
 
   standby(wanted: StandbyAddress[], unwanted: string[] = []): void {
@@ -70,7 +70,7 @@ class Network {
     for (const address of command.unwanted) this.entries.delete(address);
     for (const each of command.wanted) this.#want(each);
     for (const [address, { takenFor = Infinity }] of this.entries)
-      if (command.isLast && takenFor <= command.verdicts) this.entries.delete(address);
+      if (command.isLast && takenFor <= command.losses) this.entries.delete(address);
   }
 
   /** Sends due frames; probes pass at once. */

@@ -48,7 +48,7 @@ export interface ProbeAnswer {
   readonly tookMs: number;
 }
 
-export interface ProbeParts {
+export interface ProberOptions {
   interfaces(): readonly InterfaceState[];
   /** Only addresses in these ranges can be probed. */
   pools(): readonly AddressRange[];
@@ -69,11 +69,11 @@ const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
  * seen from this node. One probe at a time, with at most three requests within two seconds.
  */
 export class Prober {
-  readonly #parts: ProbeParts;
+  readonly #options: ProberOptions;
   #isBusy = false;
 
-  constructor(parts: ProbeParts) {
-    this.#parts = parts;
+  constructor(options: ProberOptions) {
+    this.#options = options;
   }
 
   /** `request` is JSON that was not checked against {@link requestForm} yet. */
@@ -85,7 +85,7 @@ export class Prober {
     const family = familyOf[asked.kind];
     if (!address || (family && address.family !== family))
       return refused(`"${asked.address}" is no ${family ? familyNames[family] : "IP"} address`);
-    if (!this.#parts.pools().some((range) => rangeContains(range, address)))
+    if (!this.#options.pools().some((range) => rangeContains(range, address)))
       return refused(`${formatAddress(address)} is in no IPAddressPool`);
     if (this.#isBusy) return { status: 409, body: { error: "this speaker is running another probe" } };
     this.#isBusy = true;
@@ -99,7 +99,7 @@ export class Prober {
   }
 
   async #askNeighbours(address: IpAddress, on: string | undefined, signal: AbortSignal): Promise<Answered> {
-    const usable = this.#parts.interfaces().filter(({ isUsable }) => isUsable);
+    const usable = this.#options.interfaces().filter(({ isUsable }) => isUsable);
     const chosen = on === undefined ? usable : usable.filter(({ name }) => name === on);
     if (chosen.length > 0) return { status: 200, body: await askNeighbours(address, chosen, signal) };
     const names = usable.map(({ name }) => name).join(", ");

@@ -13,21 +13,21 @@ const at = { secretKeyPath: folder };
 afterAll(() => rmSync(folder, { recursive: true }));
 const text = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
-function world() {
+function open() {
   const [api, clock, log] = [new MemoryApi(), new ManualClock(), keptLog()];
   return {
     api,
     clock,
     log,
-    parts: { client: api, namespace, log, clock, signal: new AbortController().signal },
+    connection: { client: api, namespace, log, clock, signal: new AbortController().signal },
   };
 }
 
 describe("ringSecret()", () => {
   test("waits at a first start until the controller has created the Secret", async () => {
-    const { api, clock, log, parts } = world();
+    const { api, clock, log, connection } = open();
     let found: string | undefined = "nothing yet";
-    void ringSecret({ secretKeyPath: folder, memberlistSecretName: "blue-memberlist" }, parts).then(
+    void ringSecret({ secretKeyPath: folder, memberlistSecretName: "blue-memberlist" }, connection).then(
       (secret) => {
         found = text(secret);
       },
@@ -44,20 +44,20 @@ describe("ringSecret()", () => {
   });
 
   test("continues without a secret if Secrets may not be read, or if none is configured", async () => {
-    const { parts } = world();
+    const { connection } = open();
     const client = {
       list: async () => {
         throw new KubeError(403, "Forbidden", 'User "speaker" cannot list resource "secrets"');
       },
     };
-    expect(await ringSecret(at, { ...parts, client })).toBeUndefined();
-    expect(await ringSecret({}, parts)).toBeUndefined();
+    expect(await ringSecret(at, { ...connection, client })).toBeUndefined();
+    expect(await ringSecret({}, connection)).toBeUndefined();
   });
 
   test("takes the mounted file, of which a line end at the end is no part of the heartbeats' key", async () => {
-    const { parts } = world();
+    const { connection } = open();
     writeFileSync(join(folder, "secretkey"), "s3cret\n");
-    const secret = await ringSecret(at, parts);
+    const secret = await ringSecret(at, connection);
     expect(text(secret)).toBe("s3cret\n");
     expect(heartbeatKey(secret)).toEqual(heartbeatKey(new TextEncoder().encode("s3cret")));
     expect(heartbeatKey(secret)).not.toEqual(heartbeatKey(undefined));

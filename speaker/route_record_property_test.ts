@@ -4,9 +4,9 @@ import type { BgpRoute } from "#core/bgp/routes/mod.ts";
 import { formatAddress, parsePrefix } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import { testSpeaker } from "#core/speaker/testing/mod.ts";
-import { type FakeConnection, FakeRouter } from "./bgp/fake_router.ts";
-import { address, peer, settle } from "./bgp/fake_world.ts";
 import { BgpSpeaker } from "./bgp/mod.ts";
+import { type FakeConnection, FakeRouter } from "./bgp/testing/fake_router.ts";
+import { address, peer, settle } from "./bgp/testing/virtual_time.ts";
 import { Routes } from "./routes.ts";
 
 const prefixes = ["192.0.2.1/32", "192.0.2.2/32", "192.0.2.0/24"] as const;

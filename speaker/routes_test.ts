@@ -4,8 +4,8 @@ import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { BgpAnnouncer } from "#core/speaker/bgp_announcer.ts";
 import { History, type SpeakerAction } from "#core/speaker/mod.ts";
-import { FakeRouter } from "./bgp/fake_router.ts";
-import { address, pass, peer, settle, speakerFor } from "./bgp/fake_world.ts";
+import { FakeRouter } from "./bgp/testing/fake_router.ts";
+import { address, pass, peer, settle, speakerFor } from "./bgp/testing/virtual_time.ts";
 import { Routes } from "./routes.ts";
 
 function route(prefix: string, peers: string[] = [], communities: string[] = []): BgpRoute {

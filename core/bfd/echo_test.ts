@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { decodeEchoPacket, echoFrame, encodeEchoPacket, readEchoFrame } from "./echo.ts";
-import { Bench } from "./fixtures.ts";
+import { Bench } from "./testing/fixtures.ts";
 import { detectionTime } from "./timing.ts";
 
 const loopingPeer = {

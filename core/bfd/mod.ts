@@ -7,7 +7,7 @@
  * let [session, actions] = newSession(parameters, localDiscr, { now, random });
  * const received = receiveControlPacket({ payload, ttl, portMinimumTtl: 255 }, sessions);
  * if ("packet" in received) [session, actions] = transition(session, { type: "packet", packet: received.packet }, { now, random });
- * nextDeadline(session); // when to call expire() at the latest
+ * nextDeadline(session); // when to call tick() at the latest
  * ```
  */
 
@@ -57,4 +57,4 @@ export {
   toMs,
   transmitInterval,
 } from "./timing.ts";
-export { expire, newSession, nextDeadline, transition } from "./transition.ts";
+export { newSession, nextDeadline, tick, transition } from "./transition.ts";

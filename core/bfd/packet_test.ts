@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { Bench } from "./fixtures.ts";
 import { decodeControlPacket, encodeControlPacket, sessionStates } from "./packet.ts";
 import { receiveControlPacket } from "./reception.ts";
+import { Bench } from "./testing/fixtures.ts";
 
 const u32 = fc.integer({ min: 0, max: 0xffffffff });
 const u8 = fc.integer({ min: 0, max: 255 });

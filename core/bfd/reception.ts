@@ -31,7 +31,7 @@ export function receiveControlPacket<Session extends { readonly minimumTtl: numb
   const session = yourDiscriminator === 0 ? index.bySender() : index.byDiscriminator(yourDiscriminator);
   const reception = { packet, payloadBytes: payload.length, ttl, portMinimumTtl, session };
   const rule = receptionTable.find(({ discards }) => discards(reception));
-  if (rule) return { discarded: rule.reason, packet, ...(session && { session }) };
+  if (rule) return { discarded: rule.reason, packet, session };
   // A packet that passes all rules has a session.
   return session ? { packet, session } : { discarded: "no session with the sender", packet };
 }

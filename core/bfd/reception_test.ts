@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { packet } from "./fixtures.ts";
 import { encodeControlPacket } from "./packet.ts";
 import { type DiscardReason, receiveControlPacket, receptionTable } from "./reception.ts";
+import { packet } from "./testing/fixtures.ts";
 
 const singleHop = { name: "single hop", minimumTtl: 255 };
 const farther = { name: "multihop", minimumTtl: 250 };

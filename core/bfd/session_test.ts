@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { Bench } from "./fixtures.ts";
+import { Bench } from "./testing/fixtures.ts";
 import { detectionTime, transmitInterval, withJitter } from "./timing.ts";
 import { nextDeadline } from "./transition.ts";
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { parameters } from "./fixtures.ts";
 import { type ControlPacket, encodeControlPacket } from "./packet.ts";
 import { receiveControlPacket } from "./reception.ts";
 import type {
@@ -11,8 +10,9 @@ import type {
   SessionAction,
   SessionEvent,
 } from "./session.ts";
+import { parameters } from "./testing/fixtures.ts";
 import { detectionTime, toMs } from "./timing.ts";
-import { expire, newSession, nextDeadline, transition } from "./transition.ts";
+import { newSession, nextDeadline, tick, transition } from "./transition.ts";
 
 /** Two systems and a network on virtual time; everything follows from the seed. */
 class Simulation {
@@ -65,7 +65,7 @@ class Simulation {
       if (arrived) this.#deliver(arrived.to, arrived.payload);
       else
         for (const side of [0, 1] as const)
-          this.sides[side] = this.#carryOut(side, expire(this.sides[side], this.#context));
+          this.sides[side] = this.#carryOut(side, tick(this.sides[side], this.#context));
     }
     this.now = end;
   }
@@ -136,14 +136,17 @@ describe("two sessions on virtual time", () => {
   test("come up, agree on the interval, and stay up", () => {
     fc.assert(
       fc.property(seed, pair, delayMsMax, (seed, settings, delay) => {
-        const world = new Simulation(seed, settings);
-        world.delayMsMax = delay;
-        world.run(10_000);
-        expect(world.states()).toBe("Up Up");
-        const moves = world.moves.length;
-        world.run(60_000);
-        expect(world.moves.length).toBe(moves);
-        for (const [own, other] of [world.sides, world.sides.toReversed()] as [BfdSession, BfdSession][]) {
+        const simulation = new Simulation(seed, settings);
+        simulation.delayMsMax = delay;
+        simulation.run(10_000);
+        expect(simulation.states()).toBe("Up Up");
+        const moves = simulation.moves.length;
+        simulation.run(60_000);
+        expect(simulation.moves.length).toBe(moves);
+        for (const [own, other] of [simulation.sides, simulation.sides.toReversed()] as [
+          BfdSession,
+          BfdSession,
+        ][]) {
           expect(own.poll).toBe("none");
           const pace = Math.max(own.bfd.RequiredMinRxInterval, other.bfd.DesiredMinTxInterval);
           expect(detectionTime(own)).toBe(other.bfd.DetectMult * pace);
@@ -156,16 +159,16 @@ describe("two sessions on virtual time", () => {
   test("detect a cut within the Detection Time, and not earlier than for a lost packet", () => {
     fc.assert(
       fc.property(seed, pair, delayMsMax, (seed, settings, delay) => {
-        const world = new Simulation(seed, settings);
-        world.delayMsMax = delay;
-        world.run(20_000);
-        const times = world.sides.map((session) => toMs(detectionTime(session) ?? Number.NaN));
-        const cutAt = world.now;
-        world.isCut = true;
-        world.run(20_000);
-        expect(world.states()).toBe("Down Down");
+        const simulation = new Simulation(seed, settings);
+        simulation.delayMsMax = delay;
+        simulation.run(20_000);
+        const times = simulation.sides.map((session) => toMs(detectionTime(session) ?? Number.NaN));
+        const cutAt = simulation.now;
+        simulation.isCut = true;
+        simulation.run(20_000);
+        expect(simulation.states()).toBe("Down Down");
         for (const side of [0, 1] as const) {
-          const down = world.moves.findLast((move) => move.side === side);
+          const down = simulation.moves.findLast((move) => move.side === side);
           const after = (down?.now ?? Number.NaN) - cutAt;
           expect(after).toBeLessThanOrEqual((times[side] ?? 0) + delay + 0.001);
           // The last packet left at most one interval before the cut.
@@ -196,26 +199,26 @@ describe("two sessions on virtual time", () => {
         pair,
         fc.array(fc.tuple(trouble, fc.integer({ min: 0, max: 5_000 })), { maxLength: 12 }),
         (seed, settings, troubles) => {
-          const world = new Simulation(seed, settings);
+          const simulation = new Simulation(seed, settings);
           for (const [each, forMs] of troubles) {
-            if (each.do === "lose") world.loss = each.share;
-            else if (each.do === "delay") world.delayMsMax = each.ms;
-            else if (each.do === "restart") world.restart(each.side);
-            else if (each.do === "cut") world.isCut = !world.isCut;
-            else if (each.do === "disable") world.apply(each.side, { type: "disable" });
-            else world.apply(each.side, { type: "parameters", parameters: each.parameters });
-            world.run(forMs);
+            if (each.do === "lose") simulation.loss = each.share;
+            else if (each.do === "delay") simulation.delayMsMax = each.ms;
+            else if (each.do === "restart") simulation.restart(each.side);
+            else if (each.do === "cut") simulation.isCut = !simulation.isCut;
+            else if (each.do === "disable") simulation.apply(each.side, { type: "disable" });
+            else simulation.apply(each.side, { type: "parameters", parameters: each.parameters });
+            simulation.run(forMs);
           }
-          world.isCut = false;
-          world.loss = 0;
-          world.delayMsMax = 1;
-          for (const side of [0, 1] as const) world.apply(side, { type: "enable" });
+          simulation.isCut = false;
+          simulation.loss = 0;
+          simulation.delayMsMax = 1;
+          for (const side of [0, 1] as const) simulation.apply(side, { type: "enable" });
           // Slow start, and the longest Detection Time of 10 × 1.5 s, twice.
-          world.run(40_000);
-          expect(world.states()).toBe("Up Up");
-          const moves = world.moves.length;
-          world.run(30_000);
-          expect(world.moves.length).toBe(moves);
+          simulation.run(40_000);
+          expect(simulation.states()).toBe("Up Up");
+          const moves = simulation.moves.length;
+          simulation.run(30_000);
+          expect(simulation.moves.length).toBe(moves);
         },
       ),
       { numRuns: 60 },
@@ -235,18 +238,18 @@ describe("two sessions on virtual time", () => {
         delayMsMax,
         fc.array(change, { minLength: 1, maxLength: 10 }),
         (seed, settings, delay, changes) => {
-          const world = new Simulation(seed, settings);
-          world.delayMsMax = delay;
-          world.keepsOrder = true;
-          world.run(10_000);
-          const moves = world.moves.length;
+          const simulation = new Simulation(seed, settings);
+          simulation.delayMsMax = delay;
+          simulation.keepsOrder = true;
+          simulation.run(10_000);
+          const moves = simulation.moves.length;
           for (const [side, next, forMs] of changes) {
-            world.apply(side, { type: "parameters", parameters: next });
-            world.run(forMs);
+            simulation.apply(side, { type: "parameters", parameters: next });
+            simulation.run(forMs);
           }
-          world.run(60_000);
-          expect(world.moves.slice(moves)).toEqual([]);
-          expect(world.sides.map(({ poll }) => poll)).toEqual(["none", "none"]);
+          simulation.run(60_000);
+          expect(simulation.moves.slice(moves)).toEqual([]);
+          expect(simulation.sides.map(({ poll }) => poll)).toEqual(["none", "none"]);
         },
       ),
       { numRuns: 60 },
@@ -254,11 +257,11 @@ describe("two sessions on virtual time", () => {
   });
 
   test("AdminDown on one side means Down on the other at once, without a Detection Time", () => {
-    const world = new Simulation(1, [parameters, parameters]);
-    world.run(10_000);
-    world.apply(0, { type: "disable" });
-    world.run(5);
-    expect(world.states()).toBe("AdminDown Down");
-    expect(world.sides[1].bfd).toMatchObject({ LocalDiag: 3, RemoteSessionState: "AdminDown" });
+    const simulation = new Simulation(1, [parameters, parameters]);
+    simulation.run(10_000);
+    simulation.apply(0, { type: "disable" });
+    simulation.run(5);
+    expect(simulation.states()).toBe("AdminDown Down");
+    expect(simulation.sides[1].bfd).toMatchObject({ LocalDiag: 3, RemoteSessionState: "AdminDown" });
   });
 });

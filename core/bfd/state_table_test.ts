@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { Bench } from "./fixtures.ts";
 import { diagnosticName, type SessionState, sessionStates } from "./packet.ts";
+import { Bench } from "./testing/fixtures.ts";
 
 /** RFC 5880 §6.8.6, written by hand: the next state for each state and received state, and LocalDiag if it changes. */
 const expected: [SessionState, SessionState, SessionState, string?][] = [

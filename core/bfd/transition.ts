@@ -129,7 +129,7 @@ export function receiveEcho(session: BfdSession, sequence: number, context: BfdC
   return settle(session, { ...session, echo: { ...echo, isProven: true, detectAt } }, context);
 }
 
-/** When to call {@link expire} at the latest; Infinity for never. */
+/** When to call {@link tick} at the latest; Infinity for never. */
 export function nextDeadline(session: BfdSession): number {
   return Math.min(
     session.transmitAt ?? Infinity,
@@ -140,9 +140,9 @@ export function nextDeadline(session: BfdSession): number {
 }
 
 /** Handles all expired deadlines: silence of the peer first, then packets to send. */
-export function expire(session: BfdSession, context: BfdContext): BfdStep {
-  const judged = withEchoFailure(withSilence(session, context), context);
-  const [settled, actions] = judged === session ? [session, []] : settle(session, judged, context);
+export function tick(session: BfdSession, context: BfdContext): BfdStep {
+  const timedOut = withEchoFailure(withSilence(session, context), context);
+  const [settled, actions] = timedOut === session ? [session, []] : settle(session, timedOut, context);
   const sent: SessionAction[] = [...actions];
   let next = settled;
   if (next.transmitAt !== undefined && next.transmitAt <= context.now && maySendPeriodically(next))

@@ -146,14 +146,14 @@ export function nodeChange(
   const known = new Map(before.map((node) => [node.name, node]));
   const changed: NodeFacts[] = [];
   for (const node of after) {
-    const was = known.get(node.name);
-    if (!was || !sameLabels(was.labels, node.labels)) return "any";
-    if (!sameEach(was.addresses ?? [], node.addresses ?? [], Object.is)) return "any";
+    const previous = known.get(node.name);
+    if (!previous || !sameLabels(previous.labels, node.labels)) return "any";
+    if (!sameEach(previous.addresses ?? [], node.addresses ?? [], Object.is)) return "any";
     const isSame =
-      was.hasSpeaker === node.hasSpeaker &&
-      was.networkUnavailable === node.networkUnavailable &&
-      (was.isDraining ?? false) === (node.isDraining ?? false) &&
-      sameFacts(was.facts, node.facts);
+      previous.hasSpeaker === node.hasSpeaker &&
+      previous.networkUnavailable === node.networkUnavailable &&
+      (previous.isDraining ?? false) === (node.isDraining ?? false) &&
+      sameFacts(previous.facts, node.facts);
     if (!isSame) changed.push(node);
   }
   return changed;

@@ -95,7 +95,7 @@ export class DhcpClient {
   }
 
   /** The message to send now, if any. */
-  due(now: number): DhcpRequest | undefined {
+  tick(now: number): DhcpRequest | undefined {
     if (this.#lease && now >= this.#lease.expiresAt) {
       const { address, server } = this.#lease;
       this.#lose({ type: "expired", address, server }, now);
@@ -163,7 +163,7 @@ export class DhcpClient {
       type,
       address,
       server,
-      ...(serverMac !== undefined && { serverMac }),
+      serverMac,
     };
   }
 
@@ -175,7 +175,7 @@ export class DhcpClient {
     return {
       ...common,
       type: isRenewal ? "request" : "discover",
-      ...(this.#preferred !== undefined && { address: this.#preferred }),
+      address: this.#preferred,
     };
   }
 

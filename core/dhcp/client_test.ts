@@ -11,9 +11,9 @@ function reply(type: DhcpReply["type"], more: Partial<DhcpReply> = {}): DhcpRepl
 
 function bound(ack: Partial<DhcpReply> = {}): DhcpClient {
   const client = new DhcpClient(options, 0);
-  expect(client.due(0)?.type).toBe("discover");
+  expect(client.tick(0)?.type).toBe("discover");
   client.receive(reply("offer"), 0);
-  expect(client.due(0)).toMatchObject({ type: "request", address, server });
+  expect(client.tick(0)).toMatchObject({ type: "request", address, server });
   client.receive(reply("ack", ack), 50);
   return client;
 }
@@ -22,7 +22,7 @@ function bound(ack: Partial<DhcpReply> = {}): DhcpClient {
 function sentUntil(client: DhcpClient, seconds: number): (DhcpRequest & { at: number })[] {
   const sent = [];
   for (let now = client.nextDeadline; now <= seconds * 1000; now = client.nextDeadline) {
-    const request = client.due(now);
+    const request = client.tick(now);
     if (request) sent.push({ ...request, at: now / 1000 });
   }
   return sent;
@@ -93,7 +93,7 @@ test("a stored lease is confirmed, also if it seems expired and the server has f
     { type: "discover", address },
   ]);
   client.receive(reply("offer"), 4_000);
-  expect([client.due(4_000)?.type, client.lease?.address]).toEqual(["request", address]);
+  expect([client.tick(4_000)?.type, client.lease?.address]).toEqual(["request", address]);
   client.receive(reply("ack"), 4_000);
   expect(client.lease?.expiresAt).toBe(804_000);
 });

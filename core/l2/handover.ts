@@ -116,7 +116,7 @@ export class Handover {
     return this.#claims.size > 0 ? -Infinity : this.#yielding.nextDeadline();
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     for (const [node, entries] of this.#claims) this.#send(node, handoverKind.claim, entries, now);
     this.#claims.clear();
     const { offers, overdue } = this.#yielding.takeDue(now);

@@ -29,7 +29,7 @@ function pair() {
   const one: { entry: Owned; handover: Handover } = make("node1", () => two.handover);
   const two: { entry: Owned; handover: Handover } = make("node2", () => one.handover);
   const turn = (now: number) => {
-    for (const { handover } of [one, two]) handover.expire(now);
+    for (const { handover } of [one, two]) handover.tick(now);
     for (const deliver of mail.splice(0)) deliver(now);
   };
   const answering = () => [one, two].map(({ entry }) => entry.isAnswered);

@@ -65,8 +65,6 @@ export {
   unsolicitedAdvertisement,
 } from "./ndp_responder.ts";
 export {
-  ipv4Number,
-  ipv4Text,
   isOnInterface,
   type Owned,
   OwnedTable,
@@ -77,7 +75,6 @@ export { type ArpLink, type DropReason, dropReasons, respond } from "./responder
 export { isLinkLocalPrefix, SpareInterfaces } from "./spare_interfaces.ts";
 export {
   compileExclusions,
-  defaultExcludedInterfaces,
   type UnusableReason,
   unusableReason,
 } from "./usability.ts";

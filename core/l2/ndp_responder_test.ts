@@ -141,7 +141,7 @@ describe("foreignAdvertisement()", () => {
     ["a client's question", {}, undefined],
     ["one for an address of nobody", { ...foreign, target: ip("fd00:1::249") }, undefined],
     ["one for an address that we own elsewhere", { ...foreign, target: vipOnEth1 }, undefined],
-  ])("judges %s", (_, changes, mac) => {
+  ])("checks %s", (_, changes, mac) => {
     const claim = foreignAdvertisement(solicitation(changes), "eth0", table(), [ours.mac]);
     expect(claim?.mac).toBe(mac);
     expect(claim?.entry.address).toBe(mac && "fd00:1::240");

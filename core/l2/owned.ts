@@ -134,15 +134,6 @@ export function isOnInterface(owned: Owned, name: string): boolean {
   return owned.interfaces.has(name) || matchesInterface(owned.interfaces, name);
 }
 
-export function ipv4Number(text: string): Ipv4Number | undefined {
-  const address = parseAddress(text);
-  return address?.family === "ipv4" ? Number(address.value) : undefined;
-}
-
-export function ipv4Text(key: Ipv4Number): string {
-  return formatAddress({ family: "ipv4", value: BigInt(key) });
-}
-
 export const noInterfaces: ReadonlySet<string> = new Set();
 
 function namesOf(interfaces: readonly string[]): ReadonlySet<string> {

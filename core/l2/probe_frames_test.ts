@@ -7,11 +7,11 @@ import {
   decodeNdp,
   foreignDetection,
   foreignProbe,
-  ipv4Number,
   ndpProbe,
   OwnedTable,
   writeGratuitous,
 } from "./mod.ts";
+import { ipv4Number } from "./testing/mod.ts";
 
 const ours = "02:00:00:00:00:01";
 const theirs = "02:00:00:00:00:99";
@@ -51,7 +51,7 @@ describe("arpProbe()", () => {
       "eth0",
       false,
     ],
-  ])("foreignProbe() judges %s", (_, frame, name, isForeign) => {
+  ])("foreignProbe() checks %s", (_, frame, name, isForeign) => {
     const entry = frame && foreignProbe(frame, name, table(), [macToBytes(ours)]);
     expect(entry?.address).toBe(isForeign ? "192.0.2.240" : undefined);
   });
@@ -75,7 +75,7 @@ describe("ndpProbe()", () => {
     ["our own under a MAC that a bridge rewrote", ndpProbe(theirs, vip6, nonce), "eth0", false],
     ["our own of another interface", ndpProbe(ours, vip6, otherNonce), "eth0", false],
     ["one on an interface where it is not announced", ndpProbe(theirs, vip6, otherNonce), "eth1", false],
-  ])("foreignDetection() judges %s", (_, frame, name, isForeign) => {
+  ])("foreignDetection() checks %s", (_, frame, name, isForeign) => {
     const rival = foreignDetection(frame, name, table(), [macToBytes(ours)], nonce);
     expect(rival && [rival.entry.address, rival.mac]).toEqual(
       isForeign ? ["2001:db8::240", theirs] : undefined,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { macToBytes } from "#core/net/mod.ts";
-import { type ArpFrame, decodeArp, encodeArp, foreignClaim, ipv4Number, OwnedTable, respond } from "./mod.ts";
+import { type ArpFrame, decodeArp, encodeArp, foreignClaim, OwnedTable, respond } from "./mod.ts";
+import { ipv4Number } from "./testing/mod.ts";
 
 const ourMac = "02:00:00:00:00:01";
 const clientMac = "02:00:00:00:00:99";
@@ -98,5 +99,5 @@ describe("foreignClaim()", () => {
     ["a client's request", {}, undefined],
     ["a probe", { senderAddress: 0 }, undefined],
     ["a claim of an address that we own elsewhere", { senderAddress: vipOnEth1 }, undefined],
-  ])("judges %s", (_, changes, expected) => expect(claimed(changes)).toBe(expected));
+  ])("checks %s", (_, changes, expected) => expect(claimed(changes)).toBe(expected));
 });

@@ -23,24 +23,6 @@ export function unusableReason(link: Link, excluded: RegExp | undefined): Unusab
   return undefined;
 }
 
-/** MetalLB's `metallb-excludel2` default: interfaces of pods, containers and kube-proxy. */
-export const defaultExcludedInterfaces: readonly string[] = [
-  "^docker.*",
-  "^cbr.*",
-  "^dummy.*",
-  "^virbr.*",
-  "^lxcbr.*",
-  "^veth.*",
-  "^lo$",
-  "^cali.*",
-  "^tunl.*",
-  "^flannel.*",
-  "^kube-ipvs.*",
-  "^cni.*",
-  "^nodelocaldns.*",
-  "^lxc.*",
-];
-
 /** One regular expression for all patterns, which match anywhere in a name; undefined for none. Throws SyntaxError. */
 export function compileExclusions(patterns: readonly string[]): RegExp | undefined {
   return patterns.length === 0

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatPrefix } from "#core/net/mod.ts";
-import { compileExclusions, defaultExcludedInterfaces, type Link, LinkTable, unusableReason } from "./mod.ts";
+import { compileExclusions, type Link, LinkTable, unusableReason } from "./mod.ts";
+import { defaultExcludedInterfaces } from "./testing/mod.ts";
 
 const eth0: Link = {
   index: 2,
@@ -27,7 +28,7 @@ describe("unusableReason()", () => {
     ["Calico's", { name: "cali0" }, "excluded"],
     ["loopback", { name: "lo" }, "excluded"],
     ["one whose name only begins like loopback", { name: "lo0" }, undefined],
-  ])("judges %s", (_, changes, expected) => {
+  ])("checks %s", (_, changes, expected) => {
     expect<string | undefined>(unusableReason({ ...eth0, ...changes }, excluded)).toBe(expected);
   });
 

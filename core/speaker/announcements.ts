@@ -56,6 +56,15 @@ export interface ServingCheck {
   readonly port?: number;
 }
 
+/** The nodes to which a node with terminating Pods leaves a Service. */
+interface Succession {
+  readonly successors: ReadonlySet<string>;
+  /** When another node will have had its endpoint for long enough, epoch ms, or Infinity. */
+  readonly nextAtMs: number;
+  /** This node withdrew its routes, though its Pods still serve. */
+  readonly hasLeft?: boolean;
+}
+
 /**
  * The announcements of one node, updated as facts change. Each setter marks the affected Services; {@link decide}
  * decides these and returns the changes. A change of one Service costs its address group. A node that fails or returns
@@ -77,13 +86,8 @@ export class Announcements {
   readonly #groups = new AddressGroups();
   readonly #layer2: Layer2Places;
   readonly #routes = new NodeRoutes();
-  /**
-   * Services whose Pods on this node are terminating, so that their routes depend on other nodes. The value is when one
-   * of these nodes will have had its endpoint for long enough, epoch ms, or Infinity.
-   */
-  readonly #terminating = new Map<string, number>();
-  /** The nodes to which this one left such a Service: it withdrew its routes, though its Pods still serve. */
-  readonly #leftTo = new Map<string, ReadonlySet<string>>();
+  /** Services whose Pods on this node are terminating, so that their routes depend on other nodes. */
+  readonly #terminating = new Map<string, Succession>();
   readonly #marked = new Set<string>();
   /** Addresses that a Service may have given up. */
   readonly #leftAddresses = new Set<string>();
@@ -189,9 +193,10 @@ export class Announcements {
 
   /** The addresses that the node announced last, and that have no announcer now. */
   *orphansOf(node: string): Generator<string> {
-    for (const key of this.#groups.services())
-      if (this.incumbentOf(key) === node && this.#layer2.electionOf(key)?.blocked)
-        yield* this.#groups.addressesOf(key);
+    for (const key of this.#groups.services()) {
+      const next = this.incumbentOf(key) === node ? this.announcerOf(key) : undefined;
+      if (next && "blocked" in next) yield* this.#groups.addressesOf(key);
+    }
   }
 
   *layer2(): Generator<Layer2Entry> {
@@ -236,7 +241,7 @@ export class Announcements {
       this.#layer2.nextDeadline(),
       this.#history.next,
       this.#proofs.next,
-      ...this.#terminating.values(),
+      ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
     ].filter((at) => at !== undefined);
     const next = Math.min(...moments);
     return next === Number.POSITIVE_INFINITY ? undefined : next;
@@ -247,7 +252,7 @@ export class Announcements {
     for (const service of this.#history.tick(nowMs, this.#mayBeLocal)) this.#markGroup(service);
     for (const service of this.#readyAgain.tick(nowMs)) this.#marked.add(service);
     for (const service of this.#proofs.tick(nowMs)) this.#markGroup(service);
-    for (const [service, atMs] of this.#terminating) if (atMs <= nowMs) this.#marked.add(service);
+    for (const [service, { nextAtMs }] of this.#terminating) if (nextAtMs <= nowMs) this.#marked.add(service);
     const { isEverything, touched } = this.#layer2.tick(nowMs);
     if (isEverything) this.#markAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
@@ -267,8 +272,7 @@ export class Announcements {
   }
 
   #bgp(key: string, node: NodeFacts | undefined, nowMs: number): BgpAnnouncement {
-    const leftTo = this.#leftTo.get(key);
-    this.#leftTo.delete(key);
+    const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
     const service = this.#announced(key);
     if (!service || !node) return { routes: [] };
@@ -277,9 +281,10 @@ export class Announcements {
     const { ignoreExcludeLabel } = this.#options;
     const ads = this.#bgpAdvertisements;
     if (!isTerminatingOn(service, node.name)) return announceBgp(service, ads, node, ignoreExcludeLabel);
-    const successors = this.#successorsFor(key, service, leftTo, nowMs);
+    const { successors, nextAtMs } = this.#successionOf(key, service, previous, nowMs);
     const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
-    if (announcement.blocked?.code === "announce.endpoint-terminating") this.#leftTo.set(key, successors);
+    const hasLeft = announcement.blocked?.code === "announce.endpoint-terminating";
+    this.#terminating.set(key, { successors, nextAtMs, hasLeft });
     return announcement;
   }
 
@@ -287,21 +292,21 @@ export class Announcements {
    * The nodes whose ready endpoint is old enough for their route to be in use. A node that left the Service does not
    * take it back when the Pod moves on, because its own Pod stops first.
    */
-  #successorsFor(
+  #successionOf(
     key: string,
     { endpoints, endpointsSince }: AnnouncedService,
-    leftTo: ReadonlySet<string> | undefined,
+    previous: Succession | undefined,
     nowMs: number,
-  ): ReadonlySet<string> {
-    this.#terminating.set(key, Number.POSITIVE_INFINITY);
+  ): Succession {
     const ready = readyNodes(endpoints);
-    if (leftTo) return new Set([...ready, ...leftTo]);
+    if (previous?.hasLeft)
+      return { successors: new Set([...ready, ...previous.successors]), nextAtMs: Infinity };
     const readySince = this.#readyAgain.of(key);
     const inUseAtMs = (name: string) =>
       Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
     const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > nowMs);
-    this.#terminating.set(key, Math.min(Number.POSITIVE_INFINITY, ...young));
-    return new Set([...ready].filter((name) => inUseAtMs(name) <= nowMs));
+    const successors = new Set([...ready].filter((name) => inUseAtMs(name) <= nowMs));
+    return { successors, nextAtMs: Math.min(...young) };
   }
 
   /** The Service with its pool; undefined if it has no address. */

@@ -87,8 +87,8 @@ export type DataPlaneEvent =
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
   | { type: "facts"; node: string; facts: Uint8Array }
   /**
-   * A standby address was taken over because `from` failed. `loss` counts like `verdicts` of `own`: the next `own` with
-   * as many verdicts should contain the address.
+   * A standby address was taken over because `from` failed. `loss` counts like `losses` of `own`: the next `own` with
+   * as many losses should contain the address.
    */
   | { type: "taken"; address: string; from: string; loss: number; at: number }
   /** An address that was handed over is no longer answered. */

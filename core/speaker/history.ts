@@ -82,7 +82,7 @@ export class History {
 function listed({ id, startedAt, last, changes, count, tookMs }: Entry): HistoryEntry {
   const { address: _, tookMs: __, ...shared } = last;
   const addresses = [...changes.keys()];
-  return { ...shared, id, startedAt, count, addresses, ...(tookMs !== undefined && { tookMs }) };
+  return { ...shared, id, startedAt, count, addresses, tookMs };
 }
 
 function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): boolean {

@@ -100,14 +100,14 @@ export class Layer2Places {
 
   /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
   tick(nowMs: number): { isEverything: boolean; touched: ReadonlySet<string> } {
-    const isSetBack = nowMs < this.#nowMs;
+    const isClockSetBack = nowMs < this.#nowMs;
     this.#nowMs = nowMs;
-    if (this.#isRefreshed || isSetBack)
+    if (this.#isRefreshed || isClockSetBack)
       this.#deadlines.set(this.#electorate.nodes, this.#advertisements, nowMs);
     else if (this.#electorate.areExtrasInForce)
       for (const { name } of this.#deadlines.take(nowMs)) this.#changed.add(name);
     // If the clock was set back, nodes may have to wait again.
-    let isEverything = isSetBack && this.#deadlines.next !== undefined;
+    let isEverything = isClockSetBack && this.#deadlines.next !== undefined;
     const touched = new Set<string>();
     for (const name of this.#changed) {
       if (name === this.#node) isEverything = true;

@@ -58,9 +58,9 @@ async function connect(peer: PeerTarget, signal: AbortSignal): Promise<Dialed> {
     ...(peer.isTtlSecured && { minTtl: ttl }),
     timeoutMs,
     signal,
-    ...(peer.sourceAddress && { sourceAddress: formatAddress(peer.sourceAddress) }),
-    ...(peer.password !== undefined && { md5Key: peer.password }),
-    ...(peer.vrf !== undefined && { device: peer.vrf }),
+    sourceAddress: peer.sourceAddress && formatAddress(peer.sourceAddress),
+    md5Key: peer.password,
+    device: peer.vrf,
   });
   const localAddress = parseAddress(dialed.localAddress);
   if (!localAddress) throw new Error(`Cannot read the local address "${dialed.localAddress}"`);

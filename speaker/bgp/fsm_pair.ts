@@ -11,7 +11,7 @@ import type { LocalEnd } from "./next_hops.ts";
 
 /** What a peer's state machines need from the peer. */
 export interface PairOwner extends Pick<FsmOwner, "traffic" | "target" | "identifierAt" | "recorded"> {
-  readonly world: Pick<FsmOwner, "clock" | "random" | "dial">;
+  readonly dependencies: Pick<FsmOwner, "clock" | "random" | "dial">;
   connected(warning: string | undefined): void;
   silent(message: string): void;
   perform(action: RouteAction): void;
@@ -32,7 +32,7 @@ export class FsmPair {
 
   constructor(session: Session, owner: PairOwner) {
     this.#owner = owner;
-    const { clock, random, dial } = owner.world;
+    const { clock, random, dial } = owner.dependencies;
     this.#events = {
       clock,
       random,
@@ -73,7 +73,7 @@ export class FsmPair {
     }
     if (!this.#main.isTalking || this.#second) return false;
     this.#second = new FsmDriver(
-      acceptedSession(this.#main.state, this.#owner.world.clock.steady()),
+      acceptedSession(this.#main.state, this.#owner.dependencies.clock.steady()),
       this.#events,
     );
     this.#second.accept(connection, local);
@@ -85,7 +85,7 @@ export class FsmPair {
     const drivers = [this.#main, this.#second].filter((driver) => driver !== undefined);
     this.#second = undefined;
     for (const driver of drivers) {
-      driver.dispatch({ type: "ManualStop", cease, isRestart, ...(text !== undefined && { text }) });
+      driver.dispatch({ type: "ManualStop", cease, isRestart, text });
     }
     await Promise.all(drivers.map(({ closed }) => closed));
   }

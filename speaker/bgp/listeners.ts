@@ -47,7 +47,7 @@ export const listenForPeers: Listen = (at, accepted) => {
     accepted({
       connection,
       peer: peer.address,
-      ...(peer.scopeId !== undefined && { scopeId: peer.scopeId }),
+      scopeId: peer.scopeId,
       local: local.address,
       requireTtl: () => requireTtl(accepted_, peer.address.family, ttl),
     });
@@ -83,7 +83,7 @@ export class Listeners {
   }
 
   /** Call it when a peer changes, and when the router of an unnumbered peer is found. */
-  follow(sessions: readonly PeerSession[]): void {
+  setSessions(sessions: readonly PeerSession[]): void {
     this.#wanted = this.#wantedFor(sessions.filter(isDialledByPeer));
     for (const [key, { socket }] of this.#open) {
       if (this.#wanted.has(key)) continue;
@@ -94,7 +94,7 @@ export class Listeners {
   }
 
   stop(): void {
-    this.follow([]);
+    this.setSessions([]);
   }
 
   #openWanted(): void {
@@ -129,7 +129,7 @@ export class Listeners {
         const family: Family = session.address?.family ?? "ipv6";
         const address = (isAny ? undefined : sourceAddress) ?? { family, value: 0n };
         const key = `${group} ${formatAddress(address)}`;
-        const at = { address, port: this.#port, ...(vrf !== undefined && { device: vrf }) };
+        const at = { address, port: this.#port, device: vrf };
         const entry = wanted.get(key) ?? { at, sessions: [] };
         entry.sessions.push(session);
         wanted.set(key, entry);

@@ -1,9 +1,18 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { formatAddress } from "#core/net/mod.ts";
 import { SystemError } from "#io/mod.ts";
-import { FakeRouter } from "./fake_router.ts";
-import { address, keepsRoutes, pass, peer, routes, settle, speakerFor, words } from "./fake_world.ts";
 import type { PeerSettings } from "./mod.ts";
+import { FakeRouter } from "./testing/fake_router.ts";
+import {
+  address,
+  keepsRoutes,
+  pass,
+  peer,
+  routes,
+  settle,
+  speakerFor,
+  words,
+} from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

@@ -9,7 +9,7 @@
  * ```
  */
 export type { Dial, Dialed } from "./dial.ts";
-export { BgpSpeaker, type BgpWorld } from "./speaker.ts";
+export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
 export type {
   BgpSpeakerOptions,
   MessageCounters,

@@ -13,7 +13,7 @@ const askEveryMs = 2_000;
  */
 const graceMs = 1_000;
 
-export interface RotationParts {
+export interface Rotation {
   readonly connection: Connection;
   /** With the new password. */
   readonly target: PeerTarget;
@@ -34,25 +34,25 @@ export interface RotationParts {
  * the first case our data is acknowledged. In the second a new connection is accepted while the old one gets no answer.
  * If neither happens, the hold timers end the session, as after any mismatch.
  */
-export async function rotatePassword(parts: RotationParts): Promise<void> {
-  const { connection, target } = parts;
+export async function rotatePassword(rotation: Rotation): Promise<void> {
+  const { connection, target } = rotation;
   try {
     connection.rekey(target.address, target.password);
   } catch (error) {
-    return parts.givenUp(`TCP connection closed: ${error}`);
+    return rotation.givenUp(`TCP connection closed: ${error}`);
   }
-  parts.keepalive();
+  rotation.keepalive();
   let nextAskMs = firstAskMs;
   for (let waitedMs = lookMs; ; waitedMs += lookMs) {
     await pause(lookMs);
-    if (!parts.isCurrent()) return;
-    if (connection.unacknowledged() === 0) return parts.acknowledged();
+    if (!rotation.isCurrent()) return;
+    if (connection.unacknowledged() === 0) return rotation.acknowledged();
     if (waitedMs < nextAskMs) continue;
-    if (nextAskMs === firstAskMs) parts.waiting(waitingText);
+    if (nextAskMs === firstAskMs) rotation.waiting(waitingText);
     nextAskMs += askEveryMs;
-    if (!(await parts.acceptsPassword(target))) continue;
+    if (!(await rotation.acceptsPassword(target))) continue;
     await pause(graceMs);
-    if (parts.isCurrent() && connection.unacknowledged() > 0) return parts.givenUp(givenUpText);
+    if (rotation.isCurrent() && connection.unacknowledged() > 0) return rotation.givenUp(givenUpText);
   }
 }
 

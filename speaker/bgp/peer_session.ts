@@ -67,14 +67,14 @@ export class PeerSession implements PairOwner {
   /** Takes over the routes and the peer's state from the session that it replaces. */
   constructor(
     settings: PeerSettings,
-    readonly world: SessionWorld,
+    readonly dependencies: SessionDependencies,
     replaced?: PeerSession,
   ) {
     this.#settings = settings;
     this.ribOut = replaced?.ribOut ?? new AdjRibOut();
-    this.#problems = new PeerProblems(world.clock, (text) => world.log("warn", text));
-    const parameters = sessionParameters(settings, world.nodeName, world.hasRestarted);
-    const fresh = newSession(parameters, world.clock.steady());
+    this.#problems = new PeerProblems(dependencies.clock, (text) => dependencies.log("warn", text));
+    const parameters = sessionParameters(settings, dependencies.nodeName, dependencies.hasRestarted);
+    const fresh = newSession(parameters, dependencies.clock.steady());
     const { downSince = fresh.since } = replaced?.state ?? {};
     this.#fsm = new FsmPair({ ...fresh, downSince }, this);
     const isSameLink = replaced?.settings.interface === settings.interface;
@@ -162,7 +162,7 @@ export class PeerSession implements PairOwner {
    */
   #isStale(): boolean {
     const { state, negotiated, since } = this.#main.state;
-    const isFresh = this.world.clock.steady() - since < collisionTimeMs;
+    const isFresh = this.dependencies.clock.steady() - since < collisionTimeMs;
     return (
       state === "Established" &&
       (this.#rotating !== undefined || (negotiated?.gracefulRestart === true && !isFresh))
@@ -177,7 +177,7 @@ export class PeerSession implements PairOwner {
     if (this.#settings.bfdProfile === undefined || state === this.#bfd) return;
     const isLost = this.#bfd === "up" && state === "down";
     this.#bfd = state;
-    this.world.changed();
+    this.dependencies.changed();
     if (isLost && this.#main.isTalking) this.#main.dispatch({ type: "AutomaticStop", cease: "BFD Down" });
   }
 
@@ -195,14 +195,14 @@ export class PeerSession implements PairOwner {
   }
 
   /** Applies the node's current addresses: routes get another next hop if theirs is gone. */
-  followAddresses(all: readonly InterfaceAddress[]): void {
+  addressesChanged(all: readonly InterfaceAddress[]): void {
     const { negotiated } = this.#main.state;
     const end = this.#end && laterEnd(this.#end, this.#settings.interface, all);
     if (!end || !negotiated || Bun.deepEquals(end, this.#end)) return;
     this.#end = end;
     this.ribOut.setNextHops(this.#nextHops(end, negotiated));
     this.scheduleFlush();
-    this.world.changed();
+    this.dependencies.changed();
   }
 
   /** Sends changed routes after this turn, so that changes of one turn share UPDATEs. */
@@ -237,7 +237,7 @@ export class PeerSession implements PairOwner {
 
   reportProblem(text: string): void {
     this.#problems.report(text);
-    this.world.changed();
+    this.dependencies.changed();
   }
 
   target(): PeerTarget | undefined {
@@ -246,7 +246,7 @@ export class PeerSession implements PairOwner {
   }
 
   identifierAt(local: LocalEnd): number {
-    return bgpIdentifier(this.#settings, local.address, this.world.nodeName);
+    return bgpIdentifier(this.#settings, local.address, this.dependencies.nodeName);
   }
 
   connected(warning: string | undefined): void {
@@ -277,7 +277,7 @@ export class PeerSession implements PairOwner {
   }
 
   recorded(direction: "sent" | "received", message: BgpMessage): void {
-    this.journal.record(this.world.clock.steady(), direction, message);
+    this.journal.record(this.dependencies.clock.steady(), direction, message);
   }
 
   perform(action: RouteAction): void {
@@ -293,7 +293,7 @@ export class PeerSession implements PairOwner {
         break;
       case "update":
         this.ribIn.receive(action.message);
-        this.world.changed();
+        this.dependencies.changed();
         break;
       case "refresh":
         this.ribOut.refresh(action.family, action.isFramed);
@@ -307,11 +307,14 @@ export class PeerSession implements PairOwner {
 
   moved(before: Session, after: Session): void {
     if (before.state === after.state && before.lastError === after.lastError) return;
-    this.world.changed();
+    this.dependencies.changed();
     const { negotiated, lastError } = after;
     if (after.state === "Established" && negotiated && before.state !== "Established") {
       const { peerAS, holdTimeMs } = negotiated;
-      this.world.log("info", `session established with AS ${peerAS}, hold time ${holdTimeMs / 1000} s`);
+      this.dependencies.log(
+        "info",
+        `session established with AS ${peerAS}, hold time ${holdTimeMs / 1000} s`,
+      );
     } else if (lastError && lastError !== before.lastError) {
       if (before.state === "Established") this.#problems.forget();
       this.#problems.warn(lastError.text);
@@ -338,14 +341,14 @@ export class PeerSession implements PairOwner {
     void rotatePassword({
       connection,
       target,
-      acceptsPassword: this.world.acceptsPassword,
+      acceptsPassword: this.dependencies.acceptsPassword,
       keepalive: () => this.#main.send({ type: "KEEPALIVE" }),
       isCurrent: () => this.#rotating === connection && this.#settings.password === target.password,
       waiting: (message) => this.reportProblem(message),
       acknowledged: () => {
         ended();
-        this.world.changed();
-        this.world.log("info", "the session continues with the new password");
+        this.dependencies.changed();
+        this.dependencies.log("info", "the session continues with the new password");
       },
       givenUp: (reason) => {
         ended();
@@ -392,16 +395,16 @@ export class PeerSession implements PairOwner {
     const oversized = this.ribOut.takeOversized();
     if (oversized) this.reportProblem(oversizedText(oversized));
     if (updates.length === 0) return 0;
-    const now = this.world.clock.steady();
+    const now = this.dependencies.clock.steady();
     for (const { text, type = "UPDATE" } of updates) this.journal.recordSent(now, type, text);
     this.#main.write(Buffer.concat(updates.map(({ bytes }) => bytes)));
-    this.world.changed();
+    this.dependencies.changed();
     return updates.length;
   }
 }
 
-/** What a session needs from its surroundings. */
-export interface SessionWorld {
+/** What a session needs from outside. */
+export interface SessionDependencies {
   readonly nodeName: string;
   readonly clock: TimeSource;
   readonly random: () => number;

@@ -25,7 +25,7 @@ export function sessionParameters(
     hostName: nodeName,
     // As in FRR: a keepalive time alone sets the hold time to three times its value.
     holdTimeMs: peer.holdTimeMs ?? (keepaliveTimeMs === undefined ? defaultHoldTimeMs : 3 * keepaliveTimeMs),
-    ...(keepaliveTimeMs !== undefined && { keepaliveTimeMs }),
+    keepaliveTimeMs,
     idleHoldTimeMs: firstPauseMs,
     ...liveParameters(peer),
     families: isDual ? [ipv4Unicast, ipv6Unicast] : [unicastOf(family)],
@@ -34,7 +34,7 @@ export function sessionParameters(
       gracefulRestart: {
         restartTimeSeconds,
         hasRestarted,
-        ...(longLivedStaleSeconds !== undefined && { longLivedStaleSeconds }),
+        longLivedStaleSeconds,
       },
     }),
   };

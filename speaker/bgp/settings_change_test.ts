@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
-import { FakeRouter } from "./fake_router.ts";
-import { keepsRoutes, pass, peer, routes, settle, speakerFor, words } from "./fake_world.ts";
 import type { PeerSettings } from "./mod.ts";
+import { FakeRouter } from "./testing/fake_router.ts";
+import { keepsRoutes, pass, peer, routes, settle, speakerFor, words } from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

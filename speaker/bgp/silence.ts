@@ -54,9 +54,9 @@ async function probe(peer: PeerTarget, port: number, md5Key?: string): Promise<A
       port,
       ttl: 255,
       timeoutMs: probeTimeMs,
-      ...(md5Key !== undefined && { md5Key }),
-      ...(peer.sourceAddress && { sourceAddress: formatAddress(peer.sourceAddress) }),
-      ...(peer.vrf !== undefined && { device: peer.vrf }),
+      md5Key,
+      sourceAddress: peer.sourceAddress && formatAddress(peer.sourceAddress),
+      device: peer.vrf,
     });
     const socket = await Bun.connect({ fd, socket: { data() {} } } as unknown as Bun.TCPSocketConnectOptions);
     socket.terminate();

@@ -8,7 +8,7 @@ import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
 import { type InterfaceAddress, interfaceAddresses } from "./next_hops.ts";
 import type { AcceptsPassword } from "./password_rotation.ts";
-import { PeerSession, type SessionWorld } from "./peer_session.ts";
+import { PeerSession, type SessionDependencies } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
 import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
@@ -16,7 +16,7 @@ import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbere
 import { messageLog, peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
 
 /** Time, randomness and TCP; tests replace them. */
-export interface BgpWorld {
+export interface BgpDependencies {
   readonly clock?: TimeSource;
   readonly random?: () => number;
   readonly dial?: Dial;
@@ -38,7 +38,7 @@ const bgpPort = 179;
 /** All BGP sessions of this node. */
 export class BgpSpeaker {
   readonly #options: BgpSpeakerOptions;
-  readonly #world: Required<BgpWorld>;
+  readonly #dependencies: Required<BgpDependencies>;
   readonly #startedAt: number;
   /** By BGPPeer name, in the order of setPeers(). */
   #sessions = new Map<string, PeerSession>();
@@ -54,9 +54,9 @@ export class BgpSpeaker {
   /** Routes of removed peers that onDelivery() has not reported yet. */
   readonly #removedRoutes = new Set<Prefix>();
 
-  constructor(options: BgpSpeakerOptions, world: BgpWorld = {}) {
+  constructor(options: BgpSpeakerOptions, dependencies: BgpDependencies = {}) {
     this.#options = options;
-    this.#world = {
+    this.#dependencies = {
       clock: systemClock,
       random: Math.random,
       dial: dialPeer,
@@ -64,10 +64,10 @@ export class BgpSpeaker {
       listen: listenForPeers,
       openRouterLink,
       interfaceAddresses,
-      ...world,
+      ...dependencies,
     };
-    this.#listeners = new Listeners(this.#world.listen, options.listenPort ?? bgpPort);
-    this.#startedAt = this.#world.clock.steady();
+    this.#listeners = new Listeners(this.#dependencies.listen, options.listenPort ?? bgpPort);
+    this.#startedAt = this.#dependencies.clock.steady();
   }
 
   /**
@@ -86,10 +86,10 @@ export class BgpSpeaker {
       for (const prefix of session.ribOut.prefixes()) this.#removedRoutes.add(prefix);
       void session.stop("Peer De-configured");
     }
-    this.#followLinks();
+    this.#updateLinks();
     this.#watchAddresses();
     this.#forgetBfd();
-    this.#listeners.follow([...this.#sessions.values()]);
+    this.#listeners.setSessions([...this.#sessions.values()]);
     this.#changed();
   }
 
@@ -187,7 +187,7 @@ export class BgpSpeaker {
     // RFC 8326 §4: the marked routes stay until routers have moved the traffic.
     if (untilStop > 0) await new Promise((resolve) => setTimeout(resolve, untilStop));
     this.#sessions = new Map();
-    this.#followLinks();
+    this.#updateLinks();
     this.#watchAddresses();
     this.#listeners.stop();
     await Promise.all(sessions.map((session) => session.stopForRestart("Administrative Shutdown", text)));
@@ -204,7 +204,7 @@ export class BgpSpeaker {
     const session = new PeerSession(
       peer,
       {
-        ...this.#world,
+        ...this.#dependencies,
         nodeName,
         hasRestarted: replaced === undefined && this.#isStarting(),
         changed: () => this.#changed(),
@@ -218,11 +218,11 @@ export class BgpSpeaker {
     return session;
   }
 
-  #logOf(peer: PeerSettings): SessionWorld["log"] {
+  #logOf(peer: PeerSettings): SessionDependencies["log"] {
     const { log } = this.#options;
     const limit = new RateLimit(logLinesPerMinute, 60_000);
     return (level, message) => {
-      if (limit.admit(this.#world.clock.steady())) log?.(level, peerLabel(peer), message);
+      if (limit.admit(this.#dependencies.clock.steady())) log?.(level, peerLabel(peer), message);
       else if (limit.isJustExceeded)
         log?.("warn", peerLabel(peer), "the session changes too often; it is not logged for up to a minute");
     };
@@ -274,13 +274,13 @@ export class BgpSpeaker {
     this.#addressTimer ??= setInterval(() => {
       const sessions = [...this.#sessions.values()].filter((session) => session.usesOtherAddresses);
       if (sessions.length === 0) return;
-      const all = this.#world.interfaceAddresses();
-      for (const session of sessions) session.followAddresses(all);
+      const all = this.#dependencies.interfaceAddresses();
+      for (const session of sessions) session.addressesChanged(all);
     }, addressesEveryMs);
   }
 
   /** Opens a link for each unnumbered peer, and closes the others. */
-  #followLinks(): void {
+  #updateLinks(): void {
     const wanted = new Set<string>();
     for (const [name, { settings }] of this.#sessions) {
       const { address, interface: device } = settings;
@@ -301,13 +301,13 @@ export class BgpSpeaker {
   #openLink(name: string, device: string): UnnumberedLink {
     return new UnnumberedLink({
       device,
-      clock: this.#world.clock,
-      open: this.#world.openRouterLink,
+      clock: this.#dependencies.clock,
+      open: this.#dependencies.openRouterLink,
       found: (address) => {
         const session = this.#sessions.get(name);
         session?.neighbourFound(address);
         if (session) this.#applyBfdState(session);
-        this.#listeners.follow([...this.#sessions.values()]);
+        this.#listeners.setSessions([...this.#sessions.values()]);
       },
       problem: (message) => this.#sessions.get(name)?.reportProblem(message),
     });
@@ -315,7 +315,7 @@ export class BgpSpeaker {
 
   /** Peers with graceful restart may still hold the routes of the previous process. */
   #isStarting(): boolean {
-    return this.#world.clock.steady() - this.#startedAt < restartTimeSeconds * 1_000;
+    return this.#dependencies.clock.steady() - this.#startedAt < restartTimeSeconds * 1_000;
   }
 
   /** Calls back once per turn of the event loop. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { capabilityValues, encodeCapability, ipv4Unicast, ipv6Unicast } from "#core/bgp/mod.ts";
-import { FakeRouter } from "./fake_router.ts";
+import { FakeRouter } from "./testing/fake_router.ts";
 import {
   address,
   keepsRoutes,
@@ -12,7 +12,7 @@ import {
   settle,
   speakerFor,
   words,
-} from "./fake_world.ts";
+} from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

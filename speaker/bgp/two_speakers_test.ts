@@ -2,9 +2,9 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { parseAddress } from "#core/net/mod.ts";
 import type { Connection, ConnectionEvents } from "./connection.ts";
 import type { Dial } from "./dial.ts";
-import { prefix } from "./fake_world.ts";
 import type { Accepted, Listen } from "./listeners.ts";
 import { BgpSpeaker, type PeerSettings } from "./mod.ts";
+import { prefix } from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

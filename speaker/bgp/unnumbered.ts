@@ -17,7 +17,7 @@ const lookEveryMs = 50;
 const reopenEveryMs = 1_000;
 const framesMax = 64;
 
-interface Parts {
+interface Options {
   readonly device: string;
   readonly clock: TimeSource;
   readonly open: OpenRouterLink;
@@ -29,22 +29,22 @@ interface Parts {
 
 /** Finds the router at the other end of an interface, and lets it find us. */
 export class UnnumberedLink {
-  readonly #parts: Parts;
+  readonly #options: Options;
   readonly #timer: Timer;
   #link: RouterLink | undefined;
   #discovery: RouterDiscovery;
   #reopenAt = 0;
   #problem = "";
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.#discovery = new RouterDiscovery(parts.clock.steady());
+  constructor(options: Options) {
+    this.#options = options;
+    this.#discovery = new RouterDiscovery(options.clock.steady());
     this.#timer = setInterval(() => this.#look(), lookEveryMs);
     this.#look();
   }
 
   get device(): string {
-    return this.#parts.device;
+    return this.#options.device;
   }
 
   stop(): void {
@@ -54,10 +54,10 @@ export class UnnumberedLink {
   }
 
   #look(): void {
-    const now = this.#parts.clock.steady();
+    const now = this.#options.clock.steady();
     if (!this.#link && now < this.#reopenAt) return;
     try {
-      this.#link ??= this.#parts.open(this.#parts.device);
+      this.#link ??= this.#options.open(this.#options.device);
       this.#exchange(this.#link, now);
     } catch (error) {
       this.#link?.close();
@@ -76,14 +76,14 @@ export class UnnumberedLink {
       const message = readRouterMessage(frame);
       if (!message || sameAddress(message.source, link.end.address)) continue;
       const neighbour = this.#discovery.receive(message, now);
-      if (neighbour) this.#parts.found(neighbour);
+      if (neighbour) this.#options.found(neighbour);
       if (this.#discovery.isCrowded) {
         this.#report(
-          `more than one router advertises itself on interface ${this.#parts.device}: the first one is used`,
+          `more than one router advertises itself on interface ${this.#options.device}: the first one is used`,
         );
       }
     }
-    for (const type of this.#discovery.due(now)) {
+    for (const type of this.#discovery.tick(now)) {
       link.send(type === "advertisement" ? routerAdvertisement(link.end) : routerSolicitation(link.end));
     }
   }
@@ -92,7 +92,7 @@ export class UnnumberedLink {
   #report(message: string): void {
     if (message === this.#problem) return;
     this.#problem = message;
-    this.#parts.problem(message);
+    this.#options.problem(message);
   }
 }
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { ipv4Unicast, ipv6Unicast, readRouterMessage, routerAdvertisement } from "#core/bgp/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { FakeRouter } from "./fake_router.ts";
-import { address, pass, routes, settle } from "./fake_world.ts";
 import { BgpSpeaker, type PeerSettings } from "./mod.ts";
+import { FakeRouter } from "./testing/fake_router.ts";
+import { address, pass, routes, settle } from "./testing/virtual_time.ts";
 import type { RouterLink } from "./unnumbered.ts";
 
 beforeEach(() => {

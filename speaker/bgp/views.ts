@@ -18,8 +18,8 @@ import type { PeerSession } from "./peer_session.ts";
 import type { MessageCounters, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 
 /** Oldest first, in wall-clock time. */
-export function messageLog({ journal, world }: PeerSession): JournalEntry[] {
-  return journal.entries().map((entry) => ({ ...entry, at: toInstant(world.clock, entry.at) }));
+export function messageLog({ journal, dependencies }: PeerSession): JournalEntry[] {
+  return journal.entries().map((entry) => ({ ...entry, at: toInstant(dependencies.clock, entry.at) }));
 }
 
 /** Sessions use a monotonic clock; users read wall-clock time. */
@@ -41,7 +41,7 @@ export function sessionRow({
   journal,
   ribIn,
   ribOut,
-  world,
+  dependencies,
 }: PeerSession): Omit<BgpSessionRow, "node"> {
   const { negotiated } = session;
   const peerASN = negotiated?.peerAS ?? (typeof settings.peerASN === "number" ? settings.peerASN : undefined);
@@ -50,12 +50,12 @@ export function sessionRow({
     address: addressText(settings, address),
     port: settings.port,
     myASN: settings.myASN,
-    ...(peerASN !== undefined && { peerASN }),
+    peerASN,
     state: session.state,
-    since: toInstant(world.clock, session.since),
-    ...(session.downSince !== undefined && { downSince: toInstant(world.clock, session.downSince) }),
+    since: toInstant(dependencies.clock, session.since),
+    ...(session.downSince !== undefined && { downSince: toInstant(dependencies.clock, session.downSince) }),
     ...(session.state === "Established" && {
-      uptimeMs: Math.round(world.clock.steady() - session.since),
+      uptimeMs: Math.round(dependencies.clock.steady() - session.since),
     }),
     ...(negotiated && {
       holdTimeMs: negotiated.holdTimeMs,
@@ -63,11 +63,11 @@ export function sessionRow({
     }),
     prefixesSent: ribOut.announced,
     prefixesReceived: ribIn.count,
-    ...(trouble && { lastError: { at: toInstant(world.clock, trouble.at), text: trouble.text } }),
+    ...(trouble && { lastError: { at: toInstant(dependencies.clock, trouble.at), text: trouble.text } }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
-    ...(bfd && { bfd }),
-    ...(settings.vrf !== undefined && { vrf: settings.vrf }),
+    bfd,
+    vrf: settings.vrf,
     ...(!address && { isWaiting: true }),
     ...(negotiated &&
       session.state === "Established" && { families: familyCounts(negotiated, ribIn, ribOut) }),
@@ -76,7 +76,11 @@ export function sessionRow({
     messages: { sent: counters(journal.counts("sent")), received: counters(journal.counts("received")) },
     log: folded(journal.entries())
       .slice(-shownMessages)
-      .map(({ at, text, ...rest }) => ({ at: toInstant(world.clock, at), text: shortened(text), ...rest })),
+      .map(({ at, text, ...rest }) => ({
+        at: toInstant(dependencies.clock, at),
+        text: shortened(text),
+        ...rest,
+      })),
   };
 }
 

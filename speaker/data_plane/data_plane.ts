@@ -57,10 +57,10 @@ export class DataPlane {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Sets all addresses that this node answers for. `verdicts`: how many losses the decision has taken into account. */
-  own(addresses: OwnedAddress[], verdicts: number): void {
+  /** Sets all addresses that this node answers for. `losses`: how many losses the decision has taken into account. */
+  own(addresses: OwnedAddress[], losses: number): void {
     if (this.#isStopping) return;
-    for (const piece of this.#ownChanges.take(addresses, verdicts)) this.#port.postMessage(piece);
+    for (const piece of this.#ownChanges.take(addresses, losses)) this.#port.postMessage(piece);
     this.#bell.ring();
   }
 

@@ -24,7 +24,7 @@ export class Ending implements Timed {
     return Math.min(this.#lookAt, this.#endsAt);
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     this.#lookAt = now + lookIntervalMs;
     if (now >= this.#endsAt || this.#isDone()) this.#end();
   }

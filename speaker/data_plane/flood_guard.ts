@@ -46,7 +46,7 @@ export class FloodGuard implements Timed {
     return this.#reviewAt;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     if (this.#reviewAt > now) return;
     const perWindow = (this.#rejected * udpSampleRate * windowMs) / (now - this.#countedSince);
     this.#set(perWindow >= floodDatagrams / 2, now);

@@ -14,7 +14,7 @@ function strictAfter(...perSecond: number[]): boolean[] {
     for (let count = 0; count < 12 * rate; count++) {
       now += 1_000 / rate;
       if (!isStrict || count % udpSampleRate === 0) guard.rejected(now);
-      guard.expire(now);
+      guard.tick(now);
     }
     return isStrict;
   });

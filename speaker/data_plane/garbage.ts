@@ -34,7 +34,7 @@ export class GarbageTimer implements Timed {
     return this.#dueAt;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     this.#dueAt = now + intervalMs;
     if (this.heap.bytes() - this.#liveBytes >= growthMaxBytes && this.mayStop()) this.collectAll();
     else this.heap.collect(false);

@@ -17,7 +17,7 @@ function collections(count: number, mayStop: (turn: number) => boolean): boolean
   done.length = 0;
   while (done.length < count) {
     bytes += 512 * 1024;
-    timer.expire(timer.nextDeadline());
+    timer.tick(timer.nextDeadline());
   }
   return done;
 }

@@ -59,7 +59,7 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   /** Keeps its socket: while connections use up the descriptors of the process, it would get no other. */
-  expire(now: number): void {
+  tick(now: number): void {
     this.#rebuild(this.#monitor.list() ?? this.#reopen(), now);
   }
 
@@ -97,7 +97,7 @@ export class InterfaceWatch implements Source, Timed {
   #serving(link: Link): ServingLink {
     const linkLocal = this.#table.addresses(link.index).find((text) => linkLocalText.test(text));
     const connected = this.#table.connected(link.index);
-    return { ...link, connected, ...(linkLocal === undefined ? {} : { linkLocal }) };
+    return { ...link, connected, linkLocal };
   }
 
   /** Undefined for excluded interfaces: those of Pods come and go all the time. */
@@ -114,7 +114,7 @@ export class InterfaceWatch implements Source, Timed {
       isUp,
       hasCarrier,
       isUsable: unusable === undefined,
-      ...(unusable === undefined ? {} : { unusable }),
+      unusable,
       addresses,
       ...(prefixes.length > 0 && { prefixes }),
     };

@@ -67,7 +67,7 @@ export class Layer2 implements Timed {
   readonly #taken = new Map<Owned, number>();
   /** Being probed for, and never announced by any node. */
   readonly #unused = new Set<Owned>();
-  #verdicts = 0;
+  #losses = 0;
   #doubtUntil = -Infinity;
   #isLeaving = false;
 
@@ -113,13 +113,13 @@ export class Layer2 implements Timed {
 
   /**
    * Applies a change of the owned addresses: new ones are announced, unchanged ones are left alone. The last piece also
-   * drops addresses that were taken over after one of the first `verdicts` losses and are not wanted. Those of later
+   * drops addresses that were taken over after one of the first `losses` failures and are not wanted. Those of later
    * losses stay, because the main thread did not know of these losses yet.
    */
-  own({ wanted, unwanted, isLast, verdicts }: OwnChange, now: number): void {
+  own({ wanted, unwanted, isLast, losses }: OwnChange, now: number): void {
     for (const address of unwanted) this.#drop(this.#owned.find(address));
     for (const each of wanted) this.#want(each, now);
-    if (isLast) for (const [entry, verdict] of this.#taken) if (verdict <= verdicts) this.#drop(entry);
+    if (isLast) for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
     this.#ports.listen(now);
   }
 
@@ -143,7 +143,7 @@ export class Layer2 implements Timed {
 
   /** A speaker failed or left: takes over the addresses for which this node is the backup. */
   lost(node: string, why: "dead" | "left", now: number): void {
-    this.#verdicts++;
+    this.#losses++;
     if (this.#isLeaving) return;
     if (why === "left") this.#handover.left(node, now);
     for (const entry of this.#handover.gone(node)) this.#announce(entry, now);
@@ -151,11 +151,11 @@ export class Layer2 implements Timed {
       if (behind !== node) continue;
       const found = this.#owned.set(address, interfaces);
       if (found?.what !== "new") continue;
-      this.#taken.set(found.entry, this.#verdicts);
+      this.#taken.set(found.entry, this.#losses);
       this.#ports.include(found.entry);
       if (isProbed) this.#probeFirst(found.entry, now);
       else this.#takeOver(found.entry, now);
-      this.#reports.taken(found.entry, node, this.#verdicts);
+      this.#reports.taken(found.entry, node, this.#losses);
     }
     this.#ports.listen(now);
   }
@@ -185,7 +185,7 @@ export class Layer2 implements Timed {
 
   /** Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. */
   setLinks(usable: readonly ServingLink[], all: readonly Link[], now: number): void {
-    for (const entry of this.#ports.follow(usable, all, now)) this.#move(entry, now);
+    for (const entry of this.#ports.setLinks(usable, all, now)) this.#move(entry, now);
     this.#ports.listen(now);
   }
 
@@ -199,15 +199,15 @@ export class Layer2 implements Timed {
     );
   }
 
-  expire(now: number): void {
-    this.#ports.expire(now);
+  tick(now: number): void {
+    this.#ports.tick(now);
     for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
     for (const entry of passed) this.#begin(entry, now);
-    this.#handover.expire(now);
+    this.#handover.tick(now);
     this.#settleDisputes(now);
-    this.#reports.expire(this.#owned, now);
+    this.#reports.tick(this.#owned, now);
   }
 
   close(): void {

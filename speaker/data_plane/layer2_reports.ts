@@ -128,7 +128,7 @@ export class Layer2Reports {
     return this.#roundAt + Math.max(countersIntervalMs, Math.min(gratuitousIntervalMaxMs, waitMs));
   }
 
-  expire(owned: OwnedTable, now: number): void {
+  tick(owned: OwnedTable, now: number): void {
     if (this.nextDeadline() > now) return;
     if (this.#round.length === 0) {
       this.#round = [...this.#counted];
@@ -151,6 +151,6 @@ function counters({ address, requests, responses, gratuitous, gratuitousAt }: Ow
     requests,
     responses,
     gratuitous,
-    ...(gratuitousAt === undefined ? {} : { gratuitousAt }),
+    gratuitousAt,
   };
 }

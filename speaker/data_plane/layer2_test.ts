@@ -20,8 +20,8 @@ function worker({ isPresumedDead = false } = {}) {
     portsChanged: () => {},
     random: () => 0,
   });
-  const own = (wanted: object[], now: number, verdicts = 0, unwanted: string[] = []) =>
-    layer2.own({ wanted: wanted as never, unwanted, isLast: true, verdicts }, now);
+  const own = (wanted: object[], now: number, losses = 0, unwanted: string[] = []) =>
+    layer2.own({ wanted: wanted as never, unwanted, isLast: true, losses }, now);
   const offer = (from: string, now: number) =>
     layer2.receive(from, handoverKind.offer, encodeHandover([bytes])[0] as Uint8Array, now);
   const isAnswered = () => layer2.owned.find(address)?.isAnswered;
@@ -98,7 +98,7 @@ describe("an address that is probed for before its first use", () => {
   test("is taken at once when another speaker hands it over", () => {
     const { layer2, own, offer, isAnswered } = worker();
     own([owned({ isProbed: true })], 0);
-    layer2.expire(0);
+    layer2.tick(0);
     expect(isAnswered()).toBeFalse();
     offer("node2", 50);
     expect(isAnswered()).toBeTrue();

@@ -14,7 +14,7 @@ export const checkSlackMs = 300;
 export interface Timed {
   /** Infinity for none. */
   nextDeadline(): number;
-  expire(now: number): void;
+  tick(now: number): void;
   /** How long a deadline may wait for a turn that happens anyway, which saves a wake-up. Default 0. */
   readonly slackMs?: number;
 }
@@ -70,7 +70,7 @@ export class Loop {
   turn(): void {
     this.#woken(this.#clock.steady());
     this.#serve();
-    this.#expire();
+    this.#tick();
   }
 
   stop(): void {
@@ -87,13 +87,13 @@ export class Loop {
       if (this.#poll.isReady(index)) this.#sources[index]?.serve(now);
   }
 
-  #expire(): void {
+  #tick(): void {
     const now = this.#clock.steady();
     let wakeAt: number | undefined = Infinity;
     for (const timed of this.#timed) {
       const deadline = timed.nextDeadline();
       if (deadline <= now) {
-        timed.expire(now);
+        timed.tick(now);
         wakeAt = undefined;
       } else if (wakeAt !== undefined && deadline < wakeAt)
         wakeAt = Math.min(wakeAt, deadline + (timed.slackMs ?? 0));

@@ -18,8 +18,8 @@ test("Loop reads waiting data before it handles deadlines, and ends when stopped
   const done: string[] = [];
   const timed: Timed = {
     nextDeadline: () => 0,
-    expire: () => {
-      done.push("expire");
+    tick: () => {
+      done.push("tick");
       loop.stop();
     },
   };
@@ -30,7 +30,7 @@ test("Loop reads waiting data before it handles deadlines, and ends when stopped
   });
   loop.watch([source]);
   loop.run();
-  expect(done).toEqual(["serve", "expire"]);
+  expect(done).toEqual(["serve", "tick"]);
   source.bell.close();
 });
 
@@ -74,7 +74,7 @@ test("Loop handles a deadline with slack in the turn of a later one, without a w
   const waits = spyOn(PollSet.prototype, "wait");
   let now = 0;
   const expiredAt: number[] = [];
-  const due = (at: number): Timed => ({ nextDeadline: () => at, expire: () => void expiredAt.push(now) });
+  const due = (at: number): Timed => ({ nextDeadline: () => at, tick: () => void expiredAt.push(now) });
   const loop = new Loop({ steady: () => now, now: () => 0 }, [{ ...due(1), slackMs: 10 }, due(3)]);
   loop.wait();
   now = waits.mock.calls[0]?.[0] ?? 0;

@@ -12,14 +12,14 @@ export class Outbox implements Timed {
 
   add(report: DataPlaneEvent): void {
     this.#waiting.push(report);
-    if (report.type !== "announced" || this.#waiting.length >= reportsMax) this.expire();
+    if (report.type !== "announced" || this.#waiting.length >= reportsMax) this.tick();
   }
 
   nextDeadline(): number {
     return this.#waiting.length > 0 ? -Infinity : Infinity;
   }
 
-  expire(): void {
+  tick(): void {
     this.send(this.#waiting);
     this.#waiting = [];
   }

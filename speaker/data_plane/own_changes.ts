@@ -13,7 +13,7 @@ export class OwnChanges {
    * Returns at least one message, even without a difference: it makes the worker drop addresses that it took over by
    * itself.
    */
-  take(addresses: readonly OwnedAddress[], verdicts: number): Extract<WireCommand, { type: "own" }>[] {
+  take(addresses: readonly OwnedAddress[], losses: number): Extract<WireCommand, { type: "own" }>[] {
     const { before, after } = withoutCommonEnds(this.#sent, addresses, isSame);
     this.#sent = addresses.slice();
     const left = new Map(before.map((each) => [each.address, each]));
@@ -26,7 +26,7 @@ export class OwnChanges {
       wanted: wanted.slice(index * pieceMax, (index + 1) * pieceMax),
       unwanted: unwanted.slice(index * pieceMax, (index + 1) * pieceMax),
       isLast: index === pieces - 1,
-      verdicts,
+      losses,
     }));
   }
 }

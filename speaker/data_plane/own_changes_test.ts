@@ -11,16 +11,16 @@ test("OwnChanges sends new, changed and removed addresses, and always at least o
       wanted: [any("a"), { ...any("b"), isProbed: true }],
       unwanted: [],
       isLast: true,
-      verdicts: 7,
+      losses: 7,
     },
   ]);
   // `isProbed` matters for new addresses only, so this is no difference.
   expect(changes.take([any("a"), any("b")], 7)).toEqual([
-    { type: "own", wanted: [], unwanted: [], isLast: true, verdicts: 7 },
+    { type: "own", wanted: [], unwanted: [], isLast: true, losses: 7 },
   ]);
   const yielding = { ...any("a"), yieldingTo: "node2" };
   expect(changes.take([yielding], 7)).toEqual([
-    { type: "own", wanted: [yielding], unwanted: ["b"], isLast: true, verdicts: 7 },
+    { type: "own", wanted: [yielding], unwanted: ["b"], isLast: true, losses: 7 },
   ]);
   const moved = { ...yielding, interfaces: ["eth1"] };
   expect(changes.take([moved], 7)[0]?.wanted).toEqual([moved]);
@@ -31,7 +31,7 @@ test("OwnChanges cuts a large change into pieces, of which one is the last", () 
   const many = Array.from({ length: 1_000 }, (_, index) => any(`${index}`));
   const pieces = changes.take(many, 7);
   expect(pieces.map(({ isLast }) => isLast)).toEqual([...Array(62).fill(false), true]);
-  expect(pieces.every(({ verdicts }) => verdicts === 7)).toBeTrue();
+  expect(pieces.every(({ losses }) => losses === 7)).toBeTrue();
   expect(pieces.flatMap(({ wanted }) => wanted)).toEqual(many);
   const gone = changes.take([], 7);
   expect(gone.flatMap(({ unwanted }) => unwanted)).toHaveLength(1_000);

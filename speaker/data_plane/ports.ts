@@ -76,7 +76,7 @@ export class Ports {
    * Updates the usable interfaces, and the MACs of all interfaces. Returns the addresses that an open port starts or stops
    * to carry.
    */
-  follow(usable: readonly ServingLink[], all: readonly Link[], now: number): Owned[] {
+  setLinks(usable: readonly ServingLink[], all: readonly Link[], now: number): Owned[] {
     const moved = this.#findSpare(new SpareInterfaces(usable));
     this.#links = usable;
     this.#ownMacs = all.filter((link) => link.mac !== "").map((link) => macToBytes(link.mac));
@@ -119,7 +119,7 @@ export class Ports {
   }
 
   /** Joins groups, and renews filters that are due. */
-  expire(now: number): void {
+  tick(now: number): void {
     for (const port of this.#all) {
       this.#attempt(now, () => port.refilter(this.#owned, now));
       if (port.groups.isPending) this.#attempt(now, () => port.groups.advance(groupsAtOnce));

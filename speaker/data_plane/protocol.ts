@@ -7,11 +7,11 @@ import type { BfdSessionSettings, HeartbeatPeer, OwnedAddress, StandbyAddress } 
 
 export type Command =
   /**
-   * All addresses that this node answers for; the worker announces new ones. `verdicts`: how many `member` reports of
+   * All addresses that this node answers for; the worker announces new ones. `losses`: how many `member` reports of
    * failed and left nodes the decision has taken into account (absent: all). Addresses taken over because of a later
    * one stay.
    */
-  | { type: "own"; addresses: OwnedAddress[]; verdicts?: number }
+  | { type: "own"; addresses: OwnedAddress[]; losses?: number }
   /** New and changed addresses for which this node is the backup, and those for which it no longer is. */
   | { type: "standby"; addresses: StandbyAddress[]; unwanted?: string[] }
   /**
@@ -41,7 +41,7 @@ export interface OwnChange {
   wanted: OwnedAddress[];
   unwanted: string[];
   isLast: boolean;
-  verdicts: number;
+  losses: number;
 }
 
 /** Settings of the worker. */

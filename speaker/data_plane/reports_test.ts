@@ -44,7 +44,7 @@ test("Layer2Reports sends the counters at most twice a second, and only when one
   expect(reports.nextDeadline()).toBe(Infinity);
   entry.requests = 1;
   reports.counted(entry);
-  reports.expire(owned, 1_000);
+  reports.tick(owned, 1_000);
   expect(reported).toEqual([
     {
       type: "counters",
@@ -53,9 +53,9 @@ test("Layer2Reports sends the counters at most twice a second, and only when one
   ]);
   reports.counted(entry);
   expect(reports.nextDeadline()).toBe(1_500);
-  reports.expire(owned, 1_499);
+  reports.tick(owned, 1_499);
   expect(reported).toHaveLength(1);
-  reports.expire(owned, 1_500);
+  reports.tick(owned, 1_500);
   expect(reported).toHaveLength(2);
   expect(reports.nextDeadline()).toBe(Infinity);
 });
@@ -84,7 +84,7 @@ test("Layer2Reports reports eight hosts a second for an address, however many MA
 test("with thousands of addresses the count of gratuitous frames waits, but that of requests does not", () => {
   const { owned, entry, reports } = setUp();
   reports.counted(entry);
-  reports.expire(owned, 0);
+  reports.tick(owned, 0);
   reports.counted(entry, "gratuitous");
   expect(reports.nextDeadline()).toBe(500);
   for (let count = 0; count < 3_000; count++) reports.announced({ ...entry }, eth0);
@@ -99,6 +99,6 @@ test("the announcements of one turn are one message, and no other report waits o
   const announced: DataPlaneEvent = { type: "announced", address: "192.0.2.1", interfaces: [], at: 0 };
   for (const report of [announced, { type: "ready" } as const, announced, announced]) outbox.add(report);
   expect([messages, outbox.nextDeadline()]).toEqual([["announced,ready"], -Infinity]);
-  outbox.expire();
+  outbox.tick();
   expect([messages[1], outbox.nextDeadline()]).toEqual(["announced,announced", Infinity]);
 });

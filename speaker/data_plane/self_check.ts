@@ -60,7 +60,7 @@ export class SelfCheck implements Timed {
     return this.#dueAt;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     this.#dueAt = Math.max(this.#dueAt, now - checkSlackMs) + intervalMs;
     const sample = this.#sample();
     for (const entry of sample) if (!this.#ports.carries(entry)) this.#user.uncarried(entry, now);
@@ -79,10 +79,10 @@ export class SelfCheck implements Timed {
     if (faults.length === 0 && this.#failures.size === 0) return;
     this.#ports.openMissing(now);
     this.#count(faults);
-    this.#judge(now);
+    this.#evaluate(now);
   }
 
-  #judge(now: number): void {
+  #evaluate(now: number): void {
     const lasting = [...this.#failures.values()].filter(({ count }) => count >= failuresMax);
     const faults = this.#owned.size === 0 ? [] : lasting.map(({ count: _, ...fault }) => fault);
     if (Bun.deepEquals(faults, this.#reported)) return;

@@ -87,7 +87,7 @@ export class PoolClients {
     const clients = [...this.#clients.values()];
     for (const reply of this.#link?.replies() ?? []) this.#clients.get(reply.mac)?.receive(reply, now);
     const due = clients.filter(({ nextDeadline }) => nextDeadline <= now);
-    for (const client of due.slice(0, requestsMax)) this.#send(client.due(now));
+    for (const client of due.slice(0, requestsMax)) this.#send(client.tick(now));
     if (!clients.some(({ awaitsReply }) => awaitsReply)) this.#closeLink();
     this.#report();
     this.#cancel?.();
@@ -129,7 +129,7 @@ export class PoolClients {
     const reports = [...this.#clients].map(([mac, client]): DhcpReport => {
       if (client.lease) return { mac, lease: this.#stored(client.lease) };
       const problem = this.#problemOf(mac, client);
-      return { mac, ...(problem && { problem }) };
+      return { mac, problem };
     });
     if (Bun.deepEquals(reports, this.#reports)) return;
     this.#reports = reports;

@@ -87,7 +87,7 @@ export class Gossip {
     this.#complaints = new Complaints(({ peer, code, text }) =>
       log.warn("memberlist", { peer, code, problem: text }),
     );
-    this.#wake = new WakeTimer(this.#clock, () => this.#expire());
+    this.#wake = new WakeTimer(this.#clock, () => this.#tick());
   }
 
   /** Resolves when it listens, or when that fails: then it tries again every five seconds. */
@@ -197,10 +197,10 @@ export class Gossip {
     this.#do(this.#machine.packetReceived(bytes, from, this.#now()));
   }
 
-  #expire(): void {
+  #tick(): void {
     if (this.#phase !== "listening") return;
     const now = this.#now();
-    if (this.#machine.nextDeadline() <= now) this.#do(this.#machine.expire(now));
+    if (this.#machine.nextDeadline() <= now) this.#do(this.#machine.tick(now));
     if (this.#joinsAt <= now) this.#join();
     this.#arm();
   }
@@ -245,7 +245,7 @@ export class Gossip {
         void this.#ask(action);
         return;
       case "member":
-        this.#changed(action.member, action.was);
+        this.#changed(action.member, action.previous);
         return;
       case "refuted":
         this.#counters.refutations++;

@@ -18,7 +18,7 @@ export function gossipMember(view: MemberView, wallOffsetMs: number): GossipMemb
     incarnation,
     protocol: vsn.slice(0, 3),
     ...(described ? { capability: described.capability, fastPort: described.fastPort } : {}),
-    ...(rttMs === undefined ? {} : { rttMs }),
+    rttMs,
     ...(accusers ? { accusers } : {}),
   };
 }

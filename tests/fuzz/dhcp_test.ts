@@ -55,7 +55,7 @@ fuzz("DHCP replies", {
     const client = new DhcpClient({ mac, hostName: "web", random: () => 0.5 }, 0);
     for (const frame of frames) {
       const now = client.nextDeadline;
-      const request = client.due(now);
+      const request = client.tick(now);
       if (request) encodeDhcpRequest(request, mac);
       // Whatever the server says, the client neither spins nor sleeps for ever.
       expect(client.nextDeadline).toBeWithin(now + 1, Infinity);

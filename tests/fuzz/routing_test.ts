@@ -1,11 +1,11 @@
 /** What routers send. Accepted messages go on to the state machines, which have to cope with their values. */
 import { expect } from "bun:test";
-import { Bench, packet } from "#core/bfd/fixtures.ts";
 import * as bfd from "#core/bfd/mod.ts";
-import { codes, framed, mandatory, partOf, updateOf } from "#core/bgp/codec/fuzz_parts.ts";
+import { Bench, packet } from "#core/bfd/testing/fixtures.ts";
 import * as bgp from "#core/bgp/codec/mod.ts";
+import { codes, framed, mandatory, partOf, updateOf } from "#core/bgp/codec/testing/arbitraries.ts";
 import { eventOfError, eventOfMessage, transition } from "#core/bgp/fsm/mod.ts";
-import { context as clock, sessions } from "#core/bgp/fsm/testing.ts";
+import { context as clock, sessions } from "#core/bgp/fsm/testing/mod.ts";
 import type { Choices } from "./choices.ts";
 import { damageBytes, inChunks } from "./damage.ts";
 import { fuzz } from "./fuzz.ts";

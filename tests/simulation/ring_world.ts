@@ -214,7 +214,7 @@ export class RingWorld {
     station.inbox = [];
     for (const datagram of inbox) this.#carryOut(station, station.ring.receive(datagram, now));
     if (station.ring.nextDeadline() <= now) {
-      this.#carryOut(station, station.ring.expire(now));
+      this.#carryOut(station, station.ring.tick(now));
       station.wakeAt = Infinity;
     }
     this.#schedule(station);

@@ -1,8 +1,8 @@
 /** OPENs, NOTIFICATIONs and ROUTE-REFRESHes built from their parts, some of them wrong. */
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { framed, outcome, wide } from "./fuzz_parts.ts";
 import { BgpError, type BgpMessage, describeMessage } from "./mod.ts";
+import { framed, outcome, wide } from "./testing/arbitraries.ts";
 
 const runs = { numRuns: 1_000 };
 

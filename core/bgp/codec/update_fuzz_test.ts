@@ -3,6 +3,7 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { formatPrefix } from "#core/net/mod.ts";
 import { attributesByCode } from "./attribute_table.ts";
+import { BgpError, type BgpMessage, decodeMessage, describeMessage, encodeMessage } from "./mod.ts";
 import {
   asn,
   bytesOf,
@@ -15,8 +16,7 @@ import {
   partOf,
   updateOf,
   wide,
-} from "./fuzz_parts.ts";
-import { BgpError, type BgpMessage, decodeMessage, describeMessage, encodeMessage } from "./mod.ts";
+} from "./testing/arbitraries.ts";
 
 const ours = ["10.1.2.0/24", "172.16.0.0/16"];
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { type BgpMessage, type Capability, ipv4Unicast, ipv6Unicast } from "../codec/mod.ts";
 import { type Event, eventOfError, eventOfMessage, Journal, type Negotiated, transition } from "./mod.ts";
 import { negotiate, openMessage } from "./open_check.ts";
-import { context, examples, open, parameters, run, sessions } from "./testing.ts";
+import { context, examples, open, parameters, run, sessions } from "./testing/mod.ts";
 import { withheldAfter } from "./withheld.ts";
 
 const notification = (code: number, subcode: number, ...data: number[]) =>

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { acceptedSession, type Event, newSession, type Session, transition } from "./mod.ts";
-import { context, examples, parameters, run, sessions } from "./testing.ts";
+import { context, examples, parameters, run, sessions } from "./testing/mod.ts";
 
 const { TcpConnectionFails, ConnectRetryTimer_Expires, HoldTimer_Expires, IdleHoldTimer_Expires } = examples;
 /** Without jitter. */

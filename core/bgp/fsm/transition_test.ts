@@ -9,7 +9,7 @@ import {
   type StateName,
   transition,
 } from "./mod.ts";
-import { context, examples, idle, open, parameters, run, sessions } from "./testing.ts";
+import { context, examples, idle, open, parameters, run, sessions } from "./testing/mod.ts";
 
 const { ManualStart, Tcp_CR_Acked, TcpConnectionFails, BGPOpen, KeepAliveMsg } = examples;
 

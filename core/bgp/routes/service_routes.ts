@@ -117,7 +117,7 @@ function routesOf(service: AnnouncedService, ad: BgpAdvertisement): BgpRoute[] {
       advertisement: ad.name,
       peers: ad.peers,
       communities: ad.communities,
-      ...(ad.localPref === undefined ? {} : { localPref: ad.localPref }),
+      localPref: ad.localPref,
     });
   }
   return routes;
@@ -137,7 +137,7 @@ export class NodeRoutes {
     if (sameEach(before, after, sameRoute)) return undefined;
     if (after.length > 0) this.#routes.set(service, after);
     else this.#routes.delete(service);
-    return { service, before, after, ...(blocked && { blocked }) };
+    return { service, before, after, blocked };
   }
 }
 

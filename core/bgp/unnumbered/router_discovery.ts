@@ -39,7 +39,7 @@ export class RouterDiscovery {
   }
 
   /** The messages to send now. */
-  due(now: number): RouterMessage["type"][] {
+  tick(now: number): RouterMessage["type"][] {
     const messages: RouterMessage["type"][] = [];
     if (!this.#neighbour && now >= this.#solicitAt) {
       messages.push("solicitation");

@@ -10,7 +10,7 @@ function from(text: string, type: RouterMessage["type"] = "advertisement"): Rout
 function sent(discovery: RouterDiscovery, start: number, end: number): string[] {
   const out: string[] = [];
   for (let now = start; now <= end; now += 1_000) {
-    for (const type of discovery.due(now)) out.push(`${now / 1000} ${type}`);
+    for (const type of discovery.tick(now)) out.push(`${now / 1000} ${type}`);
   }
   return out;
 }

@@ -31,7 +31,7 @@ export type MemberlistAction =
       readonly timeoutMs: number;
     }
   /** A new state, address or metadata; `was` is absent for a new member. */
-  | { readonly type: "member"; readonly member: MemberView; readonly was?: NodeState }
+  | { readonly type: "member"; readonly member: MemberView; readonly previous?: NodeState }
   /** The datagram was not a valid message of this ring. */
   | { readonly type: "fault"; readonly fault: WireFault; readonly from: Endpoint }
   /** Two hosts use one name: the first one counts. */

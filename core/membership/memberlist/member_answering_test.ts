@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { clear, none, port, stateOf, TestMember } from "./testing.ts";
+import { clear, none, port, stateOf, TestMember } from "./testing/mod.ts";
 
 describe("a member answers", () => {
   const ping = {

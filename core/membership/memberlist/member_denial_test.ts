@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { Alive } from "./messages.ts";
-import { aliveOf, deadOf, suspectOf, TestMember } from "./testing.ts";
+import { aliveOf, deadOf, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("reports about this node", () => {
   test.each([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { encodePushPull } from "./message.ts";
 import type { PushNodeState } from "./messages.ts";
-import { clear, none, port, stateOf, TestMember } from "./testing.ts";
+import { clear, none, port, stateOf, TestMember } from "./testing/mod.ts";
 
 describe("full exchanges", () => {
   const exchange = (one: TestMember, nodes: PushNodeState[]) =>

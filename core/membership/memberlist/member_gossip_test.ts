@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { aliveOf, shortestMs, suspectOf, TestMember } from "./testing.ts";
+import { aliveOf, shortestMs, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("verdicts of the ring of watchers", () => {
   const ours = Uint8Array.from([

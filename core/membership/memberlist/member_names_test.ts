@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { aliveOf, deadOf, port, suspectOf, TestMember } from "./testing.ts";
+import { aliveOf, deadOf, port, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("names and addresses", () => {
   test("a new address for an alive, suspect or dead member is a conflict; one that left may return elsewhere", () => {

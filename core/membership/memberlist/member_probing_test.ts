@@ -1,11 +1,11 @@
 import { describe, expect, test } from "bun:test";
-import { addressOf, aliveOf, none, shortestMs, suspectOf, TestMember } from "./testing.ts";
+import { addressOf, aliveOf, none, shortestMs, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("probing", () => {
-  const fellows = ["node2", "node3", "node4", "node5", "node6"];
+  const others = ["node2", "node3", "node4", "node5", "node6"];
 
   test("each member is probed once in a round", () => {
-    const one = new TestMember(fellows);
+    const one = new TestMember(others);
     const probed: string[] = [];
     for (let round = 0; round < 10; round++) {
       const { node, seqNo } = one.untilPing();
@@ -13,13 +13,13 @@ describe("probing", () => {
       one.forget();
       probed.push(node);
     }
-    expect(probed.slice(0, 5).sort()).toEqual(fellows);
-    expect(probed.slice(5).sort()).toEqual(fellows);
+    expect(probed.slice(0, 5).sort()).toEqual(others);
+    expect(probed.slice(5).sort()).toEqual(others);
   });
 
   test("no ack within the timeout: three others are asked and TCP is tried; any ack ends the probe", () => {
     for (const way of ["indirect", "tcp"]) {
-      const one = new TestMember(fellows);
+      const one = new TestMember(others);
       const { node, seqNo } = one.untilPing();
       one.run(499);
       expect(one.sent("indirect-ping")).toEqual([]);
@@ -43,7 +43,7 @@ describe("probing", () => {
   });
 
   test("no answer at all: suspected at the end of the interval, gossiped under the own name", () => {
-    const one = new TestMember(fellows);
+    const one = new TestMember(others);
     const { node } = one.untilPing();
     one.run(1200);
     expect(one.reportedStates(node)).toEqual(["suspect"]);
@@ -51,11 +51,11 @@ describe("probing", () => {
   });
 
   test("Lifeguard: without nacks too, the member suspects itself and takes more time for the next probe", () => {
-    const silent = new TestMember(fellows);
+    const silent = new TestMember(others);
     const { seqNo } = silent.untilPing();
     silent.run(1000);
     expect(silent.machine.health).toBe(3);
-    const helped = new TestMember(fellows);
+    const helped = new TestMember(others);
     const probe = helped.untilPing();
     helped.run(600);
     expect(probe.seqNo).toBe(seqNo);
@@ -65,7 +65,7 @@ describe("probing", () => {
   });
 
   test("a late answer within a longer probe does not mean that this node was suspended", () => {
-    const one = new TestMember(fellows);
+    const one = new TestMember(others);
     one.untilPing();
     one.run(1000);
     expect(one.machine.health).toBe(3);
@@ -92,11 +92,11 @@ describe("probing", () => {
   });
 
   test("a member that was suspended suspects no other for missing answers", () => {
-    const one = new TestMember(fellows);
+    const one = new TestMember(others);
     const { node, seqNo } = one.untilPing();
     one.receive(suspectOf("node6", "node3"));
     one.now += 60_000;
-    one.do(one.machine.expire(one.now));
+    one.do(one.machine.tick(one.now));
     expect([one.stateOf(node), one.stateOf("node6")]).not.toContain("dead");
     expect(one.reportedStates(node)).not.toContain("suspect");
     expect(one.machine.health).toBeGreaterThan(0);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { aliveOf, TestMember } from "./testing.ts";
+import { aliveOf, TestMember } from "./testing/mod.ts";
 
 test("without gossip to send a member sleeps; news goes out with the next tick, which is not late", () => {
   const one = new TestMember(["node2", "node3"], { probeIntervalMs: 0, pushPullIntervalMs: 0 });

@@ -12,7 +12,7 @@ import {
   stateOf,
   suspectOf,
   TestMember,
-} from "./testing.ts";
+} from "./testing/mod.ts";
 import { incompatible } from "./versions.ts";
 
 const quiet = { probeIntervalMs: 0, gossipIntervalMs: 0 };

@@ -112,11 +112,11 @@ export class Memberlist {
   }
 
   /** Call it at {@link nextDeadline}, after passing in the datagrams that wait in the socket. */
-  expire(now: number): MemberlistAction[] {
+  tick(now: number): MemberlistAction[] {
     this.#skipIdleGossip(now);
     this.#postponeVerdicts(now);
-    this.#prober.expire(now);
-    this.#roster.expire(now);
+    this.#prober.tick(now);
+    this.#roster.tick(now);
     const { settings } = this.#options;
     if (this.#nextSyncAt <= now) {
       this.#nextSyncAt = now + pushPullIntervalMs(settings.pushPullIntervalMs, this.#roster.nodes.size);

@@ -8,7 +8,7 @@
  * member.start(now); // then, as they come:
  * member.join({ address: "192.168.1.12", port: 7946 }); // [{ type: "stream", purpose: "join", … }]
  * member.packetReceived(datagram, from, now); // [{ type: "datagram", to, bytes }, { type: "member", … }]
- * member.expire(member.nextDeadline()); // probes, suspicions, gossip
+ * member.tick(member.nextDeadline()); // probes, suspicions, gossip
  * ```
  */
 export type { MemberlistAction, MemberView, StreamPurpose } from "./actions.ts";

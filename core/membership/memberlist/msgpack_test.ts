@@ -3,7 +3,7 @@ import { Reader } from "#core/bytes/mod.ts";
 import { decodeMetadata, encodeMetadata } from "./metadata.ts";
 import { type MsgpackValue, readMsgpack } from "./msgpack.ts";
 import { MsgpackWriter } from "./msgpack_writer.ts";
-import { clear } from "./testing.ts";
+import { clear } from "./testing/mod.ts";
 
 const bytesOf = (hex: string): Uint8Array => Uint8Array.fromHex(hex.replaceAll(" ", ""));
 const read = (hex: string): MsgpackValue => readMsgpack(new Reader(bytesOf(hex)));

@@ -92,14 +92,14 @@ export class Prober {
     return deadline;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     for (const [seqNo, relay] of this.#relays) {
       if (relay.deadline > now) break;
       this.#relays.delete(seqNo);
       if (relay.request.nack) this.#host.send(relay.answerTo, { type: "nack", seqNo: relay.request.seqNo });
     }
     const probe = this.#probe;
-    if (probe && probe.deadline <= now) this.#judge(probe, now);
+    if (probe && probe.deadline <= now) this.#conclude(probe, now);
     else if (probe && probe.askOthersAt <= now) this.#askOthers(probe, now);
     if (!this.#probe && this.#nextAt <= now) this.#begin(now);
   }
@@ -191,7 +191,7 @@ export class Prober {
       this.#host.pingByTcp(node, this.#ping(seqNo, node.name), probe.deadline - now);
   }
 
-  #judge(probe: Probe, now: number): void {
+  #conclude(probe: Probe, now: number): void {
     if (probe.tcpAnswered) {
       this.#succeed(now);
       this.#host.answeredOverTcpOnly(probe.node);

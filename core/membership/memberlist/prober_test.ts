@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { ackOf } from "./message.ts";
-import { aliveOf, deadOf, suspectOf, TestMember } from "./testing.ts";
+import { aliveOf, deadOf, suspectOf, TestMember } from "./testing/mod.ts";
 
 test("rare probes are ten intervals apart, and the usual pace is back within one", () => {
   const own = new TestMember(["node2"]);

@@ -48,7 +48,7 @@ export class MemberlistRoster {
   }
 
   /** Declares suspects dead whose time is over. */
-  expire(now: number): void {
+  tick(now: number): void {
     for (const [name, suspicion] of this.#suspicions) {
       if (suspicion.deadline > now) continue;
       const node = this.nodes.get(name);
@@ -184,16 +184,16 @@ export class MemberlistRoster {
   #revive(node: Node, message: Alive, now: number): void {
     this.#suspicions.delete(node.name);
     this.#host.broadcast(message);
-    const { state: was } = node;
+    const { state: previous } = node;
     const isNews =
-      was !== "alive" ||
+      previous !== "alive" ||
       !sameBytes(node.meta, message.meta) ||
       node.addr !== message.addr ||
       node.port !== message.port;
     const vsn = message.vsn.length > 0 ? message.vsn : node.vsn;
     Object.assign(node, fieldsOf(message), { vsn });
-    if (was !== "alive") Object.assign(node, { state: "alive", since: now });
-    if (isNews) this.#host.emit({ type: "member", member: this.view(node), was });
+    if (previous !== "alive") Object.assign(node, { state: "alive", since: now });
+    if (isNews) this.#host.emit({ type: "member", member: this.view(node), previous });
   }
 
   /**
@@ -216,9 +216,9 @@ export class MemberlistRoster {
   }
 
   #turn(node: Node, state: Node["state"], now: number): void {
-    const { state: was } = node;
+    const { state: previous } = node;
     Object.assign(node, { state, since: now });
-    this.#host.emit({ type: "member", member: this.view(node), was });
+    this.#host.emit({ type: "member", member: this.view(node), previous });
   }
 
   #limits() {

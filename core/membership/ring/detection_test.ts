@@ -1,7 +1,7 @@
 /** How one watcher finds a member dead, step by step. Whole rings run in tests/simulation. */
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
-import { reportOf, TestRing, verdictOf } from "./testing.ts";
+import { reportOf, TestRing, verdictOf } from "./testing/mod.ts";
 
 const node2 = { target: nodeId("node2"), boot: 2 };
 const accusation = { kind: "accuse", ...node2, silentMs: 400 } as const;
@@ -174,7 +174,7 @@ describe("a watcher that may be at fault itself", () => {
   test("does not rely on an answer of the gateway that is four intervals old", () => {
     const own = afterSilence(0, 2);
     own.do(own.ring.witness("confirms", own.now));
-    for (let now = 1_050; now < 2_000; now += 50) own.ring.expire(now);
+    for (let now = 1_050; now < 2_000; now += 50) own.ring.tick(now);
     expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 0 });
   });
 

@@ -1,5 +1,5 @@
 import type { Member, Roster, Self } from "./members.ts";
-import type { RingParts } from "./ring.ts";
+import type { RingContext } from "./ring.ts";
 import { watchersPerNode } from "./timing.ts";
 import { watchersOf } from "./watch.ts";
 import type { MessageOf, Post } from "./wire.ts";
@@ -178,7 +178,7 @@ export const backupsMax = 32;
 
 /** Each interval: sends heartbeats to the watchers, and probes members that are silent or not in the ring. */
 export class Heartbeat {
-  readonly #parts: RingParts;
+  readonly #context: RingContext;
   readonly #outside: Outside;
   /** Computed once for each version of the roster. */
   #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
@@ -189,9 +189,9 @@ export class Heartbeat {
   #hadBackups = false;
   #backupsSentAt = new Map<Member, number>();
 
-  constructor(parts: RingParts) {
-    this.#parts = parts;
-    this.#outside = new Outside(parts.roster, parts.probes);
+  constructor(context: RingContext) {
+    this.#context = context;
+    this.#outside = new Outside(context.roster, context.probes);
   }
 
   get isBeating(): boolean {
@@ -209,7 +209,7 @@ export class Heartbeat {
   /** Sends heartbeats only while there are peers. */
   peersChanged(now: number): void {
     this.#backupsSentAt.clear();
-    if (this.#parts.roster.size === 0) this.stop();
+    if (this.#context.roster.size === 0) this.stop();
     else if (!this.isBeating) this.#nextBeatAt = now;
   }
 
@@ -224,8 +224,8 @@ export class Heartbeat {
     this.#hadBackups ||= backups.length > 0;
   }
 
-  expire(now: number): void {
-    const { timing, awareness, watch, sync } = this.#parts;
+  tick(now: number): void {
+    const { timing, awareness, watch, sync } = this.#context;
     const lateMs = now - this.#nextBeatAt;
     const isLate = lateMs > timing.lateMs;
     if (isLate) {
@@ -244,7 +244,7 @@ export class Heartbeat {
   }
 
   #beat(lateMs: number, now: number): void {
-    const { roster, self, post, awareness } = this.#parts;
+    const { roster, self, post, awareness } = this.#context;
     const { incarnation } = self;
     const { digest } = roster;
     const beat = {
@@ -263,7 +263,7 @@ export class Heartbeat {
 
   /** Members that join get heartbeats too: otherwise two new ones would wait for each other forever. */
   #watchers(now: number): readonly Member[] {
-    const { roster, self } = this.#parts;
+    const { roster, self } = this.#context;
     if (this.#ring?.version !== roster.version)
       this.#ring = {
         version: roster.version,
@@ -283,7 +283,7 @@ export class Heartbeat {
   }
 
   #sendBackups(watcher: Member, now: number): void {
-    const { roster, post } = this.#parts;
+    const { roster, post } = this.#context;
     const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
     // A watcher that never received a list of backups needs no empty one.
     if (now - sentAt < backupsRepeatMs || !this.#hadBackups) return;
@@ -296,7 +296,7 @@ export class Heartbeat {
 
   /** Comparing digests with neighbours alone would take long to repair the whole ring. */
   #probeRandomMember(now: number): void {
-    const { roster, watch, probes, random } = this.#parts;
+    const { roster, watch, probes, random } = this.#context;
     const isRare =
       roster.size <= watchersPerNode &&
       roster.members().every(({ isAlive, stats }) => isAlive && stats.roundTripMs !== undefined);

@@ -8,7 +8,7 @@ test.each([1_001, 1_049])(
     ring.setPeers([{ node: "node2" }], start);
     const sentAt: number[] = [];
     for (let now: number = start; now < 1_400; now++)
-      for (const action of ring.expire(now))
+      for (const action of ring.tick(now))
         if (action.type === "send" && action.datagram.message.kind === "beat") sentAt.push(now);
     expect(sentAt).toEqual([start, 1_050, 1_200, 1_350]);
   },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
-import { reportOf, TestRing, verdictOf } from "./testing.ts";
+import { reportOf, TestRing, verdictOf } from "./testing/mod.ts";
 
 const ack = { kind: "ack", target: nodeId("node2"), boot: 2, digest: 0 } as const;
 

@@ -9,7 +9,7 @@
  * ```ts
  * const ring = new Ring({ node: "node1", boot, intervalMs: 150, startedAt, random });
  * ring.setPeers([{ node: "node2" }], now);
- * ring.expire(ring.nextDeadline()); // [{ type: "send", to: "node2", datagram: { message: { kind: "beat", … } } }]
+ * ring.tick(ring.nextDeadline()); // [{ type: "send", to: "node2", datagram: { message: { kind: "beat", … } } }]
  * ring.receive(datagram, now); // after five in a row: [{ type: "member", node: "node2", state: "alive", … }]
  * ```
  */

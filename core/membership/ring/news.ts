@@ -46,7 +46,7 @@ export class News {
     return next;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     const due = [...this.#outbox].filter(([, dueAt]) => dueAt <= now).map(([id]) => id);
     for (const id of due) this.#outbox.delete(id);
     this.spread(due.flatMap((id) => this.reportsOf(id)));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type MessageOf, nodeId } from "./mod.ts";
-import { bootOf, reportOf, TestRing, verdictOf, wholeRing } from "./testing.ts";
+import { bootOf, reportOf, TestRing, verdictOf, wholeRing } from "./testing/mod.ts";
 import type { StandingReport } from "./wire.ts";
 
 const bytes = Uint8Array.of(7);

@@ -1,7 +1,7 @@
 import { backupsMax } from "./heartbeat.ts";
 import { type Member, supersedes } from "./members.ts";
 import { assess, type Trust } from "./proof.ts";
-import type { RingParts } from "./ring.ts";
+import type { RingContext } from "./ring.ts";
 import type { Losses } from "./standings.ts";
 import { watchersOf } from "./watch.ts";
 import type { Boot, Datagram, MessageOf, RingMessage } from "./wire.ts";
@@ -11,19 +11,19 @@ const greeted: ReadonlySet<RingMessage["kind"]> = new Set(["beat", "probe", "dat
 
 /** Handles received datagrams, with one handler for each kind of message. */
 export class Receiver {
-  readonly #parts: RingParts;
+  readonly #context: RingContext;
   readonly #losses: Losses;
   #welcomedIncarnation: number | undefined;
   count = 0;
 
-  constructor(parts: RingParts, losses: Losses) {
-    this.#parts = parts;
+  constructor(context: RingContext, losses: Losses) {
+    this.#context = context;
     this.#losses = losses;
   }
 
   take(datagram: Datagram, now: number): void {
     this.count++;
-    const { roster, self, post, standings, watch } = this.#parts;
+    const { roster, self, post, standings, watch } = this.#context;
     const from = roster.get(datagram.node);
     if (!from) return;
     const trust = assess(from, datagram, self.boot, now);
@@ -48,7 +48,7 @@ export class Receiver {
    * use it.
    */
   #greet(from: Member, { boot, message }: Datagram, now: number): void {
-    const { self, timing, post, roster } = this.#parts;
+    const { self, timing, post, roster } = this.#context;
     if (!greeted.has(message.kind) || self.state === "left") return;
     if (now - from.remindedAt < timing.intervalMs / 4) return;
     from.remindedAt = now;
@@ -56,7 +56,7 @@ export class Receiver {
   }
 
   #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: number): void {
-    const { standings } = this.#parts;
+    const { standings } = this.#context;
     from.stats.awareness = beat.awareness;
     from.stats.lateMs = beat.lateMs;
     const { incarnation } = beat;
@@ -70,7 +70,7 @@ export class Receiver {
 
   /** All watchers notice the same change. The first one in the ring spreads it; the next one only if that fails. */
   #spreadInTurn(member: Member, now: number): void {
-    const { roster, self, news, timing } = this.#parts;
+    const { roster, self, news, timing } = this.#context;
     const watchers = watchersOf(roster, member, self.zone);
     const place = watchers.indexOf(undefined);
     const turn = place === -1 ? watchers.length : place;
@@ -78,7 +78,7 @@ export class Receiver {
   }
 
   #compare(from: Member, digest: number, now: number): void {
-    const { sync, roster } = this.#parts;
+    const { sync, roster } = this.#context;
     sync.compare(from, digest, roster.areUnknownPresumed, now);
   }
 
@@ -86,23 +86,23 @@ export class Receiver {
     readonly [Kind in RingMessage["kind"]]?: (from: Member, message: MessageOf<Kind>, now: number) => void;
   } = {
     leave: (from, { incarnation, arc }, now) => {
-      const { standings, news, roster } = this.#parts;
+      const { standings, news, roster } = this.#context;
       const { standing } = from;
       if (!standing) return;
       const left = { boot: standing.boot, incarnation: Math.max(incarnation, standing.incarnation) };
       standings.set(from, { ...left, state: "left" }, now);
       if (arc) news.relay(arc, roster.reportsOf(from), from, now);
     },
-    accuse: (from, message, now) => this.#parts.watch.accuse(from, message, now),
-    veto: (_, message, now) => this.#parts.watch.veto(message, now),
+    accuse: (from, message, now) => this.#context.watch.accuse(from, message, now),
+    veto: (_, message, now) => this.#context.watch.veto(message, now),
     probe: (from, message, now) => {
       // Token 0 is a greeting.
-      if (message.token !== 0) this.#parts.probes.answer(from, message);
+      if (message.token !== 0) this.#context.probes.answer(from, message);
       this.#compare(from, message.digest, now);
     },
-    "probe-for": (from, message, now) => this.#parts.probes.askFor(from, message, now),
+    "probe-for": (from, message, now) => this.#context.probes.askFor(from, message, now),
     ack: (from, message, now) => {
-      const { probes, watch } = this.#parts;
+      const { probes, watch } = this.#context;
       const vouchedFor = probes.answered(from, message, now);
       if (vouchedFor) {
         vouchedFor.vouchedAt = now;
@@ -111,7 +111,7 @@ export class Receiver {
       this.#compare(from, message.digest, now);
     },
     verdict: (from, { arc, standings: reports }, now) => {
-      const { standings, news, roster } = this.#parts;
+      const { standings, news, roster } = this.#context;
       for (const each of reports) {
         standings.learn(each, from, "news", now);
         const held = roster.byId(each.id)?.standing;
@@ -120,7 +120,7 @@ export class Receiver {
       if (arc) news.relay(arc, reports, from, now);
     },
     facts: (from, message, now) => {
-      const { roster, sync, news, post } = this.#parts;
+      const { roster, sync, news, post } = this.#context;
       const member = roster.byId(message.member);
       sync.gotFacts(message.member, message.version);
       if (member && message.version > (member.facts?.version ?? 0)) {
@@ -135,9 +135,9 @@ export class Receiver {
     backups: (from, { backups }) => {
       from.backups = backups.slice(0, backupsMax);
     },
-    digest: (from, message) => this.#parts.sync.answerDigest(from, message),
+    digest: (from, message) => this.#context.sync.answerDigest(from, message),
     standings: (from, message, now) => {
-      const { standings, sync, news, timing, random } = this.#parts;
+      const { standings, sync, news, timing, random } = this.#context;
       for (const each of message.standings) {
         sync.want(each, from);
         if (standings.learn(each, from, "comparison", now))
@@ -146,13 +146,13 @@ export class Receiver {
       if (!message.isReply) sync.answerStandings(from, message);
       sync.pump(now);
     },
-    "ask-facts": (from, message) => this.#parts.sync.answerFacts(from, message),
+    "ask-facts": (from, message) => this.#context.sync.answerFacts(from, message),
     welcome: (_, { flaps }, now) => this.#welcomed(flaps, now),
   };
 
   /** Each return has its own incarnation, and counts even if the watchers restarted and forgot the earlier ones. */
   #welcomed(flaps: number, now: number): void {
-    const { incarnation } = this.#parts.self;
+    const { incarnation } = this.#context.self;
     const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;
     this.#welcomedIncarnation = incarnation;
     this.#losses.reported(isNew ? Math.max(flaps, this.#losses.count + 1) : flaps, now);

@@ -19,10 +19,10 @@ export interface RingOptions {
   readonly random: () => number;
 }
 
-export type RingParts = ReturnType<typeof buildParts>;
+export type RingContext = ReturnType<typeof buildContext>;
 
-/** The parts of a ring; each uses only those before it. */
-function buildParts({ node, boot, intervalMs, startedAt, random }: RingOptions) {
+/** The state that the classes of a ring share; each uses only those before it. */
+function buildContext({ node, boot, intervalMs, startedAt, random }: RingOptions) {
   const timing = timingOf(intervalMs);
   const awareness = new Awareness();
   const roster = new Roster(node);
@@ -62,10 +62,10 @@ const introductionMs = 10_000;
  * The ring of watchers: which speakers are alive, and the facts and messages that they exchange.
  *
  * Deterministic: time is an argument in monotonic ms, datagrams arrive authenticated, and the result is a list of
- * actions to carry out in order. Pass in all datagrams that wait in the socket before calling {@link expire}.
+ * actions to carry out in order. Pass in all datagrams that wait in the socket before calling {@link tick}.
  */
 export class Ring {
-  readonly #parts: RingParts;
+  readonly #context: RingContext;
   readonly #heartbeat: Heartbeat;
   readonly #losses: Losses;
   readonly #receiver: Receiver;
@@ -77,16 +77,16 @@ export class Ring {
   #goodbyesAt: number[] = [];
 
   constructor(options: RingOptions) {
-    this.#parts = buildParts(options);
-    this.#heartbeat = new Heartbeat(this.#parts);
-    this.#losses = new Losses(this.#parts.post);
-    this.#receiver = new Receiver(this.#parts, this.#losses);
-    this.#verdicts = new Verdicts(this.#parts);
+    this.#context = buildContext(options);
+    this.#heartbeat = new Heartbeat(this.#context);
+    this.#losses = new Losses(this.#context.post);
+    this.#receiver = new Receiver(this.#context, this.#losses);
+    this.#verdicts = new Verdicts(this.#context);
   }
 
   /** Infinity when there are no peers. */
   nextDeadline(): number {
-    const { watch, news, standings } = this.#parts;
+    const { watch, news, standings } = this.#context;
     return Math.min(
       this.#heartbeat.nextDeadline(),
       this.#settlesAt ?? Infinity,
@@ -102,7 +102,7 @@ export class Ring {
    * datagram.
    */
   isOverdue(now: number): boolean {
-    const { intervalMs } = this.#parts.timing;
+    const { intervalMs } = this.#context.timing;
     return now - this.#heartbeat.nextDeadline() >= (silentIntervals - 1) * intervalMs;
   }
 
@@ -111,7 +111,7 @@ export class Ring {
    * this run, or it receives nothing from all members that it considers alive.
    */
   mayCountAsFailed(now: number): boolean {
-    const { roster, self, timing } = this.#parts;
+    const { roster, self, timing } = this.#context;
     if (roster.size === 0) return false;
     if (!self.isIntroduced && now - (this.#listedAt ?? now) < introductionMs) return true;
     const living = roster.living();
@@ -120,7 +120,7 @@ export class Ring {
 
   /** All other speakers that the cluster lists. One that is missing from the list is forgotten, without a verdict. */
   setPeers(peers: readonly RingPeer[], now: number): RingAction[] {
-    const { roster, self, timing } = this.#parts;
+    const { roster, self, timing } = this.#context;
     if (roster.setPeers(peers) && self.state === "alive") this.#heartbeat.peersChanged(now);
     this.#settlesAt ??= now + timing.settleMs;
     this.#listedAt ??= now;
@@ -129,8 +129,8 @@ export class Ring {
 
   /** Zone of this node. Watchers are spread over zones. */
   setZone(zone: string | undefined): void {
-    this.#parts.self.zone = zone;
-    this.#parts.roster.version++;
+    this.#context.self.zone = zone;
+    this.#context.roster.version++;
   }
 
   /**
@@ -146,7 +146,7 @@ export class Ring {
   setFacts(facts: Uint8Array, now: number): RingAction[] {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
-    const { self, standings } = this.#parts;
+    const { self, standings } = this.#context;
     self.setFacts(facts);
     standings.spreadOwnFacts();
     return this.#done(now);
@@ -156,7 +156,7 @@ export class Ring {
   send(node: string, topic: number, payload: Uint8Array, now: number): RingAction[] {
     if (payload.length > payloadBytesMax)
       throw new RangeError(`Cannot send ${payload.length} bytes: ${payloadBytesMax} fit`);
-    const { roster, post } = this.#parts;
+    const { roster, post } = this.#context;
     const member = roster.get(node);
     if (member && member.receiverBoot !== 0) post.send(member, { kind: "data", topic, payload });
     return this.#done(now);
@@ -164,7 +164,7 @@ export class Ring {
 
   /** Whether this node's link has a carrier. Without one it accuses no other member. */
   setCarrier(hasCarrier: boolean, now: number): RingAction[] {
-    const { watch } = this.#parts;
+    const { watch } = this.#context;
     watch.hasCarrier = hasCarrier;
     watch.reconsider();
     return this.#done(now);
@@ -172,7 +172,7 @@ export class Ring {
 
   /** The answer to `ask-witness`. */
   witness(answer: WitnessAnswer, now: number): RingAction[] {
-    const { witness, watch } = this.#parts;
+    const { witness, watch } = this.#context;
     witness.answered(answer, now);
     watch.reconsider();
     return this.#done(now);
@@ -184,20 +184,20 @@ export class Ring {
     return this.#done(now);
   }
 
-  expire(now: number): RingAction[] {
-    const { watch, news, standings } = this.#parts;
+  tick(now: number): RingAction[] {
+    const { watch, news, standings } = this.#context;
     if (this.#heartbeat.nextDeadline() <= now) {
-      this.#heartbeat.expire(now);
+      this.#heartbeat.tick(now);
       this.#losses.tick(now);
     }
     while ((this.#goodbyesAt[0] ?? Infinity) <= now) {
       this.#goodbyesAt.shift();
       this.#sayGoodbye();
     }
-    news.expire(now);
-    standings.expire(now);
+    news.tick(now);
+    standings.tick(now);
     if (this.#heartbeat.isBeating && watch.nextDeadline() <= now)
-      this.#verdicts.publish(watch.judge(now), now);
+      this.#verdicts.publish(watch.findFailures(now), now);
     return this.#done(now);
   }
 
@@ -206,7 +206,7 @@ export class Ring {
    * `tell()` sends.
    */
   leave(now: number): RingAction[] {
-    const { self, roster, post } = this.#parts;
+    const { self, roster, post } = this.#context;
     if (self.state === "left") return [];
     self.leave();
     this.#heartbeat.stop();
@@ -216,13 +216,13 @@ export class Ring {
       const backup = roster.get(node);
       if (backup) post.send(backup, { kind: "leave", incarnation, arc: undefined });
     }
-    return this.expire(now);
+    return this.tick(now);
   }
 
   /** For a process that exits before all goodbyes are sent: returns the remaining ones at once. */
   lastWords(): RingAction[] {
     for (const _ of this.#goodbyesAt.splice(0)) this.#sayGoodbye();
-    return this.#parts.post.take();
+    return this.#context.post.take();
   }
 
   /** How often others found this node dead within ten minutes. */
@@ -231,7 +231,7 @@ export class Ring {
   }
 
   state(now: number): RingState {
-    const { roster, self, watch, awareness, standings, post, log } = this.#parts;
+    const { roster, self, watch, awareness, standings, post, log } = this.#context;
     return ringState({
       roster,
       targets: watch.targets(),
@@ -249,18 +249,18 @@ export class Ring {
   }
 
   #sayGoodbye(): void {
-    const { news, self } = this.#parts;
+    const { news, self } = this.#context;
     const { incarnation } = self;
     news.fanOut((arc) => ({ kind: "leave", incarnation, arc }));
   }
 
   #done(now: number): RingAction[] {
     this.#settle(now);
-    return this.#parts.post.take();
+    return this.#context.post.take();
   }
 
   #settle(now: number): void {
-    const { roster, post, self } = this.#parts;
+    const { roster, post, self } = this.#context;
     if (this.#settlesAt === undefined || this.#settlesAt === Infinity) return;
     // A member that does not know this node yet announces its addresses: two nodes would answer.
     const isKnown = self.isIntroduced || roster.living().length === 0;

@@ -7,7 +7,7 @@ const ring = (node: string, boot = 1) =>
 const peers = (...names: string[]) => names.map((node) => ({ node }));
 
 /** Another speaker, which numbers its datagrams. */
-class Fellow {
+class OtherSpeaker {
   #sequence = 0;
   #number = 0;
 
@@ -36,12 +36,14 @@ const sent = (actions: readonly RingAction[]) =>
 const states = (actions: readonly RingAction[]) =>
   actions.flatMap((action) => (action.type === "member" ? [`${action.node} ${action.state}`] : []));
 
-/** A ring that trusts the fellow after five heartbeats. */
-function believing(fellow: Fellow): Ring {
+/** A ring that trusts the speaker after five heartbeats. */
+function believing(speaker: OtherSpeaker): Ring {
   const own = ring("node1");
-  own.setPeers(peers(fellow.node), 0);
-  const said = Array.from({ length: 5 }, (_, index) => own.receive(fellow.beat(), index * intervalMs)).flat();
-  expect(states(said)).toEqual([`${fellow.node} alive`]);
+  own.setPeers(peers(speaker.node), 0);
+  const said = Array.from({ length: 5 }, (_, index) =>
+    own.receive(speaker.beat(), index * intervalMs),
+  ).flat();
+  expect(states(said)).toEqual([`${speaker.node} alive`]);
   return own;
 }
 
@@ -58,39 +60,39 @@ describe("Ring", () => {
     const settled: number[] = [];
     own.setPeers(peers("node2"), 0);
     for (let now = 0; now < 5_000; now = Math.max(now + 0.01, own.nextDeadline()))
-      if (own.expire(now).some((action) => action.type === "settled")) settled.push(now);
+      if (own.tick(now).some((action) => action.type === "settled")) settled.push(now);
     expect(settled).toEqual([10 * intervalMs]);
   });
 
   test("sends a heartbeat each interval, and does not catch up on missed ones", () => {
     const own = ring("node1");
     own.setPeers(peers("node2"), 0);
-    const beats = (now: number) => sent(own.expire(now)).filter((each) => each.startsWith("beat")).length;
+    const beats = (now: number) => sent(own.tick(now)).filter((each) => each.startsWith("beat")).length;
     expect([0, 149, 150, 160, 300, 1_000, 1_100, 1_150].map(beats)).toEqual([1, 0, 1, 0, 1, 1, 0, 1]);
   });
 
   test("ignores a node that is not listed", () => {
     const own = ring("node1");
     own.setPeers(peers("node2"), 0);
-    const stranger = new Fellow("node9", 5);
+    const stranger = new OtherSpeaker("node9", 5);
     for (let now = 0; now < 20; now++) expect(own.receive(stranger.beat(), now)).toEqual([]);
   });
 
   test("only the goodbye of the trusted run counts", () => {
-    const fellow = new Fellow("node2", 7);
-    const own = believing(fellow);
+    const speaker = new OtherSpeaker("node2", 7);
+    const own = believing(speaker);
     const leave = { kind: "leave", incarnation: 7, arc: undefined } as const;
-    expect(states(own.receive(new Fellow("node2", 8).says(leave), 700))).toEqual([]);
-    expect(states(own.receive(fellow.says(leave), 701))).toEqual(["node2 left"]);
+    expect(states(own.receive(new OtherSpeaker("node2", 8).says(leave), 700))).toEqual([]);
+    expect(states(own.receive(speaker.says(leave), 701))).toEqual(["node2 left"]);
   });
 
   test("messages are delivered from the trusted run, and not from another", () => {
-    const fellow = new Fellow("node2", 7);
-    const own = believing(fellow);
+    const speaker = new OtherSpeaker("node2", 7);
+    const own = believing(speaker);
     const message = { kind: "data", topic: 3, payload: Uint8Array.of(4) } as const;
     const received = (datagram: Datagram) => own.receive(datagram, 700).filter(({ type }) => type === "data");
-    expect(received(new Fellow("node2", 8).says(message))).toEqual([]);
-    expect(received(fellow.says(message))).toEqual([
+    expect(received(new OtherSpeaker("node2", 8).says(message))).toEqual([]);
+    expect(received(speaker.says(message))).toEqual([
       { type: "data", node: "node2", topic: 3, payload: Uint8Array.of(4) },
     ]);
   });
@@ -98,30 +100,30 @@ describe("Ring", () => {
   test("leave() notifies the backups first, then all members three times, and stops the heartbeats", () => {
     const own = ring("node1");
     own.setPeers(peers("node2", "node3"), 0);
-    for (const fellow of [new Fellow("node2", 7), new Fellow("node3", 8)])
-      for (let count = 0; count < 5; count++) own.receive(fellow.beat(), 0);
+    for (const speaker of [new OtherSpeaker("node2", 7), new OtherSpeaker("node3", 8)])
+      for (let count = 0; count < 5; count++) own.receive(speaker.beat(), 0);
     own.setBackups(["node3"], 0);
-    own.expire(500);
+    own.tick(500);
     const words = sent(own.leave(1_000));
     expect(words[0]).toBe("leave to node3");
     expect(words.slice(1).toSorted()).toEqual(["leave to node2", "leave to node3"]);
-    const repeated = [1_030, 1_090, 1_200, 5_000].map((now) => sent(own.expire(now)).length);
+    const repeated = [1_030, 1_090, 1_200, 5_000].map((now) => sent(own.tick(now)).length);
     expect(repeated).toEqual([2, 2, 0, 0]);
     expect(own.nextDeadline()).toBe(Infinity);
   });
 
   test("a process that exits at once sends its remaining goodbyes first", () => {
-    const own = believing(new Fellow("node2", 7));
+    const own = believing(new OtherSpeaker("node2", 7));
     own.leave(1_000);
     expect(sent(own.lastWords())).toEqual(["leave to node2", "leave to node2"]);
     expect(own.lastWords()).toEqual([]);
   });
 
   test("this node refutes its false death at once, with a higher incarnation", () => {
-    const fellow = new Fellow("node2", 7);
-    const own = believing(fellow);
+    const speaker = new OtherSpeaker("node2", 7);
+    const own = believing(speaker);
     const [dead] = own.receive(
-      fellow.says({
+      speaker.says({
         kind: "verdict",
         arc: undefined,
         standings: [
@@ -141,13 +143,13 @@ describe("Ring", () => {
 
   test("a reported death counts unless the member refutes it or is no longer listed", () => {
     for (const isListed of [true, false]) {
-      const fellow = new Fellow("node2", 7);
-      const own = believing(fellow);
+      const speaker = new OtherSpeaker("node2", 7);
+      const own = believing(speaker);
       own.setPeers(peers("node2", "node3"), 600);
       const standing = { id: idOf("node3"), boot: 9, incarnation: 9, factsVersion: 0, silentMs: 0 };
       const report = (state: "alive" | "dead", now: number) =>
         own.receive(
-          fellow.says({
+          speaker.says({
             kind: "standings",
             arc: { from: 0, to: 2 ** 48 - 1 },
             isReply: true,
@@ -160,8 +162,8 @@ describe("Ring", () => {
       expect(states(asked)).toEqual([]);
       expect(sent(asked)).toEqual(["verdict to node3"]);
       if (!isListed) own.setPeers(peers("node2"), 720);
-      expect(states(own.expire(809))).toEqual([]);
-      expect(states(own.expire(811))).toEqual(isListed ? ["node3 dead"] : []);
+      expect(states(own.tick(809))).toEqual([]);
+      expect(states(own.tick(811))).toEqual(isListed ? ["node3 dead"] : []);
     }
   });
 

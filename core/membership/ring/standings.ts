@@ -1,6 +1,6 @@
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { News } from "./news.ts";
-import type { RingParts } from "./ring.ts";
+import type { RingContext } from "./ring.ts";
 import type { VerdictLog } from "./state.ts";
 import { flapWindowMs, type Timing } from "./timing.ts";
 import { type Finding, watchersOf } from "./watch.ts";
@@ -84,7 +84,7 @@ export class Standings {
   }
 
   /** Accepts reported deaths that were not refuted in time. */
-  expire(now: number): void {
+  tick(now: number): void {
     for (const member of this.#unconfirmedDeaths) {
       const { unconfirmedDeath } = member;
       if (unconfirmedDeath && unconfirmedDeath.until > now) continue;
@@ -204,15 +204,15 @@ export class Standings {
  * Publishes the deaths that this node found: to the backups of the dead node first, then locally, then to all members.
  */
 export class Verdicts {
-  readonly #parts: RingParts;
+  readonly #context: RingContext;
 
-  constructor(parts: RingParts) {
-    this.#parts = parts;
+  constructor(context: RingContext) {
+    this.#context = context;
   }
 
   publish(findings: readonly Finding[], now: number): void {
     if (findings.length === 0) return;
-    const { standings, news, log, self } = this.#parts;
+    const { standings, news, log, self } = this.#context;
     const reports = findings.flatMap((finding) => this.#deathReports(finding));
     this.#notifyBackups(findings);
     for (const { member, accusers, hasWitness, silentMs } of findings) {
@@ -224,7 +224,7 @@ export class Verdicts {
   }
 
   #notifyBackups(findings: readonly Finding[]): void {
-    const { roster, post } = this.#parts;
+    const { roster, post } = this.#context;
     const fallen = new Set(findings.map(({ member }) => member));
     for (const finding of findings)
       for (const id of finding.member.backups) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
-import { reportOf, TestRing, verdictOf, wholeRing } from "./testing.ts";
+import { reportOf, TestRing, verdictOf, wholeRing } from "./testing/mod.ts";
 
 const death = reportOf("node2", { state: "dead", silentMs: 150 });
 const facts = {

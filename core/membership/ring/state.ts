@@ -69,7 +69,7 @@ export interface RingState {
 }
 
 export function ringState(
-  parts: Pick<
+  source: Pick<
     RingState,
     "isSettled" | "hasCarrier" | "incarnation" | "awareness" | "flaps" | "verdicts" | "sent" | "received"
   > & {
@@ -79,7 +79,7 @@ export function ringState(
     flapsOf(member: Member): number;
   },
 ): RingState {
-  const { roster, targets, zone, flapsOf, ...rest } = parts;
+  const { roster, targets, zone, flapsOf, ...rest } = source;
   const members = roster.members();
   return {
     ...rest,

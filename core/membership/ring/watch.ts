@@ -230,7 +230,7 @@ export class Watch {
     const ageMs = now - target.heardAt;
     if (ageMs < this.#timing.silenceMs) {
       // The veto goes to all its watchers, because their accusations may not reach this node.
-      for (const doubter of new Set([by, ...this.#fellows(target)]))
+      for (const doubter of new Set([by, ...this.#otherWatchers(target)]))
         this.#post.send(doubter, { kind: "veto", target: id, boot, ageMs });
     } else {
       target.watch.accusers ??= new Map();
@@ -252,7 +252,7 @@ export class Watch {
   }
 
   /** Accuses and verifies silent targets, and returns those found dead. The caller publishes them. */
-  judge(now: number): Finding[] {
+  findFailures(now: number): Finding[] {
     this.#adopt(now);
     const silent = this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.#timing.doubtMs);
     // Half of the targets or more at once: more likely this node itself is cut off.
@@ -275,7 +275,7 @@ export class Watch {
   /** Takes the next step against a target past its deadline; true when it is found dead. */
   #press(target: Member, now: number): boolean {
     const { intervalMs, aloneMs, verifyMs } = this.#timing;
-    const fellows = this.#fellows(target);
+    const otherWatchers = this.#otherWatchers(target);
     if (!target.watch.suspicion) {
       target.watch.suspicion = { since: now, nextAccusationAt: now, verdictAt: Infinity };
       target.stats.accusations++;
@@ -287,11 +287,11 @@ export class Watch {
       suspicion.nextAccusationAt = now + intervalMs;
       const { boot = 0 } = target.standing ?? {};
       const silentMs = now - this.#silenceBegan(target);
-      for (const fellow of fellows)
-        this.#post.send(fellow, { kind: "accuse", target: target.id, boot, silentMs });
+      for (const watcher of otherWatchers)
+        this.#post.send(watcher, { kind: "accuse", target: target.id, boot, silentMs });
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
-    const quorum = Math.min(2, fellows.length + 1);
+    const quorum = Math.min(2, otherWatchers.length + 1);
     const isQuorate = this.#accusers(target, now).length + 1 >= quorum;
     if (!isQuorate && now >= suspicion.since + intervalMs) this.#witness.ask(now);
     if (isQuorate || (now >= suspicion.since + aloneMs && this.#witness.confirms(now))) {
@@ -350,7 +350,7 @@ export class Watch {
   }
 
   /** The other watchers of a target. */
-  #fellows(target: Member): Member[] {
+  #otherWatchers(target: Member): Member[] {
     return watchersOf(this.#roster, target, this.#self.zone).filter((each) => each !== undefined);
   }
 

@@ -40,7 +40,7 @@ export class BfdReports {
     return this.#changed.size > 0 ? this.#dueAt : Infinity;
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     if (this.nextDeadline() > now) return;
     this.#dueAt = now + Math.max(countersIntervalMs, this.#changed.size * intervalPerSessionMs);
     this.#send([...this.#changed]);
@@ -76,7 +76,7 @@ export class BfdReports {
       ...(echoUs !== undefined && { echoIntervalMs: toMs(echoUs) }),
       ...(lastDown && { lastDown: { ...lastDown, at: this.#toEpoch(lastDown.at) } }),
       ...(lastDiscard && { lastDiscard: { ...lastDiscard, at: this.#toEpoch(lastDiscard.at) } }),
-      ...(problem !== undefined && { problem: problem }),
+      problem,
       counters: { ...counters },
     };
   }

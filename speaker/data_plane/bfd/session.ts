@@ -7,13 +7,13 @@ import {
   type DiscardReason,
   diagnosticName,
   encodeControlPacket,
-  expire,
   newSession,
   nextDeadline,
   remoteDetectionTime,
   type SessionAction,
   type SessionEvent,
   singleHopTtl,
+  tick,
   toMs,
   transition,
 } from "#core/bfd/mod.ts";
@@ -28,7 +28,7 @@ export const tickMs = 4;
 const contextAt = (now: number): BfdContext => ({ now, random: Math.random, tickMs });
 
 /** What a session needs from its driver. */
-export interface BfdSessionWorld {
+export interface BfdSessionOwner {
   /**
    * Called after a change. Urgent: the state changed, so the main thread is informed at once; otherwise a counter or
    * interval.
@@ -58,7 +58,7 @@ export class DrivenSession {
   lastDiscard: { at: number; why: DiscardReason } | undefined;
   settings: BfdSessionSettings;
   readonly #sender: Sender;
-  readonly #world: BfdSessionWorld;
+  readonly #owner: BfdSessionOwner;
   #session: BfdSession;
   #deadline = Infinity;
 
@@ -67,7 +67,7 @@ export class DrivenSession {
     parameters: BfdParameters,
     localDiscr: number,
     sender: Sender,
-    world: BfdSessionWorld,
+    owner: BfdSessionOwner,
     now: number,
   ) {
     this.settings = settings;
@@ -75,7 +75,7 @@ export class DrivenSession {
     const local = parseAddress(settings.localAddress ?? "");
     this.localBytes = local && addressToBytes(local);
     this.#sender = sender;
-    this.#world = world;
+    this.#owner = owner;
     const [session, actions] = newSession(parameters, localDiscr, contextAt(now));
     this.#session = session;
     this.#carryOut([session, actions], now);
@@ -97,8 +97,8 @@ export class DrivenSession {
     return this.#deadline;
   }
 
-  expire(now: number): void {
-    this.#carryOut(expire(this.#session, contextAt(now)), now);
+  tick(now: number): void {
+    this.#carryOut(tick(this.#session, contextAt(now)), now);
   }
 
   receive(packet: ControlPacket, now: number): void {
@@ -109,7 +109,7 @@ export class DrivenSession {
   discarded(why: DiscardReason, now: number): void {
     this.counters.discarded++;
     this.lastDiscard = { at: now, why };
-    this.#world.changed(this, false);
+    this.#owner.changed(this, false);
   }
 
   apply(event: SessionEvent, now: number): void {
@@ -132,14 +132,14 @@ export class DrivenSession {
     this.#deadline = nextDeadline(session);
     for (const action of actions) this.#perform(action, now);
     const isUrgent = before.bfd.SessionState !== session.bfd.SessionState;
-    if (isUrgent || before !== session) this.#world.changed(this, isUrgent);
+    if (isUrgent || before !== session) this.#owner.changed(this, isUrgent);
   }
 
   #perform(action: SessionAction, now: number): void {
     if (action.type === "send") {
       if (this.#sender.send(encodeControlPacket(action.packet), now)) this.counters.controlOut++;
     } else if (action.type === "sendEcho") {
-      if (this.#world.sendEcho(this, action.sequence)) this.counters.echoOut++;
+      if (this.#owner.sendEcho(this, action.sequence)) this.counters.echoOut++;
     } else if (action.to === "Up") this.counters.up++;
     else if (action.from === "Up") {
       this.counters.down++;

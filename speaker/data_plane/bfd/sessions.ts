@@ -106,14 +106,14 @@ export class BfdSessions implements Timed {
     );
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     if (this.#readAt !== Infinity) {
       this.#readAt = (Math.floor(now / tickMs) + 1) * tickMs;
       for (const receiver of this.#receivers.sources()) receiver.serve(now);
     }
     if (this.#nearest <= now) this.#expireSessions(now);
-    this.#reports.expire(now);
-    this.#receivers.expire(now);
+    this.#reports.tick(now);
+    this.#receivers.tick(now);
   }
 
   /** True if there are no sessions. */
@@ -241,7 +241,7 @@ export class BfdSessions implements Timed {
   }
 
   #expireOne(session: DrivenSession, now: number): void {
-    if (session.nextDeadline() <= now) session.expire(now);
+    if (session.nextDeadline() <= now) session.tick(now);
     this.#nearest = Math.min(this.#nearest, session.nextDeadline());
   }
 }

@@ -32,7 +32,7 @@ export interface ReceiversUser {
   changed(): void;
 }
 
-/** Datagrams read per turn. After a pause, each session's packet must be read before its silence is judged. */
+/** Datagrams read per turn. After a pause, each session's packet must be read before it counts as silent. */
 const turnBudget = 1_024;
 /** How soon a port used by another program is tried again. */
 const reopenPortMs = 5_000;
@@ -126,8 +126,8 @@ export class Receivers {
     return nearest;
   }
 
-  expire(now: number): void {
-    for (const { guard } of this.#open.values()) guard.expire(now);
+  tick(now: number): void {
+    for (const { guard } of this.#open.values()) guard.tick(now);
     if (this.#retryAt <= now) this.want(this.#wanted, now);
   }
 
@@ -228,8 +228,8 @@ export class Sender {
       ttl: singleHopTtl,
       isReceiver: false,
       ...scope,
-      ...(local && { address: local }),
-      ...(device !== undefined && { device }),
+      address: local,
+      device,
     });
     return { socket, to: { address: this.#address, port: this.#port, ...scope } };
   }

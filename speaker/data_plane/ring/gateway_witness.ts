@@ -202,7 +202,7 @@ export class GatewayWitness implements Timed {
     return this.#open.length === 0 ? Infinity : Math.min(this.#lookAt, this.#endsAt);
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     if (this.#open.some(({ question, socket }) => this.#isAnswered(question, socket)))
       this.#end("confirms", now);
     else if (now >= this.#endsAt) this.#end("silent", now);

@@ -197,11 +197,11 @@ export class RingDriver implements Source, Timed {
     );
   }
 
-  expire(now: number): void {
+  tick(now: number): void {
     if (this.#isClosed) return;
-    this.#guard.expire(now);
-    if (this.#witness.nextDeadline() <= now) this.#witness.expire(now);
-    if (this.#ring.nextDeadline() <= now) this.#carryOutRoutine(this.#ring.expire(now), now);
+    this.#guard.tick(now);
+    if (this.#witness.nextDeadline() <= now) this.#witness.tick(now);
+    if (this.#ring.nextDeadline() <= now) this.#carryOutRoutine(this.#ring.tick(now), now);
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
   }
 

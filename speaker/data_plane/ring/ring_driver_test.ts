@@ -34,8 +34,8 @@ class Loopback {
     };
     const report = (each: DataPlaneEvent) => void reports.push(each);
     // There is no gateway on loopback, whatever this machine has.
-    const world = { random: () => 0.5, gateways: () => [] };
-    const driver = new RingDriver(options, ++this.#boots, clock, report, new Problems(report), world);
+    const dependencies = { random: () => 0.5, gateways: () => [] };
+    const driver = new RingDriver(options, ++this.#boots, clock, report, new Problems(report), dependencies);
     const speaker = { driver, reports };
     this.speakers.set(node, speaker);
     return speaker;
@@ -56,7 +56,7 @@ class Loopback {
       for (let turn = 0; turn < 3; turn++)
         for (const { driver } of this.speakers.values()) {
           driver.serve(this.now);
-          if (driver.nextDeadline() <= this.now) driver.expire(this.now);
+          if (driver.nextDeadline() <= this.now) driver.tick(this.now);
         }
   }
 

@@ -35,7 +35,7 @@ test("a datagram of a speaker arrives behind more invalid and empty ones than th
   const poll = new PollSet();
   poll.watch([ring.fd]);
   for (poll.wait(100); poll.isReady(0); poll.wait(100)) ring.serve(0);
-  ring.expire(0);
+  ring.tick(0);
   ring.close();
   socket.close();
   expect(reports).toMatchObject([{ type: "ring", ring: { received: 1 } }]);

@@ -3,7 +3,8 @@
  * its request. Answers each {@link ProberOrder} on standard input with the {@link Probes} since the last one.
  */
 import { readFileSync } from "node:fs";
-import { arpFrameBytes, arpOffsets, encodeArp, etherTypeArp, ipv4Number } from "#core/l2/mod.ts";
+import { arpFrameBytes, arpOffsets, encodeArp, etherTypeArp } from "#core/l2/mod.ts";
+import { ipv4Number } from "#core/l2/testing/mod.ts";
 import { arpFilter, MemoryBlock, PacketSocket } from "#io/mod.ts";
 import { ProbeLedger, type ProberOrder } from "./probe_ledger.ts";
 

@@ -19,7 +19,7 @@ dataPlane.onEvent((report) => process.stdout.write(`${JSON.stringify(report)}\n`
 let graceMs = 0;
 for await (const line of console) {
   const command = JSON.parse(line);
-  if (command.type === "own") dataPlane.own(command.addresses, command.verdicts ?? Number.MAX_SAFE_INTEGER);
+  if (command.type === "own") dataPlane.own(command.addresses, command.losses ?? Number.MAX_SAFE_INTEGER);
   else if (command.type === "standby") dataPlane.standby(command.addresses);
   else if (command.type === "backups") dataPlane.backups(command.nodes);
   else if (command.type === "peers") dataPlane.peers(command.peers);

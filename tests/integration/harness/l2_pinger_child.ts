@@ -3,7 +3,8 @@
  * a line when the first answer arrives, and the counts as JSON when its input ends. Late answers to an
  * earlier request do not count for the next, so two simultaneous answers do not hide a missing one.
  */
-import { arpProbe, decodeArp, etherTypeArp, ipv4Number } from "#core/l2/mod.ts";
+import { arpProbe, decodeArp, etherTypeArp } from "#core/l2/mod.ts";
+import { ipv4Number } from "#core/l2/testing/mod.ts";
 import { arpFilter, MemoryBlock, PacketSocket } from "#io/mod.ts";
 
 const intervalMs = 10;

@@ -247,7 +247,7 @@ export class SimulatedMember {
     for (const action of actions) {
       if (action.type === "datagram") this.#ring.datagram(this, action.to.address, action.bytes);
       else if (action.type === "stream") this.#ring.stream(this, action);
-      else if (action.type === "member") this.#ring.onMember(this, action.member, action.was);
+      else if (action.type === "member") this.#ring.onMember(this, action.member, action.previous);
       else this.notes.push(action);
     }
     this.#arm();
@@ -261,7 +261,7 @@ export class SimulatedMember {
     this.#ring.later(Math.max(0, deadline - this.#ring.now), () => {
       if (!this.isUp || this.machine !== machine || this.#wakesAt > this.#ring.now) return;
       this.#wakesAt = Infinity;
-      if (machine.nextDeadline() <= this.#ring.now) this.do(machine.expire(this.#ring.now));
+      if (machine.nextDeadline() <= this.#ring.now) this.do(machine.tick(this.#ring.now));
       else this.#arm();
     });
   }

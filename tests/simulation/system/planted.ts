@@ -30,7 +30,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "routes",
     seed: 379,
     file: "speaker/bgp/peer_session.ts",
-    find: /followAddresses\(.*\{/,
+    find: /addressesChanged\(.*\{/,
     replace: "$& return;",
   },
   /** A standby waits for half of the Lease. */

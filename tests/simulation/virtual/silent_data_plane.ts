@@ -26,8 +26,8 @@ export class SilentDataPlane {
     return () => this.#listeners.delete(listener);
   }
 
-  own(addresses: OwnedAddress[], verdicts: number): void {
-    for (const { wanted, unwanted } of this.#changes.take(addresses, verdicts)) {
+  own(addresses: OwnedAddress[], losses: number): void {
+    for (const { wanted, unwanted } of this.#changes.take(addresses, losses)) {
       for (const { address } of wanted) this.#announce(address);
       for (const address of unwanted) if (this.owned.delete(address)) this.releases++;
     }

@@ -1,7 +1,8 @@
 /** Floods of frames and datagrams, as fast as one thread can send them. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { bfdPorts } from "#core/bfd/mod.ts";
-import { arpOffsets, arpProbe, etherTypeArp, ipv4Number } from "#core/l2/mod.ts";
+import { arpOffsets, arpProbe, etherTypeArp } from "#core/l2/mod.ts";
+import { ipv4Number } from "#core/l2/testing/mod.ts";
 import { encodeDatagram } from "#core/membership/ring/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { arpFilter, DatagramSocket, interfaceIndex, MemoryBlock, PacketSocket } from "#io/mod.ts";

@@ -1,5 +1,6 @@
 import { Reader } from "#core/bytes/mod.ts";
-import { arpOperation, decodeArp, encodeArp, ipv4Text } from "#core/l2/mod.ts";
+import { arpOperation, decodeArp, encodeArp } from "#core/l2/mod.ts";
+import { ipv4Text } from "#core/l2/testing/mod.ts";
 import type { Host } from "../os/lan.ts";
 import { Process } from "../os/process.ts";
 import { listen, type TcpSocket } from "../os/tcp.ts";

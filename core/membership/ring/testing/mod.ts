@@ -6,8 +6,8 @@ import {
   type RingMemberState,
   type RingPeer,
   type WitnessAnswer,
-} from "./mod.ts";
-import type { Datagram, MessageKind, MessageOf, RingMessage, StandingReport } from "./wire.ts";
+} from "../mod.ts";
+import type { Datagram, MessageKind, MessageOf, RingMessage, StandingReport } from "../wire.ts";
 
 export const intervalMs = 100;
 export const wholeRing = { from: 0, to: 2 ** 48 - 1 };
@@ -106,7 +106,7 @@ export class TestRing {
     for (;;) {
       for (let turns = 0; this.ring.nextDeadline() <= this.now; turns++) {
         if (turns === 10) throw new Error("A deadline stays due: the worker would be in a busy loop");
-        this.do(this.ring.expire(this.now));
+        this.do(this.ring.tick(this.now));
       }
       if (this.now === until) return;
       const beatAt = (Math.floor(this.now / intervalMs) + 1) * intervalMs;

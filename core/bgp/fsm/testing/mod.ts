@@ -1,5 +1,5 @@
 /** Shared by tests: a session in each state, and an example of each event. */
-import { bgpError, ipv4Unicast, type OpenMessage } from "../codec/mod.ts";
+import { bgpError, ipv4Unicast, type OpenMessage } from "../../codec/mod.ts";
 import {
   type Event,
   type EventName,
@@ -8,7 +8,7 @@ import {
   type SessionParameters,
   type StateName,
   transition,
-} from "./mod.ts";
+} from "../mod.ts";
 
 export const parameters: SessionParameters = {
   localAS: 64512,

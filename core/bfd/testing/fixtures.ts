@@ -1,6 +1,6 @@
-import { type ControlPacket, controlPacketBytes } from "./packet.ts";
-import type { BfdContext, BfdParameters, BfdSession, SessionAction, SessionEvent } from "./session.ts";
-import { expire, newSession, transition } from "./transition.ts";
+import { type ControlPacket, controlPacketBytes } from "../packet.ts";
+import type { BfdContext, BfdParameters, BfdSession, SessionAction, SessionEvent } from "../session.ts";
+import { newSession, tick, transition } from "../transition.ts";
 
 /** Default parameters for tests. */
 export const parameters: BfdParameters = {
@@ -79,7 +79,7 @@ export class Bench {
   /** Moves the clock and runs what is due. */
   at(now: number): void {
     this.now = now;
-    const [session, actions] = expire(this.session, this.#context);
+    const [session, actions] = tick(this.session, this.#context);
     this.session = session;
     this.#actions.push(...actions);
   }

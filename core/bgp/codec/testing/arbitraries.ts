@@ -2,7 +2,7 @@
  * Messages built from their parts, for tests that damage single parts. The expected handling is taken from RFC 7606
  * itself, not from the attribute table.
  */
-import { BgpError, type BgpMessage, type CodecContext, decodeMessage } from "./mod.ts";
+import { BgpError, type BgpMessage, type CodecContext, decodeMessage } from "../mod.ts";
 
 export interface Part {
   code: number;

@@ -11,10 +11,10 @@ import {
   withdrawnPrefixes,
 } from "#core/bgp/mod.ts";
 import { formatAddress, formatPrefix, type IpAddress } from "#core/net/mod.ts";
-import type { Connection, ConnectionEvents } from "./connection.ts";
-import type { Dial } from "./dial.ts";
-import type { Accepted, Listen, ListenAt } from "./listeners.ts";
-import type { LocalEnd } from "./next_hops.ts";
+import type { Connection, ConnectionEvents } from "../connection.ts";
+import type { Dial } from "../dial.ts";
+import type { Accepted, Listen, ListenAt } from "../listeners.ts";
+import type { LocalEnd } from "../next_hops.ts";
 
 const wire: CodecContext = { fourOctetAs: true, isExternal: true };
 
@@ -82,7 +82,7 @@ export class FakeRouter {
     if (this.refuses !== undefined) throw new Error(this.refuses);
     const connection = new FakeConnection(this);
     this.connections.push(connection);
-    return { connection, local: this.#local, ...(this.warning !== undefined && { warning: this.warning }) };
+    return { connection, local: this.#local, warning: this.warning };
   };
 
   get #local(): LocalEnd {

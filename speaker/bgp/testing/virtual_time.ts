@@ -1,8 +1,8 @@
 import { jest } from "bun:test";
 import { type BgpMessage, describeMessage, type Route } from "#core/bgp/mod.ts";
 import { maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
+import { type BgpDependencies, BgpSpeaker, type PeerSettings } from "../mod.ts";
 import type { FakeRouter } from "./fake_router.ts";
-import { BgpSpeaker, type BgpWorld, type PeerSettings } from "./mod.ts";
 
 // For tests: a speaker on virtual time (`jest.useFakeTimers()`) whose routers are in memory.
 
@@ -50,7 +50,7 @@ export function routes(count: number): Route[] {
 /** A speaker whose peers all lead to the same router. */
 export function speakerFor(router: FakeRouter, onChange = () => {}) {
   const log: string[] = [];
-  const world: BgpWorld = {
+  const dependencies: BgpDependencies = {
     clock: { steady: () => performance.now(), now: () => Date.now() },
     random: () => 0.5,
     dial: router.dial,
@@ -63,7 +63,7 @@ export function speakerFor(router: FakeRouter, onChange = () => {}) {
     onChange,
     log: (_: string, who: string, what: string) => log.push(`${who}: ${what}`),
   };
-  return { speaker: new BgpSpeaker(options, world), log };
+  return { speaker: new BgpSpeaker(options, dependencies), log };
 }
 
 export const words = (messages: readonly BgpMessage[]) => messages.map(describeMessage);

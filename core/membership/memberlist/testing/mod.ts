@@ -1,7 +1,7 @@
 /** Shared by the tests of Memberlist: its messages, and a member under manual control. */
-import { encodeCompound } from "./compound.ts";
-import { encodeMessage } from "./message.ts";
-import type { Alive, PacketMessage, PushNodeState } from "./messages.ts";
+import { encodeCompound } from "../compound.ts";
+import { encodeMessage } from "../message.ts";
+import type { Alive, PacketMessage, PushNodeState } from "../messages.ts";
 import {
   lanSettings,
   Memberlist,
@@ -9,7 +9,7 @@ import {
   type MemberlistSettings,
   ownVersions,
   Wire,
-} from "./mod.ts";
+} from "../mod.ts";
 
 export const clear = new Wire({ isCompressing: false, verifiesIncoming: true, verifiesOutgoing: true });
 export const none = new Uint8Array(0);
@@ -95,7 +95,7 @@ export class TestMember {
       const deadline = this.machine.nextDeadline();
       if (deadline > until) break;
       this.now = Math.max(this.now, deadline);
-      this.do(this.machine.expire(this.now));
+      this.do(this.machine.tick(this.now));
     }
     this.now = until;
   }
