@@ -5,7 +5,7 @@ const decoders: Readonly<Record<string, string>> = {
   BFD: "core/bfd/{packet,reception,echo}.ts",
   memberlist:
     "core/membership/memberlist/{com*,encryption,fields,label,lzw,me[st]*,msgpack,stream,wire,settings_file}.ts",
-  ring: "core/{membership/ring/wire,membership/ring/receiver,election/speaker_facts}.ts",
+  ring: "core/{membership/ring/wire,membership/ring/receiver,cluster/speaker_facts}.ts",
   DHCP: "core/dhcp/*",
   netlink: "io/netlink_codec.ts",
   configuration: "{core/config,core/input,core/schema,yaml,k8s/yaml,k8s/schema,cli/convert}/**",
