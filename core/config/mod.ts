@@ -18,7 +18,6 @@ export { ignoreFindingsAnnotation, isFinding, isIgnored } from "./annotations/ig
 export {
   type AnnotationIssue,
   addressCount,
-  isOwnAnnotation,
   poolStateAnnotations,
   serviceAnnotationIssues,
   unknownAnnotations,

@@ -20,7 +20,7 @@ export const poolStateAnnotations: readonly string[] = Object.values(poolAnnotat
   .map(({ name }) => name);
 
 /** Whether it has one of MetalLB's two prefixes. */
-export function isOwnAnnotation(name: string): boolean {
+function isOwnAnnotation(name: string): boolean {
   return name.startsWith(prefix) || name.startsWith(formerPrefix);
 }
 

@@ -7,7 +7,12 @@ import {
   unroutedAddress,
   whyAddressIsForeign,
 } from "#core/cluster/mod.ts";
-import { addressCount, type L2Advertisement, matchesAnySelector } from "#core/config/mod.ts";
+import {
+  addressCount,
+  type L2Advertisement,
+  matchesAnySelector,
+  serviceAnnotations,
+} from "#core/config/mod.ts";
 import { exactInterface, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 
@@ -123,8 +128,6 @@ interface SelectedService {
   readonly ads: readonly L2Advertisement[];
 }
 
-const sharingAnnotations = ["metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip"];
-
 /** In MetalLB's order of checks. */
 function whyBlocked(selected: readonly SelectedService[]): Reason | undefined {
   if (selected.length === 0) return reason("announce.no-endpoints");
@@ -132,7 +135,7 @@ function whyBlocked(selected: readonly SelectedService[]): Reason | undefined {
     if (ads.length === 0)
       return reason("announce.no-advertisement", { protocol: "layer 2", pool: service.pool });
     const selecting = ads.find(({ serviceSelectors }) => serviceSelectors.length > 0);
-    if (selecting && sharingAnnotations.some((name) => service.view.annotations[name] !== undefined))
+    if (selecting && serviceAnnotations.sharingKey.text(service.view) !== undefined)
       return reason("announce.shared-with-service-selectors", { advertisement: selecting.name });
   }
   return undefined;
