@@ -31,7 +31,7 @@ export function bundleCommand(version: string): Command {
           import("./inspect/texts.ts"),
         ]);
       const reading = await readCluster({
-        ...(kubeconfig !== undefined && { kubeconfig }),
+        kubeconfig,
         namespace,
         loadBalancerClass: lbClass,
         version,

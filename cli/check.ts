@@ -7,7 +7,7 @@ import { jsonText, pad, printable } from "./layout.ts";
 /** The input has an object that the cluster would reject. */
 const rejectedExitCode = 1;
 /** A file could not be read, or there is no object of metallb.io in the input. */
-const notJudgedExitCode = 2;
+const notCheckedExitCode = 2;
 
 /** `metallb check FILE…`: shows how the cluster would respond to manifests, before `kubectl apply`. */
 export function checkCommand(): Command {
@@ -34,12 +34,12 @@ export function checkCommand(): Command {
     });
 }
 
-export function exitCodeOf({ rejected, judged, unread }: CheckResult): number {
+export function exitCodeOf({ rejected, checked, unread }: CheckResult): number {
   if (rejected > 0) return rejectedExitCode;
-  return unread > 0 || judged === 0 ? notJudgedExitCode : 0;
+  return unread > 0 || checked === 0 ? notCheckedExitCode : 0;
 }
 
-export function checkText({ lines, judged, rejected, others }: CheckResult, translate: Translate): string {
+export function checkText({ lines, checked, rejected, others }: CheckResult, translate: Translate): string {
   const marks = [translate("rejected"), translate("warning"), translate("unread")] as const;
   const width = Math.max(...marks.map((mark) => Bun.stringWidth(mark)));
   const rows = lines.map(({ severity, where, object, path, message }) => {
@@ -51,6 +51,6 @@ export function checkText({ lines, judged, rejected, others }: CheckResult, tran
   });
   const warnings = lines.filter(({ severity }) => severity === "warning").length;
   const left = others > 0 ? translate("others", { count: others }) : "";
-  const summary = translate("summary", { judged, rejected, warnings }) + left;
-  return [...rows, ...(judged === 0 && rejected === 0 ? [translate("nothing")] : []), summary].join("\n");
+  const summary = translate("summary", { checked, rejected, warnings }) + left;
+  return [...rows, ...(checked === 0 && rejected === 0 ? [translate("nothing")] : []), summary].join("\n");
 }

@@ -14,7 +14,7 @@ import {
 } from "#core/config/mod.ts";
 import type { ServiceBook } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { judgeObject } from "#k8s/schema/mod.ts";
+import { validateObject } from "#k8s/schema/mod.ts";
 import type { AdmissionPort, AdmissionRequest, AdmissionResult } from "#server/ports.ts";
 import { fieldWarnings, servicesTouched } from "./admission_warnings.ts";
 import { type FactSources, lintFacts } from "./findings.ts";
@@ -110,7 +110,10 @@ function judged(object: Resource): Resource {
   const apiVersion = kind === "BGPPeer" ? "metallb.io/v1beta2" : "metallb.io/v1beta1";
   // With generateName the API server has not chosen the name yet: it ends in a star.
   const name = metadata.name.replace(/\*$/, "x");
-  const found = judgeObject({ ...object, apiVersion, metadata: { ...metadata, name } }, { isStored: true });
+  const found = validateObject(
+    { ...object, apiVersion, metadata: { ...metadata, name } },
+    { isStored: true },
+  );
   if (!found?.resource) return object;
   const issues = found.issues.map((issue) => ({ ...issue, name: metadata.name }));
   const { spec } = found.resource;

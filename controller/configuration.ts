@@ -15,14 +15,14 @@ import {
   type Clock,
   type ConfigKind,
   type ConfigObject,
+  type ConfigurationResult,
   type ControllerCaches,
   configKinds,
   configObjects,
-  configVerdict,
+  configurationResult,
   type EventRecorder,
   type Logger,
   systemClock,
-  type Verdict,
 } from "#k8s/mod.ts";
 import { ConfigurationEvents } from "./configuration_events.ts";
 import { type ReadyStatus, readyStatus, secretPath } from "./ready_conditions.ts";
@@ -278,9 +278,9 @@ const ownKinds: ReadonlySet<string> = new Set(["IPAddressPool", "Community"]);
 export function controllerVerdict(
   issues: readonly ConfigIssue[],
   caches: Pick<ControllerCaches, "pools" | "communities">,
-): Verdict {
+): ConfigurationResult {
   const own = issues.filter(({ kind }) => ownKinds.has(kind));
-  return configVerdict(caches, own, ["pools", "communities"]);
+  return configurationResult(caches, own, ["pools", "communities"]);
 }
 
 /** Our own status writes do not change the configuration. */

@@ -115,7 +115,7 @@ async function openCluster(
   const elected = Promise.withResolvers<void>();
   const { speakerLabels } = options;
   const caches = watchForController({ ...common, speakerLabels, after: elected.promise });
-  contact.follow(Object.values(caches), connection.ask);
+  contact.monitor(Object.values(caches), connection.ask);
   const elect = () => void leadership.start().then(elected.resolve);
   return { connection, client, namespace, leadership, caches, elect };
 }

@@ -70,7 +70,7 @@ function byAddress(addresses: readonly number[]): BpfStep[] {
   ];
 }
 
-/** Other speakers announce thousands of addresses. Their frames are judged by the target, whose table is the more exact. */
+/** Other speakers announce thousands of addresses. Their frames are filtered by the target, whose table is the more exact. */
 function ifGratuitous(labels: { matched: string } | { otherwise: string }): BpfStep[] {
   return [
     { load: 4, at: arpOffsets.senderAddress },

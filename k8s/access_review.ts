@@ -1,3 +1,4 @@
+import type { V1SubjectAccessReviewSpec } from "@kubernetes/client-node";
 import * as v from "valibot";
 import type { Logger } from "./logger.ts";
 import { type KubeClient, type KubeObject, resources } from "./types.ts";
@@ -7,12 +8,13 @@ export interface ReviewedIdentity {
   groups: string[];
 }
 
-/** The resource or non-resource path to check (authorization.k8s.io/v1 SubjectAccessReviewSpec). */
-export type AccessAttributes =
-  | { nonResourceAttributes: { path: string; verb: string } }
-  | { resourceAttributes: { group: string; resource: string; verb: string; namespace?: string } };
+/** The resource or non-resource path to check. */
+export type AccessAttributes = Pick<
+  V1SubjectAccessReviewSpec,
+  "nonResourceAttributes" | "resourceAttributes"
+>;
 
-export type AccessAnswer =
+export type AccessResult =
   | { code: "allowed"; identity: ReviewedIdentity }
   | { code: "unauthenticated" }
   | { code: "forbidden"; username: string };
@@ -42,16 +44,16 @@ export async function reviewAccess(
   client: Pick<KubeClient, "review">,
   token: string,
   attributes: AccessAttributes,
-): Promise<AccessAnswer> {
+): Promise<AccessResult> {
   const identified = await client.review(resources.tokenReviews, { spec: { token } });
   const { authenticated, user } = v.parse(tokenReview, identified).status;
   if (!authenticated || !user) return { code: "unauthenticated" };
   const username = user.username ?? "";
   const groups = user.groups ?? [];
   const { uid, extra } = user;
-  const spec = { user: username, uid, groups, extra, ...attributes };
-  const judged: KubeObject = await client.review(resources.subjectAccessReviews, { spec });
-  const { allowed } = v.parse(accessReview, judged).status;
+  const spec: V1SubjectAccessReviewSpec = { user: username, uid, groups, extra, ...attributes };
+  const reviewed: KubeObject = await client.review(resources.subjectAccessReviews, { spec });
+  const { allowed } = v.parse(accessReview, reviewed).status;
   return allowed ? { code: "allowed", identity: { username, groups } } : { code: "forbidden", username };
 }
 
@@ -136,7 +138,7 @@ export class PathAccess {
   }
 
   /** Logs the cause and rejects if the API server is away or this component may not create reviews. */
-  async review(token: string, path: string): Promise<AccessAnswer> {
+  async review(token: string, path: string): Promise<AccessResult> {
     try {
       return await reviewAccess(this.#client, token, { nonResourceAttributes: { path, verb: "get" } });
     } catch (error) {

@@ -1,22 +1,15 @@
 import type { RequestOptions } from "node:https";
+import type { User } from "@kubernetes/client-node";
 import type { Access } from "./credentials.ts";
-import type { User } from "./kubeconfig.ts";
 
 /**
  * Credentials from an `auth-provider`, such as OIDC, through client-node's KubeConfig. Only its credential code runs, not
  * its HTTP stack (undici, a stub on Bun).
  */
-export async function accessByAuthProvider(name: string, user: User): Promise<() => Promise<Access>> {
-  const { KubeConfig } = await import("@kubernetes/client-node/dist/config.js");
+export async function accessByAuthProvider(user: User): Promise<() => Promise<Access>> {
+  const { KubeConfig } = await import("@kubernetes/client-node");
   const config = new KubeConfig();
-  config.loadFromString(
-    JSON.stringify({
-      "current-context": "only",
-      contexts: [{ name: "only", context: { cluster: "only", user: name } }],
-      clusters: [{ name: "only", cluster: { server: "https://127.0.0.1" } }],
-      users: [{ name, user }],
-    }),
-  );
+  config.loadFromClusterAndUser({ name: "unused", server: "https://127.0.0.1", skipTLSVerify: false }, user);
   // Not cached here: the providers know when their tokens expire.
   return async () => {
     const options: RequestOptions = {};

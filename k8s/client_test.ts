@@ -16,12 +16,12 @@ const credentials: Credentials = {
   access: async () => ({ tls: { ca: "CA" }, headers: { Authorization: "Bearer t" } }),
 };
 
-type Answer = (call: Call) => Response | Promise<Response>;
+type Responder = (call: Call) => Response | Promise<Response>;
 
 /** A client whose `fetch` has scripted answers, one for each request. */
-const scripted = (...answers: Answer[]) => scriptedWith(undefined, answers);
+const scripted = (...answers: Responder[]) => scriptedWith(undefined, answers);
 
-function scriptedWith(contact: ContactListener | undefined, answers: Answer[]) {
+function scriptedWith(contact: ContactListener | undefined, answers: Responder[]) {
   const calls: Call[] = [];
   const measured: string[] = [];
   const clock = new ManualClock();

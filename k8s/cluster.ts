@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
-import type { Verdict } from "./configuration_state.ts";
+import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
 import { type Informer, type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
@@ -139,14 +139,14 @@ export function configObjects(
 }
 
 /**
- * The verdict about these kinds for the component's ConfigurationState. It is unknown if one of `kinds` could not be
+ * The result about these kinds for the component's ConfigurationState. It is unknown if one of `kinds` could not be
  * listed.
  */
-export function configVerdict<Kind extends ConfigKind>(
+export function configurationResult<Kind extends ConfigKind>(
   caches: { readonly [kind in Kind]: Pick<Informer<ConfigObject>, "synced" | "lastError"> },
   issues: readonly ConfigIssue[],
   kinds: readonly Kind[],
-): Verdict {
+): ConfigurationResult {
   const unread = kinds.filter((kind) => !caches[kind].synced);
   return {
     issues: issues.map(({ kind, name, message }) => `${kind} "${name}": ${message}`),

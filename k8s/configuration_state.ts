@@ -7,7 +7,7 @@ import { ownPod } from "./own_pod.ts";
 import { type KubeClient, resources } from "./types.ts";
 
 /** A component's result of reading the configuration. */
-export interface Verdict {
+export interface ConfigurationResult {
   /** The issues, one sentence each. */
   readonly issues: readonly string[];
   /** Objects that could not be listed, so it is unknown whether they are valid. */
@@ -65,12 +65,12 @@ export class ConfigurationStateWriter {
     });
   }
 
-  report(verdict: Verdict): void {
-    this.#objects.set(this.#name, { status: configurationStatus(verdict, this.#conditionType) });
+  report(result: ConfigurationResult): void {
+    this.#objects.set(this.#name, { status: configurationStatus(result, this.#conditionType) });
   }
 }
 
-export function configurationStatus({ issues, unknown }: Verdict, type: string) {
+export function configurationStatus({ issues, unknown }: ConfigurationResult, type: string) {
   const [result, status, reason, message] =
     issues.length > 0
       ? (["Invalid", "False", "ConfigurationError", `configuration error: ${issues.join("\n")}`] as const)

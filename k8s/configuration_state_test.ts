@@ -65,8 +65,8 @@ describe("configurationStatus()", () => {
       ...["Invalid", { issues: ["one"], unknown: "cannot list" }, "False", "ConfigurationError"],
       "configuration error: one",
     ],
-  ] as const)("%s from %j", (result, verdict, status, reason, message) => {
-    expect(configurationStatus(verdict, type)).toEqual({
+  ] as const)("%s from %j", (given, result, status, reason, message) => {
+    expect(configurationStatus(given, type)).toEqual({
       ...{ result, errorSummary: message },
       conditions: [{ type, status, reason, message }],
     } as never);

@@ -107,9 +107,9 @@ function ofHolder(credentials: Credentials, token: string): Credentials {
   const access = async () => {
     const { ca, serverName, rejectUnauthorized } = (await credentials.access()).tls;
     const tls = {
-      ...(ca !== undefined && { ca }),
-      ...(serverName !== undefined && { serverName }),
-      ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
+      ca,
+      serverName,
+      rejectUnauthorized,
     };
     return { tls, headers: { Authorization: `Bearer ${token}` } };
   };

@@ -1,17 +1,13 @@
+import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
 import { TokenBucket } from "./token_bucket.ts";
-import { type KubeClient, KubeError, type KubeObject, resources } from "./types.ts";
+import { type KubeClient, KubeError, type ObjectOf, resources } from "./types.ts";
 
 /** The object an event is about (core/v1 ObjectReference). */
-export interface EventSubject {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  namespace?: string | undefined;
-  uid?: string | undefined;
-}
+export type EventSubject = Required<Pick<V1ObjectReference, "apiVersion" | "kind" | "name">> &
+  Pick<V1ObjectReference, "namespace" | "uid">;
 
 export interface RecorderOptions {
   /** `metallb-controller` or `metallb-speaker`. */
@@ -192,7 +188,7 @@ export class EventRecorder {
     event.series.name = object.metadata.name;
   }
 
-  #toObject(event: Queued): KubeObject {
+  #toObject(event: Queued): ObjectOf<CoreV1Event> {
     const { subject, type, reason, message } = event;
     const { count, firstAt, lastAt } = event.series;
     const { component, host } = this.#options;

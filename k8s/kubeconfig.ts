@@ -1,5 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
+import type { Cluster as ClusterModel, User as UserModel } from "@kubernetes/client-node";
+// The parser behind `KubeConfig`. The class itself would add a quarter to the private memory of a controller or speaker
+// that is started with --kubeconfig (docs/decisions/001-libraries.md).
+import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import * as v from "valibot";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { accessByAuthProvider } from "./auth_provider.ts";
@@ -8,40 +12,20 @@ import { accessByExec, execSchema } from "./exec_plugin.ts";
 import type { TlsOptions } from "./http.ts";
 import { decodeText, readYaml } from "./yaml/mod.ts";
 
-const text = v.nullish(v.string());
-
-/** The parts of clientcmd/v1 Config that a client needs. */
-const clusterSchema = v.looseObject({
-  server: v.string(),
-  "certificate-authority": text,
-  "certificate-authority-data": text,
-  "insecure-skip-tls-verify": v.nullish(v.boolean()),
-  "tls-server-name": text,
-  "proxy-url": text,
+/** Fields that kubectl has, and client-node drops or leaves unchecked. */
+const moreOfCluster = v.object({
   extensions: v.fallback(v.array(v.object({ name: v.string(), extension: v.unknown() })), []),
 });
-
-const userSchema = v.looseObject({
-  "client-certificate": text,
-  "client-certificate-data": text,
-  "client-key": text,
-  "client-key-data": text,
-  token: text,
-  tokenFile: text,
+const moreOfUser = v.object({
+  tokenFile: v.nullish(v.string()),
   exec: v.nullish(execSchema),
-  "auth-provider": v.nullish(v.looseObject({})),
-  username: text,
-  password: text,
-  as: text,
-  "as-uid": text,
+  "as-uid": v.nullish(v.string()),
   "as-groups": v.nullish(v.array(v.string()), []),
   "as-user-extra": v.nullish(v.record(v.string(), v.array(v.string())), {}),
 });
 
-const contextSchema = v.looseObject({ cluster: v.string(), user: text, namespace: text });
-
-type Cluster = v.InferOutput<typeof clusterSchema>;
-export type User = v.InferOutput<typeof userSchema>;
+type Cluster = ClusterModel & v.InferOutput<typeof moreOfCluster>;
+type User = Omit<UserModel, "exec"> & v.InferOutput<typeof moreOfUser>;
 
 /** A file of the list with its parsed content, not yet validated. */
 interface ConfigFile {
@@ -58,8 +42,7 @@ interface Entry<T> {
 /**
  * Reads a kubeconfig, or a list of them from $KUBECONFIG, by kubectl's rules: empty and missing files of a list are
  * skipped, and the first of two equal names counts. Files that the current context needs are read at once, so that a
- * missing one is reported. client-node runs an auth-provider and is imported only for that, because it
- * costs 55 MiB and 150 ms, too much for a speaker.
+ * missing one is reported.
  */
 export async function readKubeconfig(paths: string, clock: Clock = systemClock): Promise<Credentials> {
   const files = await readFiles(paths);
@@ -69,12 +52,12 @@ export async function readKubeconfig(paths: string, clock: Clock = systemClock):
       `Cannot use kubeconfig "${paths}": current-context is missing (kubectl config use-context)`,
     );
   }
-  const { value: context } = pick(files, "context", current, contextSchema);
-  const cluster = pick(files, "cluster", context.cluster, clusterSchema);
-  const user = context.user
-    ? pick(files, "user", context.user, userSchema)
-    : { value: v.parse(userSchema, {}), file: paths };
-  const access = await accessOf(context.user ?? "", user, cluster, clock);
+  const { value: context } = pick(files, "context", current, newContexts, v.object({}));
+  const cluster = pick(files, "cluster", context.cluster, newClusters, moreOfCluster);
+  const user: Entry<User> = context.user
+    ? pick(files, "user", context.user, newUsers, moreOfUser)
+    : { value: { name: "", ...v.parse(moreOfUser, {}) }, file: paths };
+  const access = await accessOf(user, cluster, clock);
   const ofCluster = remembered(clock, () => readCluster(cluster));
   const impersonation = impersonationOf(user);
   let last: { tls: TlsOptions; own: Access; both: Access } | undefined;
@@ -90,36 +73,35 @@ export async function readKubeconfig(paths: string, clock: Clock = systemClock):
     return last.both;
   };
   // A plugin may take long, so it runs with the first request.
-  if (!user.value.exec && !user.value["auth-provider"]) await both();
+  if (!user.value.exec && !user.value.authProvider) await both();
   return {
     server: cluster.value.server.replace(/\/+$/, ""),
-    proxy: cluster.value["proxy-url"] || undefined,
+    proxy: cluster.value.proxyUrl || undefined,
     namespace: context.namespace || undefined,
     access: both,
   };
 }
 
 async function accessOf(
-  name: string,
   user: Entry<User>,
   cluster: Entry<Cluster>,
   clock: Clock,
 ): Promise<() => Promise<Access>> {
-  const { exec, "auth-provider": provider } = user.value;
+  const { name, exec, authProvider } = user.value;
   if (exec)
     return accessByExec({ exec, file: user.file, user: name, cluster: () => clusterInfo(cluster) }, clock);
-  return provider ? accessByAuthProvider(name, user.value) : remembered(clock, () => readUser(user));
+  return authProvider ? accessByAuthProvider(user.value) : remembered(clock, () => readUser(user));
 }
 
 /** `spec.cluster` of an ExecCredential. */
 async function clusterInfo({ value: cluster, file }: Entry<Cluster>): Promise<object> {
-  const ca = await readPem(cluster, "certificate-authority", file);
+  const ca = await readPem(cluster.caData, cluster.caFile, "certificate-authority", file);
   return {
     server: cluster.server,
-    "tls-server-name": cluster["tls-server-name"] || undefined,
-    "insecure-skip-tls-verify": cluster["insecure-skip-tls-verify"] || undefined,
+    "tls-server-name": cluster.tlsServerName || undefined,
+    "insecure-skip-tls-verify": cluster.skipTLSVerify || undefined,
     "certificate-authority-data": ca && Buffer.from(`${ca.trimEnd()}\n`).toString("base64"),
-    "proxy-url": cluster["proxy-url"] || undefined,
+    "proxy-url": cluster.proxyUrl || undefined,
     config: cluster.extensions.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension,
   };
 }
@@ -141,12 +123,13 @@ async function readFiles(paths: string): Promise<ConfigFile[]> {
   return files;
 }
 
-function pick<Schema extends v.GenericSchema>(
+function pick<Model extends object, Schema extends v.GenericSchema<unknown, object>>(
   files: readonly ConfigFile[],
   kind: "context" | "cluster" | "user",
   name: string,
-  schema: Schema,
-): Entry<v.InferOutput<Schema>> {
+  parse: (entries: unknown[]) => Model[],
+  more: Schema,
+): Entry<Model & v.InferOutput<Schema>> {
   const entries = files.flatMap(({ path, content }) => {
     const list = content[`${kind}s`];
     return (Array.isArray(list) ? list : []).map((entry) => ({ file: path, entry: entry ?? {} }));
@@ -157,33 +140,51 @@ function pick<Schema extends v.GenericSchema>(
     const known = entries.map(({ entry }) => JSON.stringify(entry.name ?? "")).join(", ") || "none";
     throw new Error(`Cannot use kubeconfig "${where}": there is no ${kind} "${name}"; present are ${known}`);
   }
-  const parsed = v.safeParse(schema, found.entry[kind] ?? {});
-  if (parsed.success) return { value: parsed.output, file: found.file };
+  try {
+    const fields = found.entry[kind] ?? {};
+    const [model] = parse([{ name, [kind]: fields }]) as [Model];
+    checked(textsSchema, model);
+    return { value: { ...model, ...checked(more, fields) }, file: found.file };
+  } catch (cause) {
+    throw new Error(`Cannot read kubeconfig "${found.file}": ${kind} "${name}": ${(cause as Error).message}`);
+  }
+}
+
+/** client-node passes values on as they are. Apart from these three, all are texts. */
+const textsSchema = v.objectWithRest(
+  {
+    exec: v.optional(v.unknown()),
+    authProvider: v.optional(v.unknown()),
+    skipTLSVerify: v.optional(v.unknown()),
+  },
+  v.nullish(v.string()),
+);
+
+function checked<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
+  const parsed = v.safeParse(schema, value);
+  if (parsed.success) return parsed.output;
   // The value may be a secret, so the message leaves it out.
   const [issue] = parsed.issues;
-  const field = v.getDotPath(issue) ?? kind;
   const hint = typeof issue.input === "number" ? "; write numbers in quotes" : "";
-  throw new Error(
-    `Cannot read kubeconfig "${found.file}": ${kind} "${name}": ${field}: ${issue.expected ?? "another value"} is needed${hint}`,
-  );
+  throw new Error(`${v.getDotPath(issue) ?? "entry"}: ${issue.expected ?? "another value"} is needed${hint}`);
 }
 
 async function readCluster({ value: cluster, file }: Entry<Cluster>): Promise<Access> {
-  const ca = await readPem(cluster, "certificate-authority", file);
-  const serverName = cluster["tls-server-name"];
+  const ca = await readPem(cluster.caData, cluster.caFile, "certificate-authority", file);
+  const serverName = cluster.tlsServerName;
   return {
     tls: {
       ...(ca && { ca }),
       ...(serverName && { serverName }),
-      ...(cluster["insecure-skip-tls-verify"] && { rejectUnauthorized: false }),
+      ...(cluster.skipTLSVerify && { rejectUnauthorized: false }),
     },
     headers: {},
   };
 }
 
 async function readUser({ value: user, file }: Entry<User>): Promise<Access> {
-  const cert = await readPem(user, "client-certificate", file);
-  const key = await readPem(user, "client-key", file);
+  const cert = await readPem(user.certData, user.certFile, "client-certificate", file);
+  const key = await readPem(user.keyData, user.keyFile, "client-key", file);
   const token = user.tokenFile ? await readNamed(user.tokenFile, "tokenFile", file) : user.token;
   const basic = user.username && Buffer.from(`${user.username}:${user.password ?? ""}`).toString("base64");
   const Authorization = token ? `Bearer ${token}` : basic ? `Basic ${basic}` : undefined;
@@ -193,10 +194,14 @@ async function readUser({ value: user, file }: Entry<User>): Promise<Access> {
   };
 }
 
-async function readPem(entry: Cluster | User, field: string, file: string): Promise<string | undefined> {
-  const [data, path] = [entry[`${field}-data`], entry[field]];
-  if (data) return Buffer.from(String(data), "base64").toString("utf8");
-  return path ? readNamed(String(path), field, file) : undefined;
+async function readPem(
+  data: string | undefined,
+  path: string | undefined,
+  field: string,
+  file: string,
+): Promise<string | undefined> {
+  if (data) return Buffer.from(data, "base64").toString("utf8");
+  return path ? readNamed(path, field, file) : undefined;
 }
 
 /** A file path in the kubeconfig, relative to the kubeconfig's folder. */
@@ -215,7 +220,7 @@ async function readNamed(path: string, field: string, file: string): Promise<str
 function impersonationOf({ value: user, file }: Entry<User>): Record<string, string> {
   const [group, ...others] = user["as-groups"] ?? [];
   const extra = Object.entries(user["as-user-extra"] ?? {});
-  if (!user.as) return {};
+  if (!user.impersonateUser) return {};
   if (others.length > 0 || extra.some(([, values]) => values.length > 1)) {
     // `fetch` joins repeated headers into one, which the API server would read as a single group.
     throw new Error(
@@ -223,7 +228,7 @@ function impersonationOf({ value: user, file }: Entry<User>): Record<string, str
     );
   }
   return {
-    "Impersonate-User": user.as,
+    "Impersonate-User": user.impersonateUser,
     ...(user["as-uid"] && { "Impersonate-Uid": user["as-uid"] }),
     ...(group && { "Impersonate-Group": group }),
     ...Object.fromEntries(

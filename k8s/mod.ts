@@ -22,7 +22,7 @@ export {
   configKinds,
   configObjects,
   configResources,
-  configVerdict,
+  configurationResult,
   onAnyChange,
   type SpeakerCaches,
   watchForController,
@@ -30,7 +30,7 @@ export {
   whenAllocatable,
   whenAnswered,
 } from "./cluster.ts";
-export { type Component, ConfigurationStateWriter, type Verdict } from "./configuration_state.ts";
+export { type Component, type ConfigurationResult, ConfigurationStateWriter } from "./configuration_state.ts";
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
 export { ApiContact, type Denial, effectOf } from "./contact/mod.ts";
 export {

@@ -1,11 +1,18 @@
+import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
 import { createInformer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
 import { labelValue, objectName } from "./names.ts";
 import type { PodReference } from "./own_pod.ts";
-import { type Informer, type KubeClient, KubeError, type KubeObject, type ResourceType } from "./types.ts";
-import { sharedText, sharedValue } from "./views/shared.ts";
+import {
+  type Informer,
+  type Json,
+  type KubeClient,
+  KubeError,
+  type KubeObject,
+  type ResourceType,
+} from "./types.ts";
 
 /** The wanted content of an object; other fields stay as stored. */
 export interface WantedObject {
@@ -266,7 +273,7 @@ export class ObjectReconciler {
     return !this.#wanted.has(key) && !this.#stored.has(key);
   }
 
-  #learnAnswer(object: KubeObject): void {
+  #learnResponse(object: KubeObject): void {
     const answer = (this.#options.project ?? storedPart)(object);
     this.#learn(answer);
     if (!this.#informer.synced) return;
@@ -476,7 +483,7 @@ export class ObjectReconciler {
     if (pod) metadata.ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: pod.name, uid: pod.uid }];
     const object: KubeObject = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata };
     try {
-      this.#learnAnswer(await client.create(resource, object));
+      this.#learnResponse(await client.create(resource, object));
     } catch (error) {
       if (!(error instanceof KubeError) || error.reason !== "AlreadyExists") throw error;
       // Among thousands of generated names a few are drawn twice, and the next step draws another. Otherwise the kind
@@ -494,7 +501,7 @@ export class ObjectReconciler {
     try {
       if (verb === "patch") {
         const body = { metadata: { annotations: wanted.annotations } };
-        this.#learnAnswer(await client.patch(resource, { name, namespace }, "merge", body, { ...manager }));
+        this.#learnResponse(await client.patch(resource, { name, namespace }, "merge", body, { ...manager }));
         return;
       }
       const status = this.#withTimes(wanted.status ?? {}, object.status);
@@ -510,7 +517,7 @@ export class ObjectReconciler {
       if (wanted.status && !Bun.deepEquals(stored.status, status))
         this.#accepted.set(key, { wanted: wanted.status, stored: stored.status });
       else this.#accepted.delete(key);
-      this.#learnAnswer(stored);
+      this.#learnResponse(stored);
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       if (error.code === 404) this.#forget(object);
@@ -585,23 +592,12 @@ export class ObjectReconciler {
   }
 }
 
-interface Condition {
-  readonly type: string;
-  readonly status: string;
-  readonly lastTransitionTime?: string;
-}
+type Condition = Pick<V1Condition, "type" | "status"> & Partial<Json<V1Condition>>;
 
 function storedPart({ metadata, status }: StoredObject): StoredObject {
   const { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp } = metadata;
   return {
-    metadata: {
-      name,
-      ...(labels && { labels }),
-      ...(annotations && { annotations }),
-      ...(ownerReferences && { ownerReferences: sharedValue(ownerReferences) }),
-      ...(creationTimestamp && { creationTimestamp: sharedText(creationTimestamp) }),
-      ...(deletionTimestamp && { deletionTimestamp }),
-    },
+    metadata: { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp },
     status,
   };
 }

@@ -248,7 +248,7 @@ describe("ObjectReconciler", () => {
   test("a condition's time changes with its status, not with its message", async () => {
     const { clock, objects, stateOf } = await open();
     const valid = (status: string, message: string) => ({
-      status: { conditions: [{ type: "Valid", status, reason: "Judged", message }] },
+      status: { conditions: [{ type: "Valid", status, reason: "Checked", message }] },
     });
     const times: unknown[] = [];
     for (const [status, message] of [

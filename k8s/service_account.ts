@@ -5,7 +5,7 @@ export const serviceAccountDirectory = "/var/run/secrets/kubernetes.io/serviceac
 
 /**
  * The credentials of a Pod ("Accessing the Kubernetes API from a Pod"): two variables and three files. Read without
- * client-node, whose import alone costs each speaker 55 MiB. Undefined outside a Pod.
+ * client-node, whose import would add a quarter to a speaker's private memory. Undefined outside a Pod.
  */
 export async function readServiceAccount(
   directory: string,

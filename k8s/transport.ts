@@ -1,3 +1,4 @@
+import type { V1Status } from "@kubernetes/client-node";
 import { type Clock, sleep } from "#clock/mod.ts";
 import type { Access, Credentials } from "./credentials.ts";
 import type { Fetch, HttpRequest } from "./http.ts";
@@ -175,9 +176,9 @@ async function toKubeError(response: Response): Promise<KubeError> {
   const text = await response.text().catch(() => "");
   const retryAfter = Number(response.headers.get("Retry-After") ?? Number.NaN);
   const retryAfterMs = Number.isFinite(retryAfter) && retryAfter >= 0 ? retryAfter * 1000 : undefined;
-  let status: { reason?: unknown; message?: unknown } | undefined;
+  let status: V1Status | undefined;
   try {
-    status = JSON.parse(text) as { reason?: unknown; message?: unknown };
+    status = JSON.parse(text) as V1Status;
   } catch {
     // The answer comes from a proxy or load balancer, not from the API server: its text is the message.
   }

@@ -1,30 +1,24 @@
-export interface OwnerReference {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  uid: string;
-  controller?: boolean;
-}
+import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
+
+/** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
+export type Json<Model> = Model extends Date
+  ? string
+  : Model extends object
+    ? { [Field in keyof Model]: Json<Model[Field]> }
+    : Model;
+
+export type OwnerReference = Json<V1OwnerReference>;
 
 /** A Kubernetes object as JSON. Fields that are not named here must be checked before use. */
 export interface KubeObject {
   apiVersion?: string;
   kind?: string;
-  metadata: {
-    name: string;
-    namespace?: string;
-    uid?: string;
-    resourceVersion?: string;
-    generation?: number;
-    creationTimestamp?: string;
-    deletionTimestamp?: string;
-    labels?: Record<string, string>;
-    annotations?: Record<string, string>;
-    ownerReferences?: OwnerReference[];
-    [field: string]: unknown;
-  };
+  metadata: Json<V1ObjectMeta> & { name: string; [field: string]: unknown };
   [field: string]: unknown;
 }
+
+/** An object of a built-in kind, such as `ObjectOf<V1Service>`. The API server has checked it against that model. */
+export type ObjectOf<Model> = KubeObject & Json<Model>;
 
 /**
  * Only `get` and lists deliver `managedFields`. What is derived from them describes the time before this process saw

@@ -1,3 +1,4 @@
+import type { V1Status } from "@kubernetes/client-node";
 import { KubeError, type KubeObject, withoutManagedFields } from "./types.ts";
 
 export interface WatchEvent {
@@ -81,7 +82,7 @@ function parseLine(line: Buffer): WatchEvent {
 
 /** An ERROR event contains a Status object. */
 function toKubeError(object: unknown): KubeError {
-  const status = (object ?? {}) as { code?: unknown; reason?: unknown; message?: unknown };
+  const status = (object ?? {}) as V1Status;
   return new KubeError(
     typeof status.code === "number" ? status.code : 500,
     typeof status.reason === "string" ? status.reason : "",

@@ -20,7 +20,7 @@ const requestSchema = v.variant("verb", [
 export type ControlRequest = v.InferOutput<typeof requestSchema>;
 export type Part = v.InferOutput<typeof part>;
 
-type ControlAnswer = { ok: true; result: unknown } | { ok: false; message: string };
+type ControlResponse = { ok: true; result: unknown } | { ok: false; message: string };
 
 /** Name of the socket. */
 export const controlName = "control";
@@ -69,7 +69,7 @@ function readLine(socket: Socket, bytesMax: number): Promise<string> {
 async function answer(
   line: string,
   handle: (request: ControlRequest) => Promise<unknown> | unknown,
-): Promise<ControlAnswer> {
+): Promise<ControlResponse> {
   try {
     const request = v.safeParse(requestSchema, JSON.parse(line));
     if (!request.success) return { ok: false, message: `Not a request: ${request.issues[0].message}` };
@@ -90,7 +90,7 @@ export async function askControl(unixSocket: string, request: ControlRequest): P
     throw new SandboxError(`Cannot reach the sandbox at ${unixSocket}: ${cause.message}`, { cause });
   });
   socket.destroy();
-  const answer: ControlAnswer = JSON.parse(line);
+  const answer: ControlResponse = JSON.parse(line);
   if (answer.ok) return answer.result;
   throw new SandboxError(answer.message);
 }

@@ -28,8 +28,8 @@ export interface Addresses extends HostPorts {
   prometheusFile: string;
 }
 
-/** The parts of a running sandbox. */
-export interface SandboxParts {
+/** What a running sandbox consists of. */
+export interface Dependencies {
   stateDirectory: string;
   places: StationPlaces;
   client: KubeClient;
@@ -54,57 +54,61 @@ export class Sandbox {
   readonly addresses: Addresses;
   /** A member of system:masters, without a socket. */
   readonly client: KubeClient;
-  readonly #parts: SandboxParts;
+  readonly #dependencies: Dependencies;
   readonly #ended = Promise.withResolvers<void>();
   #stopping: Promise<void> | undefined;
 
-  constructor(parts: SandboxParts) {
-    this.stateDirectory = parts.stateDirectory;
-    this.addresses = parts.addresses;
-    this.client = parts.client;
-    this.#parts = parts;
+  constructor(dependencies: Dependencies) {
+    this.stateDirectory = dependencies.stateDirectory;
+    this.addresses = dependencies.addresses;
+    this.client = dependencies.client;
+    this.#dependencies = dependencies;
   }
 
   get plan(): LabPlan {
-    return this.#parts.places.plan;
+    return this.#dependencies.places.plan;
   }
 
   /** Whether there is a LAN, and the reason if not. */
   get support(): LabSupport {
-    return this.#parts.places.support;
+    return this.#dependencies.places.support;
   }
 
   get router(): Child | undefined {
-    return this.#parts.processes.router;
+    return this.#dependencies.processes.router;
   }
 
   /** By station. */
   agents(): ReadonlyMap<string, Child> {
-    return this.#parts.processes.agents;
+    return this.#dependencies.processes.agents;
   }
 
   status(): Promise<SandboxStatus> {
-    const { paths, adminToken: token } = this.#parts;
-    return sandboxStatus(this, { unixSocket: this.#parts.consoleSocket(), token }, paths.socket(routerName));
+    const { paths, adminToken: token } = this.#dependencies;
+    return sandboxStatus(
+      this,
+      { unixSocket: this.#dependencies.consoleSocket(), token },
+      paths.socket(routerName),
+    );
   }
 
   /** A new URL, good for one login. */
   loginUrl(): string {
-    return `${this.addresses.console}/login?token=${this.#parts.loginToken()}`;
+    return `${this.addresses.console}/login?token=${this.#dependencies.loginToken()}`;
   }
 
   pods(): readonly RunningPod[] {
-    return this.#parts.ownPods.list();
+    return this.#dependencies.ownPods.list();
   }
 
   /** The Pod of the controller that leads. */
   get leader(): string | undefined {
-    return this.#parts.controllerPods.leader;
+    return this.#dependencies.controllerPods.leader;
   }
 
   /** The process of a controller, by its Pod's name or else the leader's, or of a node's speaker. */
   pod(component: Component, which?: string): RunningPod {
-    const { ownPods, controllerPods } = this.#parts;
+    const { ownPods, controllerPods } = this.#dependencies;
     const found =
       component === "controller" ? controllerPods.find(which) : ownPods.find(component, this.#node(which));
     if (found) return found;
@@ -114,7 +118,7 @@ export class Sandbox {
 
   /** The station on which the Pod's process runs. */
   stationOf(pod: RunningPod["pod"]): string {
-    return this.#parts.processes.stationNameOf(pod);
+    return this.#dependencies.processes.stationNameOf(pod);
   }
 
   agent(node: string | undefined): Child {
@@ -133,7 +137,7 @@ export class Sandbox {
 
   /** Starts a killed or crashed process again. */
   start(part: Component | "agent", node?: string): Child {
-    const { processes, ownPods } = this.#parts;
+    const { processes, ownPods } = this.#dependencies;
     const before = part === "agent" ? this.agent(node) : this.pod(part, node).child;
     if (before.isRunning) throw new SandboxError(`${before.name} runs already, as process ${before.pid}.`);
     return part === "agent" ? processes.startAgent(this.#node(node)) : ownPods.restart(this.pod(part, node));
@@ -183,7 +187,7 @@ export class Sandbox {
   }
 
   async #stop(): Promise<void> {
-    const { ownPods, processes, close } = this.#parts;
+    const { ownPods, processes, close } = this.#dependencies;
     await ownPods.stop();
     await processes.stop();
     await close();

@@ -8,7 +8,7 @@ import {
   ConfigurationStateWriter,
   configKinds,
   configObjects,
-  configVerdict,
+  configurationResult,
   isDefined,
   configResources as resourceOf,
 } from "#k8s/mod.ts";
@@ -75,7 +75,7 @@ export class SpeakerConfiguration {
       for (const issue of issues) log.warn("configuration object rejected", { ...issue });
       if (issues.length === 0) log.info("every configuration object is in force");
     }
-    this.#state.report(configVerdict(cluster, issues, configKinds));
+    this.#state.report(configurationResult(cluster, issues, configKinds));
     this.send({ type: "config", config });
   }
 

@@ -105,7 +105,7 @@ async function connectCluster(
   });
   const speakerLabels = options.memberlistLabels || speakerSelector;
   const cluster = watchForSpeaker({ client, namespace, speakerLabels, log, signal, clock });
-  contact.follow(Object.values(cluster), ask);
+  contact.monitor(Object.values(cluster), ask);
   const recorder = new EventRecorder(client, { component: "metallb-speaker", host: node, log, clock });
   return {
     connection: { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal },

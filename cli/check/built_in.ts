@@ -3,7 +3,7 @@
 import type { Resource, SecretFacts } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { builtInSchema, validateNewService } from "#k8s/built_in/mod.ts";
-import { judgeBySchema } from "#k8s/schema/mod.ts";
+import { validateBySchema } from "#k8s/schema/mod.ts";
 
 type Manifest = Readonly<Record<string, unknown>>;
 
@@ -16,7 +16,7 @@ export interface BuiltInIssue {
 
 /** Why the API server would refuse a Service or a Secret. */
 export function builtInIssues(object: Manifest): BuiltInIssue[] {
-  const issues = judgeBySchema(object, builtInSchema(`V1${object.kind}`)).map(
+  const issues = validateBySchema(object, builtInSchema(`V1${object.kind}`)).map(
     // A newer Kubernetes may have the field.
     ({ path, why }): BuiltInIssue => ({
       severity: why.code === "schema.unknown-field" ? "warning" : "error",

@@ -9,7 +9,7 @@ import {
 } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
-import { judgeObject } from "#k8s/schema/mod.ts";
+import { validateObject } from "#k8s/schema/mod.ts";
 import { readDocuments, type YamlDocument, type YamlFault } from "#k8s/yaml/mod.ts";
 import { words } from "#server/mod.ts";
 import { languageOf } from "../translate.ts";
@@ -39,7 +39,7 @@ export interface CheckLine {
 export interface CheckResult {
   readonly lines: readonly CheckLine[];
   /** Number of objects of metallb.io, Services of type LoadBalancer, and Secrets of BGPPeers. */
-  readonly judged: number;
+  readonly checked: number;
   /** Number of objects and documents that the cluster would reject. */
   readonly rejected: number;
   /** Number of objects of other groups, which are not validated. */
@@ -63,7 +63,7 @@ export function checkManifests(sources: readonly Manifests[], options: CheckOpti
   const check = new Check(translatorFor(environment), (why) => words(languageOf(environment)).reason(why));
   const found = sources.flatMap((source) => check.read(source));
   const namespace = options.namespace ?? namespaceOf(found);
-  for (const object of found) check.judge(object, namespace);
+  for (const object of found) check.validate(object, namespace);
   return check.finish(found, namespace);
 }
 
@@ -84,7 +84,7 @@ class Check {
   readonly #resources = Object.fromEntries(Object.values(listOfKind).map((kind) => [kind, [] as Resource[]]));
   readonly #rejected = new Set<unknown>();
   readonly #reported = new Set<string>();
-  #judged = 0;
+  #checked = 0;
   #others = 0;
   #unread = 0;
 
@@ -136,20 +136,20 @@ class Check {
     return [{ value, path, document, file }];
   }
 
-  judge(found: Found, namespace: string): void {
-    const judged = judgeObject(found.value, { namespace });
-    if (!judged) {
-      if (isLoadBalancer(found.value)) this.#judgeBuiltIn(found);
+  validate(found: Found, namespace: string): void {
+    const validated = validateObject(found.value, { namespace });
+    if (!validated) {
+      if (isLoadBalancer(found.value)) this.#validateBuiltIn(found);
       else this.#others++;
-      this.#judgeAnnotations(found);
+      this.#validateAnnotations(found);
       if (isOldConfiguration(found.value)) {
         const message = this.#translate("oldConfig", { command: process.env.METALLB_COMMAND ?? "metallb" });
         this.#report("warning", found, "data.config", message);
       }
       return;
     }
-    this.#judged++;
-    const { resource, issues } = judged;
+    this.#checked++;
+    const { resource, issues } = validated;
     for (const { path, why } of issues) {
       this.#report("error", found, path, withPath(path, this.#reason(why)));
     }
@@ -169,14 +169,14 @@ class Check {
     this.#resources[kind]?.push(resource);
   }
 
-  #judgeBuiltIn(found: Found): void {
-    this.#judged++;
+  #validateBuiltIn(found: Found): void {
+    this.#checked++;
     for (const { severity, path, why } of builtInIssues(found.value))
       this.#report(severity, found, path, withPath(path, typeof why === "string" ? why : this.#reason(why)));
   }
 
   /** Services, Nodes and Namespaces: a misspelt annotation of metallb.io would have no effect, and no error either. */
-  #judgeAnnotations(found: Found): void {
+  #validateAnnotations(found: Found): void {
     const { kind, metadata } = found.value;
     const annotations = isRecord(metadata) && isRecord(metadata.annotations) ? metadata.annotations : {};
     const texts = Object.fromEntries(
@@ -196,7 +196,7 @@ class Check {
         const found = manifest && places.get(manifest);
         if (found) {
           this.#others--;
-          this.#judgeBuiltIn(found);
+          this.#validateBuiltIn(found);
         }
         return facts;
       },
@@ -216,7 +216,7 @@ class Check {
     }
     return {
       lines: this.#lines.toSorted((a, b) => a.order - b.order).map(({ line }) => line),
-      judged: this.#judged,
+      checked: this.#checked,
       rejected: this.#rejected.size,
       others: this.#others,
       unread: this.#unread,

@@ -33,7 +33,7 @@ describe("checkManifests()", () => {
     const service = "\napiVersion: v1\nkind: Service\nmetadata: { name: web }\n";
     expect(check(pool("first", "192.168.1.240-192.168.1.250"), announceAll, service)).toEqual({
       lines: [],
-      judged: 2,
+      checked: 2,
       rejected: 0,
       others: 1,
       unread: 0,
@@ -87,7 +87,7 @@ spec: { myASN: ${asn}, peerASN: 64501, peerAddress: 10.0.0.1 }
       1,
     ],
   ])("reports %s and continues", (_, text, message, wrongObjects) => {
-    const { lines, judged } = checkManifests([
+    const { lines, checked } = checkManifests([
       { file: "wrong.yaml", text },
       { file: "right.yaml", text: `${pool("first", "10.0.0.0/24")}---${announceAll}` },
     ]);
@@ -95,7 +95,7 @@ spec: { myASN: ${asn}, peerASN: 64501, peerAddress: 10.0.0.1 }
       lines.filter(({ severity }) => severity === "error").map((line) => line.where.split(":")[0]),
     ).toEqual(["wrong.yaml"]);
     expect(lines[0]?.message).toContain(message);
-    expect(judged).toBe(2 + wrongObjects);
+    expect(checked).toBe(2 + wrongObjects);
   });
 
   test("rejects none of our own examples", () => {
@@ -112,13 +112,13 @@ spec: { myASN: ${asn}, peerASN: 64501, peerAddress: 10.0.0.1 }
 
 test("checkText() ends with a line of counts", () => {
   const result = check(pool("a", "10.0.0.0/24"), pool("b", "10.0.0.0/25"), announceAll);
-  expect(checkText(result, translatorFor({})).split("\n").at(-1)).toBe("3 judged, 1 rejected, 0 warnings");
+  expect(checkText(result, translatorFor({})).split("\n").at(-1)).toBe("3 checked, 1 rejected, 0 warnings");
 });
 
 describe("checkManifests() reads files as kubectl apply does", () => {
-  const judged = (text: string) => checkManifests([{ file: "f.yaml", text }]);
+  const checkOf = (text: string) => checkManifests([{ file: "f.yaml", text }]);
   const errors = (text: string) => {
-    const { lines } = judged(text);
+    const { lines } = checkOf(text);
     return lines
       .filter(({ severity }) => severity === "error")
       .map(({ where, message }) => `${where} ${message}`);
@@ -160,7 +160,7 @@ kind: BGPPeer
 metadata: { name: tor }
 spec: { myASN: 064500, peerASN: 64501, peerAddress: 10.0.0.1 }
 `;
-    expect(judged(peer).lines.map(({ where, message }) => `${where} ${message}`)).toEqual([
+    expect(checkOf(peer).lines.map(({ where, message }) => `${where} ${message}`)).toEqual([
       "f.yaml:4 a number with a leading 0 is octal: 064500 is read as 26944",
     ]);
   });
@@ -174,7 +174,7 @@ metadata:
     metallb.io/loadBalancerIP: 10.0.0.1
 spec: { type: LoadBalancer, ports: [{ port: 80 }] }
 `;
-    const { lines, judged: count } = judged(service);
+    const { lines, checked: count } = checkOf(service);
     expect([count, lines.map(({ severity, where, object }) => `${severity} ${where} ${object}`)]).toEqual([
       1,
       ["warning f.yaml:6 Service web"],
@@ -198,12 +198,12 @@ kind: BGPPeer
 metadata: { name: tor }
 spec: { myASN: 1, peerASN: 2, peerAddress: 10.0.0.1, bfdProfile: fast }
 `;
-    expect(judged(peer).lines).toMatchObject([{ severity: "warning", path: "spec.bfdProfile" }]);
+    expect(checkOf(peer).lines).toMatchObject([{ severity: "warning", path: "spec.bfdProfile" }]);
   });
 
   test("MetalLB's old ConfigMap leads to metallb convert", () => {
     const map = "kind: ConfigMap\napiVersion: v1\ndata:\n  config: |\n    address-pools: []\n";
-    expect(judged(map)).toMatchObject({ judged: 0, lines: [{ severity: "warning", path: "data.config" }] });
+    expect(checkOf(map)).toMatchObject({ checked: 0, lines: [{ severity: "warning", path: "data.config" }] });
   });
 });
 

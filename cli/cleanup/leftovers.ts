@@ -1,4 +1,6 @@
+import type { V1CustomResourceDefinitionSpec, V1ServiceStatus } from "@kubernetes/client-node";
 import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
+import type { Json } from "#k8s/mod.ts";
 import { type KubeClient, KubeError, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import type { Detail } from "./texts.ts";
 
@@ -57,7 +59,7 @@ function whole(client: KubeClient, resource: ResourceType, { metadata }: KubeObj
 /** The Service stays; its address and MetalLB's annotations are removed. */
 function addressOf(client: KubeClient, { metadata, status }: KubeObject): Leftover {
   const { name, namespace = "" } = metadata;
-  const { loadBalancer } = (status ?? {}) as { loadBalancer?: { ingress?: { ip?: string }[] } };
+  const { loadBalancer } = (status ?? {}) as Json<V1ServiceStatus>;
   const addresses = (loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
   return {
     object: `Service ${namespace}/${name}`,
@@ -75,16 +77,8 @@ function addressOf(client: KubeClient, { metadata, status }: KubeObject): Leftov
   };
 }
 
-interface Definition {
-  group: string;
-  names: { plural: string; kind: string };
-  scope: string;
-  versions: { name: string; storage: boolean }[];
-  conversion?: { strategy: string };
-}
-
 async function kindOf(client: KubeClient, definition: KubeObject): Promise<Leftover> {
-  const { group, names, scope, versions, conversion } = definition.spec as Definition;
+  const { group, names, scope, versions, conversion } = definition.spec as V1CustomResourceDefinitionSpec;
   const { name } = definition.metadata;
   const version = versions.find(({ storage }) => storage)?.name ?? "";
   const { items } = await client.list({ group, version, ...names, namespaced: scope === "Namespaced" });

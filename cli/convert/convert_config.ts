@@ -1,5 +1,6 @@
 import { valueText } from "#core/schema/mod.ts";
 import {
+  type AddNote,
   advertisementFields,
   type ConversionNote,
   convertFields,
@@ -10,7 +11,6 @@ import {
   peerFields,
   poolFields,
   profileFields,
-  type Report,
   requirementFields,
   sectionNames,
   selectorFields,
@@ -37,7 +37,7 @@ const standardHoldTime = "90s";
 /** MetalLB's configuration from before 0.13 as custom resources, with the names that its own converter (configmaptocrs) gives. */
 export function convertConfig(config: OldObject, namespace: string): Conversion {
   const notes: ConversionNote[] = [];
-  const report: Report = (path, code, values = {}) => notes.push({ path, code, values });
+  const report: AddNote = (path, code, values = {}) => notes.push({ path, code, values });
   for (const name of Object.keys(config)) {
     if (!sectionNames.some((known) => known === name)) {
       report(name, "field-unknown", { known: sectionNames.join(", ") });
@@ -91,7 +91,7 @@ function namedObjects(
   config: OldObject,
   section: "address-pools" | "bfd-profiles",
   kind: "pool" | "profile",
-  report: Report,
+  report: AddNote,
 ): Named[] {
   const first = new Map<string, string>();
   const found = objects(config[section], section, report).flatMap(({ source, path }) => {
@@ -113,7 +113,7 @@ function namedObjects(
   });
 }
 
-function peerSpec(source: OldObject, path: string, profiles: ReadonlyMap<string, string>, report: Report) {
+function peerSpec(source: OldObject, path: string, profiles: ReadonlyMap<string, string>, report: AddNote) {
   const converted = convertFields(source, peerFields, path, report);
   const nodeSelectors = objects(source["node-selectors"], `${path}.node-selectors`, report).map((each) =>
     selector(each.source, each.path, report),
@@ -132,7 +132,7 @@ function peerSpec(source: OldObject, path: string, profiles: ReadonlyMap<string,
   };
 }
 
-function selector(source: OldObject, path: string, report: Report) {
+function selector(source: OldObject, path: string, report: AddNote) {
   convertFields(source, selectorFields, path, report);
   const matchLabels = textMap(source["match-labels"], `${path}.match-labels`, report);
   const at = `${path}.match-expressions`;
@@ -146,7 +146,7 @@ function selector(source: OldObject, path: string, report: Report) {
 }
 
 /** How the pool was announced: by layer 2, or by BGPAdvertisements. Without any, an empty one is the default. */
-function announcements(source: OldObject, path: string, report: Report) {
+function announcements(source: OldObject, path: string, report: AddNote) {
   const at = `${path}.bgp-advertisements`;
   const advertisements = objects(source["bgp-advertisements"], at, report);
   const { protocol } = source;
@@ -165,12 +165,12 @@ function announcements(source: OldObject, path: string, report: Report) {
 }
 
 /** Sorted by name, so that equal configurations give equal texts. */
-function communities(raw: unknown, report: Report): { name: string; value: string }[] {
+function communities(raw: unknown, report: AddNote): { name: string; value: string }[] {
   const aliases = Object.entries(textMap(raw, "bgp-communities", report));
   return aliases.map(([name, value]) => ({ name, value })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function textMap(raw: unknown, path: string, report: Report): Record<string, string> {
+function textMap(raw: unknown, path: string, report: AddNote): Record<string, string> {
   if (isAbsent(raw)) return {};
   if (!isObject(raw)) {
     report(path, "malformed", { found: JSON.stringify(raw), wanted: "a mapping" });

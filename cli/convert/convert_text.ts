@@ -33,16 +33,18 @@ export function convertText(
   const namespace = options.namespace ?? input.namespace ?? standardNamespace;
   const { manifests, notes } = convertConfig(input.config, namespace);
   const yaml = manifests.map(yamlOf).join("---\n");
-  const judged = checkManifests([{ file: "converted", text: yaml }], { namespace, environment }).lines;
+  const checked = checkManifests([{ file: "converted", text: yaml }], { namespace, environment }).lines;
   const lost = notes.filter(({ code }) => losses.has(code)).length;
-  const rejected = new Set(judged.filter(({ severity }) => severity === "error").map(({ object }) => object));
+  const rejected = new Set(
+    checked.filter(({ severity }) => severity === "error").map(({ object }) => object),
+  );
   return {
     yaml,
     messages: [
       ...notes.map(
         ({ path, code, values }) => `${losses.has(code) ? "✗" : "!"} ${path}: ${translate(code, values)}`,
       ),
-      ...judged.map(({ severity, object, path, message }) => {
+      ...checked.map(({ severity, object, path, message }) => {
         const place = path === "" || message.startsWith(path) ? object : `${object}: ${path}`;
         return `${severity === "error" ? "✗" : "!"} ${place}: ${message}`;
       }),

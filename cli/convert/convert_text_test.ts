@@ -229,7 +229,7 @@ describe("convertText()", () => {
       "✗ address-pools[0].bgp-advertisements: a layer2 pool has no",
     ],
     [
-      "what our own judgement rejects",
+      "what our own validation rejects",
       "address-pools: [{ name: a1, protocol: layer2, addresses: [10.0.0.9-10.0.0.1] }]",
       "✗ IPAddressPool a1: spec.addresses[0]",
     ],

@@ -10,7 +10,7 @@ export interface ConversionNote {
   readonly values: Readonly<Record<string, string>>;
 }
 
-export type Report = (path: string, code: TextKey, values?: Record<string, string>) => void;
+export type AddNote = (path: string, code: TextKey, values?: Record<string, string>) => void;
 
 /** A YAML mapping whose scalars are kept as written. */
 export type OldObject = Readonly<Record<string, unknown>>;
@@ -66,7 +66,7 @@ export function convertFields(
   source: OldObject,
   table: FieldTable,
   path: string,
-  report: Report,
+  report: AddNote,
 ): Record<string, unknown> {
   const carried: Record<string, unknown> = {};
   for (const [name, raw] of Object.entries(source)) {
@@ -86,7 +86,7 @@ export function convertFields(
 }
 
 /** The mappings of a list, each with its path; other items are reported. */
-export function objects(raw: unknown, path: string, report: Report): { source: OldObject; path: string }[] {
+export function objects(raw: unknown, path: string, report: AddNote): { source: OldObject; path: string }[] {
   if (isAbsent(raw)) return [];
   if (!Array.isArray(raw)) {
     report(path, "malformed", { found: JSON.stringify(raw), wanted: "a list" });

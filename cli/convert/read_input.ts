@@ -37,7 +37,7 @@ export function readInput(text: string): OldConfig | InputTrouble {
   const namespace = only?.namespace ?? namespaceOf(addressPools[0]);
   return {
     config: addressPools.length === 0 ? config : withPools(config, addressPools),
-    ...(namespace !== undefined && { namespace }),
+    namespace,
   };
 }
 

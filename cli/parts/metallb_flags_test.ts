@@ -55,46 +55,46 @@ interface Row {
   variable?: string;
   /** The option that the flag sets, and its value. */
   path: string;
-  is: unknown;
+  expected: unknown;
   with?: string[];
 }
 
 const tls12 = "--tls-min-version=VersionTLS12";
 const secure = "--secure-metrics-port=9120";
 const both: Row[] = [
-  { flag: "--namespace", value: "ns", variable: "METALLB_NAMESPACE", path: "namespace", is: "ns" },
-  { flag: "--log-level", value: "debug", path: "logLevel", is: "debug" },
-  { flag: "--health-probe-port", value: "17473", path: "healthPort", is: 17_473 },
-  { flag: "--lb-class", value: "metallb", path: "loadBalancerClass", is: "metallb" },
-  { flag: "--port", value: "9120", path: "secureMetrics.port", is: 9120 },
-  { flag: "--port", value: "7473", path: "port", is: 7473 },
+  { flag: "--namespace", value: "ns", variable: "METALLB_NAMESPACE", path: "namespace", expected: "ns" },
+  { flag: "--log-level", value: "debug", path: "logLevel", expected: "debug" },
+  { flag: "--health-probe-port", value: "17473", path: "healthPort", expected: 17_473 },
+  { flag: "--lb-class", value: "metallb", path: "loadBalancerClass", expected: "metallb" },
+  { flag: "--port", value: "9120", path: "secureMetrics.port", expected: 9120 },
+  { flag: "--port", value: "7473", path: "port", expected: 7473 },
   {
     flag: "--metrics-cert-dir",
     value: "/c",
     with: [secure],
     path: "secureMetrics.certificateDirectory",
-    is: "/c",
+    expected: "/c",
   },
   {
     flag: "--tls-min-version",
     value: "VersionTLS12",
     with: [secure],
     path: "secureMetrics.policy.minVersion",
-    is: 0x0303,
+    expected: 0x0303,
   },
   {
     flag: "--tls-cipher-suites",
     value: "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
     with: [secure, tls12],
     path: "secureMetrics.policy.ciphers",
-    is: "ECDHE-RSA-AES128-GCM-SHA256",
+    expected: "ECDHE-RSA-AES128-GCM-SHA256",
   },
   {
     flag: "--tls-curve-preferences",
     value: "29,23",
     with: [secure],
     path: "secureMetrics.policy.ecdhCurve",
-    is: "X25519:P-256",
+    expected: "X25519:P-256",
   },
 ];
 
@@ -106,7 +106,7 @@ const working: Record<Part, Row[]> = {
       value: "memberlist",
       variable: "METALLB_ML_SECRET_NAME",
       path: "memberlistSecret.secretName",
-      is: "memberlist",
+      expected: "memberlist",
     },
     {
       flag: "--deployment",
@@ -114,21 +114,26 @@ const working: Record<Part, Row[]> = {
       variable: "METALLB_DEPLOYMENT",
       with: ["--ml-secret-name=memberlist"],
       path: "memberlistSecret.deployment",
-      is: "controller",
+      expected: "controller",
     },
-    { flag: "--pod-name", value: "c-1", variable: "METALLB_POD_NAME", path: "podName", is: "c-1" },
+    { flag: "--pod-name", value: "c-1", variable: "METALLB_POD_NAME", path: "podName", expected: "c-1" },
     {
       flag: "--cert-dir",
       value: "/certs",
       with: ["--disable-cert-rotation=true"],
       path: "webhooks.certificateDirectory",
-      is: "/certs",
+      expected: "/certs",
     },
-    { flag: "--cert-service-name", value: "hooks", path: "webhooks.serviceName", is: "hooks" },
-    { flag: "--webhook-secret", value: "cert", path: "webhooks.secretName", is: "cert" },
-    { flag: "--webhook-mode", value: "disabled", path: "webhooks", is: undefined },
-    { flag: "--webhook-mode", value: "onlywebhook", path: "isWebhookOnly", is: true },
-    { flag: "--tls-min-version", value: "VersionTLS12", path: "webhooks.policy.minVersion", is: 0x0303 },
+    { flag: "--cert-service-name", value: "hooks", path: "webhooks.serviceName", expected: "hooks" },
+    { flag: "--webhook-secret", value: "cert", path: "webhooks.secretName", expected: "cert" },
+    { flag: "--webhook-mode", value: "disabled", path: "webhooks", expected: undefined },
+    { flag: "--webhook-mode", value: "onlywebhook", path: "isWebhookOnly", expected: true },
+    {
+      flag: "--tls-min-version",
+      value: "VersionTLS12",
+      path: "webhooks.policy.minVersion",
+      expected: 0x0303,
+    },
   ],
   speaker: [
     ...both,
@@ -137,26 +142,32 @@ const working: Record<Part, Row[]> = {
       value: "192.0.2.1",
       variable: "METALLB_ML_BIND_ADDR",
       path: "memberlistAddress",
-      is: "192.0.2.1",
+      expected: "192.0.2.1",
     },
     {
       flag: "--ml-bindport",
       value: "7947",
       variable: "METALLB_ML_BIND_PORT",
       path: "memberlistPort",
-      is: 7947,
+      expected: 7947,
     },
-    { flag: "--ml-labels", value: "a=b", variable: "METALLB_ML_LABELS", path: "memberlistLabels", is: "a=b" },
+    {
+      flag: "--ml-labels",
+      value: "a=b",
+      variable: "METALLB_ML_LABELS",
+      path: "memberlistLabels",
+      expected: "a=b",
+    },
     {
       flag: "--ml-secret-key-path",
       value: "/etc/ml_secret_key",
       variable: "METALLB_ML_SECRET_KEY_PATH",
       path: "secretKeyPath",
-      is: "/etc/ml_secret_key",
+      expected: "/etc/ml_secret_key",
     },
-    { flag: "--node-name", value: "n2", variable: "METALLB_NODE_NAME", path: "nodeName", is: "n2" },
-    { flag: "--pod-name", value: "s-1", variable: "METALLB_POD_NAME", path: "podName", is: "s-1" },
-    { flag: "--host", value: "192.0.2.1", path: "host", is: "192.0.2.1" },
+    { flag: "--node-name", value: "n2", variable: "METALLB_NODE_NAME", path: "nodeName", expected: "n2" },
+    { flag: "--pod-name", value: "s-1", variable: "METALLB_POD_NAME", path: "podName", expected: "s-1" },
+    { flag: "--host", value: "192.0.2.1", path: "host", expected: "192.0.2.1" },
   ],
 };
 
@@ -164,13 +175,16 @@ const partNames = ["controller", "speaker"] as const;
 const rows = partNames.flatMap((part) => working[part].map((row) => ({ part, ...row })));
 
 describe("flags with the same meaning as in MetalLB", () => {
-  test.each(rows)("$part $flag $value", ({ part, flag, value, variable, path, is, with: others = [] }) => {
-    const own = start(part, [...others, flag, value]);
-    expect(at(own.options, path)).toEqual(is);
-    expect(start(part, [...others, `${flag}=${value}`]).options).toEqual(own.options);
-    if (!variable || flag === "--node-name") return;
-    expect(start(part, others, { [variable]: value }).options).toEqual(own.options);
-  });
+  test.each(rows)(
+    "$part $flag $value",
+    ({ part, flag, value, variable, path, expected, with: others = [] }) => {
+      const own = start(part, [...others, flag, value]);
+      expect(at(own.options, path)).toEqual(expected);
+      expect(start(part, [...others, `${flag}=${value}`]).options).toEqual(own.options);
+      if (!variable || flag === "--node-name") return;
+      expect(start(part, others, { [variable]: value }).options).toEqual(own.options);
+    },
+  );
 
   test.each([
     ["controller", "--disable-cert-rotation", "webhooks.certificateDirectory"],

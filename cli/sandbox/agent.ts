@@ -21,10 +21,10 @@ export async function runAgentProcess(flags: AgentFlags, version: string): Promi
       relay: { listen: relayListen, unixSocket: relaySocket },
       log,
       signal: ended.signal,
-      ...(dialSocket !== undefined && { dialSocket }),
+      dialSocket,
       ...(nodeName !== undefined && kubeconfig !== undefined && { node: { name: nodeName, kubeconfig } }),
     },
-    () => log.info("agent started", { version, ...(nodeName !== undefined && { node: nodeName }) }),
+    () => log.info("agent started", { version, node: nodeName }),
   );
   process.exit(0);
 }

@@ -1,34 +1,9 @@
-export interface ServicePort {
-  name?: string;
-  protocol?: string;
-  port?: number;
-  targetPort?: number | string;
-  nodePort?: number;
-  appProtocol?: string;
-}
+import type { V1ServicePort, V1ServiceSpec } from "@kubernetes/client-node";
 
-/** The fields of a Service's spec that defaults and validation use; their JSON types are checked before. */
-export interface ServiceSpec {
-  type?: string;
-  ports?: ServicePort[];
-  selector?: Record<string, string>;
-  clusterIP?: string;
-  clusterIPs?: string[];
-  externalIPs?: string[];
-  externalName?: string;
-  externalTrafficPolicy?: string;
-  internalTrafficPolicy?: string;
-  sessionAffinity?: string;
-  sessionAffinityConfig?: { clientIP?: { timeoutSeconds?: number } };
-  ipFamilies?: string[];
-  ipFamilyPolicy?: string;
-  healthCheckNodePort?: number;
-  loadBalancerIP?: string;
-  loadBalancerClass?: string;
-  loadBalancerSourceRanges?: string[];
-  allocateLoadBalancerNodePorts?: boolean;
-  [field: string]: unknown;
-}
+export type ServicePort = Partial<V1ServicePort>;
+
+/** The JSON types of its fields are checked before, but a required one may still be missing. */
+export type ServiceSpec = Omit<V1ServiceSpec, "ports"> & { ports?: ServicePort[] };
 
 const sessionAffinitySeconds = 10_800;
 

@@ -28,12 +28,12 @@ export class CachedState {
   #unansweredSince: number | undefined;
   #silence = "";
   #since: number | undefined;
-  #cancelLook: () => void = () => {};
+  #cancelUpdate: () => void = () => {};
 
   constructor(options: Options) {
     this.#options = options;
     this.#answeredAt = options.clock.steady();
-    options.signal.addEventListener("abort", () => this.#cancelLook(), { once: true });
+    options.signal.addEventListener("abort", () => this.#cancelUpdate(), { once: true });
   }
 
   /** Since when the copies may be out of date, epoch milliseconds; undefined while they are live. */
@@ -55,11 +55,11 @@ export class CachedState {
     this.#answeredAt = this.#options.clock.steady();
     if (this.#unansweredSince === undefined) return;
     this.#unansweredSince = undefined;
-    this.#judge();
+    this.#update();
   }
 
   /** Watches these copies. `ask` sends a small request after a long silence, and rejects without an answer. */
-  follow(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
+  monitor(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
     for (const copy of copies) {
       this.#copies.push(copy);
       this.#note(copy);
@@ -71,23 +71,23 @@ export class CachedState {
   #note(copy: WatchedCopy): void {
     if (!isLost(copy)) this.#lostAt.delete(copy);
     else if (!this.#lostAt.has(copy)) this.#lostAt.set(copy, this.#options.clock.steady());
-    this.#judge();
+    this.#update();
   }
 
-  #judge(): void {
+  #update(): void {
     const { clock, signal, changed } = this.#options;
-    this.#cancelLook();
+    this.#cancelUpdate();
     // A copy may have been refused meanwhile, which counts as an answer.
     for (const copy of this.#lostAt.keys()) if (!isLost(copy)) this.#lostAt.delete(copy);
     const now = clock.steady();
     const earliest = Math.min(this.#unansweredSince ?? Number.POSITIVE_INFINITY, ...this.#lostAt.values());
     const isCached = now - earliest >= graceMs;
     if (Number.isFinite(earliest) && !isCached && !signal.aborted)
-      this.#cancelLook = clock.after(earliest + graceMs - now, () => this.#judge());
+      this.#cancelUpdate = clock.after(earliest + graceMs - now, () => this.#update());
     const since = isCached ? earliest : undefined;
-    const isNews = (since === undefined) !== (this.#since === undefined);
+    const hasChanged = (since === undefined) !== (this.#since === undefined);
     this.#since = since;
-    if (isNews) changed();
+    if (hasChanged) changed();
   }
 
   #askWhenQuiet(ask: () => Promise<unknown>): void {
@@ -116,7 +116,7 @@ export class CachedState {
     if (this.#answeredAt !== quietSince || this.#options.signal.aborted) return;
     this.#unansweredSince ??= quietSince;
     this.#silence = problem instanceof Error ? problem.message : String(problem);
-    this.#judge();
+    this.#update();
   }
 }
 

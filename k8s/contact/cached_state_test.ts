@@ -22,41 +22,41 @@ function start() {
   const clock = new ManualClock(1_000_000);
   const ended = new AbortController();
   const copies = [new Copy(), new Copy()] as const;
-  const world = { answers: true, asked: 0, changes: 0 };
+  const seen = { answers: true, asked: 0, changes: 0 };
   const cached = new CachedState({
     clock,
     quietMs: 10_000,
     signal: ended.signal,
-    changed: () => world.changes++,
+    changed: () => seen.changes++,
   });
-  cached.follow(copies, async () => {
-    world.asked++;
-    if (!world.answers) throw new Error("no answer");
+  cached.monitor(copies, async () => {
+    seen.asked++;
+    if (!seen.answers) throw new Error("no answer");
     cached.answered();
   });
-  return { clock, ended, copies, cached, world };
+  return { clock, ended, copies, cached, seen };
 }
 
 describe("CachedState", () => {
   test("a watch that resumes soon is not reported; otherwise the time of its loss is", async () => {
-    const { clock, copies, cached, world } = start();
+    const { clock, copies, cached, seen } = start();
     copies[0].set(false);
     await clock.advance(4_999);
     copies[0].set(true);
     await clock.advance(5_000);
-    expect([cached.since, world.changes]).toEqual([undefined, 0]);
+    expect([cached.since, seen.changes]).toEqual([undefined, 0]);
     copies[1].set(false);
     const lostAt = clock.now();
     await clock.advance(4_999);
     expect(cached.since).toBeUndefined();
     await clock.advance(1);
-    expect([cached.since, cached.problem, world.changes]).toEqual([lostAt, "refused", 1]);
+    expect([cached.since, cached.problem, seen.changes]).toEqual([lostAt, "refused", 1]);
     copies[1].set(true);
-    expect([cached.since, world.changes]).toEqual([undefined, 2]);
+    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("it starts when the first copy is lost, and ends when all are live", async () => {
-    const { clock, copies, cached, world } = start();
+    const { clock, copies, cached, seen } = start();
     const lostAt = clock.now();
     copies[0].set(false);
     await clock.advance(1_000);
@@ -66,36 +66,36 @@ describe("CachedState", () => {
     copies[0].set(true);
     expect(cached.since).toBe(lostAt + 1_000);
     copies[1].set(true);
-    expect([cached.since, world.changes]).toEqual([undefined, 2]);
+    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("a refusal is an answer: a forbidden kind does not count as lost", async () => {
-    const { clock, copies, cached, world } = start();
+    const { clock, copies, cached, seen } = start();
     copies[0].set(false, true);
     await clock.advance(60_000);
-    expect([cached.since, world.changes]).toEqual([undefined, 0]);
+    expect([cached.since, seen.changes]).toEqual([undefined, 0]);
   });
 
   test("a server that stops answering gets a request, and the outage counts from its last answer", async () => {
-    const { clock, cached, world } = start();
+    const { clock, cached, seen } = start();
     const answeredAt = clock.now();
-    world.answers = false;
+    seen.answers = false;
     await clock.advance(9_999);
-    expect(world.asked).toBe(0);
+    expect(seen.asked).toBe(0);
     await clock.advance(1);
-    expect([world.asked, cached.since, cached.problem]).toEqual([1, answeredAt, "no answer"]);
-    world.answers = true;
+    expect([seen.asked, cached.since, cached.problem]).toEqual([1, answeredAt, "no answer"]);
+    seen.answers = true;
     await clock.advance(10_000);
-    expect([cached.since, world.changes]).toEqual([undefined, 2]);
+    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("a server that sends data gets no extra request", async () => {
-    const { clock, cached, world } = start();
+    const { clock, cached, seen } = start();
     for (let n = 0; n < 20; n++) {
       await clock.advance(9_000);
       cached.answered();
     }
-    expect(world.asked).toBe(0);
+    expect(seen.asked).toBe(0);
   });
 
   test.each([-7 * 3_600_000, 7 * 3_600_000])("a wall's clock set by %p ms is no silence", async (byMs) => {

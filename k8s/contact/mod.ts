@@ -4,7 +4,7 @@
  * ```ts
  * const contact = new ApiContact({ part: "speaker", log, clock, signal, changed: () => {} });
  * const { client, ask } = await connectKubernetes({ userAgent, contact });
- * contact.follow(Object.values(informers), ask);
+ * contact.monitor(Object.values(informers), ask);
  * contact.cachedSince; // undefined, or since when the local copies may be out of date
  * ```
  */
@@ -66,8 +66,8 @@ export class ApiContact implements ContactListener {
     return this.#denials.list();
   }
 
-  follow(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
-    this.#cached.follow(copies, ask);
+  monitor(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
+    this.#cached.monitor(copies, ask);
   }
 
   answered(): void {

@@ -162,7 +162,7 @@ export function claim(
     acquireTime: isOurs && renewed && before ? before.acquireTime : time,
     renewTime: time,
     transitions: before ? before.transitions + (isOurs ? 0 : 1) : 0,
-    ...(podUid !== undefined && { podUid }),
+    podUid,
   };
   return { record, ...(before && seen && { upon: seen.resourceVersion }) };
 }

@@ -1,4 +1,5 @@
-import { type KubeObject, type OwnerReference, resources } from "../types.ts";
+import type { V1LeaseSpec } from "@kubernetes/client-node";
+import { type Json, type KubeObject, type OwnerReference, resources } from "../types.ts";
 
 /** The content of a Lease (coordination.k8s.io/v1). Its times stay texts, because they are only shown. */
 export interface LeaseRecord {
@@ -21,8 +22,8 @@ const holderPodAnnotation = "metallb.io/holder-pod";
 /** `undefined` if a field is missing or does not match the API's schema; then the defaults of an empty Lease apply. */
 export function readLease(object: KubeObject): LeaseRecord {
   const spec = (object.spec ?? {}) as Record<string, unknown>;
-  const text = (name: string) => (typeof spec[name] === "string" ? spec[name] : "");
-  const number = (name: string) => (typeof spec[name] === "number" ? spec[name] : 0);
+  const text = (name: keyof V1LeaseSpec) => (typeof spec[name] === "string" ? spec[name] : "");
+  const number = (name: keyof V1LeaseSpec) => (typeof spec[name] === "number" ? spec[name] : 0);
   const holder = text("holderIdentity");
   const pod = object.metadata.annotations?.[holderPodAnnotation] ?? "";
   return {
@@ -44,7 +45,7 @@ export function leaseMetadata({ holder, podUid }: LeaseRecord, owner?: OwnerRefe
   };
 }
 
-export function leaseSpec(record: LeaseRecord): object {
+export function leaseSpec(record: LeaseRecord): Json<V1LeaseSpec> {
   return {
     holderIdentity: record.holder,
     leaseDurationSeconds: Math.max(1, Math.ceil(record.durationMs / 1_000)),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { chance, type Faults, SimulatedWorld } from "./testing/simulation.ts";
+import { chance, type Faults, LeaseSimulation } from "./testing/simulation.ts";
 
 /** More with `MLBT_SEEDS=20000 bun test k8s/lease`; one with `MLBT_SEED=17`. */
 const seeds = Number(process.env.MLBT_SEEDS ?? 400);
@@ -10,39 +10,42 @@ const calmMs = 120_000;
 /** A run with many faults at first and none at the end. Returns what was observed. */
 async function play(seed: number, faults: Faults, drift = faults.drift) {
   const random = chance(seed);
-  const world = new SimulatedWorld(random, { ...faults, drift });
+  const simulation = new LeaseSimulation(random, { ...faults, drift });
   for (const name of ["a", "b", "c"].slice(0, random() < 0.5 ? 2 : 3)) {
-    world.at(random() * 5_000, () => world.add(name).elector.start());
+    simulation.at(random() * 5_000, () => simulation.add(name).elector.start());
   }
-  const anyone = () => world.machines[Math.floor(random() * world.machines.length)];
+  const anyone = () => simulation.machines[Math.floor(random() * simulation.machines.length)];
   for (let at = 6_000; at < horizonMs - calmMs; at += 2_000 + random() * 30_000) {
-    world.at(at, () => {
+    simulation.at(at, () => {
       const kind = random();
       if (kind < 0.35) anyone()?.pause(random() * 60_000);
       else if (kind < 0.5) {
-        world.isApiAway = true;
-        world.at(random() * 50_000, () => {
-          world.isApiAway = false;
+        simulation.isApiAway = true;
+        simulation.at(random() * 50_000, () => {
+          simulation.isApiAway = false;
         });
       } else if (kind < 0.65) anyone()?.setWall((random() - 0.5) * 1e6);
       else if (kind < 0.75) void anyone()?.elector.release();
       else if (kind < 0.85) anyone()?.kill();
-      else world.at(random() * 1_000, () => world.add(`late-${world.machines.length}`).elector.start());
+      else
+        simulation.at(random() * 1_000, () =>
+          simulation.add(`late-${simulation.machines.length}`).elector.start(),
+        );
     });
   }
   // At the end at least one replica runs.
-  world.at(horizonMs - calmMs, () => {
-    world.stopFaults();
-    world.add("last").elector.start();
+  simulation.at(horizonMs - calmMs, () => {
+    simulation.stopFaults();
+    simulation.add("last").elector.start();
   });
   const terms = new Set<string>();
   let together: string | undefined;
-  await world.run(horizonMs, () => {
-    const leaders = world.machines.filter(({ isAlive, elector }) => isAlive && elector.leads);
-    if (leaders.length > 1) together ??= `${leaders.map(({ name }) => name)} at ${world.now} ms`;
+  await simulation.run(horizonMs, () => {
+    const leaders = simulation.machines.filter(({ isAlive, elector }) => isAlive && elector.leads);
+    if (leaders.length > 1) together ??= `${leaders.map(({ name }) => name)} at ${simulation.now} ms`;
     for (const { name, elector } of leaders) terms.add(`${name} ${elector.holderSince}`);
   });
-  const leader = world.machines.find(({ isAlive, elector }) => isAlive && elector.leads);
+  const leader = simulation.machines.find(({ isAlive, elector }) => isAlive && elector.leads);
   return { together, leader: leader?.name, terms: terms.size };
 }
 
@@ -63,14 +66,19 @@ describe("two or three electors and one Lease", () => {
 
   test("without faults one leads, and writes the Lease at most once in ten seconds", async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const world = new SimulatedWorld(chance(seed), { lost: 0, unanswered: 0, slowestMs: 50, drift: 0 });
-      for (const name of ["a", "b"]) world.add(name).elector.start();
-      await world.run(10_000, () => {});
-      const before = world.writes;
-      await world.run(310_000, () => {});
-      expect(world.machines.filter(({ elector }) => elector.leads)).toHaveLength(1);
-      expect(world.writes - before).toBeLessThanOrEqual(30);
-      expect(world.writes - before).toBeGreaterThanOrEqual(24);
+      const simulation = new LeaseSimulation(chance(seed), {
+        lost: 0,
+        unanswered: 0,
+        slowestMs: 50,
+        drift: 0,
+      });
+      for (const name of ["a", "b"]) simulation.add(name).elector.start();
+      await simulation.run(10_000, () => {});
+      const before = simulation.writes;
+      await simulation.run(310_000, () => {});
+      expect(simulation.machines.filter(({ elector }) => elector.leads)).toHaveLength(1);
+      expect(simulation.writes - before).toBeLessThanOrEqual(30);
+      expect(simulation.writes - before).toBeGreaterThanOrEqual(24);
     }
   });
 

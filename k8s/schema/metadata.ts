@@ -5,35 +5,40 @@ import {
   isQualifiedName,
   nameLengthMax,
 } from "#core/schema/mod.ts";
-import type { Report } from "./judge_object.ts";
+import type { AddIssue } from "./validate_object.ts";
 
 /** The API server's rules for names, labels and annotations, and the namespace that MetalLB reads. */
-export function judgeMetadata(metadata: unknown, report: Report, ownNamespace: string | undefined): void {
+export function validateMetadata(
+  metadata: unknown,
+  addIssue: AddIssue,
+  ownNamespace: string | undefined,
+): void {
   const { name, generateName, namespace, labels, annotations } = (metadata ?? {}) as Record<string, unknown>;
   if (name === undefined || name === "") {
-    if (typeof generateName !== "string" || generateName === "") report("metadata.name", "metadata.no-name");
+    if (typeof generateName !== "string" || generateName === "")
+      addIssue("metadata.name", "metadata.no-name");
   } else if (typeof name === "string" && !isDnsSubdomain(name)) {
-    report("metadata.name", "metadata.name", { name, limit: nameLengthMax });
+    addIssue("metadata.name", "metadata.name", { name, limit: nameLengthMax });
   }
   for (const [key, value] of entries(labels)) {
     const path = `metadata.labels.${key}`;
-    if (!isQualifiedName(key)) report(path, "metadata.key", { key });
-    if (!isLabelValue(value)) report(path, "metadata.label-value", { value });
+    if (!isQualifiedName(key)) addIssue(path, "metadata.key", { key });
+    if (!isLabelValue(value)) addIssue(path, "metadata.label-value", { value });
   }
   let size = 0;
   for (const [key, value] of entries(annotations)) {
     size += Buffer.byteLength(key) + Buffer.byteLength(value);
     // Unlike in a label's value, the key's prefix may have capital letters.
-    if (!isQualifiedName(key.toLowerCase())) report(`metadata.annotations.${key}`, "metadata.key", { key });
+    if (!isQualifiedName(key.toLowerCase())) addIssue(`metadata.annotations.${key}`, "metadata.key", { key });
   }
   if (size > annotationsBytesMax) {
-    report("metadata.annotations", "metadata.annotations-size", { size, limit: annotationsBytesMax });
+    addIssue("metadata.annotations", "metadata.annotations-size", { size, limit: annotationsBytesMax });
   }
   if (typeof namespace !== "string" || namespace === "") return;
   if (!isDnsSubdomain(namespace)) {
-    report("metadata.namespace", "metadata.name", { name: namespace, limit: nameLengthMax });
+    addIssue("metadata.namespace", "metadata.name", { name: namespace, limit: nameLengthMax });
   } else if (ownNamespace !== undefined && namespace !== ownNamespace) {
-    report("metadata.namespace", "metadata.namespace", { namespace, own: ownNamespace });
+    addIssue("metadata.namespace", "metadata.namespace", { namespace, own: ownNamespace });
   }
 }
 

@@ -2,14 +2,14 @@
  * Validates objects of metallb.io like the API server, by the definitions in `k8s/crds`.
  *
  * ```ts
- * const { resource, issues } = judgeObject(object, { namespace: "metallb-system" }) ?? {};
+ * const { resource, issues } = validateObject(object, { namespace: "metallb-system" }) ?? {};
  * for (const { path, message } of issues ?? []) console.error(message);
  * ```
  */
 export {
-  type JudgedObject,
-  type JudgeOptions,
-  judgeBySchema,
-  judgeObject,
   type ObjectIssue,
-} from "./judge_object.ts";
+  type ValidatedObject,
+  type ValidateOptions,
+  validateBySchema,
+  validateObject,
+} from "./validate_object.ts";

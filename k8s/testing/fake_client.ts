@@ -101,7 +101,7 @@ export class FakeClient implements KubeClient {
     await this.beforeWrite();
     this.patched.push({ name: target.name, body });
     const { answerVersion: resourceVersion } = this;
-    return { metadata: { name: target.name, ...(resourceVersion !== undefined && { resourceVersion }) } };
+    return { metadata: { name: target.name, resourceVersion } };
   }
 
   async remove(): Promise<void> {}

@@ -45,7 +45,7 @@ export class MemoryApi implements KubeClient {
 
   /** Deletes an object, like `kubectl delete` or the garbage collector. */
   drop(resource: ResourceType, name: string, namespace?: string): void {
-    const key = keyOf(resource, { name, ...(namespace !== undefined && { namespace }) });
+    const key = keyOf(resource, { name, namespace });
     const object = this.#objects.get(key);
     if (!object) throw new KubeError(404, "NotFound", `${resource.plural} "${name}" not found`);
     this.#objects.delete(key);
@@ -59,9 +59,7 @@ export class MemoryApi implements KubeClient {
   }
 
   async get(resource: ResourceType, name: string, namespace?: string): Promise<KubeObject> {
-    const object = this.#objects.get(
-      keyOf(resource, { name, ...(namespace !== undefined && { namespace }) }),
-    );
+    const object = this.#objects.get(keyOf(resource, { name, namespace }));
     if (!object) throw new KubeError(404, "NotFound", `${resource.plural} "${name}" not found`);
     return structuredClone(object);
   }

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { Resource } from "#core/config/mod.ts";
-import { judgeObject } from "../schema/mod.ts";
+import { validateObject } from "../schema/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { readShape, ShapeError } from "./shape.ts";
 
@@ -24,15 +24,15 @@ const configSchema = v.object({
 export function configObject(object: KubeObject): ConfigObject {
   const { apiVersion, metadata } = readShape(configSchema, object);
   const { status, ...configuration } = object;
-  const resource = judgeObject(configuration, { isStored: true })?.resource;
+  const resource = validateObject(configuration, { isStored: true })?.resource;
   if (!resource)
     throw new ShapeError(`Cannot read ${object.kind} "${metadata.name}": ${apiVersion} is not known`);
   const editedAt = lastEditOf(object);
   return {
     ...{ ...resource, apiVersion },
-    ...(editedAt !== undefined && { editedAt }),
+    editedAt,
     metadata: { ...resource.metadata, uid: metadata.uid },
-    ...(status !== undefined && { status }),
+    status,
   };
 }
 

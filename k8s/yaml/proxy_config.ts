@@ -2,7 +2,7 @@ import { isMap, isNode, parseDocument } from "yaml";
 import { readYaml } from "./read_documents.ts";
 
 /** How kube-proxy handles ARP for addresses that layer 2 announces. */
-export interface ProxyVerdict {
+export interface ProxySettings {
   /** As written; empty means the platform's default, iptables on Linux. */
   readonly mode: string;
   readonly strictArp: boolean;
@@ -14,7 +14,7 @@ export interface ProxyVerdict {
 }
 
 /** Reads `config.conf` of the ConfigMap kube-proxy: a KubeProxyConfiguration of kubeproxy.config.k8s.io/v1alpha1. */
-export function readProxyConfig(text: string): ProxyVerdict {
+export function readProxyConfig(text: string): ProxySettings {
   const config = parse(text);
   const mode = typeof config.mode === "string" ? config.mode : "";
   const strictArp = config.ipvs?.strictARP === true;

@@ -1,10 +1,10 @@
 import { type FieldError, forbidden, invalid } from "#k8s/built_in/mod.ts";
 import {
   type Attributes,
+  type Authorization,
   type PolicyRule,
   type RulesOf,
   reviewedAttributes,
-  type Verdict,
 } from "./authorization/mod.ts";
 import { isRecord, record, text } from "./object.ts";
 import { builtInSchema, type Schema } from "./schema/mod.ts";
@@ -78,7 +78,7 @@ function texts(value: unknown): string[] {
 }
 
 /** Decides whether a user may do something. */
-export type Authorizer = (user: User, attributes: Attributes) => Verdict;
+export type Authorizer = (user: User, attributes: Attributes) => Authorization;
 
 const one = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
 const notBoth = "cannot be specified in combination with resourceAttributes";

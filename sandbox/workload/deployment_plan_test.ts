@@ -6,7 +6,7 @@ import { countPods, type PodView, podView } from "./pod.ts";
 import { planReplicaSet, podOf, type ReplicaSetView, replicaSetView } from "./replica_set.ts";
 
 /** A Deployment, its sets and pods on virtual time; the plans are carried out as the controllers would. */
-class World {
+class TestCluster {
   nowMs = Date.parse("2026-01-01T00:00:00Z");
   version = 0;
   spec: Record<string, unknown>;
@@ -102,116 +102,116 @@ class World {
 
 describe("planDeployment()", () => {
   test("creates one ReplicaSet named after the template, with all replicas and revision 1", () => {
-    const world = new World({ replicas: 3 });
-    world.settle();
-    expect(world.sets).toHaveLength(1);
-    const [set] = world.sets;
+    const cluster = new TestCluster({ replicas: 3 });
+    cluster.settle();
+    expect(cluster.sets).toHaveLength(1);
+    const [set] = cluster.sets;
     expect(set?.name).toMatch(/^demo-[bcdfghjklmnpqrstvwxz2456789]{1,10}$/);
     expect(set?.labels["pod-template-hash"]).toBe(set?.name.slice("demo-".length));
     expect(set?.annotations["deployment.kubernetes.io/revision"]).toBe("1");
-    expect(world.pods.map((pod) => pod.labels)).toEqual(Array(3).fill({ ...set?.labels }));
+    expect(cluster.pods.map((pod) => pod.labels)).toEqual(Array(3).fill({ ...set?.labels }));
   });
 
   test("a rollout is not reported as finished too early (kubectl rollout status reads these fields)", () => {
-    const world = new World({ replicas: 2 });
-    world.step();
-    expect(world.deployment.status).toMatchObject({ observedGeneration: 1, updatedReplicas: 0 });
-    expect(world.condition("Available")?.status).toBe("False");
-    world.settle();
-    expect(world.deployment.status).toMatchObject({
+    const cluster = new TestCluster({ replicas: 2 });
+    cluster.step();
+    expect(cluster.deployment.status).toMatchObject({ observedGeneration: 1, updatedReplicas: 0 });
+    expect(cluster.condition("Available")?.status).toBe("False");
+    cluster.settle();
+    expect(cluster.deployment.status).toMatchObject({
       updatedReplicas: 2,
       readyReplicas: 2,
       availableReplicas: 2,
     });
-    expect(world.condition("Available")).toMatchObject({
+    expect(cluster.condition("Available")).toMatchObject({
       status: "True",
       reason: "MinimumReplicasAvailable",
     });
-    expect(world.condition("Progressing")).toMatchObject({ reason: "NewReplicaSetAvailable" });
-    world.edit({ template: world.template("v2") });
-    world.step();
-    expect(world.deployment.status).toMatchObject({ observedGeneration: 2, updatedReplicas: 0 });
+    expect(cluster.condition("Progressing")).toMatchObject({ reason: "NewReplicaSetAvailable" });
+    cluster.edit({ template: cluster.template("v2") });
+    cluster.step();
+    expect(cluster.deployment.status).toMatchObject({ observedGeneration: 2, updatedReplicas: 0 });
   });
 
   test("nothing is planned when the Deployment is complete", () => {
-    const world = new World({ replicas: 2 });
-    world.settle();
-    world.nowMs += 3_600_000;
-    const before = world.deployment.status;
-    expect(world.step()).toBe(false);
-    expect(world.deployment.status).toEqual(before);
-    expect(world.plan().againAtMs).toBeUndefined();
+    const cluster = new TestCluster({ replicas: 2 });
+    cluster.settle();
+    cluster.nowMs += 3_600_000;
+    const before = cluster.deployment.status;
+    expect(cluster.step()).toBe(false);
+    expect(cluster.deployment.status).toEqual(before);
+    expect(cluster.plan().againAtMs).toBeUndefined();
   });
 
   test("a rollback makes the old set current again, under the newest revision", () => {
-    const world = new World({ replicas: 1 });
-    world.settle();
-    world.edit({ template: world.template("v2") });
-    world.settle();
-    world.edit({ template: world.template("v1") });
-    world.settle();
-    expect(world.sets.map((set) => [revisionOf(set), set.replicas])).toEqual([
+    const cluster = new TestCluster({ replicas: 1 });
+    cluster.settle();
+    cluster.edit({ template: cluster.template("v2") });
+    cluster.settle();
+    cluster.edit({ template: cluster.template("v1") });
+    cluster.settle();
+    expect(cluster.sets.map((set) => [revisionOf(set), set.replicas])).toEqual([
       [3, 1],
       [2, 0],
     ]);
   });
 
   test("keeps revisionHistoryLimit old sets", () => {
-    const world = new World({ replicas: 1, revisionHistoryLimit: 2 });
+    const cluster = new TestCluster({ replicas: 1, revisionHistoryLimit: 2 });
     for (const image of ["v1", "v2", "v3", "v4", "v5"]) {
-      world.edit({ template: world.template(image) });
-      world.settle();
+      cluster.edit({ template: cluster.template(image) });
+      cluster.settle();
     }
-    expect(world.sets.map(revisionOf)).toEqual([3, 4, 5]);
+    expect(cluster.sets.map(revisionOf)).toEqual([3, 4, 5]);
   });
 
   test("Recreate never runs two generations of pods at once", () => {
-    const world = new World({ replicas: 2, strategy: { type: "Recreate" } });
-    world.settle();
-    world.edit({ template: world.template("v2") });
+    const cluster = new TestCluster({ replicas: 2, strategy: { type: "Recreate" } });
+    cluster.settle();
+    cluster.edit({ template: cluster.template("v2") });
     for (let turn = 0; turn < 10; turn++) {
-      world.step();
-      expect(new Set(world.pods.map((pod) => pod.owner?.uid)).size).toBeLessThan(2);
+      cluster.step();
+      expect(new Set(cluster.pods.map((pod) => pod.owner?.uid)).size).toBeLessThan(2);
     }
-    world.settle();
-    expect(world.pods).toHaveLength(2);
+    cluster.settle();
+    expect(cluster.pods).toHaveLength(2);
   });
 
   test("a paused Deployment follows the size but not the template", () => {
-    const world = new World({ replicas: 1 });
-    world.settle();
-    world.edit({ paused: true, replicas: 3, template: world.template("v2") });
-    world.settle();
-    expect(world.sets).toHaveLength(1);
-    expect(world.pods).toHaveLength(3);
+    const cluster = new TestCluster({ replicas: 1 });
+    cluster.settle();
+    cluster.edit({ paused: true, replicas: 3, template: cluster.template("v2") });
+    cluster.settle();
+    expect(cluster.sets).toHaveLength(1);
+    expect(cluster.pods).toHaveLength(3);
   });
 
   test("ProgressDeadlineExceeded comes after progressDeadlineSeconds without progress, with a time for the next check", () => {
-    const world = new World({ replicas: 1, progressDeadlineSeconds: 60 });
-    world.step();
-    world.step();
-    world.step();
-    expect(world.plan().againAtMs).toBe(world.nowMs + 60_000);
-    world.nowMs += 59_000;
-    world.step();
-    expect(world.condition("Progressing")?.status).toBe("True");
-    world.nowMs += 1000;
-    world.step();
-    expect(world.condition("Progressing")).toMatchObject({
+    const cluster = new TestCluster({ replicas: 1, progressDeadlineSeconds: 60 });
+    cluster.step();
+    cluster.step();
+    cluster.step();
+    expect(cluster.plan().againAtMs).toBe(cluster.nowMs + 60_000);
+    cluster.nowMs += 59_000;
+    cluster.step();
+    expect(cluster.condition("Progressing")?.status).toBe("True");
+    cluster.nowMs += 1000;
+    cluster.step();
+    expect(cluster.condition("Progressing")).toMatchObject({
       status: "False",
       reason: "ProgressDeadlineExceeded",
     });
-    expect(world.step()).toBe(false);
+    expect(cluster.step()).toBe(false);
   });
 
   test("minReadySeconds delays availability, with a time for the next check", () => {
-    const world = new World({ replicas: 1, minReadySeconds: 10 });
-    world.settle();
-    expect(world.deployment.status).toMatchObject({ readyReplicas: 1, availableReplicas: 0 });
-    expect(world.plan().againAtMs).toBe(world.nowMs + 10_000);
-    world.nowMs += 10_000;
-    world.settle();
-    expect(world.deployment.status).toMatchObject({ readyReplicas: 1, availableReplicas: 1 });
+    const cluster = new TestCluster({ replicas: 1, minReadySeconds: 10 });
+    cluster.settle();
+    expect(cluster.deployment.status).toMatchObject({ readyReplicas: 1, availableReplicas: 0 });
+    expect(cluster.plan().againAtMs).toBe(cluster.nowMs + 10_000);
+    cluster.nowMs += 10_000;
+    cluster.settle();
+    expect(cluster.deployment.status).toMatchObject({ readyReplicas: 1, availableReplicas: 1 });
   });
 
   const bound = fc.oneof(
@@ -226,24 +226,29 @@ describe("planDeployment()", () => {
         bound,
         fc.infiniteStream(fc.nat()),
         (replicas, maxSurge, maxUnavailable, chance) => {
-          const world = new World({ replicas, strategy: { rollingUpdate: { maxSurge, maxUnavailable } } });
-          world.settle();
+          const cluster = new TestCluster({
+            replicas,
+            strategy: { rollingUpdate: { maxSurge, maxUnavailable } },
+          });
+          cluster.settle();
           const up = amount(maxSurge, replicas, Math.ceil);
           const down = amount(maxUnavailable, replicas, Math.floor);
           const leeway = up + down === 0 ? 1 : down;
-          world.edit({ template: world.template("v2") });
+          cluster.edit({ template: cluster.template("v2") });
           for (let turn = 0; turn < 50; turn++) {
-            const waiting = world.pods.filter((pod) => !pod.ready);
+            const waiting = cluster.pods.filter((pod) => !pod.ready);
             const pod = waiting[(chance.next().value ?? 0) % (waiting.length + 1)];
-            if (pod) world.becomeReady(pod);
-            world.step();
-            expect(world.pods.length).toBeLessThanOrEqual(replicas + up);
-            expect(world.pods.filter(({ ready }) => ready).length).toBeGreaterThanOrEqual(replicas - leeway);
+            if (pod) cluster.becomeReady(pod);
+            cluster.step();
+            expect(cluster.pods.length).toBeLessThanOrEqual(replicas + up);
+            expect(cluster.pods.filter(({ ready }) => ready).length).toBeGreaterThanOrEqual(
+              replicas - leeway,
+            );
           }
-          world.settle();
-          const current = world.sets.find((set) => revisionOf(set) === 2);
-          expect(world.pods.map((pod) => pod.owner?.uid)).toEqual(Array(replicas).fill(current?.uid));
-          expect(world.condition("Progressing")?.reason).toBe("NewReplicaSetAvailable");
+          cluster.settle();
+          const current = cluster.sets.find((set) => revisionOf(set) === 2);
+          expect(cluster.pods.map((pod) => pod.owner?.uid)).toEqual(Array(replicas).fill(current?.uid));
+          expect(cluster.condition("Progressing")?.reason).toBe("NewReplicaSetAvailable");
         },
       ),
       { numRuns: 60 },

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { isTextMap } from "#core/schema/mod.ts";
-import type { KubeObject, ResourceType } from "#k8s/mod.ts";
+import type { KubeObject, OwnerReference, ResourceType } from "#k8s/mod.ts";
 
 /** Kinds that only the sandbox's controllers read and write, in addition to `resources` of `#k8s/mod.ts`. */
 export const replicaSets: ResourceType = {
@@ -19,12 +19,7 @@ export const leases: ResourceType = {
 };
 
 /** The owner that manages an object (`controller: true`). */
-export interface OwnerView {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly name: string;
-  readonly uid: string;
-}
+export type OwnerView = Pick<OwnerReference, "apiVersion" | "kind" | "name" | "uid">;
 
 export interface ObjectView {
   /** `namespace/name`, or `name` if the kind has no namespace: the informer's key. */

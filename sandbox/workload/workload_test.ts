@@ -14,7 +14,7 @@ import { replicaSets } from "./objects.ts";
 const silent = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** The real API and the real controllers in this process; the test acts as the kubelets. */
-class World {
+class TestCluster {
   readonly api: ApiServer;
   readonly client: KubeClient;
   readonly #abort = new AbortController();
@@ -55,12 +55,12 @@ class World {
     });
   }
 
-  static async start(nodes: readonly string[]): Promise<World> {
-    const world = new World();
-    for (const name of nodes) await world.addNode(name);
-    const options = { log: silent, signal: world.#abort.signal, now: () => world.nowMs };
-    await startWorkload(world.client, options).ready;
-    return world;
+  static async start(nodes: readonly string[]): Promise<TestCluster> {
+    const cluster = new TestCluster();
+    for (const name of nodes) await cluster.addNode(name);
+    const options = { log: silent, signal: cluster.#abort.signal, now: () => cluster.nowMs };
+    await startWorkload(cluster.client, options).ready;
+    return cluster;
   }
 
   stop(): void {
@@ -141,97 +141,97 @@ function endpoints(slice: KubeObject | undefined): { ready: boolean; nodeName: s
 }
 
 describe("startWorkload()", () => {
-  let world: World;
-  afterEach(() => world.stop());
+  let cluster: TestCluster;
+  afterEach(() => cluster.stop());
 
   test("a Deployment gets ready pods, one on each node, and reports them", async () => {
-    world = await World.start(["node1", "node2", "node3"]);
-    await world.deploy(3);
+    cluster = await TestCluster.start(["node1", "node2", "node3"]);
+    await cluster.deploy(3);
     const complete = ({ status }: KubeObject) =>
       (status as { availableReplicas?: number }).availableReplicas === 3;
-    await world.until(() =>
-      [resources.deployments, replicaSets].every((kind) => world.all(kind).some(complete)),
+    await cluster.until(() =>
+      [resources.deployments, replicaSets].every((kind) => cluster.all(kind).some(complete)),
     );
-    expect(world.readyPods().map(nodeOf).sort()).toEqual(["node1", "node2", "node3"]);
-    const [set] = world.all(replicaSets);
+    expect(cluster.readyPods().map(nodeOf).sort()).toEqual(["node1", "node2", "node3"]);
+    const [set] = cluster.all(replicaSets);
     expect(set?.status).toMatchObject({ replicas: 3, readyReplicas: 3, availableReplicas: 3 });
-    expect(world.readyPods().map(({ metadata }) => metadata.ownerReferences?.[0]?.uid)).toEqual(
+    expect(cluster.readyPods().map(({ metadata }) => metadata.ownerReferences?.[0]?.uid)).toEqual(
       Array(3).fill(set?.metadata.uid),
     );
   });
 
   test("the number of pods is exact, however often the size changes", async () => {
-    world = await World.start(["node1", "node2"]);
-    await world.deploy(5);
-    for (const replicas of [9, 2, 7, 0, 4]) await world.edit({ replicas });
-    await world.until(() => world.readyPods().length === 4 && world.all(resources.pods).length === 4);
-    const names = new Set(world.all(resources.pods).map(({ metadata }) => metadata.name));
+    cluster = await TestCluster.start(["node1", "node2"]);
+    await cluster.deploy(5);
+    for (const replicas of [9, 2, 7, 0, 4]) await cluster.edit({ replicas });
+    await cluster.until(() => cluster.readyPods().length === 4 && cluster.all(resources.pods).length === 4);
+    const names = new Set(cluster.all(resources.pods).map(({ metadata }) => metadata.name));
     expect(names.size).toBe(4);
   });
 
   test("a new template is rolled out, and the old set is kept for a rollback", async () => {
-    world = await World.start(["node1"]);
-    await world.deploy(3);
-    await world.until(() => world.readyPods().length === 3);
-    await world.edit({ template: { metadata: { annotations: { version: "2" } } } });
-    const sizes = () => world.all(replicaSets).map(({ spec }) => (spec as { replicas: number }).replicas);
-    await world.until(() => world.readyPods().length === 3 && sizes().sort().join() === "0,3");
-    expect(world.readyPods().map(({ metadata }) => metadata.annotations)).toEqual(
+    cluster = await TestCluster.start(["node1"]);
+    await cluster.deploy(3);
+    await cluster.until(() => cluster.readyPods().length === 3);
+    await cluster.edit({ template: { metadata: { annotations: { version: "2" } } } });
+    const sizes = () => cluster.all(replicaSets).map(({ spec }) => (spec as { replicas: number }).replicas);
+    await cluster.until(() => cluster.readyPods().length === 3 && sizes().sort().join() === "0,3");
+    expect(cluster.readyPods().map(({ metadata }) => metadata.annotations)).toEqual(
       Array(3).fill({ version: "2" }),
     );
   });
 
   test("a deleted pod is replaced", async () => {
-    world = await World.start(["node1"]);
-    await world.deploy(2);
-    await world.until(() => world.readyPods().length === 2);
-    const [victim] = world.readyPods();
-    await world.client.remove(resources.pods, victim?.metadata.name ?? "", "default");
-    await world.until(
+    cluster = await TestCluster.start(["node1"]);
+    await cluster.deploy(2);
+    await cluster.until(() => cluster.readyPods().length === 2);
+    const [victim] = cluster.readyPods();
+    await cluster.client.remove(resources.pods, victim?.metadata.name ?? "", "default");
+    await cluster.until(
       () =>
-        world.readyPods().length === 2 &&
-        !world.readyPods().some(({ metadata }) => metadata.uid === victim?.metadata.uid),
+        cluster.readyPods().length === 2 &&
+        !cluster.readyPods().some(({ metadata }) => metadata.uid === victim?.metadata.uid),
     );
   });
 
   test("pods of a deleted Node are replaced on other nodes", async () => {
-    world = await World.start(["node1", "node2"]);
-    await world.deploy(4);
-    await world.until(() => world.readyPods().length === 4);
-    await world.client.remove(resources.nodes, "node2");
-    await world.until(() => world.readyPods().filter((pod) => nodeOf(pod) === "node1").length === 4);
-    expect(world.all(resources.pods)).toHaveLength(4);
+    cluster = await TestCluster.start(["node1", "node2"]);
+    await cluster.deploy(4);
+    await cluster.until(() => cluster.readyPods().length === 4);
+    await cluster.client.remove(resources.nodes, "node2");
+    await cluster.until(() => cluster.readyPods().filter((pod) => nodeOf(pod) === "node1").length === 4);
+    expect(cluster.all(resources.pods)).toHaveLength(4);
   });
 
   test("a pod that fits no node has the reason, and gets a node once one fits", async () => {
-    world = await World.start(["node1"]);
+    cluster = await TestCluster.start(["node1"]);
     const spec = { containers: [{ name: "c", image: "c" }], nodeSelector: { disk: "ssd" } };
-    await world.client.create(resources.pods, { metadata: { name: "picky", namespace: "default" }, spec });
+    await cluster.client.create(resources.pods, { metadata: { name: "picky", namespace: "default" }, spec });
     const message = () => {
-      const { conditions = [] } = (world.all(resources.pods)[0]?.status ?? {}) as {
+      const { conditions = [] } = (cluster.all(resources.pods)[0]?.status ?? {}) as {
         conditions?: { type: string; message?: string }[];
       };
       return conditions.find(({ type }) => type === "PodScheduled")?.message;
     };
-    await world.until(() => message() !== undefined);
+    await cluster.until(() => message() !== undefined);
     expect(message()).toBe("0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector.");
-    await world.client.patch(resources.nodes, { name: "node1" }, "merge", {
+    await cluster.client.patch(resources.nodes, { name: "node1" }, "merge", {
       metadata: { labels: { disk: "ssd" } },
     });
-    await world.until(() => world.readyPods().length === 1);
+    await cluster.until(() => cluster.readyPods().length === 1);
   });
 
   test("EndpointSlices follow pods and Service, and are deleted with the Service", async () => {
-    world = await World.start(["node1", "node2"]);
+    cluster = await TestCluster.start(["node1", "node2"]);
     const service = {
       metadata: { name: "web", namespace: "default" },
       spec: { selector: { app: "web" }, ports: [{ name: "http", port: 80, targetPort: "http" }] },
     };
-    await world.client.create(resources.services, service);
-    const slices = () => world.all(resources.endpointSlices);
-    await world.until(() => slices().length === 1);
-    await world.deploy(2);
-    await world.until(() => endpoints(slices()[0]).filter(({ ready }) => ready).length === 2);
+    await cluster.client.create(resources.services, service);
+    const slices = () => cluster.all(resources.endpointSlices);
+    await cluster.until(() => slices().length === 1);
+    await cluster.deploy(2);
+    await cluster.until(() => endpoints(slices()[0]).filter(({ ready }) => ready).length === 2);
     expect(slices()).toHaveLength(1);
     expect(slices()[0]).toMatchObject({
       addressType: "IPv4",
@@ -241,52 +241,55 @@ describe("startWorkload()", () => {
         ownerReferences: [{ kind: "Service", name: "web" }],
       },
     });
-    await world.edit({ replicas: 1 });
-    await world.until(() => endpoints(slices()[0]).length === 1);
+    await cluster.edit({ replicas: 1 });
+    await cluster.until(() => endpoints(slices()[0]).length === 1);
     const target = { name: "web", namespace: "default" };
-    await world.client.patch(resources.services, target, "merge", { spec: { selector: { app: "other" } } });
-    await world.until(() => endpoints(slices()[0]).length === 0);
-    await world.client.remove(resources.services, "web", "default");
-    await world.until(() => slices().length === 0);
+    await cluster.client.patch(resources.services, target, "merge", { spec: { selector: { app: "other" } } });
+    await cluster.until(() => endpoints(slices()[0]).length === 0);
+    await cluster.client.remove(resources.services, "web", "default");
+    await cluster.until(() => slices().length === 0);
   });
 
   test("a node whose Lease expires becomes Unknown, and its pods leave the slices", async () => {
-    world = await World.start(["node1", "node2"]);
-    const renewTime = () => new Date(world.nowMs).toISOString().replace("Z", "000Z");
+    cluster = await TestCluster.start(["node1", "node2"]);
+    const renewTime = () => new Date(cluster.nowMs).toISOString().replace("Z", "000Z");
     for (const name of ["node1", "node2"]) {
       const metadata = { name, namespace: nodeLeaseNamespace };
-      await world.client.create(leases, { metadata, spec: { holderIdentity: name, renewTime: renewTime() } });
+      await cluster.client.create(leases, {
+        metadata,
+        spec: { holderIdentity: name, renewTime: renewTime() },
+      });
     }
-    await world.client.create(resources.services, {
+    await cluster.client.create(resources.services, {
       metadata: { name: "web", namespace: "default" },
       spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
     });
-    await world.deploy(2);
-    const ready = () => endpoints(world.all(resources.endpointSlices)[0]).filter(({ ready }) => ready);
-    await world.until(() => ready().length === 2);
-    world.hasKubelets = false;
-    world.nowMs += 51_000;
+    await cluster.deploy(2);
+    const ready = () => endpoints(cluster.all(resources.endpointSlices)[0]).filter(({ ready }) => ready);
+    await cluster.until(() => ready().length === 2);
+    cluster.hasKubelets = false;
+    cluster.nowMs += 51_000;
     const target = { name: "node1", namespace: nodeLeaseNamespace };
-    await world.client.patch(leases, target, "merge", { spec: { renewTime: renewTime() } });
-    await world.client.patch(resources.nodes, { name: "node2" }, "merge", {
+    await cluster.client.patch(leases, target, "merge", { spec: { renewTime: renewTime() } });
+    await cluster.client.patch(resources.nodes, { name: "node2" }, "merge", {
       metadata: { labels: { look: "again" } },
     });
-    await world.until(() => ready().length === 1);
+    await cluster.until(() => ready().length === 1);
     expect(ready()[0]?.nodeName).toBe("node1");
-    const node2 = world.all(resources.nodes).find(({ metadata }) => metadata.name === "node2");
+    const node2 = cluster.all(resources.nodes).find(({ metadata }) => metadata.name === "node2");
     expect(node2?.status).toMatchObject({ conditions: [{ type: "Ready", status: "Unknown" }] });
-    expect(world.all(resources.nodes).filter(isReady)).toHaveLength(1);
+    expect(cluster.all(resources.nodes).filter(isReady)).toHaveLength(1);
   });
 
   test("nothing is written while nothing changes", async () => {
-    world = await World.start(["node1", "node2"]);
-    await world.client.create(resources.services, {
+    cluster = await TestCluster.start(["node1", "node2"]);
+    await cluster.client.create(resources.services, {
       metadata: { name: "web", namespace: "default" },
       spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
     });
-    await world.deploy(3);
-    await world.until(() => endpoints(world.all(resources.endpointSlices)[0]).length === 3);
-    const revision = async () => (await world.client.list(resources.nodes)).resourceVersion;
+    await cluster.deploy(3);
+    await cluster.until(() => endpoints(cluster.all(resources.endpointSlices)[0]).length === 3);
+    const revision = async () => (await cluster.client.list(resources.nodes)).resourceVersion;
     let before = "";
     // Waits for the last events about the start; from then on the revision of the whole store stays the same.
     for (let same = 0; same < 3; ) {
@@ -295,7 +298,7 @@ describe("startWorkload()", () => {
       before = now;
       for (let turn = 0; turn < 50; turn++) await new Promise<void>((resolve) => setImmediate(resolve));
     }
-    await world.client.patch(resources.nodes, { name: "node1" }, "merge", {
+    await cluster.client.patch(resources.nodes, { name: "node1" }, "merge", {
       metadata: { labels: { look: "again" } },
     });
     for (let turn = 0; turn < 200; turn++) await new Promise<void>((resolve) => setImmediate(resolve));

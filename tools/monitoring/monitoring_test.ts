@@ -64,7 +64,7 @@ test.each(["monitoring.md", "monitoring.ko.md"])("docs/%s explains every alert",
 
 describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}`, () => {
   /** Runs promtool's unit tests and returns the failures. */
-  async function judge(file: string, tests: object[]): Promise<string> {
+  async function runPromtool(file: string, tests: object[]): Promise<string> {
     const path = join(folder, file);
     const rules = join(rendered, "alerts.yaml");
     await Bun.write(path, JSON.stringify({ rule_files: [rules], evaluation_interval: "1m", tests }));
@@ -100,11 +100,11 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
         { interval: "1m", input_series: inputs(quiet), promql_expr_test: [{ ...query, exp_samples: [] }] },
       ];
     });
-    expect(await judge("cases.json", tests)).toBe("");
+    expect(await runPromtool("cases.json", tests)).toBe("");
   }, 60_000);
 
   test("the text describes the problem with the actual values", async () => {
-    const wrong = await judge("words.json", [
+    const wrong = await runPromtool("words.json", [
       {
         interval: "1m",
         input_series: inputs({

@@ -6,7 +6,7 @@ import { modeOf } from "./installation.ts";
 import { type Installed, setting } from "./workload.ts";
 
 /** Validates the cluster's objects and Services with the code of controller and speakers. */
-export function judgeConfiguration(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function checkConfiguration(facts: UpgradeFacts, installed: Installed): Finding[] {
   const { unreadKinds, configuration, nodes } = facts;
   if (unreadKinds.size > 0) return [finding("config.unread", { kinds: [...unreadKinds].join(", ") })];
   const { config, issues } = parseConfig({ ...configuration, ...(nodes && nodes.length > 0 && { nodes }) });
@@ -23,8 +23,8 @@ export function judgeConfiguration(facts: UpgradeFacts, installed: Installed): F
     ...lint(config, { ...(nodes && { nodes }) }).map(({ kind, name, why }) =>
       finding("config.warned", { object: `${kind} ${name}`, message: why }),
     ),
-    ...judgeBgp(config, facts, installed),
-    ...judgeServices(config, facts, installed),
+    ...checkBgp(config, facts, installed),
+    ...checkServices(config, facts, installed),
   ];
 }
 
@@ -45,7 +45,7 @@ const features = [
   "dualStackAddressFamily",
 ];
 
-function judgeBgp(config: Config, { configuration }: UpgradeFacts, installed: Installed): Finding[] {
+function checkBgp(config: Config, { configuration }: UpgradeFacts, installed: Installed): Finding[] {
   const specs = configuration.peers.map(({ metadata, spec }) => ({
     name: metadata.name,
     spec: (spec ?? {}) as Record<string, unknown>,
@@ -63,7 +63,7 @@ function judgeBgp(config: Config, { configuration }: UpgradeFacts, installed: In
   return [
     ...(used.length > 0 ? [finding("bgp.features", { count: specs.length, features: used.join(", ") })] : []),
     ...(specs.length > 0 && used.length === 0 ? [finding("bgp.plain", { count: specs.length })] : []),
-    ...judgeObeyed(specs, installed),
+    ...checkObeyed(specs, installed),
     ...(hasInternal && changed.length > 0
       ? [finding(isNative ? "bgp.local-pref" : "bgp.local-pref-zero", { names: named(changed) })]
       : []),
@@ -74,7 +74,7 @@ function judgeBgp(config: Config, { configuration }: UpgradeFacts, installed: In
 /** Accepted by frr-k8s and without effect there. */
 const passedOver = ["sourceAddress", "localASN"];
 
-function judgeObeyed(
+function checkObeyed(
   specs: readonly { name: string; spec: Record<string, unknown> }[],
   installed: Installed,
 ): Finding[] {
@@ -91,7 +91,7 @@ function isUsed(value: unknown): boolean {
   return value !== undefined && value !== null && value !== "" && value !== false && value !== "0s";
 }
 
-function judgeServices(config: Config, facts: UpgradeFacts, installed: Installed): Finding[] {
+function checkServices(config: Config, facts: UpgradeFacts, installed: Installed): Finding[] {
   const { services, configuration } = facts;
   if (!services) return [];
   const loadBalancerClass = setting(installed.controller, "lb-class") ?? "";

@@ -1,5 +1,6 @@
+import type { V1CustomResourceDefinition } from "@kubernetes/client-node";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
-import type { KubeObject } from "#k8s/mod.ts";
+import type { ObjectOf } from "#k8s/mod.ts";
 import { configKinds, type UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
 
@@ -10,29 +11,19 @@ interface Schema {
   "x-kubernetes-preserve-unknown-fields"?: boolean;
 }
 
-interface Definition {
-  metadata: KubeObject["metadata"];
-  spec: {
-    names: { kind: string; plural: string };
-    versions: { name: string; schema?: { openAPIV3Schema?: Schema } }[];
-    conversion?: { strategy?: string; webhook?: { clientConfig?: { service?: { name?: string } } } };
-  };
-  status?: { storedVersions?: string[] };
-}
+type Definition = ObjectOf<V1CustomResourceDefinition>;
 
 const group = "metallb.io";
 
 /** Compares the cluster's CRDs of metallb.io with ours, field by field. */
-export function judgeDefinitions(facts: UpgradeFacts): Finding[] {
+export function checkDefinitions(facts: UpgradeFacts): Finding[] {
   if (!facts.definitions) return [];
   const theirs = new Map(
     facts.definitions
-      .filter(({ spec }) => (spec as { group?: string } | undefined)?.group === group)
-      .map((object) => [object.metadata.name, object as unknown as Definition]),
+      .filter((object) => (object as Definition).spec?.group === group)
+      .map((object) => [object.metadata.name, object as Definition]),
   );
-  const ours = new Map(
-    installedDefinitions.map((object) => [object.metadata.name, object as unknown as Definition]),
-  );
+  const ours = new Map(installedDefinitions.map((object) => [object.metadata.name, object as Definition]));
   const missing = [...ours.keys()].filter((name) => !theirs.has(name));
   const unknown = [...theirs.keys()].filter((name) => !ours.has(name));
   const compared = [...theirs.values()].flatMap((definition) => {

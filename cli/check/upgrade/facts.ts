@@ -1,3 +1,4 @@
+import type { V1ConfigMap, V1Secret } from "@kubernetes/client-node";
 import {
   type ConfigObject,
   clusterRoleBindings,
@@ -12,6 +13,7 @@ import {
   type NamespaceView,
   namespaceView,
   nodeView,
+  type ObjectOf,
   type ResourceType,
   resources,
   roleBindings,
@@ -45,7 +47,7 @@ export interface UpgradeFacts {
     readonly bindings: readonly KubeObject[];
   }>;
   /** MetalLB's ConfigMaps, and those of kube-system about the network, if present. */
-  readonly configMaps: ReadonlyMap<string, KubeObject>;
+  readonly configMaps: ReadonlyMap<string, ObjectOf<V1ConfigMap>>;
   readonly namespaces: Read<readonly KubeObject[]>;
   readonly nodes: Read<readonly ReturnType<typeof nodeView>[]>;
   readonly services: Read<readonly VersionedService[]>;
@@ -54,7 +56,7 @@ export interface UpgradeFacts {
   readonly unreadKinds: ReadonlySet<ConfigKind>;
   readonly frrConfigurations: Read<readonly KubeObject[]>;
   /** The Secret of the ring; null: there is none. */
-  readonly ringSecret: Read<KubeObject | null>;
+  readonly ringSecret: Read<ObjectOf<V1Secret> | null>;
   readonly unread: readonly { readonly what: string; readonly why: string }[];
 }
 

@@ -1,6 +1,6 @@
 import type { Reason } from "#core/reason/mod.ts";
 import { words } from "#server/mod.ts";
-import { type FindingCode, findingTexts, type Verdict } from "./texts.ts";
+import { type FindingCode, findingTexts, type Severity } from "./texts.ts";
 
 /** One result of the check, and the values in its sentence; a reason is written in the reader's language. */
 export interface Finding {
@@ -12,8 +12,8 @@ export function finding(code: FindingCode, values: Finding["values"] = {}): Find
   return { code, values };
 }
 
-export function verdictOf({ code }: Finding): Verdict {
-  return findingTexts[code].verdict;
+export function severityOf({ code }: Finding): Severity {
+  return findingTexts[code].severity;
 }
 
 /** The finding and the next step, as sentences. */

@@ -7,7 +7,7 @@ const releaseAnnotation = "meta.helm.sh/release-name";
 const sidecarNames = ["frr", "reloader", "frr-metrics"];
 
 /** The installed MetalLB: version, mode, and how it was installed. */
-export function judgeInstallation(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function checkInstallation(facts: UpgradeFacts, installed: Installed): Finding[] {
   const { namespace } = facts;
   const { controller, speaker } = installed;
   if (!controller && !speaker) {
@@ -27,7 +27,7 @@ export function judgeInstallation(facts: UpgradeFacts, installed: Installed): Fi
       controller: controller ? `${controller.kind} ${controller.name}` : "-",
       speaker: speaker ? `${speaker.kind} ${speaker.name}` : "-",
     }),
-    ...judgeOurs(installed),
+    ...checkOurs(installed),
     ...(needsConversion(facts) ? [finding("metallb.config-map", { namespace })] : []),
     ...(release === undefined ? [] : [finding("metallb.helm", { release })]),
     ...(sidecars.length > 0 ? [finding("metallb.sidecars", { sidecars: sidecars.join(", ") })] : []),
@@ -35,7 +35,7 @@ export function judgeInstallation(facts: UpgradeFacts, installed: Installed): Fi
 }
 
 /** The parts that are replaced already. */
-function judgeOurs(installed: Installed): Finding[] {
+function checkOurs(installed: Installed): Finding[] {
   const parts = (["controller", "speaker"] as const).filter((part) => isOurs(installed[part]));
   const [first] = parts;
   const workload = first && installed[first];
@@ -73,14 +73,14 @@ function versionOf(workload: Workload | undefined): string {
 }
 
 function needsConversion({ configMaps, configuration, unreadKinds }: UpgradeFacts): boolean {
-  const { data } = (configMaps.get("config") ?? {}) as { data?: { config?: string } };
+  const data = configMaps.get("config")?.data;
   const isEmpty = Object.values(configuration).every((objects) => objects.length === 0);
   return data?.config !== undefined && isEmpty && unreadKinds.size === 0;
 }
 
 /** Flags and variables of MetalLB's own manifests and chart, which need no action; undefined: any value. */
 const usual: Readonly<Record<string, readonly string[] | undefined>> = {
-  // judgePorts reports it.
+  // checkPorts reports it.
   port: undefined,
   "health-probe-port": ["17472"],
   "log-level": ["info"],
@@ -101,22 +101,22 @@ const usual: Readonly<Record<string, readonly string[] | undefined>> = {
   FRR_RELOADER_PID_FILE: undefined,
   FRR_LOGGING_LEVEL: ["informational"],
   FRRK8S_NAMESPACE: undefined,
-  // judgeRing reports them.
+  // checkRing reports them.
   "ml-bindport": undefined,
   "ml-labels": undefined,
 };
 
 /** Flags and variables that users have set, and whether our own command line has them. */
-export function judgeFlags(installed: Installed): Finding[] {
+export function checkFlags(installed: Installed): Finding[] {
   return (["controller", "speaker"] as const).flatMap((part) => {
     const workload = installed[part];
     if (!workload || isOurs(workload)) return [];
-    const found = judgePart(part, workload);
+    const found = checkPart(part, workload);
     return found.length > 0 ? found : [finding("flag.ok", { part })];
   });
 }
 
-function judgePart(part: "controller" | "speaker", workload: Workload): Finding[] {
+function checkPart(part: "controller" | "speaker", workload: Workload): Finding[] {
   const container = mainContainer(workload);
   if (!container) return [];
   const { options } = part === "controller" ? controllerCommand("") : speakerCommand("");
@@ -150,7 +150,7 @@ const ringPort = 7947;
 const securePort = "9120";
 
 /** Ports that change, and ports that another workload uses. */
-export function judgePorts(installed: Installed): Finding[] {
+export function checkPorts(installed: Installed): Finding[] {
   const { controller, speaker, all } = installed;
   const moved = (
     [
@@ -186,7 +186,7 @@ const graceEnoughSeconds = 5;
 const standardPort = "7946";
 
 /** Whether old and new speakers find each other while nodes are replaced one by one. */
-export function judgeRing(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] {
   const { speaker } = installed;
   const container = speaker && mainContainer(speaker);
   if (!speaker || !container) return [];
@@ -218,7 +218,7 @@ function missingKey({ ringSecret }: UpgradeFacts, installed: Installed): string 
   if (!keyPath) return "METALLB_ML_SECRET_KEY_PATH";
   if (ringSecret === undefined) return undefined;
   const name = ringSecretName(installed) ?? "memberlist";
-  const { data = {} } = (ringSecret ?? {}) as { data?: Record<string, string> };
+  const data = ringSecret?.data ?? {};
   if (ringSecret === null) return `Secret ${name}`;
   return data.secretkey ? undefined : `secretkey (Secret ${name})`;
 }

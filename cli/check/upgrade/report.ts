@@ -1,8 +1,8 @@
 import { jsonText, printable } from "../../layout.ts";
-import { type Finding, valuesIn, verdictOf, wordsOf } from "./finding.ts";
-import { framesFor, type Verdict } from "./texts.ts";
+import { type Finding, severityOf, valuesIn, wordsOf } from "./finding.ts";
+import { framesFor, type Severity } from "./texts.ts";
 
-export interface UpgradeReport {
+export interface UpgradeCheck {
   readonly text: string;
   readonly mustAct: boolean;
 }
@@ -14,32 +14,32 @@ export function reportText(
   findings: readonly Finding[],
   namespace: string,
   environment: Environment,
-): UpgradeReport {
+): UpgradeCheck {
   const { language, words } = framesFor(environment);
   const width = Math.max(
-    ...(["ok", "note", "act"] as const).map((verdict) => Bun.stringWidth(words[verdict])),
+    ...(["ok", "note", "act"] as const).map((severity) => Bun.stringWidth(words[severity])),
   );
   const lines = findings.flatMap((each) => {
-    const verdict = verdictOf(each);
+    const severity = severityOf(each);
     const { found, toDo } = wordsOf(each, language);
-    const word = words[verdict];
-    const head = `${marks[verdict]} ${word}${" ".repeat(width - Bun.stringWidth(word))}  ${areaOf(each)}: ${found}`;
+    const word = words[severity];
+    const head = `${marks[severity]} ${word}${" ".repeat(width - Bun.stringWidth(word))}  ${areaOf(each)}: ${found}`;
     return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${toDo}`];
   });
   const counts = countOf(findings);
-  const summary = words.summary.replaceAll(/\{(\w+)\}/g, (_, name: Verdict) => String(counts[name]));
+  const summary = words.summary.replaceAll(/\{(\w+)\}/g, (_, name: Severity) => String(counts[name]));
   const text = [words.head.replace("{namespace}", namespace), "", ...lines, "", summary]
     .map(printable)
     .join("\n");
   return { text, mustAct: counts.act > 0 };
 }
 
-const marks: Readonly<Record<Verdict, string>> = { ok: "✓", note: "·", act: "✗" };
+const marks: Readonly<Record<Severity, string>> = { ok: "✓", note: "·", act: "✗" };
 
 /** For programs: codes and values, with the English sentences beside them. */
 export function reportJson(findings: readonly Finding[], namespace: string): string {
   const found = findings.map((each) => ({
-    verdict: verdictOf(each),
+    verdict: severityOf(each),
     area: areaOf(each),
     code: each.code,
     values: valuesIn(each.values, "en"),
@@ -48,9 +48,9 @@ export function reportJson(findings: readonly Finding[], namespace: string): str
   return jsonText({ namespace, counts: countOf(findings), findings: found });
 }
 
-function countOf(findings: readonly Finding[]): Record<Verdict, number> {
+function countOf(findings: readonly Finding[]): Record<Severity, number> {
   const counts = { ok: 0, note: 0, act: 0 };
-  for (const each of findings) counts[verdictOf(each)]++;
+  for (const each of findings) counts[severityOf(each)]++;
   return counts;
 }
 

@@ -7,9 +7,9 @@ const placeholders = (texts: readonly (string | undefined)[]) =>
   texts.map((text) => [...new Set((text ?? "").match(/\{\w+\}/g))].sort());
 
 test("every finding has the same values in both languages, and a step for the user where one is needed", () => {
-  for (const [code, { verdict, en, ko }] of Object.entries(findingTexts)) {
+  for (const [code, { severity, en, ko }] of Object.entries(findingTexts)) {
     expect([code, placeholders(ko)]).toEqual([code, placeholders(en)]);
-    expect([code, en.length]).toEqual([code, verdict === "ok" ? 1 : 2]);
+    expect([code, en.length]).toEqual([code, severity === "ok" ? 1 : 2]);
   }
 });
 

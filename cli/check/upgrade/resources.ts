@@ -8,7 +8,7 @@ const requests = { cpu: "50m", memory: "128Mi" } as const;
 const leastMemory = "64Mi";
 
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */
-export function judgeLimits(installed: Installed): Finding[] {
+export function checkLimits(installed: Installed): Finding[] {
   return (["controller", "speaker"] as const).flatMap((part) => {
     const workload = installed[part];
     if (!workload || isOurs(workload)) return [];

@@ -1,15 +1,9 @@
+import type { V1PolicyRule, V1RoleBinding } from "@kubernetes/client-node";
 import { installedRights } from "#k8s/installation/mod.ts";
-import type { KubeObject } from "#k8s/mod.ts";
+import type { KubeObject, ObjectOf } from "#k8s/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
 import type { Installed } from "./workload.ts";
-
-interface Rule {
-  apiGroups?: string[];
-  resources?: string[];
-  resourceNames?: string[];
-  verbs?: string[];
-}
 
 interface Granted {
   readonly group: string;
@@ -21,7 +15,7 @@ interface Granted {
 }
 
 /** Compares the rights of the ServiceAccounts with those that our parts need. */
-export function judgeRights({ rights, namespace }: UpgradeFacts, installed: Installed): Finding[] {
+export function checkRights({ rights, namespace }: UpgradeFacts, installed: Installed): Finding[] {
   if (!rights) return [];
   return (["controller", "speaker"] as const).flatMap((part) => {
     const workload = installed[part];
@@ -55,10 +49,7 @@ function grantedTo(
   bindings: readonly KubeObject[],
 ): Granted[] {
   return bindings.flatMap((binding) => {
-    const { roleRef, subjects = [] } = binding as unknown as {
-      roleRef: { kind: string; name: string };
-      subjects?: { kind: string; name: string; namespace?: string }[];
-    };
+    const { roleRef, subjects = [] } = binding as ObjectOf<V1RoleBinding>;
     const isBound = subjects.some(
       ({ kind, name, namespace: inside }) =>
         kind === "ServiceAccount" && name === account && (inside ?? namespace) === namespace,
@@ -66,12 +57,12 @@ function grantedTo(
     const role = roles.find(({ kind, metadata }) => kind === roleRef.kind && metadata.name === roleRef.name);
     if (!isBound || !role) return [];
     const isClusterWide = binding.kind === "ClusterRoleBinding";
-    return ((role.rules ?? []) as Rule[]).flatMap((rule) => expand(rule, isClusterWide));
+    return ((role.rules ?? []) as V1PolicyRule[]).flatMap((rule) => expand(rule, isClusterWide));
   });
 }
 
 function expand(
-  { apiGroups = [], resources = [], resourceNames = [""], verbs = [] }: Rule,
+  { apiGroups = [], resources = [], resourceNames = [""], verbs = [] }: V1PolicyRule,
   isClusterWide: boolean,
 ): Granted[] {
   return apiGroups.flatMap((group) =>

@@ -1,9 +1,9 @@
 import { languageOf } from "../../translate.ts";
 
-export type Verdict = "ok" | "note" | "act";
+export type Severity = "ok" | "note" | "act";
 
 interface Row {
-  readonly verdict: Verdict;
+  readonly severity: Severity;
   /** The sentences of a finding, and the next step. */
   readonly en: readonly [string, string?];
   readonly ko: readonly [string, string?];
@@ -12,12 +12,12 @@ interface Row {
 /** Everything that the check can find. The part before the dot is the subject; findings are shown in this order. */
 export const findingTexts = {
   "metallb.absent": {
-    verdict: "act",
+    severity: "act",
     en: ["no MetalLB in namespace {namespace}", "use --namespace <name>, or simply install"],
     ko: ["{namespace} 네임스페이스에 MetalLB가 없습니다", "--namespace <이름>을 지정하거나 바로 설치하세요"],
   },
   "metallb.elsewhere": {
-    verdict: "act",
+    severity: "act",
     en: ["no MetalLB in namespace {namespace}, but in {elsewhere}", "use --namespace {elsewhere}"],
     ko: [
       "MetalLB가 {namespace} 네임스페이스가 아니라 {elsewhere} 네임스페이스에 있습니다",
@@ -25,12 +25,12 @@ export const findingTexts = {
     ],
   },
   "metallb.version": {
-    verdict: "ok",
+    severity: "ok",
     en: ["MetalLB {version}, BGP mode {mode}, controller {controller}, speaker {speaker}"],
     ko: ["MetalLB {version}, BGP 모드 {mode}, 컨트롤러 {controller}, 스피커 {speaker}"],
   },
   "metallb.ours": {
-    verdict: "note",
+    severity: "note",
     en: [
       "this program already runs as {parts}, image {image}; its flags and ports were not checked",
       "nothing",
@@ -41,7 +41,7 @@ export const findingTexts = {
     ],
   },
   "metallb.config-map": {
-    verdict: "act",
+    severity: "act",
     en: [
       "the ConfigMap config holds the configuration of MetalLB before 0.13, and there are no custom resources",
       "kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -",
@@ -52,7 +52,7 @@ export const findingTexts = {
     ],
   },
   "metallb.helm": {
-    verdict: "note",
+    severity: "note",
     en: [
       "installed by Helm, release {release}",
       "run helm upgrade {release} with our chart; never helm uninstall, which deletes the CRDs and all pools",
@@ -63,7 +63,7 @@ export const findingTexts = {
     ],
   },
   "metallb.sidecars": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the containers {sidecars} are removed: the speaker has a BGP engine of its own",
       "kubectl apply removes them only if kubectl apply created them; check that the new DaemonSet has none of them",
@@ -74,12 +74,12 @@ export const findingTexts = {
     ],
   },
   "crd.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["{count} CRDs of metallb.io: ours have all their fields"],
     ko: ["metallb.io CRD {count}개: 새 CRD에 모든 필드가 있습니다"],
   },
   "crd.missing": {
-    verdict: "note",
+    severity: "note",
     en: [
       "new CRDs: {names}",
       "nothing: manifests and chart contain them, and MetalLB ignores them. Helm refuses CRDs that kubectl has created",
@@ -90,12 +90,12 @@ export const findingTexts = {
     ],
   },
   "crd.unknown": {
-    verdict: "note",
+    severity: "note",
     en: ["no longer read: {names}", "keep them for a rollback, or delete them later"],
     ko: ["더는 쓰지 않는 CRD: {names}", "되돌릴 때를 위해 두거나 나중에 지우세요"],
   },
   "crd.fields-unused": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{crd} {version} has fields that ours lacks, and no object uses them: {fields}",
       "nothing; a rollback restores the old CRD",
@@ -106,7 +106,7 @@ export const findingTexts = {
     ],
   },
   "crd.fields-used": {
-    verdict: "act",
+    severity: "act",
     en: [
       "{crd} {version}: {objects} use fields that ours lacks, and the API server would drop them: {fields}",
       "save the objects (kubectl get -o yaml) before the CRDs are replaced, and remove these fields",
@@ -117,12 +117,12 @@ export const findingTexts = {
     ],
   },
   "crd.fields-added": {
-    verdict: "note",
+    severity: "note",
     en: ["{crd} {version}: new fields {fields}", "nothing; MetalLB ignores unknown fields"],
     ko: ["{crd} {version}: 새 필드 {fields}", "할 일이 없습니다. MetalLB는 모르는 필드를 무시합니다"],
   },
   "crd.stored": {
-    verdict: "act",
+    severity: "act",
     en: [
       "{crd} has objects stored as {versions}, which ours does not serve",
       "write each object of the kind once (kubectl get -o yaml | kubectl replace -f -), then remove the version from status.storedVersions",
@@ -133,7 +133,7 @@ export const findingTexts = {
     ],
   },
   "crd.conversion": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{crd} is converted by the webhook of Service {service}",
       "clients that read v1beta1 need the webhook: keep the Service's name, or use the CRD of k8s/manifests, which our webhook converts",
@@ -144,7 +144,7 @@ export const findingTexts = {
     ],
   },
   "crd.helm": {
-    verdict: "act",
+    severity: "act",
     en: [
       "Helm release {release} owns {names} without the annotation keep: an upgrade to a chart without CRDs deletes them and all pools",
       "kubectl annotate crd {list} helm.sh/resource-policy=keep",
@@ -155,12 +155,12 @@ export const findingTexts = {
     ],
   },
   "rights.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["the {part} has all rights that ours needs"],
     ko: ["{part}: 필요한 권한이 모두 있습니다"],
   },
   "rights.more": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part} needs more rights: {rules}",
       "our manifests and chart contain these Roles; apply them before the Pods",
@@ -171,7 +171,7 @@ export const findingTexts = {
     ],
   },
   "rights.less": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part} no longer needs: {rules}",
       "MetalLB's speakers need it until the last node is replaced, but our Roles have the same names: run kubectl apply -f docs/examples/migration/rights.yaml first, and delete it afterwards",
@@ -182,17 +182,17 @@ export const findingTexts = {
     ],
   },
   "flag.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["the {part} has only the flags of MetalLB's own manifests"],
     ko: ["{part}: MetalLB 매니페스트의 플래그만 있습니다"],
   },
   "flag.carry": {
-    verdict: "act",
+    severity: "act",
     en: ["the {part} has {given}", "set the same for ours, by flag or chart value"],
     ko: ["{part}: {given} 설정이 있습니다", "새 버전에도 플래그나 차트 값으로 똑같이 지정하세요"],
   },
   "flag.without-effect": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part} has {given}, which ours accepts but ignores",
       "you can keep it; the log says why it is ignored",
@@ -200,12 +200,12 @@ export const findingTexts = {
     ko: ["{part}: {given} 설정은 받아들이지만 무시합니다", "그대로 두어도 됩니다. 이유는 로그에 남습니다"],
   },
   "flag.unknown": {
-    verdict: "act",
+    severity: "act",
     en: ["the {part} has {given}, which ours does not know: it would not start", "remove it"],
     ko: ["{part}: {given} 플래그를 몰라서 시작하지 못합니다", "플래그를 지우세요"],
   },
   "limit.memory": {
-    verdict: "act",
+    severity: "act",
     en: [
       "the {part} has a memory limit of {limit}; ours needs at least {least}",
       "raise the limit: docs/migration.md, Memory",
@@ -216,7 +216,7 @@ export const findingTexts = {
     ],
   },
   "limit.request": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part} has a {resource} limit of {limit}, below our request of {request}",
       "with manifests, lower the request too, or Kubernetes refuses them; the chart does that itself",
@@ -227,7 +227,7 @@ export const findingTexts = {
     ],
   },
   "monitor.job": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part}'s metrics have the label job={job}, which our chart changes",
       'to keep it, set the value prometheus.serviceMonitor.{part}.jobLabel to ""',
@@ -238,7 +238,7 @@ export const findingTexts = {
     ],
   },
   "port.metrics": {
-    verdict: "note",
+    severity: "note",
     en: [
       "the {part} serves /metrics at {old}; ours at 7472 over HTTP, and at --secure-metrics-port over HTTPS if set",
       "change the scraper, and firewall rules between nodes",
@@ -249,7 +249,7 @@ export const findingTexts = {
     ],
   },
   "port.taken": {
-    verdict: "act",
+    severity: "act",
     en: [
       "{workload} uses port {port} on the nodes, which our speaker needs for {use}",
       "change the port of one of them",
@@ -260,7 +260,7 @@ export const findingTexts = {
     ],
   },
   "port.ring": {
-    verdict: "note",
+    severity: "note",
     en: [
       "our speakers also use UDP port {port}",
       "open it between the nodes; otherwise only memberlist finds failures, after 6 to 14 s",
@@ -271,17 +271,17 @@ export const findingTexts = {
     ],
   },
   "ring.mixed": {
-    verdict: "ok",
+    severity: "ok",
     en: ["memberlist on port {port}, encrypted: old and new speakers elect the same announcers"],
     ko: ["memberlist 포트 {port}, 암호화됨: 옛 스피커와 새 스피커가 같은 광고 노드를 선출합니다"],
   },
   "ring.mixed-plain": {
-    verdict: "ok",
+    severity: "ok",
     en: ["memberlist on port {port}: old and new speakers elect the same announcers"],
     ko: ["memberlist 포트 {port}: 옛 스피커와 새 스피커가 같은 광고 노드를 선출합니다"],
   },
   "ring.off": {
-    verdict: "note",
+    severity: "note",
     en: [
       "memberlist is off: MetalLB's speakers assume that every node has a speaker",
       "replace all nodes at once, or enable memberlist first; otherwise a node without a speaker may be elected",
@@ -292,7 +292,7 @@ export const findingTexts = {
     ],
   },
   "ring.plain": {
-    verdict: "note",
+    severity: "note",
     en: [
       "memberlist is not encrypted: there is no {missing}",
       "start ours without a key as well (no METALLB_ML_SECRET_KEY_PATH) until every node is replaced",
@@ -303,7 +303,7 @@ export const findingTexts = {
     ],
   },
   "ring.labels": {
-    verdict: "act",
+    severity: "act",
     en: [
       "MetalLB's speakers find each other by the labels {labels}, which are neither in our manifests nor in our chart",
       "give our Pods these labels, and --ml-labels={labels}, until every node is replaced",
@@ -314,7 +314,7 @@ export const findingTexts = {
     ],
   },
   "ring.grace": {
-    verdict: "note",
+    severity: "note",
     en: [
       "MetalLB's speakers have {seconds} s to leave memberlist; if one is killed earlier, takeover starts after 6 to 14 s",
       "replace them in a quiet hour, or set terminationGracePeriodSeconds to 5 first, which restarts them once",
@@ -325,7 +325,7 @@ export const findingTexts = {
     ],
   },
   "ring.settings": {
-    verdict: "note",
+    severity: "note",
     en: [
       "memberlist is configured by the ConfigMap metallb-memberlist-config",
       "nothing; ours reads the same file",
@@ -336,12 +336,12 @@ export const findingTexts = {
     ],
   },
   "webhook.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["the webhooks refuse nothing while the controller is not running"],
     ko: ["컨트롤러가 실행되지 않아도 웹훅이 쓰기를 막지 않습니다"],
   },
   "webhook.fail": {
-    verdict: "note",
+    severity: "note",
     en: [
       "failurePolicy is Fail: objects of metallb.io cannot be written while the controller is replaced",
       "do not change the configuration meanwhile; ours uses Ignore, and checks later what was written",
@@ -352,7 +352,7 @@ export const findingTexts = {
     ],
   },
   "frr.extras": {
-    verdict: "act",
+    severity: "act",
     en: [
       "the ConfigMap bgpextras has {lines} lines of FRR configuration, which only FRR reads",
       "replace them by fields of BGPPeer and BGPAdvertisement, which docs/bgp.md lists",
@@ -363,7 +363,7 @@ export const findingTexts = {
     ],
   },
   "frr.configurations": {
-    verdict: "act",
+    severity: "act",
     en: [
       "FRRConfiguration objects that MetalLB did not create: {names}. Ours does not read them",
       "keep frr-k8s for them on other ports or nodes, or delete them; two BGP speakers on a node both need port 179",
@@ -374,7 +374,7 @@ export const findingTexts = {
     ],
   },
   "frr.subchart": {
-    verdict: "act",
+    severity: "act",
     en: [
       "the DaemonSet {name} is part of the Helm release: an upgrade would delete it, and end the BGP sessions of all nodes at once",
       "give the objects of frr-k8s the annotation helm.sh/resource-policy=keep: docs/migration.md, Helm to Helm",
@@ -385,7 +385,7 @@ export const findingTexts = {
     ],
   },
   "frr.made": {
-    verdict: "note",
+    severity: "note",
     en: [
       "frr-k8s continues to announce by {count} FRRConfiguration objects after MetalLB's speakers are gone",
       "delete the object of each node when its speaker is replaced: docs/migration.md, From frr-k8s mode",
@@ -396,22 +396,22 @@ export const findingTexts = {
     ],
   },
   "config.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["{count} objects of metallb.io are accepted as they are"],
     ko: ["metallb.io 오브젝트 {count}개를 그대로 쓸 수 있습니다"],
   },
   "config.rejected": {
-    verdict: "act",
+    severity: "act",
     en: ["{object} would be rejected: {message}", "correct it first; everything else stays in force"],
     ko: ["{object} 거부됨: {message}", "먼저 고치세요. 나머지 설정은 계속 적용됩니다"],
   },
   "config.warned": {
-    verdict: "note",
+    severity: "note",
     en: ["{object}: {message}", "check whether that is intended; the object is accepted"],
     ko: ["{object}: {message}", "의도한 설정인지 확인하세요. 오브젝트는 적용됩니다"],
   },
   "config.unread": {
-    verdict: "act",
+    severity: "act",
     en: [
       "{kinds} could not be read, so neither they nor the Services were checked",
       "run it again with more rights",
@@ -422,17 +422,17 @@ export const findingTexts = {
     ],
   },
   "bgp.features": {
-    verdict: "ok",
+    severity: "ok",
     en: ["{count} BGPPeers use {features}: the speaker supports all of it"],
     ko: ["BGPPeer {count}개가 쓰는 기능을 모두 지원합니다: {features}"],
   },
   "bgp.plain": {
-    verdict: "ok",
+    severity: "ok",
     en: ["{count} BGPPeers use nothing beyond a plain session"],
     ko: ["BGPPeer {count}개가 기본 세션만 씁니다"],
   },
   "bgp.obeyed": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{names} set {fields}, which frr-k8s ignores and ours applies",
       "check the value: a router may refuse the session because of it",
@@ -443,7 +443,7 @@ export const findingTexts = {
     ],
   },
   "bgp.local-pref": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{names} set no localPref and are sent to iBGP peers: MetalLB's native mode sent 0, ours sends the usual 100",
       "set localPref if a router compares it with other paths",
@@ -454,7 +454,7 @@ export const findingTexts = {
     ],
   },
   "bgp.local-pref-zero": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{names} set localPref 0 and are sent to iBGP peers: FRR treated that as unset and sent 100; ours sends 0, the lowest preference",
       "remove localPref if that is not intended",
@@ -465,7 +465,7 @@ export const findingTexts = {
     ],
   },
   "bgp.no-timers": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{names} have hold time 0, which v1beta1 left: there are no keepalives, so only BFD notices a failed router",
       "set holdTime: 90s if that is not intended",
@@ -476,12 +476,12 @@ export const findingTexts = {
     ],
   },
   "service.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["{count} Services of type LoadBalancer keep their addresses"],
     ko: ["LoadBalancer 타입 서비스 {count}개의 주소가 그대로 유지됩니다"],
   },
   "service.moves": {
-    verdict: "act",
+    severity: "act",
     en: [
       "{service} would move from {has} to {wants}: {why}",
       "put its address into a pool, or let the Service request another one, first",
@@ -492,17 +492,17 @@ export const findingTexts = {
     ],
   },
   "service.loses": {
-    verdict: "act",
+    severity: "act",
     en: ["{service} would lose {has}: {why}", "put its address into a pool first"],
     ko: ["{service}: {has} 주소를 잃습니다. {why}", "먼저 주소를 풀에 넣으세요"],
   },
   "service.gains": {
-    verdict: "note",
+    severity: "note",
     en: ["{service} waits for an address in MetalLB and would get {wants}", "nothing"],
     ko: ["{service}: MetalLB에서 주소를 기다리는 중이며 {wants} 주소를 받게 됩니다", "할 일이 없습니다"],
   },
   "service.records": {
-    verdict: "note",
+    severity: "note",
     en: ["{count} Services keep their address and get the annotation ip-allocated-from-pool", "nothing"],
     ko: [
       "서비스 {count}개는 주소를 유지하고 ip-allocated-from-pool 애너테이션이 붙습니다",
@@ -510,7 +510,7 @@ export const findingTexts = {
     ],
   },
   "service.legacy": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{count} Services have annotations of metallb.universe.tf, which are still read",
       "replace the prefix by metallb.io/ when convenient",
@@ -521,17 +521,17 @@ export const findingTexts = {
     ],
   },
   "service.class": {
-    verdict: "note",
+    severity: "note",
     en: ["{count} Services have other classes and are not touched: {classes}", "nothing"],
     ko: ["서비스 {count}개는 다른 클래스라서 건드리지 않습니다: {classes}", "할 일이 없습니다"],
   },
   "proxy.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["kube-proxy in mode {mode} answers no ARP for addresses of Services"],
     ko: ["kube-proxy({mode} 모드)는 서비스 주소의 ARP에 응답하지 않습니다"],
   },
   "proxy.strict-arp": {
-    verdict: "act",
+    severity: "act",
     en: [
       "kube-proxy runs in mode ipvs without strictARP: every node answers ARP for every address, before and after the replacement",
       "run metallb strictarp",
@@ -542,7 +542,7 @@ export const findingTexts = {
     ],
   },
   "proxy.unknown": {
-    verdict: "note",
+    severity: "note",
     en: [
       "kube-proxy's configuration is not where kubeadm puts it (ConfigMap kube-system/kube-proxy)",
       "if something else replaces kube-proxy, check that it does not answer ARP for addresses of Services",
@@ -553,7 +553,7 @@ export const findingTexts = {
     ],
   },
   "other.load-balancer": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{name} also gives addresses to Services ({where})",
       "nothing; what separates it from MetalLB today, such as a loadBalancerClass, works as before",
@@ -564,7 +564,7 @@ export const findingTexts = {
     ],
   },
   "other.bgp": {
-    verdict: "note",
+    severity: "note",
     en: [
       "{name} also speaks BGP on the nodes ({where})",
       "a router accepts one session from an address: use another address or router for ours, as with MetalLB. Ours listens on port 179 only for peers with metallb.io/connection-mode",
@@ -575,12 +575,12 @@ export const findingTexts = {
     ],
   },
   "psa.ok": {
-    verdict: "ok",
+    severity: "ok",
     en: ["namespace {namespace} lets the speaker use the host's network (pod-security {level})"],
     ko: ["{namespace} 네임스페이스에서 스피커가 호스트 네트워크를 쓸 수 있습니다(pod-security {level})"],
   },
   "psa.refuses": {
-    verdict: "act",
+    severity: "act",
     en: [
       "namespace {namespace} enforces pod-security {level}: the speaker's Pods would be refused",
       "kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite",
@@ -591,7 +591,7 @@ export const findingTexts = {
     ],
   },
   "unread.refused": {
-    verdict: "note",
+    severity: "note",
     en: ["{what} could not be read: {why}", "checks that need it were skipped"],
     ko: ["{what} 항목을 읽을 수 없습니다: {why}", "이 항목이 필요한 확인은 건너뛰었습니다"],
   },

@@ -1,4 +1,5 @@
-import type { KubeObject } from "#k8s/mod.ts";
+import type { V1DaemonSet, V1Deployment } from "@kubernetes/client-node";
+import type { KubeObject, ObjectOf } from "#k8s/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 
 /** A container of a Deployment or DaemonSet, with its flags and variables. */
@@ -29,28 +30,10 @@ export interface Workload {
   readonly graceSeconds: number | undefined;
 }
 
-interface PodTemplate {
-  metadata?: { labels?: Record<string, string> };
-  spec?: {
-    hostNetwork?: boolean;
-    serviceAccountName?: string;
-    terminationGracePeriodSeconds?: number;
-    containers?: {
-      name?: string;
-      image?: string;
-      args?: string[];
-      command?: string[];
-      env?: { name: string; value?: string }[];
-      ports?: { containerPort?: number; hostPort?: number }[];
-      resources?: { limits?: Record<string, string> };
-    }[];
-  };
-}
-
 export function workloadOf(object: KubeObject): Workload {
   const { metadata } = object;
-  const template = ((object.spec ?? {}) as { template?: PodTemplate }).template ?? {};
-  const { spec = {} } = template;
+  const template = (object as ObjectOf<V1Deployment | V1DaemonSet>).spec?.template ?? {};
+  const { spec = { containers: [] } } = template;
   return {
     kind: String(object.kind),
     namespace: metadata.namespace ?? "",

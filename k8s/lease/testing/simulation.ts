@@ -34,7 +34,7 @@ interface Due {
 }
 
 /** The true time, machines with different clocks, and one API server with one Lease. */
-export class SimulatedWorld {
+export class LeaseSimulation {
   now = 0;
   isApiAway = false;
   writes = 0;
@@ -136,10 +136,10 @@ export class Machine implements Clock {
   #watchers: ((object: KubeObject) => void)[] = [];
 
   constructor(
-    readonly world: SimulatedWorld,
+    readonly simulation: LeaseSimulation,
     readonly name: string,
   ) {
-    const { random, drift } = world;
+    const { random, drift } = simulation;
     this.#rate = 1 + (random() * 2 - 1) * drift;
     this.#offset = random() * 1e9;
     this.#wallOffset = random() * 1e12;
@@ -155,25 +155,25 @@ export class Machine implements Clock {
   }
 
   now(): number {
-    return this.#wallOffset + this.world.now;
+    return this.#wallOffset + this.simulation.now;
   }
 
   steady(): number {
-    return this.#offset + this.world.now * this.#rate;
+    return this.#offset + this.simulation.now * this.#rate;
   }
 
   random(): number {
-    return this.world.random();
+    return this.simulation.random();
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    const due = this.world.at(Math.max(0, delayMs) / this.#rate, () => this.#whenAwake(callback));
-    return () => this.world.cancel(due);
+    const due = this.simulation.at(Math.max(0, delayMs) / this.#rate, () => this.#whenAwake(callback));
+    return () => this.simulation.cancel(due);
   }
 
   /** SIGSTOP, or a live migration: nothing runs while time passes. */
   pause(forMs: number): void {
-    this.#pausedUntil = Math.max(this.#pausedUntil, this.world.now + forMs);
+    this.#pausedUntil = Math.max(this.#pausedUntil, this.simulation.now + forMs);
   }
 
   setWall(byMs: number): void {
@@ -190,45 +190,45 @@ export class Machine implements Clock {
   }
 
   leaseChanged(): void {
-    const object = this.world.object();
+    const object = this.simulation.object();
     for (const notify of this.#watchers) this.#deliver(() => notify(structuredClone(object)));
   }
 
   #whenAwake(run: () => void): void {
     if (this.#isDead) return;
-    if (this.world.now >= this.#pausedUntil) run();
-    else this.world.at(this.#pausedUntil - this.world.now, () => this.#whenAwake(run));
+    if (this.simulation.now >= this.#pausedUntil) run();
+    else this.simulation.at(this.#pausedUntil - this.simulation.now, () => this.#whenAwake(run));
   }
 
   #deliver(run: () => void): void {
-    this.world.at(this.world.delay(), () => this.#whenAwake(run));
+    this.simulation.at(this.simulation.delay(), () => this.#whenAwake(run));
   }
 
   #ask(verb: "get" | "create" | "patch", body?: KubeObject): Promise<KubeObject> {
-    const { world } = this;
+    const { simulation } = this;
     return new Promise((resolve, reject) => {
-      if (world.happens("lost")) return;
-      world.at(world.delay(), () => {
-        if (world.isApiAway) {
-          if (world.random() < 0.5) this.#deliver(() => reject(new Error("connection refused")));
+      if (simulation.happens("lost")) return;
+      simulation.at(simulation.delay(), () => {
+        if (simulation.isApiAway) {
+          if (simulation.random() < 0.5) this.#deliver(() => reject(new Error("connection refused")));
           return;
         }
-        const answer = attempt(() => world.carryOut(verb, body));
-        if (world.happens("unanswered")) return;
+        const answer = attempt(() => simulation.carryOut(verb, body));
+        if (simulation.happens("unanswered")) return;
         this.#deliver(() => (answer instanceof Error ? reject(answer) : resolve(structuredClone(answer))));
       });
     });
   }
 
   #client(): KubeClient {
-    const { world } = this;
+    const { simulation } = this;
     const machine = this;
     const client: Partial<KubeClient> = {
       get: () => this.#ask("get"),
       create: (_resource, object) => this.#ask("create", object),
       patch: (_resource, _target, _type, body) => this.#ask("patch", body as KubeObject),
       async *pages() {
-        yield { items: world.lease ? [world.object()] : [], resourceVersion: "1" };
+        yield { items: simulation.lease ? [simulation.object()] : [], resourceVersion: "1" };
       },
       async *watch(_resource, _version, { onOpen }) {
         onOpen?.();

@@ -4,7 +4,7 @@ import { applyJsonPatch } from "../patch/mod.ts";
 import { badRequest, StatusError } from "../status_error.ts";
 import type { Store } from "../store/mod.ts";
 import type { User } from "../users.ts";
-import { type Answer, callWebhook, type ServiceResolver } from "./call_webhook.ts";
+import { type AdmissionResponse, callWebhook, type ServiceResolver } from "./call_webhook.ts";
 import { askedVersion, type Operation, type Webhook, type Write, webhooksOf } from "./webhook.ts";
 
 const group = "admissionregistration.k8s.io";
@@ -87,11 +87,11 @@ export class Admission {
   }
 
   /** Undefined if the call failed and failurePolicy is Ignore. */
-  async #ask(webhook: Webhook, write: Shown): Promise<Answer | undefined> {
+  async #ask(webhook: Webhook, write: Shown): Promise<AdmissionResponse | undefined> {
     if (write.isDryRun && !webhook.takesDryRun) {
       throw badRequest(`admission webhook "${webhook.name}" does not support dry run`);
     }
-    let answer: Answer;
+    let answer: AdmissionResponse;
     try {
       answer = await callWebhook(webhook, reviewRequest(write), this.#resolve);
     } catch (error) {

@@ -12,7 +12,7 @@ export type ServiceResolver = (
 ) => ServiceAddress | { readonly unavailable: string };
 
 /** A webhook's answer (admission.k8s.io/v1 AdmissionResponse). */
-export interface Answer {
+export interface AdmissionResponse {
   readonly isAllowed: boolean;
   readonly code: number;
   readonly reason: string;
@@ -28,10 +28,10 @@ export async function callWebhook(
   webhook: Webhook,
   request: Record<string, unknown>,
   resolve: ServiceResolver,
-): Promise<Answer> {
+): Promise<AdmissionResponse> {
   const review = { kind: "AdmissionReview", apiVersion: "admission.k8s.io/v1", request };
   const { clientConfig, timeoutMs } = webhook;
-  return readAnswer(await postToWebhook(clientConfig, timeoutMs, review, resolve), String(request.uid));
+  return readResponse(await postToWebhook(clientConfig, timeoutMs, review, resolve), String(request.uid));
 }
 
 /** Sends a review to the webhook of a configuration and returns its answer. */
@@ -50,7 +50,7 @@ export async function postToWebhook(
     signal: AbortSignal.timeout(timeoutMs),
     redirect: "error",
     proxy: false,
-    ...(unixSocket !== undefined && { unix: unixSocket }),
+    unix: unixSocket,
     ...(caPem !== "" && { tls: { ca: caPem } }),
   });
   const body = await response.text();
@@ -68,7 +68,7 @@ function target({ url, service }: ClientConfig, timeoutMs: number, resolve: Serv
   return { url: `https://${name}.${namespace}.svc:${port}${path}${query}`, unixSocket: address.unixSocket };
 }
 
-function readAnswer(review: unknown, uid: string): Answer {
+function readResponse(review: unknown, uid: string): AdmissionResponse {
   const response = record(review, "response");
   if (text(response, "uid") !== uid) throw new Error(`expected response.uid=${uid}, got ${response.uid}`);
   const status = record(response, "status");

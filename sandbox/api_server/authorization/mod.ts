@@ -12,4 +12,4 @@ export {
 } from "./attributes.ts";
 export { defaultAuthorization } from "./default_roles.ts";
 export { EscalationGuard } from "./escalation.ts";
-export { type PolicyRule, Rbac, type RulesOf, type Verdict } from "./rbac.ts";
+export { type Authorization, type PolicyRule, Rbac, type RulesOf } from "./rbac.ts";

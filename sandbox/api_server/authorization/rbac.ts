@@ -3,7 +3,7 @@ import type { Collection, Store } from "../store/mod.ts";
 import type { User } from "../users.ts";
 import type { Attributes } from "./attributes.ts";
 
-export interface Verdict {
+export interface Authorization {
   readonly allowed: boolean;
   readonly reason: string;
 }
@@ -38,7 +38,7 @@ export class Rbac {
     });
   }
 
-  readonly authorize = (user: User, attributes: Attributes): Verdict => {
+  readonly authorize = (user: User, attributes: Attributes): Authorization => {
     if (user.groups.includes(masters)) return { allowed: true, reason: `member of the group ${masters}` };
     const namespace = "path" in attributes ? "" : attributes.namespace;
     for (const grant of this.#grantsOf(user)) {

@@ -31,13 +31,13 @@ export function evaluateRules(schema: Schema, value: unknown, before: unknown, p
       : oldSelf === undefined
         ? {}
         : { oldSelf };
-    return judge(compiled, { self, ...old }, schema, path) ?? [];
+    return evaluateRule(compiled, { self, ...old }, schema, path) ?? [];
   });
 }
 
 type Variables = Record<string, unknown>;
 
-function judge(
+function evaluateRule(
   compiled: CompiledRule,
   variables: Variables,
   schema: Schema,

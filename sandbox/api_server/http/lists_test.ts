@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { type Answer, type Caller, type TestApi, testApi } from "../testing/mod.ts";
+import { type Caller, type HttpResponse, type TestApi, testApi } from "../testing/mod.ts";
 
 let sandbox: TestApi;
 let call: Caller;
@@ -8,7 +8,7 @@ const create = async (name: string, data = {}) => {
   const { body } = await call("POST", path, { metadata: { name }, data });
   return Number(body.metadata.resourceVersion);
 };
-const names = ({ body }: Answer) => body.items.map(({ metadata }) => metadata.name);
+const names = ({ body }: HttpResponse) => body.items.map(({ metadata }) => metadata.name);
 const list = (query: string) => call("GET", `${path}?${query}`);
 
 beforeEach(() => {

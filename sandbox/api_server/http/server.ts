@@ -31,7 +31,7 @@ const version = {
   platform: "linux/amd64",
 };
 
-export interface HttpServerParts {
+export interface HttpServerOptions {
   readonly context: ApiContext;
   readonly users: Users;
   readonly tokens: AccountTokens;
@@ -50,7 +50,7 @@ export type Audit = (user: User, attributes: Attributes, isAllowed: boolean, imp
 
 /** The user whose rights apply, and the real user if that is another. */
 interface Caller {
-  readonly is: User;
+  readonly user: User;
   readonly by?: User;
 }
 
@@ -61,16 +61,16 @@ export class HttpServer {
   readonly #users: Users;
   readonly #authorize: Authorizer;
   readonly #audit: Audit | undefined;
-  readonly #onInternalError: HttpServerParts["onInternalError"];
+  readonly #onInternalError: HttpServerOptions["onInternalError"];
   readonly #tokens: AccountTokens;
   readonly #documents: Documents;
   readonly #resources: ResourceHandler;
   readonly #context: ApiContext;
   readonly #streams: PodStreams | undefined;
 
-  constructor(parts: HttpServerParts) {
-    const { context, users, tokens, reviews, authorize, admission, streams, audit } = parts;
-    this.#onInternalError = parts.onInternalError;
+  constructor(options: HttpServerOptions) {
+    const { context, users, tokens, reviews, authorize, admission, streams, audit } = options;
+    this.#onInternalError = options.onInternalError;
     this.#registry = context.registry;
     this.#reviews = reviews;
     this.#users = users;
@@ -104,21 +104,21 @@ export class HttpServer {
     const path = parseResourcePath(url.pathname);
     if (path?.plural === undefined) {
       const verb = request.method === "HEAD" ? "get" : request.method.toLowerCase();
-      this.#judge(user, { verb, path: url.pathname });
+      this.#requireAccess(user, { verb, path: url.pathname });
       return this.#documents.answer(request, url);
     }
     const { group, version: apiVersion, plural } = path;
-    const judge = (verb?: string) => {
+    const requireAccess = (verb?: string) => {
       const attributes = resourceAttributes(request.method, url.searchParams, { ...path, plural });
-      this.#judge(user, verb === undefined ? attributes : { ...attributes, verb });
+      this.#requireAccess(user, verb === undefined ? attributes : { ...attributes, verb });
     };
-    judge();
+    requireAccess();
     const review = this.#reviews.find(
       (each) => each.group === group && each.version === apiVersion && each.plural === plural,
     );
     if (review !== undefined && path.name === undefined) {
       if (review.namespaced !== (path.namespace !== undefined)) throw noSuchPath();
-      return answerReview(request, review, user.is, path.namespace);
+      return answerReview(request, review, user.user, path.namespace);
     }
     const kind = this.#registry.find(group, apiVersion, plural);
     if (kind === undefined) throw noSuchPath();
@@ -131,28 +131,28 @@ export class HttpServer {
       return this.#streams.handle(path.subresource, { request, query: url.searchParams, pod, upgrade });
     }
     return this.#resources.handle(request, url, kind, path, {
-      user: user.is,
-      mayCreate: () => judge("create"),
+      user: user.user,
+      mayCreate: () => requireAccess("create"),
     });
   }
 
   /** The user of the request after impersonation. Throws if the user has no right to impersonate. */
   #caller(request: Request, user: User): Caller {
     const impersonation = impersonationOf(request.headers);
-    if (impersonation === undefined) return { is: user };
+    if (impersonation === undefined) return { user };
     for (const attributes of impersonation.needs) {
       if (this.#authorize(user, attributes).allowed) continue;
       this.#audit?.(user, attributes, false);
       throw forbidden(user, attributes);
     }
-    return { is: impersonation.user, by: user };
+    return { user: impersonation.user, by: user };
   }
 
-  #judge({ is, by }: Caller, attributes: Attributes): void {
-    const { allowed } = this.#authorize(is, attributes);
-    if (by === undefined) this.#audit?.(is, attributes, allowed);
-    else this.#audit?.(by, attributes, allowed, is);
-    if (!allowed) throw forbidden(is, attributes);
+  #requireAccess({ user, by }: Caller, attributes: Attributes): void {
+    const { allowed } = this.#authorize(user, attributes);
+    if (by === undefined) this.#audit?.(user, attributes, allowed);
+    else this.#audit?.(by, attributes, allowed, user);
+    if (!allowed) throw forbidden(user, attributes);
   }
 }
 

@@ -43,7 +43,7 @@ export function createObject(
   metadata.uid = crypto.randomUUID();
   metadata.creationTimestamp = time;
   if (kind.hasGeneration) metadata.generation = 1;
-  if (managedFields !== undefined) metadata.managedFields = managedFields;
+  if (managedFields !== undefined) Object.assign(metadata, { managedFields });
   kind.strategy.prepareForCreate?.(draft, time);
 
   const collection = context.store.collection(kind.collection);

@@ -1,7 +1,7 @@
 /** kubernetes.io "Server-Side Apply": ownership, conflicts, sharing, giving up, taking over, clearing. */
 import { beforeEach, describe, expect, test } from "bun:test";
 import type { KubeObject } from "../object.ts";
-import { type Answer, type TestApi, testApi, widgetDefinition } from "../testing/mod.ts";
+import { type HttpResponse, type TestApi, testApi, widgetDefinition } from "../testing/mod.ts";
 
 interface Entry {
   manager: string;
@@ -27,19 +27,19 @@ const configMap = (data: object): KubeObject => ({
   data,
 });
 
-function apply(manager: string, body: KubeObject, query = "", path = `${maps}/m`): Promise<Answer> {
+function apply(manager: string, body: KubeObject, query = "", path = `${maps}/m`): Promise<HttpResponse> {
   return sandbox.call("PATCH", `${path}?fieldManager=${manager}${query}`, body, "apply");
 }
 
-function merge(manager: string, patch: object, path = `${maps}/m`): Promise<Answer> {
+function merge(manager: string, patch: object, path = `${maps}/m`): Promise<HttpResponse> {
   return sandbox.call("PATCH", `${path}?fieldManager=${manager}`, patch, "merge");
 }
 
-function entries({ body }: Answer): Entry[] {
+function entries({ body }: HttpResponse): Entry[] {
   return (body.metadata.managedFields ?? []) as Entry[];
 }
 
-function owners(answer: Answer): Record<string, unknown> {
+function owners(answer: HttpResponse): Record<string, unknown> {
   return Object.fromEntries(
     entries(answer).map(({ manager, operation, subresource, fieldsV1 }) => [
       `${operation} ${manager}${subresource ? `/${subresource}` : ""}`,
@@ -195,7 +195,7 @@ describe("an apply", () => {
     const path = `${services}/s`;
     await apply("one", service({ name: "a", port: 80 }), "", path);
     const both = await apply("two", service({ name: "b", port: 81 }), "", path);
-    const numbers = ({ body }: Answer) =>
+    const numbers = ({ body }: HttpResponse) =>
       (body.spec as { ports: { port: number }[] }).ports.map(({ port }) => port);
     expect(numbers(both)).toEqual([80, 81]);
     const refused = await apply("two", service({ name: "b", port: 81 }, { name: "c", port: 80 }), "", path);

@@ -20,7 +20,7 @@ const blocking: ReadonlySet<string> = new Set([
 ]);
 
 /** The errors of a schema's rules; `errors` are those that the schema itself found. */
-export function judgeByRules(
+export function validateByRules(
   value: unknown,
   schema: Schema,
   path: string,
@@ -35,7 +35,7 @@ export function judgeByRules(
     return [{ reason: "FieldValueInvalid", field: "<nil>", message: `Invalid value: "null": ${why}` }];
   }
   const found: FieldError[] = [];
-  judge(value, schema, path, { found, evaluate }, before);
+  validateNode(value, schema, path, { found, evaluate }, before);
   return found;
 }
 
@@ -44,9 +44,9 @@ interface Run {
   readonly evaluate: RuleEvaluator;
 }
 
-function judge(value: unknown, schema: Schema, path: string, run: Run, before: unknown): void {
+function validateNode(value: unknown, schema: Schema, path: string, run: Run, before: unknown): void {
   if (value === null || value === undefined || !ruled.has(schema)) return;
-  if (Array.isArray(value)) judgeItems(value, schema, path, run, before);
+  if (Array.isArray(value)) validateItems(value, schema, path, run, before);
   else if (isRecord(value)) {
     const old = isRecord(before) ? before : {};
     const { properties = {}, additionalProperties: rest } = schema;
@@ -57,7 +57,7 @@ function judge(value: unknown, schema: Schema, path: string, run: Run, before: u
           ? rest
           : undefined;
       if (property !== undefined)
-        judge(value[key], property, path === "" ? key : `${path}.${key}`, run, old[key]);
+        validateNode(value[key], property, path === "" ? key : `${path}.${key}`, run, old[key]);
     }
   }
   if (schema["x-kubernetes-validations"] !== undefined) {
@@ -66,7 +66,7 @@ function judge(value: unknown, schema: Schema, path: string, run: Run, before: u
 }
 
 /** Only list elements with a key have an old value (KEP-2876, "Transition rules"). */
-function judgeItems(
+function validateItems(
   value: readonly unknown[],
   schema: Schema,
   path: string,
@@ -80,7 +80,7 @@ function judgeItems(
     JSON.stringify(keys?.map((key) => (isRecord(item) ? item[key] : undefined)));
   const old = new Map((keys && Array.isArray(before) ? before : []).map((item) => [keyOf(item), item]));
   for (const [index, item] of value.entries()) {
-    judge(item, items, `${path}[${index}]`, run, keys && old.get(keyOf(item)));
+    validateNode(item, items, `${path}[${index}]`, run, keys && old.get(keyOf(item)));
   }
 }
 

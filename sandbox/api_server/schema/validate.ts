@@ -9,7 +9,7 @@ import {
   tooMany,
   typeInvalid,
 } from "#k8s/built_in/mod.ts";
-import { judgeByRules, type RuleEvaluator } from "./rules.ts";
+import { type RuleEvaluator, validateByRules } from "./rules.ts";
 
 /** The errors of a custom resource by its structural schema, worded like a real server's. */
 export function validateValue(
@@ -21,7 +21,7 @@ export function validateValue(
 ): FieldError[] {
   const errors = findProblems(value, schema, path).map(fieldError);
   if (evaluateRules === undefined) return errors;
-  return [...errors, ...judgeByRules(value, schema, path, errors, evaluateRules, before)];
+  return [...errors, ...validateByRules(value, schema, path, errors, evaluateRules, before)];
 }
 
 function fieldError({ path, rule, value, wanted }: SchemaProblem): FieldError {

@@ -20,7 +20,7 @@ export type JsonPath = (object: unknown) => unknown[];
  */
 export function parseJsonPath(text: string): JsonPath | undefined {
   const steps = parseSteps(text.trim().replace(/^\$/, ""));
-  return steps && ((object) => follow([object], steps));
+  return steps && ((object) => select([object], steps));
 }
 
 /** The plain field names of a path without indexes and filters, for writing at it; undefined for any other. */
@@ -70,7 +70,7 @@ function literal(text: string): unknown {
   }
 }
 
-function follow(values: unknown[], steps: readonly Step[]): unknown[] {
+function select(values: unknown[], steps: readonly Step[]): unknown[] {
   return steps.reduce((found, step) => found.flatMap((value) => stepInto(value, step)), values);
 }
 
@@ -86,7 +86,7 @@ function stepInto(value: unknown, step: Step): unknown[] {
       return Array.isArray(value) ? value : isRecord(value) ? Object.values(value) : [];
     case "filter":
       return Array.isArray(value)
-        ? value.filter((item) => follow([item], step.path).some((found) => compare(found, step)))
+        ? value.filter((item) => select([item], step.path).some((found) => compare(found, step)))
         : [];
   }
 }

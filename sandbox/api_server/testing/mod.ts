@@ -11,7 +11,7 @@ export interface Body extends KubeObject {
   rows: { cells: unknown[] }[];
 }
 
-export interface Answer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Body;
@@ -23,7 +23,7 @@ export type Caller = (
   body?: unknown,
   patch?: "merge" | "json" | "strategic" | "apply",
   headers?: Record<string, string>,
-) => Promise<Answer>;
+) => Promise<HttpResponse>;
 
 const patchTypes = {
   merge: "application/merge-patch+json",

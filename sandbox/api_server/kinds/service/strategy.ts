@@ -91,7 +91,7 @@ function clearWhatTheTypeHasNot(spec: ServiceSpec, old: ServiceSpec): void {
       "ipFamilies",
       "ipFamilyPolicy",
       "internalTrafficPolicy",
-    ]) {
+    ] as const) {
       clear(field);
     }
   }

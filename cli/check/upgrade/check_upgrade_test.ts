@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
-import { judge } from "./check_upgrade.ts";
+import { findingsOf } from "./check_upgrade.ts";
 import type { UpgradeFacts } from "./facts.ts";
-import { type Finding, verdictOf, wordsOf } from "./finding.ts";
+import { type Finding, severityOf, wordsOf } from "./finding.ts";
 import {
   configMap,
   facts,
@@ -17,7 +17,7 @@ import type { FindingCode } from "./texts.ts";
 
 /** Each finding has a value for every placeholder in its sentences. */
 function found(more: Partial<UpgradeFacts> = {}): Finding[] {
-  const findings = judge(facts(more));
+  const findings = findingsOf(facts(more));
   for (const each of findings) expect(JSON.stringify(wordsOf(each, "en"))).not.toMatch(/\{\w+\}/);
   return findings;
 }
@@ -49,7 +49,7 @@ const withField = (object: KubeObject, field: string): KubeObject => {
 describe("an installation by MetalLB's manifests", () => {
   test("needs no action, and the version is shown", () => {
     const findings = found();
-    expect(findings.filter((each) => verdictOf(each) === "act")).toEqual([]);
+    expect(findings.filter((each) => severityOf(each) === "act")).toEqual([]);
     expect(one("metallb.version", findings)).toEqual({
       version: "v0.15.3",
       mode: "native",

@@ -3,7 +3,7 @@ import type { ConfigIssue, Resource } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, type ReasonParams, reason, reasonText } from "#core/reason/mod.ts";
 import { applyDefaults, findProblems, nearestName, pruneUnknown, type Schema } from "#core/schema/mod.ts";
 import { type ConfigKind, configKinds, group, stateKinds } from "./definitions.ts";
-import { judgeMetadata } from "./metadata.ts";
+import { validateMetadata } from "./metadata.ts";
 import { reasonOfProblem, reasonOfUnknown } from "./reasons.ts";
 
 /** An issue with one field of an object; `why` is the message as data, for other languages. */
@@ -11,20 +11,20 @@ export interface ObjectIssue extends ConfigIssue {
   readonly why: Reason;
 }
 
-export interface JudgedResource extends Resource {
+export interface ValidatedResource extends Resource {
   readonly issues: readonly ObjectIssue[];
 }
 
-export interface JudgedObject {
+export interface ValidatedObject {
   /**
    * Input for `parseConfig` and `validateResource`: in the version that controller and speakers read, with defaults.
    * Absent if the kind or its version is unknown.
    */
-  readonly resource?: JudgedResource;
+  readonly resource?: ValidatedResource;
   readonly issues: readonly ObjectIssue[];
 }
 
-export interface JudgeOptions {
+export interface ValidateOptions {
   /**
    * The namespace of the configuration; an object of another namespace is rejected. Absent: any namespace is allowed.
    */
@@ -40,11 +40,11 @@ export interface JudgeOptions {
  * namespace. `check`, `convert`, the webhook, the controller and the speakers read every object with this function.
  * Undefined for an object that is not configuration of metallb.io. The object itself is not changed.
  */
-export function judgeObject(object: unknown, options: JudgeOptions = {}): JudgedObject | undefined {
+export function validateObject(object: unknown, options: ValidateOptions = {}): ValidatedObject | undefined {
   if (!isRecord(object)) return undefined;
   const issues: ObjectIssue[] = [];
-  const report = reportTo(issues, object);
-  const found = findKind(object, report);
+  const addIssue = addIssueTo(issues, object);
+  const found = findKind(object, addIssue);
   if (found === undefined) return issues.length > 0 ? { issues } : undefined;
 
   const { kind, version } = found;
@@ -52,17 +52,17 @@ export function judgeObject(object: unknown, options: JudgeOptions = {}): Judged
   if (options.isStored && kind.kind === "BGPPeer" && isJsonObject(draft.spec))
     draft.spec = withoutV1beta1Zeros(draft.spec);
   issues.push(...applySchema(draft, kind.schemas.get(version) ?? {}, options.isStored === true));
-  judgeMetadata(draft.metadata, report, options.namespace);
+  validateMetadata(draft.metadata, addIssue, options.namespace);
 
   const resource = resourceOf(inVersion(draft, kind.version), kind.kind);
   return { resource: { ...resource, issues }, issues };
 }
 
 /** Validates an object of any kind by its schema and the rules for metadata. */
-export function judgeBySchema(object: Readonly<Record<string, unknown>>, schema: Schema): ObjectIssue[] {
+export function validateBySchema(object: Readonly<Record<string, unknown>>, schema: Schema): ObjectIssue[] {
   const draft = structuredClone(object);
   const issues = applySchema(draft, schema, false);
-  judgeMetadata(draft.metadata, reportTo(issues, object), undefined);
+  validateMetadata(draft.metadata, addIssueTo(issues, object), undefined);
   return issues;
 }
 
@@ -85,16 +85,16 @@ function applySchema(draft: Record<string, unknown>, schema: Schema, isStored: b
   ];
 }
 
-function reportTo(issues: ObjectIssue[], object: Readonly<Record<string, unknown>>): Report {
+function addIssueTo(issues: ObjectIssue[], object: Readonly<Record<string, unknown>>): AddIssue {
   return (path, code, params = {}) => void issues.push(issueOf(object, path, reason(code, params)));
 }
 
-export type Report = (path: string, code: ReasonCode, params?: ReasonParams) => void;
+export type AddIssue = (path: string, code: ReasonCode, params?: ReasonParams) => void;
 
 /** The kind and version to validate against. Reports an apiVersion or kind that looks like a misspelt one of ours. */
 function findKind(
   object: Record<string, unknown>,
-  report: Report,
+  addIssue: AddIssue,
 ): { kind: ConfigKind; version: string } | undefined {
   const apiVersion = textOf(object.apiVersion);
   const name = textOf(object.kind);
@@ -105,8 +105,8 @@ function findKind(
     const isMeant = apiVersion === "" || nearestName(objectGroup, [group]) !== undefined;
     if (kind === undefined || !isMeant) return undefined;
     const wanted = `${group}/${kind.version}`;
-    if (apiVersion === "") report("apiVersion", "object.no-api-version", { wanted });
-    else report("apiVersion", "object.api-version", { kind: name, found: apiVersion, wanted });
+    if (apiVersion === "") addIssue("apiVersion", "object.no-api-version", { wanted });
+    else addIssue("apiVersion", "object.api-version", { kind: name, found: apiVersion, wanted });
     return undefined;
   }
   if (kind?.schemas.has(version)) return { kind, version };
@@ -115,11 +115,11 @@ function findKind(
   const nearest = nearestName(name, known);
   if (kind !== undefined) {
     const wanted = [...kind.schemas.keys()].map((each) => `${group}/${each}`).join(" or ");
-    report("apiVersion", "object.api-version", { kind: name, found: apiVersion, wanted });
-  } else if (name === "") report("kind", "object.no-kind");
-  else if (name === "AddressPool") report("kind", "object.address-pool");
-  else if (nearest !== undefined) report("kind", "object.kind-near", { kind: name, nearest });
-  else report("kind", "object.kind", { kind: name, known: known.join(", ") });
+    addIssue("apiVersion", "object.api-version", { kind: name, found: apiVersion, wanted });
+  } else if (name === "") addIssue("kind", "object.no-kind");
+  else if (name === "AddressPool") addIssue("kind", "object.address-pool");
+  else if (nearest !== undefined) addIssue("kind", "object.kind-near", { kind: name, nearest });
+  else addIssue("kind", "object.kind", { kind: name, known: known.join(", ") });
   return undefined;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { judgeObject } from "./mod.ts";
+import { validateObject } from "./mod.ts";
 
 const pool = (more: object, metadata: object = {}) => ({
   apiVersion: "metallb.io/v1beta1",
@@ -9,13 +9,13 @@ const pool = (more: object, metadata: object = {}) => ({
 });
 const good = { spec: { addresses: ["192.168.9.10-192.168.9.20"] } };
 const messages = (object: unknown, options = {}) =>
-  judgeObject(object, options)?.issues.map(({ message }) => message);
+  validateObject(object, options)?.issues.map(({ message }) => message);
 
-describe("judgeObject()", () => {
+describe("validateObject()", () => {
   test("returns the resource as controller and speakers read it, with the schema's defaults", () => {
     const object = pool(good);
     const before = structuredClone(object);
-    expect(judgeObject(object)).toEqual({
+    expect(validateObject(object)).toEqual({
       resource: {
         kind: "IPAddressPool",
         metadata: { name: "office", namespace: "metallb-system", labels: {}, annotations: {} },
@@ -36,7 +36,7 @@ describe("judgeObject()", () => {
       spec: undefined,
       later: undefined,
     };
-    expect(judgeObject(ad)?.issues).toEqual([]);
+    expect(validateObject(ad)?.issues).toEqual([]);
     expect(messages({ ...pool(good), spec: { addresses: undefined } })).toEqual([
       "spec.addresses: required, but missing",
     ]);
@@ -49,7 +49,7 @@ describe("judgeObject()", () => {
       metadata: { name: "tor" },
       spec: { myASN: 1, peerASN: 2, peerAddress: "10.0.0.1", holdTime: "0s", ...spec },
     });
-    expect(judgeObject(peer({}))?.resource?.spec).not.toHaveProperty("holdTime");
+    expect(validateObject(peer({}))?.resource?.spec).not.toHaveProperty("holdTime");
     expect(messages(peer({ vrf: "red" }))?.[0]).toStartWith('spec.vrf: unknown field "vrf"');
   });
 
@@ -165,10 +165,10 @@ describe("judgeObject()", () => {
     ["metallb.io/v1beta1", "AddressPool", "kind: AddressPool was replaced by IPAddressPool in MetalLB 0.13"],
     ["metallb.io/v1beta1", "Secret", 'kind: "Secret" is not a kind of metallb.io for configuration'],
   ])("apiVersion %s, kind %s: reported, not validated", (apiVersion, kind, message) => {
-    const judged = judgeObject({ ...pool(good), apiVersion, kind });
-    expect(judged?.resource).toBeUndefined();
-    expect(judged?.issues).toHaveLength(1);
-    expect(judged?.issues[0]?.message).toStartWith(message);
+    const validated = validateObject({ ...pool(good), apiVersion, kind });
+    expect(validated?.resource).toBeUndefined();
+    expect(validated?.issues).toHaveLength(1);
+    expect(validated?.issues[0]?.message).toStartWith(message);
   });
 
   test.each([
@@ -176,13 +176,13 @@ describe("judgeObject()", () => {
     ["projectcalico.org/v3", "BGPPeer"],
     ["metallb.io/v1beta1", "ServiceL2Status"],
   ])("%s %s is not validated", (apiVersion, kind) => {
-    expect(judgeObject({ apiVersion, kind, metadata: { name: "x" } })).toBeUndefined();
+    expect(validateObject({ apiVersion, kind, metadata: { name: "x" } })).toBeUndefined();
   });
 
   test("a stored object may have fields of a newer definition", () => {
-    const judged = judgeObject(pool({ spec: { ...good.spec, later: 1 } }), { isStored: true });
-    expect(judged?.issues).toEqual([]);
-    expect(judged?.resource?.spec).not.toHaveProperty("later");
+    const validated = validateObject(pool({ spec: { ...good.spec, later: 1 } }), { isStored: true });
+    expect(validated?.issues).toEqual([]);
+    expect(validated?.resource?.spec).not.toHaveProperty("later");
   });
 
   test("for a peer inside an advertisement the message suggests a BGPPeer", () => {
@@ -212,9 +212,9 @@ test("the zero values of a v1beta1 BGPPeer that was stored without conversion me
     ...{ apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", metadata: { name: "tor" } },
     spec: { ...spec, peerPort: 0, keepaliveTime: "0s" },
   };
-  const stored = judgeObject(peer, { isStored: true });
+  const stored = validateObject(peer, { isStored: true });
   expect(stored?.issues).toEqual([]);
   expect(stored?.resource?.spec).toMatchObject({ ...spec, peerPort: 179 });
   expect(stored?.resource?.spec).not.toHaveProperty("keepaliveTime");
-  expect(judgeObject(peer)?.issues).toMatchObject([{ path: "spec.peerPort" }]);
+  expect(validateObject(peer)?.issues).toMatchObject([{ path: "spec.peerPort" }]);
 });

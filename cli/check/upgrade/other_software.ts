@@ -1,3 +1,4 @@
+import type { V1ValidatingWebhook } from "@kubernetes/client-node";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
@@ -6,10 +7,10 @@ import type { Installed, Workload } from "./workload.ts";
 
 const webhookName = "metallb-webhook-configuration";
 
-export function judgeWebhooks({ webhooks }: UpgradeFacts): Finding[] {
+export function checkWebhooks({ webhooks }: UpgradeFacts): Finding[] {
   const configuration = webhooks?.find(({ metadata }) => metadata.name === webhookName);
   if (!configuration) return [];
-  const list = (configuration.webhooks ?? []) as { failurePolicy?: string }[];
+  const list = (configuration.webhooks ?? []) as V1ValidatingWebhook[];
   return [
     finding(
       list.some(({ failurePolicy = "Fail" }) => failurePolicy === "Fail") ? "webhook.fail" : "webhook.ok",
@@ -18,11 +19,11 @@ export function judgeWebhooks({ webhooks }: UpgradeFacts): Finding[] {
 }
 
 /** Configuration that only FRR reads. */
-export function judgeFrr(
+export function checkFrr(
   { configMaps, frrConfigurations = [] }: UpgradeFacts,
   installed: Installed,
 ): Finding[] {
-  const { data } = (configMaps.get("bgpextras") ?? {}) as { data?: { extras?: string } };
+  const data = configMaps.get("bgpextras")?.data;
   const lines = (data?.extras ?? "").split("\n").filter((line) => line.trim() !== "").length;
   const isMade = (name: string) => name.startsWith("metallb-");
   const names = frrConfigurations.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
@@ -50,7 +51,7 @@ function subcharts({ all, speaker }: Installed): Workload[] {
 }
 
 /** Where a ServiceMonitor's Service lacks the label that `jobLabel` names, Prometheus uses its name as `job`. */
-export function judgeMonitors({ services = [], namespace }: UpgradeFacts, installed: Installed): Finding[] {
+export function checkMonitors({ services = [], namespace }: UpgradeFacts, installed: Installed): Finding[] {
   return (["controller", "speaker"] as const).flatMap((part) => {
     const workload = installed[part];
     if (!workload || isOurs(workload) || releaseOf(workload) === undefined) return [];
@@ -62,8 +63,8 @@ export function judgeMonitors({ services = [], namespace }: UpgradeFacts, instal
   });
 }
 
-export function judgeProxy({ configMaps, unread }: UpgradeFacts): Finding[] {
-  const { data } = (configMaps.get("kube-proxy") ?? {}) as { data?: Record<string, string> };
+export function checkProxy({ configMaps, unread }: UpgradeFacts): Finding[] {
+  const data = configMaps.get("kube-proxy")?.data;
   const text = data?.["config.conf"];
   if (text === undefined) {
     return unread.some(({ what }) => what.endsWith("/kube-proxy")) ? [] : [finding("proxy.unknown")];
@@ -94,7 +95,7 @@ const loadBalancers: readonly (readonly [string, Sign])[] = [
 const bgpSpeakers: readonly (readonly [string, Sign])[] = [["kube-router", image(/\/kube-router[:@]/)]];
 
 /** Other load balancers and BGP speakers on the same nodes. */
-export function judgeNeighbours(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function checkNeighbours(facts: UpgradeFacts, installed: Installed): Finding[] {
   const seen = (signs: readonly (readonly [string, Sign])[]) =>
     signs.flatMap(([name, sign]) => {
       const found = installed.all.find(sign);
@@ -132,13 +133,13 @@ function calico(facts: UpgradeFacts, { all }: Installed): { name: string; where:
 }
 
 function dataOf({ configMaps }: UpgradeFacts, name: string): Record<string, string> {
-  return ((configMaps.get(name) ?? {}) as { data?: Record<string, string> }).data ?? {};
+  return configMaps.get(name)?.data ?? {};
 }
 
 const enforceLabel = "pod-security.kubernetes.io/enforce";
 
 /** Pod Security Admission: the speaker needs the host's network and NET_RAW, which only `privileged` allows. */
-export function judgePodSecurity({ namespaces, namespace }: UpgradeFacts): Finding[] {
+export function checkPodSecurity({ namespaces, namespace }: UpgradeFacts): Finding[] {
   const own = namespaces?.find(({ metadata }) => metadata.name === namespace);
   if (!own) return [];
   const level = own.metadata.labels?.[enforceLabel] ?? "-";
