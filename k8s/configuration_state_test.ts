@@ -65,7 +65,7 @@ describe("configurationStatus()", () => {
       ...["Invalid", { issues: ["one"], unknown: "cannot list" }, "False", "ConfigurationError"],
       "configuration error: one",
     ],
-  ] as const)("%s from %j", (given, result, status, reason, message) => {
+  ] as const)("%s from %j", (result, given, status, reason, message) => {
     expect(configurationStatus(given, type)).toEqual({
       ...{ result, errorSummary: message },
       conditions: [{ type, status, reason, message }],
