@@ -22,7 +22,7 @@ export function bundleCommand(version: string): Command {
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
     .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "")
     .action(async (file: string, { kubeconfig, namespace, lbClass }: Flags) => {
-      const [{ readCluster }, { makeBundle }, { statusText }, { words }, { translatorFor }] =
+      const [{ readCluster }, { makeBundle }, { statusText, statusData }, { words }, { translatorFor }] =
         await Promise.all([
           import("#controller/mod.ts"),
           import("#controller/bundle/mod.ts"),
@@ -41,7 +41,7 @@ export function bundleCommand(version: string): Command {
       const { archive, fileCount, missing } = await makeBundle(reading.connection, folder, version, {
         // In English, because the bundle is made for others to read.
         "status.txt": `${(await statusText(reading, words("en"), translatorFor({}))).text}\n`,
-        "overview.json": JSON.stringify(reading.view.overview(), undefined, 2),
+        "overview.json": JSON.stringify(statusData(reading), undefined, 2),
       });
       writeFileSync(file, archive);
       reading.close();

@@ -19,7 +19,7 @@ export function statusCommand(version: string): Command {
     .description("show Services, pools, speakers and BGP sessions; exit code 1 if something needs attention")
     .action((flags: Flags) =>
       read(flags, version, async (reading) => {
-        const [{ statusText }, { words }, { translatorFor }] = await Promise.all([
+        const [{ statusText, statusData }, { words }, { translatorFor }] = await Promise.all([
           import("./inspect/status_text.ts"),
           import("#server/mod.ts"),
           import("./inspect/texts.ts"),
@@ -34,13 +34,6 @@ export function statusCommand(version: string): Command {
         return flags.json ? jsonText(statusData(reading)) : text;
       }),
     );
-}
-
-/** The overview of `/api/v1`, and results that only a reading from outside has. */
-function statusData(reading: ClusterReading) {
-  const { view, rejectedBySpeakers, refused } = reading;
-  const unwritten = reading.unwritten().map(({ service, addresses }) => ({ service, addresses }));
-  return { ...view.overview(), rejectedBySpeakers, unwritten, refused };
 }
 
 /** `metallb explain NAMESPACE/NAME`, or an address: every decision from the pool to the node. */
@@ -85,13 +78,7 @@ async function read(
 ): Promise<void> {
   const { readCluster } = await import("#controller/mod.ts");
   const { kubeconfig, namespace, lbClass } = flags;
-  const reading = await readCluster({
-    ...(kubeconfig !== undefined && { kubeconfig }),
-    ...(namespace !== undefined && { namespace }),
-    loadBalancerClass: lbClass,
-    version,
-    limitMs,
-  });
+  const reading = await readCluster({ kubeconfig, namespace, loadBalancerClass: lbClass, version, limitMs });
   console.log(await render(reading));
   reading.close();
   // Idle connections would keep the process alive for two more seconds.

@@ -1,148 +1,161 @@
 import { describe, expect, test } from "bun:test";
-import type { Config } from "#core/config/mod.ts";
-import {
-  type ControllerCaches,
-  configKinds,
-  configObject,
-  createInformer,
-  type KubeObject,
-  resources,
-} from "#k8s/mod.ts";
-import { FakeClient, keptLog, ManualClock, settle } from "#k8s/testing/mod.ts";
+import { configOf } from "#core/cluster/testing/mod.ts";
+import { configResources, resources } from "#k8s/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { Configuration } from "./configuration.ts";
+import { ConfigurationEvents } from "./leader/configuration_events.ts";
+import { writeConfigurationStatus } from "./leader/configuration_status.ts";
+import { testContext } from "./testing/mod.ts";
 
-function pool(name: string, addresses: string[], resourceVersion = "1", more: object = {}): KubeObject {
-  return {
-    apiVersion: "metallb.io/v1beta1",
-    kind: "IPAddressPool",
-    metadata: {
-      name,
-      namespace: "metallb-system",
-      uid: `uid-${name}`,
-      resourceVersion,
-      generation: Number(resourceVersion),
-      creationTimestamp: "2026-01-01T00:00:00Z",
-    },
-    spec: { addresses },
-    ...more,
+const mark = "metallb.io/rejected-change";
+
+/** A leader that has listed these pools. */
+async function start(pools = {}) {
+  const test = await testContext();
+  const { context, client, clock, recorder, loop } = test;
+  const put = async (list, kind, name, spec, more = {}) => {
+    const stored = client.all(configResources[list]).find(({ metadata }) => metadata.name === name);
+    const object = configOf(kind, name, spec, more.status);
+    const generation = (stored?.metadata.generation ?? 0) + Number(!Bun.deepEquals(stored?.spec, spec));
+    const annotations = more.annotations ?? stored?.metadata.annotations;
+    const apiVersion = kind === "BGPPeer" ? "metallb.io/v1beta2" : object.apiVersion;
+    client.put(configResources[list], {
+      ...object,
+      apiVersion,
+      metadata: { ...object.metadata, generation, annotations },
+    });
+    await settle();
   };
-}
-
-async function start(pools: KubeObject[]) {
-  const clients = new Map<string, FakeClient>();
-  const log = keptLog();
-  const caches = Object.fromEntries(
-    [...configKinds, "nodes"].map((kind) => {
-      const client = new FakeClient();
-      client.lists.push({ items: kind === "pools" ? pools : [], resourceVersion: "10" });
-      clients.set(kind, client);
-      const common = { log, signal: new AbortController().signal, clock: new ManualClock() };
-      return [kind, createInformer(client, { ...common, resource: resources.nodes, project: configObject })];
-    }),
-  ) as unknown as ControllerCaches;
-  const events: string[] = [];
-  const applied: { config: Config; held: string[] }[] = [];
-  const configuration = new Configuration({
-    caches,
-    log,
-    recorder: {
-      record: ({ kind, name }, type, reason, message) =>
-        events.push(`${type} ${reason} ${kind}/${name} ${message}`),
-    },
-    changed: (config, heldPools) => applied.push({ config, held: [...heldPools] }),
-  });
-  await settle();
-  const poolClient = clients.get("pools") as FakeClient;
-  return { configuration, events, applied, watch: () => poolClient.openWatch };
+  const pool = (name, range, more) => put("pools", "IPAddressPool", name, { addresses: [range] }, more);
+  for (const [name, range] of Object.entries(pools)) await pool(name, range);
+  const configuration = new Configuration(context);
+  const beforeStart = loop.state.configuration;
+  let validations = 0;
+  loop.subscribe(({ event }) => event.type === "configuration" && validations++);
+  new ConfigurationEvents(context, recorder);
+  writeConfigurationStatus(context, configuration);
+  configuration.start("leader");
+  const markOf = async (name) => {
+    await clock.advance(1_000);
+    return (await client.get(resources.ipAddressPools, name, "metallb-system")).metadata.annotations?.[mark];
+  };
+  const inForce = () => [
+    loop.state.config.pools.map(({ name }) => name),
+    [...loop.state.configuration.heldPools],
+  ];
+  return { ...test, put, pool, markOf, inForce, beforeStart, validations: () => validations };
 }
 
 describe("Configuration", () => {
   test("validates nothing before it is started, then everything at once", async () => {
-    const { configuration, applied } = await start([
-      pool("a", ["192.0.2.0/28"]),
-      pool("b", ["192.0.2.16/28"]),
-    ]);
-    expect(applied).toEqual([]);
-    expect(configuration.config).toBeUndefined();
-    configuration.start();
-    expect(applied.map(({ config }) => config.pools.map(({ name }) => name))).toEqual([["a", "b"]]);
+    const { beforeStart, inForce, validations } = await start({ a: "192.0.2.0/28", b: "192.0.2.16/28" });
+    expect([beforeStart, inForce(), validations()]).toEqual([undefined, [["a", "b"], []], 1]);
   });
 
-  test("only the malformed pool is rejected, with one event that has the reason", async () => {
-    const { configuration, events, applied } = await start([
-      pool("good", ["192.0.2.0/28"]),
-      pool("bad", ["192.0.2.500-192.0.2.510"]),
+  test("only the malformed pool is rejected and held, with one event that has the reason, until it is corrected", async () => {
+    const { events, inForce, pool } = await start({ good: "192.0.2.0/28", bad: "192.0.2.500-192.0.2.510" });
+    expect(inForce()).toEqual([["good"], ["bad"]]);
+    expect(events).toEqual([
+      expect.stringMatching(
+        /^Warning ConfigurationRejected IPAddressPool\/bad spec.addresses\[0\]: .*192.0.2.500/,
+      ),
     ]);
-    configuration.start();
-    expect(applied[0]?.config.pools.map(({ name }) => name)).toEqual(["good"]);
-    expect(applied[0]?.held).toEqual(["bad"]);
-    expect(events).toHaveLength(1);
-    expect(events[0]).toStartWith("Warning ConfigurationRejected IPAddressPool/bad spec.addresses[0]: ");
-    expect(events[0]).toContain("192.0.2.500");
+    await pool("bad", "192.0.2.16/28");
+    expect(inForce()).toEqual([["bad", "good"], []]);
   });
 
-  test("our own status writes and repeated checks report nothing; an edit that stays invalid is reported again", async () => {
-    const { configuration, events, applied, watch } = await start([pool("bad", ["nonsense"])]);
-    configuration.start();
-    watch().send("MODIFIED", pool("bad", ["nonsense"], "11", { status: { assignedIPv4: 1 } }));
-    await settle();
-    const before = { events: events.length, applied: applied.length };
-    // A status write changes the resourceVersion but not the generation.
-    const object = pool("bad", ["nonsense"], "12", { status: { assignedIPv4: 2 } });
-    object.metadata.generation = 11;
-    watch().send("MODIFIED", object);
-    await settle();
-    expect({ events: events.length, applied: applied.length }).toEqual(before);
-    watch().send("MODIFIED", pool("bad", ["still nonsense"], "13"));
-    await settle();
+  test("a status write is not validated, and an edit that stays invalid is reported again", async () => {
+    const { events, pool, validations } = await start({ bad: "nonsense" });
+    await pool("bad", "nonsense", { status: { assignedIPv4: 1 } });
+    expect([events.length, validations()]).toEqual([1, 1]);
+    await pool("bad", "still nonsense");
     expect(events.at(-1)).toContain("still nonsense");
   });
 
-  test("an old mark of a rejected change that comes back with a manifest is reported, so that it is removed", async () => {
-    const { configuration, applied, watch } = await start([pool("a", ["192.0.2.0/28"])]);
-    configuration.start();
-    const before = applied.length;
-    const restored = pool("a", ["192.0.2.0/28"], "11");
-    restored.metadata.annotations = { "metallb.io/rejected-change": '{"generation":0}' };
-    watch().send("MODIFIED", restored);
-    await settle();
-    expect(applied.length).toBe(before + 1);
+  test("a rejected change is marked with the version in force, until the object is accepted", async () => {
+    const { pool, markOf, client } = await start({ a: "10.0.0.0/24", b: "10.0.1.0/24" });
+    expect([await markOf("b"), client.writes]).toEqual([undefined, []]);
+    await pool("b", "10.0.0.0-10.0.1.255");
+    expect(await markOf("b")).toContain("10.0.1.0");
+    await markOf("b");
+    expect(client.writes).toEqual(["patch b"]);
+    await pool("b", "10.0.2.0/24");
+    expect(await markOf("b")).toBeUndefined();
   });
 
-  test("a corrected pool is accepted and no longer held", async () => {
-    const { configuration, applied, watch } = await start([pool("a", ["nonsense"])]);
-    configuration.start();
-    watch().send("MODIFIED", pool("a", ["192.0.2.0/28"], "11"));
-    await settle();
-    expect(applied.at(-1)?.config.pools.map(({ name }) => name)).toEqual(["a"]);
-    expect(applied.at(-1)?.held).toEqual([]);
-    expect(configuration.issues).toEqual([]);
+  test("an old mark that comes back with a manifest is removed", async () => {
+    const { pool, markOf } = await start({ a: "192.0.2.0/28" });
+    await pool("a", "192.0.2.0/28", { annotations: { [mark]: '{"generation":0}' } });
+    expect(await markOf("a")).toBeUndefined();
+  });
+});
+
+describe("ConfigurationEvents", () => {
+  const peer = { myASN: 1, peerASN: 2, peerAddress: "192.0.2.254" };
+  const reasons = (events) => events.map((event) => event.split(" ").slice(1, 3).join(" "));
+
+  test("a missing reference is reported only if it does not arrive within two seconds", async () => {
+    const { put, clock, events } = await start();
+    await put("peers", "BGPPeer", "tor", { ...peer, bfdProfile: "fast" });
+    await clock.advance(1_000);
+    await put("bfdProfiles", "BFDProfile", "fast", {});
+    await put("peers", "BGPPeer", "tor", { ...peer, bfdProfile: "other" });
+    await clock.advance(1_999);
+    expect(events).toEqual([]);
+    await clock.advance(1);
+    expect(reasons(events)).toEqual(["ConfigurationRejected BGPPeer/tor"]);
   });
 
-  test("reports issues that only speakers can find once, and shows which speakers report them", async () => {
-    const { configuration, events } = await start([pool("a", ["192.0.2.0/28"])]);
-    configuration.start();
-    const issue = (path: string) => ({
-      kind: "IPAddressPool",
-      name: "a",
-      path,
-      code: "x",
-      message: `${path}: no such Secret`,
-    });
-    const secret = issue("spec.passwordSecret.name");
-    configuration.setSpeakerIssues([{ issue: secret, nodes: ["node2"] }]);
-    configuration.setSpeakerIssues([
-      { issue: secret, nodes: ["node2", "node1"] },
-      { issue: issue("spec.addresses"), nodes: ["node1"] },
+  test("a misspelt annotation, and an issue that only speakers find, are reported once", async () => {
+    const { put, cluster, events } = await start();
+    await put("peers", "BGPPeer", "tor", peer, { annotations: { "metallb.io/ttl-securty": "true" } });
+    const issues = [
+      { kind: "BGPPeer", name: "tor", path: "spec.passwordSecret.name", code: "x", message: "no Secret" },
+    ];
+    cluster.speaker("node1", { issues }).speaker("node2", { issues });
+    expect(reasons(events)).toEqual(["UnknownAnnotation BGPPeer/tor", "ConfigurationRejected BGPPeer/tor"]);
+  });
+
+  test("a finding that ends soon gets no event, one that lasts gets one, and another when it returns", async () => {
+    const { put, cluster, clock, events } = await start({ lan: "192.0.2.0/24" });
+    cluster.lead();
+    await clock.advance(9_000);
+    await put("l2Advertisements", "L2Advertisement", "l2", {});
+    const nodeAt = async (address, forMs) => {
+      cluster.node("node1", { internalIPs: [address] });
+      await clock.advance(forMs);
+    };
+    await nodeAt("192.0.2.9", 1_000);
+    await nodeAt("198.51.100.9", 60_000);
+    expect(events).toEqual([]);
+    await nodeAt("192.0.2.9", 60_000);
+    expect([reasons(events), events[0].endsWith("(lint.node-address)")]).toEqual([
+      ["ConfigurationWarning IPAddressPool/lan"],
+      true,
     ]);
-    expect(events).toEqual([
-      "Warning ConfigurationRejected IPAddressPool/a spec.passwordSecret.name: no such Secret",
+    await nodeAt("198.51.100.9", 1_000);
+    await nodeAt("192.0.2.9", 3_000);
+    expect(events).toHaveLength(2);
+  });
+
+  test("Services that cannot be reached get the event too, also later ones, but only twenty", async () => {
+    const { client, cluster, clock, events, put } = await start({ lan: "192.0.2.0/24" });
+    await put("l2Advertisements", "L2Advertisement", "l2", {});
+    cluster.node("node1", { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": "" } });
+    const add = (index) =>
+      client.put(resources.services, {
+        metadata: { name: `web${index}`, namespace: "default" },
+        spec: { type: "LoadBalancer", clusterIPs: ["10.96.0.1"], ports: [{ port: 80 }] },
+      });
+    add(0);
+    cluster.lead();
+    await clock.advance(11_000);
+    expect(reasons(events)).toEqual([
+      "ConfigurationWarning IPAddressPool/lan",
+      "ConfigurationWarning Service/web0",
     ]);
-    expect(configuration.ownIssues).toEqual([]);
-    expect(configuration.issues.map(({ message }) => message)).toEqual([
-      "spec.passwordSecret.name: no such Secret (said by the speaker of node1, node2)",
-    ]);
-    configuration.setSpeakerIssues([]);
-    expect(configuration.issues).toEqual([]);
+    for (let index = 1; index < 100; index++) add(index);
+    await clock.advance(10_000);
+    expect([events.length, new Set(events).size]).toEqual([21, 21]);
   });
 });

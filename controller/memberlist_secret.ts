@@ -1,27 +1,11 @@
-import {
-  backoffMs,
-  type Clock,
-  type KubeClient,
-  KubeError,
-  type KubeObject,
-  type Logger,
-  resources,
-  sleep,
-} from "#k8s/mod.ts";
+import { backoffMs, KubeError, type KubeObject, resources, sleep } from "#k8s/mod.ts";
+import type { ApiContext } from "./context.ts";
 
 interface Options {
   /** `METALLB_ML_SECRET_NAME`; the speakers mount this Secret. */
   secretName: string;
   /** `METALLB_DEPLOYMENT`: the Secret's owner, so that both are deleted together. */
   deployment?: string | undefined;
-}
-
-interface Parts {
-  client: KubeClient;
-  namespace: string;
-  log: Logger;
-  clock: Clock;
-  signal: AbortSignal;
 }
 
 const keyBytes = 16;
@@ -34,11 +18,11 @@ const looksMax = 12;
  * data key `secretkey`, base64 without padding of 16 random bytes. Every replica may try, because only one create
  * succeeds.
  */
-export async function provideMemberlistSecret(options: Options, parts: Parts): Promise<void> {
-  const { log, clock, signal } = parts;
+export async function provideMemberlistSecret(options: Options, context: ApiContext): Promise<void> {
+  const { log, clock, signal } = context;
   for (let [looks, failures] = [0, 0]; !signal.aborted && looks < looksMax; ) {
     try {
-      if (await createOnce(options, parts)) {
+      if (await createOnce(options, context)) {
         log.info("made the key of the speakers' ring", { ...options });
         return;
       }
@@ -52,9 +36,9 @@ export async function provideMemberlistSecret(options: Options, parts: Parts): P
   }
 }
 
-async function createOnce({ secretName, deployment }: Options, parts: Parts): Promise<boolean> {
-  const { client, namespace } = parts;
-  const owner = deployment ? await ownerOf(deployment, parts) : undefined;
+async function createOnce({ secretName, deployment }: Options, context: ApiContext): Promise<boolean> {
+  const { client, namespace } = context;
+  const owner = deployment ? await ownerOf(deployment, context) : undefined;
   const ownerReferences = owner && [
     { apiVersion: "apps/v1", kind: "Deployment", name: owner.metadata.name, uid: owner.metadata.uid ?? "" },
   ];
@@ -81,7 +65,7 @@ async function createOnce({ secretName, deployment }: Options, parts: Parts): Pr
  */
 async function ownerOf(
   deployment: string,
-  { client, namespace, log }: Parts,
+  { client, namespace, log }: ApiContext,
 ): Promise<KubeObject | undefined> {
   try {
     return await client.get(resources.deployments, deployment, namespace);

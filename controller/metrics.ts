@@ -1,18 +1,23 @@
-import type { Config, ConfigIssue } from "#core/config/mod.ts";
+import type { Clock } from "#clock/mod.ts";
+import {
+  type ClusterEvent,
+  type ClusterState,
+  isEqual,
+  type ServiceStatus,
+  type ValidatedConfiguration,
+} from "#core/cluster/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
+import { countByStatus, issuesOf, speakerRows, waitingServices } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
+import type { EventLoop } from "./event_loop.ts";
 
-interface Sources {
-  version: string;
-  book: ServiceBook;
-  issues(): readonly ConfigIssue[];
-  /** Creation time of every Service that waits for an address, epoch milliseconds. */
-  pendingSince(): number[];
-  servicesByState(): Readonly<Record<string, number>>;
-  speakers(): readonly { answers: boolean }[];
-  leads(): boolean;
-  now(): number;
-}
+/** The events upon which addresses are decided. */
+const decidedEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
+  "service",
+  "namespace",
+  "configuration",
+  "role",
+] as const);
 
 /**
  * The controller's metrics. Values of the live state are read at each scrape, so a series exists exactly as long as its
@@ -33,33 +38,34 @@ export class ControllerMetrics extends ComponentMetrics {
   /** The reasons that are counted for each pool. */
   readonly #failedPools = new Map<string, Set<string>>();
 
-  constructor(sources: Sources) {
-    super(sources.version);
-    this.#pools(sources.book);
-    this.#holders(sources.book);
-    this.#services(sources);
-    this.#configuration(sources);
+  #loaded: ValidatedConfiguration | undefined;
+
+  constructor(version: string, loop: EventLoop, clock: Pick<Clock, "now">) {
+    super(version);
+    const { state } = loop;
+    this.#pools(state.book);
+    this.#holders(state.book);
+    this.#services(state, clock);
+    this.#configuration(state);
+    this.live("metallb_controller_speakers", "Speakers by whether they answer", ["answers"], (gauge) => {
+      const speakers = speakerRows(state);
+      const answering = speakers.filter((speaker) => speaker.answers).length;
+      gauge.set({ answers: "true" }, answering);
+      gauge.set({ answers: "false" }, speakers.length - answering);
+    });
+    loop.subscribe(({ event }, tookMs) => {
+      if (decidedEvents.has(event.type)) this.#reconcile.observe(tookMs / 1_000);
+      if (event.type === "configuration") this.#configured(event.configuration);
+    });
+  }
+
+  watchLeadership(leadership: { readonly leads: boolean }): void {
     this.live(
       "metallb_controller_leader",
       "1 on the replica that gives addresses and writes, 0 on a standby",
       [],
-      (gauge) => gauge.set(sources.leads() ? 1 : 0),
+      (gauge) => gauge.set(leadership.leads ? 1 : 0),
     );
-    this.live("metallb_controller_speakers", "Speakers by whether they answer", ["answers"], (gauge) => {
-      const answering = sources.speakers().filter((speaker) => speaker.answers).length;
-      gauge.set({ answers: "true" }, answering);
-      gauge.set({ answers: "false" }, sources.speakers().length - answering);
-    });
-  }
-
-  /** Measures the duration of one call to the book. */
-  timed<T>(work: () => T): T {
-    const startedAt = performance.now();
-    try {
-      return work();
-    } finally {
-      this.#reconcile.observe((performance.now() - startedAt) / 1_000);
-    }
   }
 
   decided(): void {
@@ -76,7 +82,10 @@ export class ControllerMetrics extends ComponentMetrics {
   }
 
   /** A configuration was loaded; the series of deleted pools are removed. */
-  configured(config: Config, issues: readonly ConfigIssue[]): void {
+  #configured(configuration: ValidatedConfiguration): void {
+    const { config, issues } = configuration;
+    if (isEqual([config, issues], [this.#loaded?.config, this.#loaded?.issues])) return;
+    this.#loaded = configuration;
     this.updates.inc();
     this.configLoaded.set(1);
     this.configStale.set(issues.length > 0 ? 1 : 0);
@@ -149,36 +158,37 @@ export class ControllerMetrics extends ComponentMetrics {
     );
   }
 
-  #services({ servicesByState, pendingSince, now }: Sources): void {
+  #services(state: ClusterState, clock: Pick<Clock, "now">): void {
+    const counts = (): Record<ServiceStatus, number> => countByStatus(state.services.values());
     this.live(
       "metallb_controller_services",
       "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending",
       ["state"],
       (gauge) => {
-        for (const [state, count] of Object.entries(servicesByState())) gauge.set({ state }, count);
+        for (const [status, count] of Object.entries(counts())) gauge.set({ state: status }, count);
       },
     );
     this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
-      gauge.set(pendingSince().length),
+      gauge.set(counts().pending),
     );
     this.live(
       "metallb_controller_service_pending_oldest_seconds",
       "Age of the Service that has waited longest; 0 without one",
       [],
       (gauge) => {
-        const oldest = pendingSince().reduce((least, since) => Math.min(least, since), now());
-        gauge.set((now() - oldest) / 1000);
+        const now = clock.now();
+        gauge.set((now - Math.min(now, waitingServices(state)[0]?.since ?? now)) / 1000);
       },
     );
   }
 
-  #configuration({ issues }: Sources): void {
+  #configuration(state: ClusterState): void {
     this.live(
       "metallb_controller_config_rejected",
       "Objects of the configuration that are rejected now",
       ["kind"],
       (gauge) => {
-        const rejected = new Map(issues().map(({ kind, name }) => [`${kind}/${name}`, kind]));
+        const rejected = new Map(issuesOf(state).map(({ kind, name }) => [`${kind}/${name}`, kind]));
         for (const kind of rejected.values()) gauge.inc({ kind });
       },
     );

@@ -1,55 +1,32 @@
 import { afterEach, describe, expect, test } from "bun:test";
-import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
-import { type Decision, ServiceBook } from "#core/ipam/mod.ts";
-import { isFailure } from "./allocation_failures.ts";
+import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
+import { ManualClock } from "#k8s/testing/mod.ts";
+import { EventLoop } from "./event_loop.ts";
+import { isFailure } from "./leader/allocation.ts";
 import { ControllerMetrics } from "./metrics.ts";
-import { configOf, serviceOf } from "./testing.ts";
 
 let stop = () => {};
 afterEach(() => stop());
 
 function start() {
-  const book = new ServiceBook();
-  let config: Config | undefined;
-  let issues: ConfigIssue[] = [];
-  const metrics = new ControllerMetrics({
-    version: "1.2.3",
-    book,
-    issues: () => issues,
-    servicesByState: () => ({ announced: 3, partial: 0 }),
-    pendingSince: () => book.pendingInOrder().map(() => 40_000),
-    speakers: () => [{ answers: true }, { answers: false }],
-    leads: () => true,
-    now: () => 100_000,
-  });
+  const clock = new ManualClock(60_000);
+  const loop = new EventLoop({ clock, signal: new AbortController().signal }, { loadBalancerClass: "" });
+  const metrics = new ControllerMetrics("1.2.3", loop, clock);
   stop = () => metrics.stop();
-  const apply = (decisions: Decision[]) => {
-    for (const decision of decisions) {
-      metrics.decided();
-      if (decision.events.some(isFailure)) metrics.failed(decision);
-    }
-  };
-  const configure = (pools: Record<string, string>, annotations: Record<string, string> = {}) => {
-    const parsed = parseConfig(
-      {
-        pools: Object.entries(pools).map(([name, range]) => {
-          const object = configOf("IPAddressPool", name, { addresses: [range] });
-          return { ...object, metadata: { ...object.metadata, annotations } };
-        }),
-        ...{ l2Advertisements: [], bgpAdvertisements: [], peers: [], bfdProfiles: [], communities: [] },
-      },
-      config,
+  loop.subscribe(({ decisions }) => {
+    for (const decision of decisions) if (decision.events.some(isFailure)) metrics.failed(decision);
+  });
+  const cluster = new TestCluster(loop).speaker("node1").speaker("node2").silence("node2").lead();
+  const configure = (pools: Record<string, string>, annotations: Record<string, string> = {}) =>
+    cluster.configure(
+      ...Object.entries(pools).map(([name, range]) => {
+        const object = configOf("IPAddressPool", name, { addresses: [range] });
+        return { ...object, metadata: { ...object.metadata, annotations } };
+      }),
     );
-    config = parsed.config;
-    issues = parsed.issues;
-    metrics.configured(config, issues);
-    apply(book.setPools(config.pools));
-  };
-  book.startAllocating();
-  const add = (name: string, pool?: string) => {
-    const annotations = pool === undefined ? {} : { "metallb.io/address-pool": pool };
-    apply(book.upsert(serviceOf({ name, uid: name, annotations })));
-  };
+  const add = (name: string, pool?: string) =>
+    cluster.service(name, { annotations: pool === undefined ? {} : { "metallb.io/address-pool": pool } });
+  const { book } = loop.state;
   const read = async (name: string) => {
     const found: Record<string, number> = {};
     for (const line of (await metrics.registry.metrics()).split("\n")) {
@@ -58,7 +35,7 @@ function start() {
     }
     return found;
   };
-  return { metrics, book, configure, add, read, apply };
+  return { metrics, book, configure, add, read, cluster };
 }
 
 describe("ControllerMetrics", () => {
@@ -82,7 +59,7 @@ describe("ControllerMetrics", () => {
     // .0 cools down; .1 is excluded and .2 reserved.
     expect(await states()).toEqual([1, 1, 1, 0]);
     expect(await read("metallb_allocator_addresses_total")).toEqual({ 'pool="one"': 7 });
-    book.tick(600_000);
+    book.tick(660_000);
     expect(await states()).toEqual([1, 1, 0, 0]);
     expect(await read("metallb_allocator_holding_bool")).toEqual({ "": 0 });
     book.setPools([], new Set(), new Set(["one"]));
@@ -113,7 +90,7 @@ describe("ControllerMetrics", () => {
   });
 
   test("a Service's series lives while it holds an address", async () => {
-    const { configure, add, read, book, apply } = start();
+    const { configure, add, read, cluster } = start();
     configure({ one: "192.0.2.1/32" });
     add("web");
     add("late");
@@ -121,7 +98,7 @@ describe("ControllerMetrics", () => {
     expect(await read(held)).toEqual({ 'pool="one",namespace="default",service="web"': 1 });
     expect(await read("metallb_controller_services_pending")).toEqual({ "": 1 });
     expect(await read("metallb_controller_service_pending_oldest_seconds")).toEqual({ "": 60 });
-    apply(book.remove("default/web"));
+    cluster.send({ type: "service", service: "default/web" });
     expect(await read(held)).toEqual({ 'pool="one",namespace="default",service="late"': 1 });
     expect(await read("metallb_controller_service_pending_oldest_seconds")).toEqual({ "": 0 });
   });
@@ -153,9 +130,15 @@ describe("ControllerMetrics", () => {
   });
 
   test("counts Services by state", async () => {
-    expect(await start().read("metallb_controller_services")).toEqual({
-      'state="announced"': 3,
+    const { configure, add, read, cluster } = start();
+    configure({ one: "192.0.2.1-192.0.2.2" });
+    for (const name of ["web", "lost", "late"]) add(name);
+    cluster.speaker("node1", { announcements: [announcement("192.0.2.1")] });
+    expect(await read("metallb_controller_services")).toEqual({
+      'state="announced"': 1,
       'state="partial"': 0,
+      'state="pending"': 1,
+      'state="unannounced"': 1,
     });
   });
 

@@ -4,5 +4,5 @@
  */
 export { type RunningController, runController } from "./controller.ts";
 export type { ControllerOptions } from "./options.ts";
-export { type ClusterReading, type ReadingOptions, readCluster } from "./reading/mod.ts";
+export { type ClusterReading, type ReadingOptions, readCluster, writtenAddresses } from "./reading/mod.ts";
 export { type Takeover, type TakeoverFacts, takeover } from "./shadow/mod.ts";

@@ -1,7 +1,6 @@
-import type { Clock, connectKubernetes } from "#k8s/mod.ts";
 import type { ConsoleTls } from "#server/controller/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
-import type { LeaderElection } from "./leadership.ts";
+import type { LeaderElection } from "./leader/leadership.ts";
 import type { WebhookServerOptions } from "./webhooks/mod.ts";
 
 /** Options of `metallb controller`; cli/parts/controller.ts sets them from flags and METALLB_* variables. */
@@ -46,12 +45,6 @@ export interface ControllerOptions {
   historyFile?: string;
   logLevel: "all" | "debug" | "info" | "warn" | "error" | "none";
   version: string;
-}
-
-/** Tests replace these: time, randomness, and the connection to the API server. */
-export interface Surroundings {
-  clock?: Clock;
-  connect?: typeof connectKubernetes;
 }
 
 /** The port where a speaker serves its state, on its Pod's address. */

@@ -1,35 +1,40 @@
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
-import { type Clock, type Connection, type ControllerCaches, type Logger, PathAccess } from "#k8s/mod.ts";
+import { type Connection, PathAccess } from "#k8s/mod.ts";
 import {
   createControllerServer,
   registryMetrics,
   serveConsole,
   serveHealth,
 } from "#server/controller/mod.ts";
+import type { AdmissionPort } from "#server/ports.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
-import { Admission } from "./admission.ts";
-import { prepareConsole } from "./console/prepare.ts";
-import { recordWriters } from "./history/mod.ts";
-import type { Leadership } from "./leadership.ts";
+import type { ApiWatch } from "./api_watch.ts";
+import { sharedSessionKey } from "./console/session_key.ts";
+import type { Context } from "./context.ts";
+import { HistoryRecorder, openHistory } from "./history/mod.ts";
+import type { Leadership } from "./leader/leadership.ts";
 import type { ControllerMetrics } from "./metrics.ts";
-import type { Model } from "./model.ts";
 import type { ControllerOptions } from "./options.ts";
 import type { Shadow } from "./shadow/mod.ts";
+import type { SpeakerPolls } from "./speaker_polls.ts";
+import { Admission } from "./webhooks/admission.ts";
+import type { WebhookServerOptions } from "./webhooks/mod.ts";
 import { WebhookServer } from "./webhooks/mod.ts";
 
-interface Parts {
+/** Everything of a running controller that its servers show or use. */
+export interface ServerContext extends Context {
   readonly options: ControllerOptions;
   readonly connection: Connection;
-  readonly caches: ControllerCaches;
-  readonly model: Model;
   readonly leadership: Leadership;
   readonly metrics: ControllerMetrics;
+  readonly apiWatch: ApiWatch;
+  /** One of these reads the speakers' states. */
+  readonly polls: SpeakerPolls | undefined;
   readonly shadow: Shadow | undefined;
-  readonly log: Logger;
-  readonly clock: Clock;
-  /** Stops the webhooks; {@link Servers.stop} stops the others. */
-  readonly signal: AbortSignal;
 }
+
+/** The Secret that the controller's Role allows. */
+const secretNameDefault = "metallb-webhook-cert";
 
 export interface Servers {
   readonly port: number;
@@ -38,15 +43,16 @@ export interface Servers {
 }
 
 /** Everything that listens: the console with JSON API and /metrics, probes, /metrics over HTTPS, and webhooks. */
-export async function openServers(parts: Parts): Promise<Servers> {
-  const { options, connection, caches, model, metrics, shadow, log, clock, signal } = parts;
-  const webhooks = options.webhooks && !shadow ? openWebhooks(parts, options.webhooks) : undefined;
+export async function openServers(context: ServerContext): Promise<Servers> {
+  const { options, connection, loop, metrics, shadow, log, clock } = context;
+  const history = new HistoryRecorder(context, openHistory(options.historyFile, log));
+  const webhooks = options.webhooks && !shadow ? openWebhooks(context, options.webhooks, history) : undefined;
   const waitingFor = () => [
-    ...(model.configuration.config ? [] : ["the configuration is not listed yet"]),
+    ...(loop.state.configuration ? [] : ["the configuration is not listed yet"]),
     ...(webhooks?.isSettled === false ? ["the webhooks are not served yet"] : []),
   ];
-  const consoleParts = { ...model, connection, caches, options, log, clock, signal };
-  const sessionKey = prepareConsole(consoleParts);
+  const secretName = options.webhooks?.secretName || secretNameDefault;
+  const sessionKey = sharedSessionKey(context, { secretName, isReadOnly: shadow !== undefined });
   const app = createControllerServer({
     waitingFor,
     metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
@@ -56,20 +62,10 @@ export async function openServers(parts: Parts): Promise<Servers> {
         import("#server/mod.ts"),
         import("./console/mod.ts"),
       ]);
-      return createConsole({
-        ...consoleOptions(consoleParts),
-        sessionKey,
-        version: options.version,
-        shadow: shadow && (() => shadow.report),
-        fault: log.error,
-      });
+      return createConsole({ ...consoleOptions(context, history), sessionKey });
     },
   });
-  const place = {
-    hostname: options.hostname,
-    port: options.port,
-    ...(options.unixSocket !== undefined && { unixSocket: options.unixSocket }),
-  };
+  const place = { hostname: options.hostname, port: options.port, unixSocket: options.unixSocket };
   const served = await serveConsole(app, place, options.consoleTls, {
     log,
     shown: metrics.certificate("console"),
@@ -93,23 +89,26 @@ export async function openServers(parts: Parts): Promise<Servers> {
   };
 }
 
-function openWebhooks(parts: Parts, options: NonNullable<ControllerOptions["webhooks"]>): WebhookServer {
-  const { connection, caches, model, leadership, metrics, log, clock, signal } = parts;
-  const { configuration, allocation, speakers } = model;
-  const { namespace } = connection;
-  const admission = new Admission({
-    ...{ namespace, speakers },
-    resources: () => configuration.resources(),
-    config: () => configuration.config,
-    services: caches.services,
-    nodes: caches.nodes,
-    namespaces: caches.namespaces,
-    book: allocation.book,
-  });
-  return new WebhookServer(options, {
-    ...{ leadership, namespace, log, clock, signal },
-    admission: recordWriters(admission, model.view),
-    client: leadership.client,
-    shown: metrics.certificate("webhooks"),
-  });
+function openWebhooks(
+  context: ServerContext,
+  options: WebhookServerOptions,
+  history: HistoryRecorder,
+): WebhookServer {
+  const { loop, leadership, metrics, namespace, clock } = context;
+  const admission = new Admission(loop.state, namespace, clock);
+  const review: AdmissionPort["review"] = (request) => {
+    const { kind, name, username, isDryRun } = request;
+    // Only the webhook learns who changes an object.
+    if (username !== undefined && !isDryRun) history.recordWriter(kind, name, username);
+    return admission.review(request);
+  };
+  return new WebhookServer(
+    options,
+    { ...context, client: leadership.client },
+    {
+      leadership,
+      admission: { review },
+      shown: metrics.certificate("webhooks"),
+    },
+  );
 }

@@ -1,5 +1,4 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import type { PodView } from "#k8s/mod.ts";
 import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
@@ -17,7 +16,7 @@ export function speakerFetch(): SpeakerFetch {
 }
 
 export interface LinkOptions {
-  pod: PodView & { podIP: string };
+  podIP: string;
   fetch: SpeakerFetch;
   clock: Clock;
   token(): Promise<string | undefined>;
@@ -47,8 +46,8 @@ const busyRowsMin = 100;
 const busyPauseMs = 2_000;
 const retryMaxMs = 2_000;
 
-/** Follows one speaker by long polling of its state, until the signal aborts. */
-export async function followSpeaker(options: LinkOptions): Promise<void> {
+/** Reads one speaker's state by long polling, until the signal aborts. */
+export async function pollSpeaker(options: LinkOptions): Promise<void> {
   const { clock, signal, answered, silent } = options;
   let received: ReceivedState | undefined;
   let failures = 0;
@@ -75,20 +74,20 @@ export async function followSpeaker(options: LinkOptions): Promise<void> {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
       failures++;
-      silent(words(error, options.pod.podIP));
+      silent(words(error, options.podIP));
       await sleep(clock, Math.min(backoffMs(failures, clock.random()), retryMaxMs), signal);
     }
   }
 }
 
 async function poll(
-  { pod, fetch, clock, token }: LinkOptions,
+  { podIP, fetch, clock, token }: LinkOptions,
   before: ReceivedState | undefined,
   waitSeconds: number,
   until: readonly AbortSignal[],
 ): Promise<ReceivedState> {
   const after = before?.state.version;
-  const host = pod.podIP.includes(":") ? `[${pod.podIP}]` : pod.podIP;
+  const host = podIP.includes(":") ? `[${podIP}]` : podIP;
   const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}`;
   const bearer = await token();
   const limit = new AbortController();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { speakerState } from "#core/cluster/testing/mod.ts";
 import { ManualClock, settle } from "#k8s/testing/mod.ts";
-import { followSpeaker } from "./speaker_link.ts";
-import { speakerPod, speakerState } from "./testing.ts";
+import { pollSpeaker } from "./speaker_link.ts";
 
 type Answer = Response | Error | "never";
 
@@ -13,8 +13,8 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
   const asked: { url: string; authorization: string | undefined; at: number }[] = [];
   const states: SpeakerState[] = [];
   const problems: string[] = [];
-  const done = followSpeaker({
-    pod: speakerPod(),
+  const done = pollSpeaker({
+    podIP: "192.0.2.11",
     clock,
     token: async () => token,
     waitSeconds: () => 10,
@@ -36,7 +36,7 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
 const state = (version: number) => Response.json(speakerState({ version }));
 const refused = () => Object.assign(new Error("Unable to connect"), { code: "ECONNREFUSED" });
 
-describe("followSpeaker()", () => {
+describe("pollSpeaker()", () => {
   test("requests the state at once, then waits for a newer one, with the controller's token", async () => {
     const { clock, asked, states, abort, done } = follow([state(4), state(5)]);
     await clock.advance(0);

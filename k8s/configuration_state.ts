@@ -36,6 +36,7 @@ const messageMax = 32_768;
  */
 export class ConfigurationStateWriter {
   readonly #objects: ObjectReconciler;
+  readonly #annotations: ObjectReconciler | undefined;
   readonly #name: string;
   readonly #conditionType: string;
 
@@ -46,13 +47,20 @@ export class ConfigurationStateWriter {
     this.#name = node === undefined ? "controller" : `speaker-${node}`;
     this.#conditionType = `${fieldManager}Valid`;
     const resource = resources.configurationStates;
+    const common = { client, namespace, log, signal, clock, resource, fieldManager };
+    const stored = createInformer<StoredObject>(client, {
+      ...common,
+      fieldSelector: `metadata.name=${objectName(this.#name)}`,
+      project: (object) => object,
+    });
+    // Apart from the status, because MetalLB's roles do not allow it.
+    this.#annotations =
+      node === undefined
+        ? new ObjectReconciler({ ...common, stored, isOptional: true, coalesceMs: 0 })
+        : undefined;
     this.#objects = new ObjectReconciler({
-      ...{ client, namespace, log, signal, clock, resource, fieldManager },
-      stored: createInformer<StoredObject>(client, {
-        ...{ resource, namespace, log, signal, clock },
-        fieldSelector: `metadata.name=${objectName(this.#name)}`,
-        project: (object) => object,
-      }),
+      ...common,
+      stored,
       creates: {
         labels: {
           "metallb.io/component-type": component.type,
@@ -63,6 +71,11 @@ export class ConfigurationStateWriter {
       patchType: "apply",
       coalesceMs: 200,
     });
+  }
+
+  /** Only for the controller. */
+  annotate(annotations: Readonly<Record<string, string>>): void {
+    this.#annotations?.set(this.#name, { annotations });
   }
 
   report(result: ConfigurationResult): void {

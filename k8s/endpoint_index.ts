@@ -13,11 +13,11 @@ export class EndpointIndex {
    */
   constructor(
     informer: Pick<Informer<EndpointSliceView>, "subscribe">,
-    onChange: (service: string, endpoints: readonly EndpointView[]) => void,
+    onChange: (service: string, endpoints: readonly EndpointView[], index: EndpointIndex) => void,
   ) {
     const replace = (service: string, name: string, slice: EndpointSliceView | undefined) => {
       this.#replace(service, name, slice);
-      onChange(service, this.of(service));
+      onChange(service, this.of(service), this);
     };
     informer.subscribe({
       changed: (after, before) => {

@@ -32,7 +32,7 @@ export {
 } from "./cluster.ts";
 export { type Component, type ConfigurationResult, ConfigurationStateWriter } from "./configuration_state.ts";
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
-export { ApiContact, type Denial, effectOf } from "./contact/mod.ts";
+export { ApiContact, type Denial } from "./contact/mod.ts";
 export {
   clusterRoleBindings,
   clusterRoles,
@@ -55,6 +55,7 @@ export {
   type PodState,
   podOf,
   type Role,
+  readLease,
   timingOf,
 } from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";

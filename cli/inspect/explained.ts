@@ -1,8 +1,10 @@
-import type { ClusterReading } from "#controller/mod.ts";
-import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
+import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { serviceDetail, servicePage } from "#core/report/mod.ts";
 import { explanationOf, words } from "#server/mod.ts";
 import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
 import { explainText } from "./explain_text.ts";
+import { unknownLines } from "./status_text.ts";
 import type { Translate } from "./texts.ts";
 
 type Reading = ClusterReading & { failures: AnnounceFailures };
@@ -29,8 +31,8 @@ export function explained(
   const service = subject.includes("/") ? subject : `default/${subject}`;
   const found = explainService(reading, service, language, translate);
   if (found) return { ...found, isFound: true };
-  const otherClass = reading.otherClassOf(service);
-  if (otherClass !== undefined) {
+  const { type, loadBalancerClass: otherClass } = reading.state.book.view(service) ?? {};
+  if (type === "LoadBalancer" && otherClass !== undefined) {
     const text = translate("otherClass", { service, class: otherClass });
     return { text, data: { service, loadBalancerClass: otherClass }, isFound: true };
   }
@@ -54,9 +56,9 @@ function explainAddress(
   language: "en" | "ko",
   translate: Translate,
 ): Explained {
-  const { view } = reading;
+  const { state } = reading;
   const holders = servicesLike(reading, address).filter((service) =>
-    reading.addressesOf(service).includes(address),
+    writtenAddresses(reading.state, service).includes(address),
   );
   const all = holders.flatMap((service) => explainService(reading, service, language, translate) ?? []);
   if (all.length > 0) {
@@ -66,7 +68,10 @@ function explainAddress(
       isFound: true,
     };
   }
-  const pool = view.pools().find(({ name }) => holds(reading, name, address));
+  const parsed = parseAddress(address);
+  const pool = state.config.pools.find(({ ranges }) =>
+    ranges.some((range) => parsed && rangeContains(range, parsed)),
+  );
   return notFound(
     translate("noAddress", { address }) +
       (pool ? translate("ofPool", { pool: pool.name }) : translate("noPool")),
@@ -74,19 +79,20 @@ function explainAddress(
 }
 
 function explainService(reading: Reading, service: string, language: "en" | "ko", translate: Translate) {
-  const [namespace = "", name = ""] = service.split("/");
-  const detail = reading.view.service(namespace, name);
+  const { state } = reading;
+  const detail = state.services.get(service)?.status && serviceDetail(state, service);
   if (!detail) return undefined;
-  const unwritten = reading.unwritten().find((decision) => decision.service === service);
+  const unwritten = state.book.decision(service);
   const list = (addresses: readonly string[]) => addresses.join(", ") || translate("nothing");
-  const notes = unwritten
+  const notes = unwritten?.needsWrite
     ? [
         `${translate("unwritten")}:`,
-        `  ${translate("unwrittenOne", { service, wanted: list(unwritten.addresses), seen: list(reading.addressesOf(service)) })}`,
+        `  ${translate("unwrittenOne", { service, wanted: list(unwritten.addresses), seen: list(writtenAddresses(reading.state, service)) })}`,
       ]
     : [];
   const message = lastFailureOf(reading.failures.get(service) ?? [], detail.pending);
   if (message !== undefined) notes.push(translate("lastEvent", { message }));
+  notes.push(...unknownLines(reading, translate).map((line) => `${translate("unknown")}: ${line}`));
   const explanation = explanationOf(detail, words(language));
   return {
     text: explainText(explanation, notes, words(language), translate),
@@ -94,18 +100,9 @@ function explainService(reading: Reading, service: string, language: "en" | "ko"
   };
 }
 
-function servicesLike({ view }: ClusterReading, search: string): string[] {
+function servicesLike({ state }: ClusterReading, search: string): string[] {
   const query = { search, sort: "name", descending: false, state: "all", page: 1, pageSize: 500 } as const;
-  return view.services(query).rows.map(({ namespace, name }) => `${namespace}/${name}`);
-}
-
-function holds({ view }: ClusterReading, pool: string, address: string): boolean {
-  const wanted = parseAddress(address);
-  return (view.pool(pool)?.cells ?? []).some(({ first, last }) => {
-    const [from, to] = [parseAddress(first), parseAddress(last)];
-    if (!wanted || !from || !to || from.family !== wanted.family) return false;
-    return from.value <= wanted.value && wanted.value <= to.value;
-  });
+  return servicePage(state, query).rows.map(({ namespace, name }) => `${namespace}/${name}`);
 }
 
 function notFound(text: string): Explained {

@@ -1,7 +1,16 @@
-import type { ClusterReading } from "#controller/mod.ts";
-import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
+import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
+import type { Decision } from "#core/ipam/mod.ts";
 import type { PoolSummary } from "#core/report/mod.ts";
+import {
+  type AttentionItem,
+  overview,
+  type ServicePage,
+  type ServiceQuery,
+  servicePage,
+  speakerRows,
+} from "#core/report/mod.ts";
 import type { Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
@@ -16,6 +25,20 @@ export interface ClusterStatus {
   needsAttention: boolean;
 }
 
+/** As warnings these do not change the exit code. */
+const mayBeIntended: ReadonlySet<AttentionItem["kind"]> = new Set([
+  "config-lint",
+  "pool-full",
+  "pool-nearly-full",
+  "pool-unadvertised",
+] as const);
+const inOtherSections: ReadonlySet<AttentionItem["kind"]> = new Set([
+  "no-announcer",
+  "service-pending",
+  "config-rejected",
+  "config-lint",
+] as const);
+
 /** States of Services with a problem, the worst first. */
 const troubledStates = ["pending", "unannounced", "partial"] as const;
 
@@ -25,20 +48,20 @@ export async function statusText(
   words: Words,
   translate: Translate,
 ): Promise<ClusterStatus> {
-  const { view, connection, speakerPods, refused, rejectedBySpeakers } = reading;
+  const { state, connection, refused, rejectedBySpeakers, isControllerDown } = reading;
   const failures = await readAnnounceFailures(connection.client);
-  const sessions = view.sessions();
-  const issues = view.issues();
-  const findings = (view.findings?.() ?? []).map(
-    ({ kind, name, why }) => `${kind} ${name}: ${words.reason(why)} (${why.code})`,
-  );
+  const { attention, sessions, issues, pools, findings: found = [] } = overview(state);
+  const findings = found.map(({ kind, name, why }) => `${kind} ${name}: ${words.reason(why)} (${why.code})`);
   const unwritten = unwrittenLines(reading, translate);
+  const unknown = unknownLines(reading, translate);
+  const pods = state.speakers.all().map(({ pod }) => pod);
   const needsAttention =
-    troubledStates.some((state) => rows(reading, state).total > 0) ||
-    [issues, rejectedBySpeakers, unwritten, refused].some(({ length }) => length > 0) ||
-    speakerPods.length === 0 ||
-    speakerPods.some(({ ready }) => !ready) ||
-    sessions.some(({ state }) => state !== "Established");
+    attention.some(({ kind, severity }) => severity === "critical" || !mayBeIntended.has(kind)) ||
+    troubledStates.some((one) => rows(reading, one).total > 0) ||
+    [rejectedBySpeakers, unwritten, refused].some(({ length }) => length > 0) ||
+    isControllerDown ||
+    pods.length === 0 ||
+    pods.some(({ ready }) => !ready);
   const titled = (title: TextKey, lines: readonly string[], mark = "✗"): string[] => {
     const shown = lines.slice(0, shownMax).map((line) => `  ${mark} ${printable(line)}`);
     return lines.length === 0
@@ -47,9 +70,10 @@ export async function statusText(
   };
   const sections = [
     [translate("of", { namespace: connection.namespace })],
+    attentionLines(attention, words, translate),
     [...servicesHead(reading, translate), ...troubledLines(reading, failures, words, translate)],
     [
-      ...poolLines(view.pools(), translate),
+      ...poolLines(pools, translate),
       ...(reading.hasOldConfig
         ? [translate("oldConfig", { command: process.env.METALLB_COMMAND ?? "metallb" })]
         : []),
@@ -67,7 +91,8 @@ export async function statusText(
     findings.length === 0 ? [] : [...titled("findings", findings, "!"), `  ${translate("silence")}`],
     titled("unwritten", unwritten),
     titled("refused", refused),
-    needsAttention || findings.length > 0 ? [] : [translate("calm")],
+    titled("unknown", unknown, "?"),
+    needsAttention || attention.length + findings.length + unknown.length > 0 ? [] : [translate("calm")],
   ];
   const text = sections
     .filter((lines) => lines.length > 0)
@@ -76,13 +101,64 @@ export async function statusText(
   return { text, needsAttention };
 }
 
-function rows({ view }: ClusterReading, state: (typeof troubledStates)[number]) {
-  return view.services({ search: "", sort: "name", descending: false, state, page: 1, pageSize: shownMax });
+/** The overview of `/api/v1`, and results that only a reading from outside has. */
+export function statusData({
+  state,
+  rejectedBySpeakers,
+  refused,
+  unreported,
+  isControllerDown,
+}: ClusterReading): object {
+  const unwritten = unwrittenDecisions(state).map(({ service, addresses }) => ({ service, addresses }));
+  return { ...overview(state), rejectedBySpeakers, unwritten, refused, unreported, isControllerDown };
 }
 
-function servicesHead({ view }: ClusterReading, translate: Translate): string[] {
-  const query = { search: "", sort: "name", descending: false, state: "all", page: 1, pageSize: 1 } as const;
-  const { counts } = view.services(query);
+/** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
+function unwrittenDecisions({ book }: ClusterState): Decision[] {
+  return [...book.decisions()].filter(({ needsWrite }) => needsWrite);
+}
+
+/** The console's list, without the kinds that have a section of their own. */
+function attentionLines(attention: readonly AttentionItem[], words: Words, translate: Translate): string[] {
+  const lines = attention
+    .filter(({ kind }) => !inOtherSections.has(kind))
+    .map(({ kind, severity, subject, count, why, text }) => {
+      const mark = severity === "critical" || !mayBeIntended.has(kind) ? "✗" : "!";
+      const others = count > 1 ? ` ${words.t("attention.more", { count: count - 1 })}` : "";
+      const cause = why ? words.reason(why) : text;
+      return `  ${mark} ${printable(`${words.t(`attention.${kind}`)}: ${subject}${others}${cause ? `: ${cause}` : ""}`)}`;
+    });
+  return lines.length === 0 ? [] : [translate("attention"), ...lines];
+}
+
+/** What this reading cannot know. */
+export function unknownLines(
+  { unreported, isControllerDown }: ClusterReading,
+  translate: Translate,
+): string[] {
+  const nodes = [
+    ...unreported.slice(0, 5),
+    ...(unreported.length > 5 ? [translate("more", { count: unreported.length - 5 })] : []),
+  ];
+  return [
+    ...(isControllerDown ? [translate("controllerDown")] : []),
+    ...(unreported.length > 0 ? [translate("unreported", { nodes: nodes.join(", ") })] : []),
+  ];
+}
+
+function rows(reading: ClusterReading, state: ServiceQuery["state"]): ServicePage {
+  return servicePage(reading.state, {
+    search: "",
+    sort: "name",
+    descending: false,
+    state,
+    page: 1,
+    pageSize: shownMax,
+  });
+}
+
+function servicesHead(reading: ClusterReading, translate: Translate): string[] {
+  const { counts } = rows(reading, "all");
   if (!counts || counts.all === 0) return [translate("noServices")];
   const { all, assigned, pending, unannounced } = counts;
   return [translate("services", { total: all, announced: assigned - unannounced, unannounced, pending })];
@@ -141,28 +217,28 @@ function rangesText(ranges: readonly string[], translate: Translate): string {
   return hidden > 0 ? `${shown} ${translate("more", { count: hidden })}` : shown;
 }
 
-function speakerLines({ view, speakerPods }: ClusterReading, translate: Translate): string[] {
-  if (speakerPods.length === 0) return [translate("noSpeakers")];
-  const rowOf = new Map(view.speakers().map((row) => [row.pod, row]));
-  const lines = speakerPods
-    .toSorted(
-      (a, b) => Number(a.ready) - Number(b.ready) || (a.nodeName ?? "").localeCompare(b.nodeName ?? ""),
-    )
+function speakerLines({ state }: ClusterReading, translate: Translate): string[] {
+  const speakers = speakerRows(state).map((row) => {
+    const isReady = state.speakers.get(row.pod)?.pod.ready === true;
+    return {
+      ...row,
+      problem: !isReady ? translate("notReady") : row.answers ? undefined : translate("silent"),
+    };
+  });
+  if (speakers.length === 0) return [translate("noSpeakers")];
+  const lines = speakers
+    .toSorted((a, b) => Number(!a.problem) - Number(!b.problem))
     .slice(0, shownMax)
-    .map(({ name, nodeName = "", ready }) => [
-      `  ${nodeName}`,
-      name,
-      ready ? translate("ready") : `✗ ${translate("notReady")}`,
-      String(rowOf.get(name)?.announcedLayer2 ?? 0),
-      String(rowOf.get(name)?.announcedBgp ?? 0),
+    .map(({ node, pod, problem, announcedLayer2, announcedBgp }) => [
+      `  ${node}`,
+      pod,
+      problem ? `✗ ${problem}` : translate("ready"),
+      String(announcedLayer2),
+      String(announcedBgp),
     ]);
   const headings = (["pod", "state", "layer2", "bgp"] as const).map((name) => translate(`column.${name}`));
   const head = [`  ${translate("column.node")}`, ...headings];
-  return [
-    translate("speakers"),
-    table([head, ...lines]),
-    ...more(speakerPods.length - lines.length, translate),
-  ];
+  return [translate("speakers"), table([head, ...lines]), ...more(speakers.length - lines.length, translate)];
 }
 
 function sessionsHead(sessions: readonly BgpSessionRow[], translate: Translate): string {
@@ -178,7 +254,8 @@ function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate):
   const downFirst = sessions.toSorted(
     (a, b) => Number(a.state === "Established") - Number(b.state === "Established"),
   );
-  const hint = downFirst[0]?.state === "Established" ? [] : [`  ${translate("sessionErrors")}`];
+  const isExplained = sessions.every(({ state, lastError }) => state === "Established" || lastError);
+  const hint = isExplained ? [] : [`  ${translate("sessionErrors")}`];
   const lines = downFirst
     .slice(0, shownMax)
     .map(({ node, peer, address, state, bfd = "-" }) => [
@@ -197,11 +274,11 @@ function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate):
 
 function unwrittenLines(reading: ClusterReading, translate: Translate): string[] {
   const list = (addresses: readonly string[]) => addresses.join(", ") || translate("nothing");
-  return reading.unwritten().map(({ service, addresses }) =>
+  return unwrittenDecisions(reading.state).map(({ service, addresses }) =>
     translate("unwrittenOne", {
       service,
       wanted: list(addresses),
-      seen: list(reading.addressesOf(service)),
+      seen: list(writtenAddresses(reading.state, service)),
     }),
   );
 }

@@ -1,6 +1,7 @@
 import * as v from "valibot";
-import type { Config } from "#core/config/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { speakerRows } from "#core/report/mod.ts";
 import { type Connection, configMaps, type KubeClient, KubeError } from "#k8s/mod.ts";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type {
@@ -13,18 +14,7 @@ import type {
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
 import { speakerPort } from "../options.ts";
-import type { Speakers } from "../speakers.ts";
-import type { World } from "../world.ts";
 import { hasRight } from "./user_access.ts";
-
-interface Parts {
-  connection: Connection;
-  speakers: Pick<Speakers, "rows" | "announcers">;
-  world: Pick<World, "holdersOf">;
-  view: ConsolePort;
-  config(): Config | undefined;
-  version: string;
-}
 
 /** A speaker answers after 2 s at the latest. */
 const answerMaxMs = 4_000;
@@ -45,21 +35,22 @@ const connection = v.object({
  * start them.
  */
 export class Diagnostics implements DiagnosticsPort {
-  readonly #parts: Parts;
-
-  constructor(parts: Parts) {
-    this.#parts = parts;
-  }
+  constructor(
+    private readonly connection: Connection,
+    private readonly state: ClusterState,
+    private readonly port: ConsolePort,
+    private readonly version: string,
+  ) {}
 
   async probe(token: string, { node, address: text, port }: ProbeQuestion): Promise<ProbeOutcome> {
-    const { as, namespace } = this.#parts.connection;
+    const { as, namespace } = this.connection;
     const address = parseAddress(text);
     if (!address) return { ok: false, why: "malformed" };
     if (!this.#isOurs(address)) return { ok: false, why: "foreign" };
     // The right to send a request to the speaker's Pod, as `kubectl proxy` needs it.
     const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
     if (!(await hasRight(as(token), proxying))) return { ok: false, why: "forbidden" };
-    const speaker = this.#parts.speakers.rows().find((row) => row.node === node);
+    const speaker = speakerRows(this.state).find((row) => row.node === node);
     if (!speaker?.answers) return { ok: false, why: "silent" };
     const target = formatAddress(address);
     const question =
@@ -76,17 +67,22 @@ export class Diagnostics implements DiagnosticsPort {
   }
 
   async otherComponents(token: string): Promise<OtherComponents> {
-    const { as, namespace } = this.#parts.connection;
+    const { as, namespace } = this.connection;
     const client = as(token);
     const [proxy, old] = await Promise.all([
       read(client, "kube-proxy", "kube-system"),
       read(client, "config", namespace),
     ]);
-    return { kubeProxy: judgeProxy(proxy), hasOldConfig: typeof old === "object" && "config" in old };
+    return { kubeProxy: proxyStatus(proxy), hasOldConfig: typeof old === "object" && "config" in old };
   }
 
   async bundle(token: string): Promise<Uint8Array> {
-    const { connection, speakers, view, version } = this.#parts;
+    const {
+      connection,
+      state: { speakers },
+      port: view,
+      version,
+    } = this;
     const { as, namespace, podLog } = connection;
     const query = { search: "", group: "all", page: 1, pageSize: historyMax } as const;
     const states = Array.from(speakers.announcers.states(), (state): [string, string] => [
@@ -111,16 +107,16 @@ export class Diagnostics implements DiagnosticsPort {
   }
 
   #isOurs(address: IpAddress): boolean {
-    const pools = this.#parts.config()?.pools ?? [];
+    const { pools } = this.state.config;
     return (
       pools.some(({ ranges }) => ranges.some((range) => rangeContains(range, address))) ||
-      this.#parts.world.holdersOf(formatAddress(address)).size > 0
+      this.state.groups.holdersOf(formatAddress(address)).size > 0
     );
   }
 
   async #ask(podIP: string, question: object): Promise<Response> {
     const host = podIP.includes(":") ? `[${podIP}]` : podIP;
-    const token = await this.#parts.connection.bearerToken();
+    const token = await this.connection.bearerToken();
     return await fetch(`http://${host}:${speakerPort}/api/v1/probe`, {
       method: "POST",
       headers: { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) },
@@ -132,7 +128,7 @@ export class Diagnostics implements DiagnosticsPort {
   }
 
   #neighbours(body: unknown, address: string): ProbeResult {
-    const { announcers } = this.#parts.speakers;
+    const { announcers } = this.state.speakers;
     const nodes = new Map(
       [...announcers.states()].flatMap(({ node, interfaces = [] }) =>
         interfaces.map(({ mac }) => [mac, node] as const),
@@ -175,7 +171,7 @@ async function read(
   }
 }
 
-function judgeProxy(data: Record<string, string> | "absent" | "unread"): OtherComponents["kubeProxy"] {
+function proxyStatus(data: Record<string, string> | "absent" | "unread"): OtherComponents["kubeProxy"] {
   if (typeof data === "string") return data;
   try {
     return readProxyConfig(data["config.conf"] ?? "").mustAct ? "everywhere" : "fine";

@@ -1,11 +1,2 @@
-/**
- * Gives the console persistent logins, and requests with the rights of the logged-in user.
- *
- * ```ts
- * const sessionKey = prepareConsole(parts);
- * const app = createConsole({ ...consoleOptions(parts), sessionKey, version });
- * ```
- */
-export { type ConsoleParts, consoleOptions } from "./console_options.ts";
-export { prepareConsole } from "./prepare.ts";
-export { sharedSessionKey } from "./session_key.ts";
+/** The console of a running controller: its data, and requests with the rights of the logged-in user. */
+export { consoleOptions } from "./console_options.ts";

@@ -1,23 +1,11 @@
-import {
-  backoffMs,
-  type Clock,
-  type KubeClient,
-  KubeError,
-  type Logger,
-  resources,
-  sleep,
-} from "#k8s/mod.ts";
+import { backoffMs, KubeError, resources, sleep } from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
 
-interface Parts {
-  client: Pick<KubeClient, "get" | "create" | "patch">;
-  namespace: string;
+interface Options {
   /** The Secret of the webhooks' certificate, because the controller's Role allows only that one. */
-  secretName: string;
+  readonly secretName: string;
   /** `--shadow`: it may not read Secrets and writes nothing, so its logins end when it stops. */
-  isReadOnly: boolean;
-  log: Logger;
-  clock: Clock;
-  signal: AbortSignal;
+  readonly isReadOnly: boolean;
 }
 
 const dataKey = "console.key";
@@ -27,19 +15,22 @@ const keyBytes = 32;
  * The key that encrypts the console's logins. All replicas share it, and it survives restarts. It is created if
  * missing; without the right to do that, a temporary key is used.
  */
-export async function sharedSessionKey(parts: Parts): Promise<Uint8Array> {
-  const { log, clock, signal } = parts;
+export async function sharedSessionKey(
+  context: ApiContext,
+  { secretName, isReadOnly }: Options,
+): Promise<Uint8Array> {
+  const { log, clock, signal } = context;
   const own = crypto.getRandomValues(new Uint8Array(keyBytes));
-  if (parts.isReadOnly) return own;
+  if (isReadOnly) return own;
   for (let failures = 0; !signal.aborted; ) {
     try {
-      return await keptKey(own, parts);
+      return await keptKey(own, context, secretName);
     } catch (error) {
       // Another replica was faster: its key is the shared one.
       if (error instanceof KubeError && error.code === 409) continue;
       if (error instanceof KubeError && error.code === 403) {
         log.warn("logins to the console end with this run: the shared key cannot be kept", {
-          secret: parts.secretName,
+          secret: secretName,
           error: String(error),
         });
         return own;
@@ -50,8 +41,8 @@ export async function sharedSessionKey(parts: Parts): Promise<Uint8Array> {
   return own;
 }
 
-async function keptKey(own: Uint8Array, parts: Parts): Promise<Uint8Array> {
-  const { client, namespace, secretName } = parts;
+async function keptKey(own: Uint8Array, context: ApiContext, secretName: string): Promise<Uint8Array> {
+  const { client, namespace } = context;
   const stored = await client.get(resources.secrets, secretName, namespace).catch(undefinedIfMissing);
   const text = (stored?.data as Record<string, string> | undefined)?.[dataKey] ?? "";
   const shared = new Uint8Array(Buffer.from(text, "base64"));

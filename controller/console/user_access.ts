@@ -1,14 +1,7 @@
 import * as v from "valibot";
+import type { ClusterState } from "#core/cluster/mod.ts";
 import type { Connection, KubeClient, ResourceType } from "#k8s/mod.ts";
 import type { AuthPort, Identity } from "#server/ports.ts";
-
-interface Parts {
-  /** Identifies the user of a token, and checks whether the user may list Services in all namespaces. */
-  reviewer: AuthPort;
-  as: Connection["as"];
-  /** All namespaces that may be checked. */
-  namespaces(): Iterable<string>;
-}
 
 const selfSubjectAccessReviews: ResourceType = {
   group: "authorization.k8s.io",
@@ -30,8 +23,8 @@ export async function hasRight(
     namespace: string;
   },
 ): Promise<boolean> {
-  const judged = await client.review(selfSubjectAccessReviews, { spec: { resourceAttributes } });
-  return v.parse(answer, judged).status.allowed;
+  const review = await client.review(selfSubjectAccessReviews, { spec: { resourceAttributes } });
+  return v.parse(answer, review).status.allowed;
 }
 
 /** In a larger cluster only the first namespaces by name are checked. */
@@ -40,14 +33,15 @@ const atOnce = 20;
 
 /** Lets users in who may list Services in all namespaces, or, with a narrower view, in some namespaces. */
 export class UserAccess implements AuthPort {
-  readonly #parts: Parts;
-
-  constructor(parts: Parts) {
-    this.#parts = parts;
-  }
+  /** The reviewer identifies the user of a token, and checks whether the user may list Services in all namespaces. */
+  constructor(
+    private readonly reviewer: AuthPort,
+    private readonly connection: Pick<Connection, "as">,
+    private readonly state: Pick<ClusterState, "namespaces">,
+  ) {}
 
   async authenticate(token: string): Promise<Identity | undefined> {
-    const identity = await this.#parts.reviewer.authenticate(token);
+    const identity = await this.reviewer.authenticate(token);
     if (!identity?.isForbidden) return identity;
     const namespaces = await this.#allowedIn(token);
     const { username, groups } = identity;
@@ -55,8 +49,8 @@ export class UserAccess implements AuthPort {
   }
 
   async #allowedIn(token: string): Promise<string[]> {
-    const client = this.#parts.as(token);
-    const asked = [...this.#parts.namespaces()].sort().slice(0, namespacesMax);
+    const client = this.connection.as(token);
+    const asked = [...this.state.namespaces.keys()].sort().slice(0, namespacesMax);
     const allowed: string[] = [];
     while (asked.length > 0) {
       const some = asked.splice(0, atOnce);

@@ -1,5 +1,8 @@
-import { type ConfigResources, listOfKind, parseConfig, type Resource } from "#core/config/mod.ts";
-import type { Effects, NodeFailure, ServiceTrial } from "#core/report/mod.ts";
+import { type ClusterEvent, type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
+import { listOfKind } from "#core/config/mod.ts";
+import type { NodeFailure, ServiceTrial } from "#core/report/mod.ts";
+import { Prediction } from "#core/report/mod.ts";
+import type { Clock } from "#k8s/mod.ts";
 import {
   type Connection,
   configObject,
@@ -21,22 +24,12 @@ import type {
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
-import type { ChangePreview } from "./change_preview.ts";
 import { lineDiff } from "./line_diff.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
 import { ownerOf } from "./owner.ts";
 import { invalid, readObject } from "./read_object.ts";
 import { shownText, withPassword, writtenPart } from "./shown_object.ts";
-
-interface Parts {
-  as: Connection["as"];
-  /** The namespace of the configuration. */
-  namespace: string;
-  changePreview: Pick<ChangePreview, "effects" | "nodeFailure">;
-  tryService(text: string, podNodes: readonly string[]): ServiceTrial;
-  /** All configuration objects as stored; undefined until all are known. */
-  configuration(): ConfigResources | undefined;
-}
+import { tryWrittenService } from "./try_service.ts";
 
 const kinds: Readonly<Record<WritableKind, ResourceType>> = {
   IPAddressPool: resources.ipAddressPools,
@@ -52,7 +45,10 @@ const kinds: Readonly<Record<WritableKind, ResourceType>> = {
 /** Shown in the objects' managedFields. */
 const fieldManager = "metallb-console";
 const answerMaxMs = 5_000;
-const nothing: Effects = { addresses: [], announcers: [], more: 0 };
+/** The rest of the controller waits at most this long at a time for a prediction. */
+const sliceMs = 20;
+/** After this time in total a prediction stops, and its result says that it is incomplete. */
+const budgetMs = 3_000;
 
 /** A change that is ready to be sent to the API server. */
 interface Prepared {
@@ -64,61 +60,62 @@ interface Prepared {
 
 /** {@link ActionPort} with the user's own token: the API server decides what the user may do. */
 export class UserActions implements ActionPort {
-  readonly #parts: Parts;
-
-  constructor(parts: Parts) {
-    this.#parts = parts;
-  }
+  constructor(
+    private readonly connection: Pick<Connection, "as" | "namespace">,
+    private readonly state: ClusterState,
+    private readonly clock: Clock,
+  ) {}
 
   objects(): ObjectName[] {
-    const stored = this.#parts.configuration();
+    const stored = this.state.configuration?.resources;
     if (!stored) return [];
     return Object.entries(listOfKind).flatMap(([kind, list]) =>
       stored[list].map(({ metadata: { name } }) => ({ kind: kind as WritableKind, name })),
     );
   }
 
-  nodeFailure(node: string): Promise<NodeFailure> {
-    return this.#parts.changePreview.nodeFailure(node);
+  async nodeFailure(node: string): Promise<NodeFailure> {
+    return (await this.#predict({ type: "nodeFailure", node })).nodeFailure(node);
   }
 
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<ServiceTrial>> {
-    return attempt(async () => this.#parts.tryService(text, podNodes));
+    return attempt(async () => tryWrittenService(this.state, text, podNodes, this.clock.now()));
   }
 
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>> {
     return attempt(async () => {
-      const object = await this.#get(this.#parts.as(token), target);
-      const owner = ownerOf(object);
-      return { target, text: shownText(object), ...(owner && { owner }) };
+      const object = await this.#get(this.connection.as(token), target);
+      return { target, text: shownText(object), owner: ownerOf(object) };
     });
   }
 
   preview(token: string, change: Change): Promise<Outcome<Preview>> {
     return attempt(async () => {
       const warnings: string[] = [];
-      const client = this.#parts.as(token, (text) => warnings.push(text));
+      const client = this.connection.as(token, (text) => warnings.push(text));
       const { target, before, send } = await this.#prepare(client, change, undefined);
       const after = await send(true);
       const text = after ? shownText(after) : "";
-      const { effects, issues } = await this.#judge(target, after);
-      const owner = before && ownerOf(before);
-      const { resourceVersion } = before?.metadata ?? {};
+      const prediction = await this.#predict(this.#eventOf(target, after));
+      // The webhook would refuse these, but it may not be installed.
+      const issues = (prediction.after.configuration?.issues ?? [])
+        .filter(({ kind, name }) => kind === target.kind && name === target.name)
+        .map(({ message }) => message);
       return {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
         warnings: [...new Set([...issues, ...warnings])],
-        effects,
-        ...(owner && { owner }),
-        ...(resourceVersion !== undefined && { resourceVersion }),
+        effects: prediction.effects(),
+        owner: before && ownerOf(before),
+        resourceVersion: before?.metadata.resourceVersion,
       };
     });
   }
 
   apply(token: string, change: Change, resourceVersion: string | undefined): Promise<Outcome<ObjectName>> {
     return attempt(async () => {
-      const client = this.#parts.as(token);
+      const client = this.connection.as(token);
       const { target, send } = await this.#prepare(client, change, resourceVersion);
       await send(false);
       return target;
@@ -131,7 +128,7 @@ export class UserActions implements ActionPort {
 
   #namespaceOf({ kind, namespace }: ObjectName): string | undefined {
     if (kind === "Node") return undefined;
-    return kind === "Service" ? namespace : this.#parts.namespace;
+    return kind === "Service" ? namespace : this.connection.namespace;
   }
 
   async #prepare(client: KubeClient, change: Change, expectedVersion: string | undefined): Promise<Prepared> {
@@ -164,7 +161,7 @@ export class UserActions implements ActionPort {
   #creation(client: KubeClient, { kind, text }: Extract<Change, { what: "create" }>): Prepared {
     const object = readObject(text, kinds[kind]);
     const { name } = object.metadata;
-    const { namespace } = kind === "Service" ? object.metadata : this.#parts;
+    const { namespace } = kind === "Service" ? object.metadata : this.connection;
     const target = { kind, name, ...(kind === "Service" && namespaced(namespace)) };
     const created = { ...object, metadata: { ...object.metadata, ...namespaced(namespace) } };
     const send = (dryRun: boolean) =>
@@ -186,35 +183,34 @@ export class UserActions implements ActionPort {
     return (mergePatch(from as Json, to as Json) ?? {}) as { metadata?: object };
   }
 
-  /** The effect on Services, and our own validation, because the webhook may not be installed. */
-  async #judge(
-    target: ObjectName,
-    after: KubeObject | undefined,
-  ): Promise<{ effects: Effects; issues: string[] }> {
-    const { changePreview } = this.#parts;
-    const { kind, name, namespace } = target;
-    if (kind === "Node") {
+  /** The change, as the event that the controller would get. */
+  #eventOf({ kind, name, namespace }: ObjectName, object: KubeObject | undefined): ClusterEvent {
+    const { configuration, nodes } = this.state;
+    if (kind === "Node") return { type: "node", name, view: object && nodeView(object) };
+    if (kind === "Service")
       return {
-        effects: after ? await changePreview.effects({ node: nodeView(after) }) : nothing,
-        issues: [],
+        type: "service",
+        service: `${namespace}/${name}`,
+        view: object && serviceView(asStored(object)),
       };
-    }
-    if (kind === "Service") {
-      const service = after
-        ? { service: serviceView(asStored(after)) }
-        : { removedService: `${namespace}/${name}` };
-      return { effects: await changePreview.effects(service), issues: [] };
-    }
-    const stored = this.#parts.configuration();
-    const list = listOfKind[kind];
-    if (!stored || !list) return { effects: nothing, issues: [] };
-    const others = stored[list].filter(({ metadata }) => metadata.name !== name);
-    const changed: readonly Resource[] = after ? [...others, configObject(after)] : others;
-    const { config, issues } = parseConfig({ ...stored, [list]: changed });
+    if (!configuration) throw new KubeError(503, "ServiceUnavailable", "the configuration is not listed yet");
+    const written = { kind, name, object: object && configObject(object) };
     return {
-      effects: await changePreview.effects({ config }),
-      issues: issues.filter((one) => one.kind === kind && one.name === name).map(({ message }) => message),
+      type: "configuration",
+      configuration: configurationAfter(configuration, [...nodes.values()], written),
     };
+  }
+
+  async #predict(event: ClusterEvent): Promise<Prediction> {
+    const { state, clock } = this;
+    const endsAt = clock.steady() + budgetMs;
+    const prediction = new Prediction(state, state.after(event));
+    for (let pauseAt = clock.steady() + sliceMs; clock.steady() < endsAt && prediction.step(); ) {
+      if (clock.steady() < pauseAt) continue;
+      await new Promise((resolve) => setImmediate(resolve));
+      pauseAt = clock.steady() + sliceMs;
+    }
+    return prediction;
   }
 }
 
@@ -232,6 +228,8 @@ async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
     return { ok: true, value: await work() };
   } catch (error) {
     if (error instanceof KubeError) return { ok: false, refusal: refusalOf(error) };
+    // A bug of ours must reach the log with its stack.
+    if (error instanceof TypeError && !("code" in error)) throw error;
     return { ok: false, refusal: { code: "away", message: error instanceof Error ? error.message : "" } };
   }
 }

@@ -3,13 +3,11 @@
  *
  * ```ts
  * const store = openHistory(file, log); // in memory if there is no usable file
- * const recorder = new HistoryRecorder({ store, ...sources });
- * recorder.speakersChanged();
+ * new HistoryRecorder(context, store); // listens to the loop
  * store.query({ search: "web", group: "all", page: 1, pageSize: 50 });
  * ```
  */
 
 export { openHistory } from "./open.ts";
-export { recordWriters } from "./record_writers.ts";
 export { HistoryRecorder } from "./recorder.ts";
 export { HistoryStore } from "./store.ts";

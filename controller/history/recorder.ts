@@ -1,29 +1,13 @@
-import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
+import { Deadline, sleep } from "#clock/mod.ts";
+import type { ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import type { ConfigResources, Resource } from "#core/config/mod.ts";
 import { poolStateAnnotations } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import type { HistoryKind, HistorySubject } from "#core/report/mod.ts";
-import type { Clock, Logger, VersionedService } from "#k8s/mod.ts";
+import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
+import type { Context, Runtime } from "../context.ts";
 import { fullAt } from "./forecast.ts";
 import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
-
-interface Parts {
-  store: HistoryStore;
-  clock: Clock;
-  log: Logger;
-  states(): Iterable<SpeakerState>;
-  /** Speakers that do not answer. */
-  silent(): { node: string; problem: string; at: number }[];
-  decision(service: string): Decision | undefined;
-  service(service: string): VersionedService | undefined;
-  /** Services that hold the address. */
-  holdersOf(address: string): Iterable<string>;
-  configuration(): ConfigResources | undefined;
-  /** Addresses held in each pool; `total` if the pool is small enough to run out. */
-  pools(): { pool: string; used: number; total: number }[];
-  /** An entry was added. */
-  changed(): void;
-}
 
 /** Speakers' reports come in bursts and are compared once. */
 const collectMs = 500;
@@ -60,7 +44,6 @@ interface SeenSession {
  * Compares the current state with the previous one and records the differences. The state at startup is not recorded.
  */
 export class HistoryRecorder {
-  readonly #parts: Parts;
   /** Addresses of each Service, as text. */
   readonly #held = new Map<string, string>();
   /** By speaker process and entry: how much of it was recorded. */
@@ -71,30 +54,53 @@ export class HistoryRecorder {
   #objects: Map<string, Resource> | undefined;
   readonly #writers = new Map<string, { username: string; at: number }>();
   #burst: AllocationChange[] = [];
-  #isDue = false;
   #fullAt: ReadonlyMap<string, number | undefined> = new Map();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  readonly #listeners: (() => void)[] = [];
+
+  /** Records what the loop's events change, and the use of the pools at intervals. Closes the store at the end. */
+  constructor(
+    private readonly context: Runtime & Pick<Context, "loop">,
+    readonly store: HistoryStore,
+  ) {
+    const { loop, clock, signal } = context;
+    signal.addEventListener("abort", () => store.close(), { once: true });
+    const collecting = new Deadline(clock, signal, () => {
+      for (const report of loop.state.speakers.announcers.states()) this.#readHistory(report);
+      this.#compareSessions();
+      this.#compareSilent();
+    });
+    loop.subscribe(({ event, services }) => {
+      if (loop.state.book.phase !== "adopting")
+        for (const service of services) this.#compareAddresses(service);
+      if (event.type === "configuration") this.#compareObjects(event.configuration.resources);
+      if ("pod" in event) collecting.within(collectMs);
+    }, signal);
+    void this.#samplePools();
   }
 
-  /** Records the use of the pools, now and at intervals. */
-  samplePools(signal: AbortSignal): void {
-    const { clock, pools, store, log } = this.#parts;
-    if (signal.aborted) return;
-    const now = clock.now();
-    const uses = pools();
-    try {
-      store.addUse(now, uses);
-      this.#fullAt = new Map(uses.map(({ pool, total }) => [pool, fullAt(store.usesOf(pool), total, now)]));
-    } catch (error) {
-      log.warn("cannot write the history", { error: String(error) });
+  /** Calls back when an entry was added. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  get #state(): ClusterState {
+    return this.context.loop.state;
+  }
+
+  async #samplePools(): Promise<void> {
+    const { clock, signal } = this.context;
+    while (!signal.aborted) {
+      const now = clock.now();
+      const uses = this.#state.book.allocator.poolUses().map(({ pool, used, total }) => {
+        return { pool: pool.name, used: used.ipv4 + used.ipv6, total: Number(total.ipv4 + total.ipv6) };
+      });
+      this.#write((store) => {
+        store.addUse(now, uses);
+        this.#fullAt = new Map(uses.map(({ pool, total }) => [pool, fullAt(store.usesOf(pool), total, now)]));
+      });
+      await sleep(clock, sampleMs, signal);
     }
-    const cancel = clock.after(sampleMs, () => {
-      signal.removeEventListener("abort", cancel);
-      this.samplePools(signal);
-    });
-    signal.addEventListener("abort", cancel, { once: true });
   }
 
   /** When the pool will be full if its recent trend continues; undefined: not in the foreseeable future. */
@@ -104,21 +110,20 @@ export class HistoryRecorder {
 
   /** The user is about to write the object; whether that succeeds is known when the change arrives. */
   recordWriter(kind: string, name: string, username: string): void {
-    this.#writers.set(`${kind}/${name}`, { username, at: this.#parts.clock.now() });
+    this.#writers.set(`${kind}/${name}`, { username, at: this.context.clock.now() });
   }
 
-  /** A Service was decided on, changed or deleted. */
-  serviceChanged(service: string): void {
-    const { decision, service: viewOf, clock } = this.#parts;
-    const { addresses = [], pool, pending } = decision(service) ?? {};
+  #compareAddresses(service: string): void {
+    const { book } = this.#state;
+    const { addresses = [], pool, pending } = book.decision(service) ?? {};
     const before = this.#held.get(service);
     const after = addresses.join(", ");
     if (before === after || (before === undefined && after === "")) return;
     if (after === "") this.#held.delete(service);
     else this.#held.set(service, after);
     // The Service already had its address when it was created.
-    if (before === undefined && viewOf(service)?.ingress.join(", ") === after) return;
-    const at = clock.now();
+    if (before === undefined && book.view(service)?.ingress.join(", ") === after) return;
+    const at = this.context.clock.now();
     if (before) this.#addAllocation({ kind: "released", at, service, addresses: before, pool, why: pending });
     if (after !== "")
       this.#addAllocation({ kind: "allocated", at, service, addresses: after, pool, why: undefined });
@@ -128,32 +133,16 @@ export class HistoryRecorder {
     const count = this.#burst.push(change);
     if (count <= singleMax) this.#add(allocationEntry(change));
     if (count > 1) return;
-    this.#parts.clock.after(burstMs, () => {
+    this.context.clock.after(burstMs, () => {
       const waiting = this.#burst.slice(singleMax);
       this.#burst = [];
       const add = () => this.#write((store) => store.addWhenRead(waiting, allocationEntry));
-      if (waiting.length > promptMax) this.#parts.clock.after(statusesFirstMs, add);
+      if (waiting.length > promptMax) this.context.clock.after(statusesFirstMs, add);
       else if (waiting.length > 0) add();
     });
   }
 
-  /** Speakers sent new states, or stopped answering. */
-  speakersChanged(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
-    this.#parts.clock.after(collectMs, () => {
-      this.#isDue = false;
-      for (const state of this.#parts.states()) this.#readHistory(state);
-      this.#compareSessions();
-      this.#compareSilent();
-    });
-  }
-
-  /** The configuration changed, or was validated for the first time. */
-  configured(): void {
-    const { configuration, clock } = this.#parts;
-    const stored = configuration();
-    if (!stored) return;
+  #compareObjects(stored: ConfigResources): void {
     const { nodes: _nodes, secrets: _secrets, ...lists } = stored;
     const objects = new Map<string, Resource>(
       Object.values(lists).flatMap((list: readonly Resource[]) =>
@@ -163,11 +152,11 @@ export class HistoryRecorder {
     const before = this.#objects;
     this.#objects = objects;
     if (!before) return;
-    const at = clock.now();
+    const at = this.context.clock.now();
     for (const name of new Set([...before.keys(), ...objects.keys()])) {
-      const [was, is] = [before.get(name), objects.get(name)];
-      if (was === is || (was && is && isSame(was, is))) continue;
-      const kind: HistoryKind = !was ? "created" : !is ? "deleted" : "changed";
+      const [previous, current] = [before.get(name), objects.get(name)];
+      if (previous === current || (previous && current && isSame(previous, current))) continue;
+      const kind: HistoryKind = !previous ? "created" : !current ? "deleted" : "changed";
       const writer = this.#writers.get(name);
       const isRecent = writer !== undefined && at - writer.at < writeMs;
       const pool = name.startsWith("IPAddressPool/") ? name.slice("IPAddressPool/".length) : undefined;
@@ -203,13 +192,15 @@ export class HistoryRecorder {
 
   #announcement(key: string, node: string, entry: HistoryEntry): Recorded {
     const { kind, protocol, at, startedAt, count, from, to, why, tookMs, addresses } = entry;
-    const services = new Set(addresses.flatMap((address) => [...this.#parts.holdersOf(hostOf(address))]));
+    const services = new Set(addresses.flatMap((address) => servicesBehind(this.#state, node, address)));
+    // A speaker knows only its own path. If other nodes send the routes too, the traffic has moved to them.
+    const isPathGone = protocol === "bgp" && (kind === "lost" || kind === "withdrawn");
+    const remaining = isPathGone ? remainingSenders(this.#state, node, services) : [];
     const nodes = new Set([node, to, kind === "conflict" ? undefined : from]);
     return {
-      ...{ key, kind, protocol, at, startedAt, count, why },
-      ...(from !== undefined && { from }),
-      ...(to !== undefined && { to: [to] }),
-      ...(tookMs !== undefined && { tookMs }),
+      ...{ key, protocol, at, startedAt, count, why, from, tookMs },
+      kind: remaining.length > 0 ? "moved" : kind,
+      to: to !== undefined ? [to] : remaining.length > 0 ? remaining : undefined,
       subjects: [
         ...[...nodes].flatMap((name) => (name === undefined ? [] : [{ is: "node", name } as const])),
         ...addresses.slice(0, 1).map((name) => ({ is: "address", name }) as const),
@@ -228,7 +219,7 @@ export class HistoryRecorder {
     if (!isMove && entry.protocol !== "bgp") return entry;
     const isAlike = (one: Recorded) =>
       isMove ? one.from === entry.from : addressIn(one) === addressIn(entry);
-    const group = this.#parts.store
+    const group = this.store
       .recent(entry.kind, entry.startedAt - togetherMs)
       .find((one) => one.protocol === entry.protocol && one.why?.code === entry.why?.code && isAlike(one));
     if (!group || Math.abs(group.at - entry.at) > togetherMs) return entry;
@@ -245,8 +236,8 @@ export class HistoryRecorder {
         : Math.max(...Object.values(parts)),
       at: Math.max(group.at, entry.at),
       startedAt: Math.min(group.startedAt, entry.startedAt),
-      to: [...new Set([...(group.to ?? []), ...(entry.to ?? [])])],
-      tookMs: Math.max(group.tookMs ?? 0, entry.tookMs ?? 0),
+      to: entry.to && [...new Set([...(group.to ?? []), ...entry.to])],
+      tookMs: Math.max(group.tookMs ?? 0, entry.tookMs ?? 0) || undefined,
       subjects: unique([...group.subjects, ...entry.subjects]),
     };
   }
@@ -254,19 +245,19 @@ export class HistoryRecorder {
   #compareSessions(): void {
     const now = new Map<string, SeenSession>();
     const before = this.#sessions;
-    const at = this.#parts.clock.now();
-    for (const { node, sessions } of this.#parts.states()) {
+    const at = this.context.clock.now();
+    for (const { node, sessions } of this.#state.speakers.announcers.states()) {
       for (const { peer, state, lastError, ...session } of sessions) {
         const name = `${node}/${peer}`;
         const isUp = state === "Established";
-        const was = before?.get(name);
+        const previous = before?.get(name);
         // Older speakers do not report since when a session is down.
-        const { downSince = was && !was.isUp ? was.since : at } = session;
+        const { downSince = previous && !previous.isUp ? previous.since : at } = session;
         now.set(name, { isUp, since: isUp ? session.since : downSince });
         // A session that was never up is not an outage.
-        if (!before || (was?.isUp ?? false) === isUp) continue;
+        if (!before || (previous?.isUp ?? false) === isUp) continue;
         const kind = isUp ? "session-up" : "session-down";
-        const startedAt = isUp && was ? was.since : at;
+        const startedAt = isUp && previous ? previous.since : at;
         this.#add({
           ...{ key: `${at} ${kind} ${name}`, kind, at, startedAt, count: 1 },
           subjects: [
@@ -275,7 +266,7 @@ export class HistoryRecorder {
           ],
           ...(startedAt < at && { tookMs: at - startedAt }),
           ...(!isUp && lastError && { text: lastError.text }),
-          ...(!isUp && was && { upSince: was.since }),
+          ...(!isUp && previous && { upSince: previous.since }),
         });
       }
     }
@@ -285,11 +276,11 @@ export class HistoryRecorder {
   }
 
   #isSilent(session: string): boolean {
-    return this.#parts.silent().some(({ node }) => session.startsWith(`${node}/`));
+    return silentSpeakers(this.#state).some(({ node }) => session.startsWith(`${node}/`));
   }
 
   #compareSilent(): void {
-    const silent = this.#parts.silent();
+    const silent = silentSpeakers(this.#state);
     const now = new Map(silent.map(({ node, at }) => [node, at]));
     const before = this.#silent;
     this.#silent = now;
@@ -303,7 +294,7 @@ export class HistoryRecorder {
         text: problem,
       });
     }
-    const at = this.#parts.clock.now();
+    const at = this.context.clock.now();
     for (const [node, since] of before) {
       if (now.has(node)) continue;
       const subjects = [{ is: "node", name: node } as const];
@@ -319,10 +310,10 @@ export class HistoryRecorder {
   /** A full disk stops the history, not the controller. */
   #write(change: (store: HistoryStore) => void): void {
     try {
-      change(this.#parts.store);
-      this.#parts.changed();
+      change(this.store);
+      for (const listener of this.#listeners) listener();
     } catch (error) {
-      this.#parts.log.warn("cannot write the history", { error: String(error) });
+      this.context.log.warn("cannot write the history", { error: String(error) });
     }
   }
 }
@@ -333,11 +324,6 @@ function allocationEntry({ kind, at, service, addresses, pool, why }: Allocation
   if (pool !== undefined) subjects.push({ is: "pool", name: pool });
   const entry = { key: `${at} ${kind} ${service}`, kind, at, startedAt: at, count: 1, subjects };
   return why ? { ...entry, why } : entry;
-}
-
-/** The address of a host route: `192.0.2.1` of `192.0.2.1/32`. */
-function hostOf(text: string): string {
-  return text.replace(text.includes(":") ? /\/128$/ : /\/32$/, "");
 }
 
 function addressIn({ subjects }: Recorded): string | undefined {

@@ -1,47 +1,33 @@
 import { beforeEach, describe, expect, test } from "bun:test";
 import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import type { ConfigResources } from "#core/config/mod.ts";
-import type { Decision } from "#core/ipam/mod.ts";
+import { configOf, session, speakerState, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
-import { configOf, serviceOf, session, speakerState } from "../testing.ts";
+import { EventLoop } from "../event_loop.ts";
 import { HistoryRecorder } from "./recorder.ts";
 import { HistoryStore } from "./store.ts";
 
-const noObjects: ConfigResources = {
-  pools: [],
-  l2Advertisements: [],
-  bgpAdvertisements: [],
-  peers: [],
-  bfdProfiles: [],
-  communities: [],
-};
+const pool = configOf("IPAddressPool", "first", { addresses: ["192.0.2.1-192.0.2.100"] });
 
 describe("HistoryRecorder", () => {
   let clock: ManualClock;
   let store: HistoryStore;
-  let states: SpeakerState[];
-  let silent: { node: string; problem: string; at: number }[];
-  let decisions: Map<string, Decision>;
-  let objects: ConfigResources;
-  let held = 0;
+  let cluster: TestCluster;
   let recorder: HistoryRecorder;
-  const start = () =>
-    new HistoryRecorder({
-      ...{ store, clock, log: keptLog(), changed() {} },
-      states: () => states,
-      silent: () => silent,
-      decision: (service) => decisions.get(service),
-      service: () => serviceOf({ ingress: ["192.0.2.9"] }),
-      holdersOf: (address) => (address === "192.0.2.1" ? ["shop/web"] : []),
-      configuration: () => objects,
-      pools: () => [{ pool: "first", used: held, total: 100 }],
-    });
+  let ended: AbortController;
+  const start = (...objects) => {
+    ended = new AbortController();
+    const runtime = { clock, log: keptLog(), signal: ended.signal };
+    const loop = new EventLoop(runtime, { loadBalancerClass: "" });
+    recorder = new HistoryRecorder({ ...runtime, loop }, store);
+    cluster = new TestCluster(loop)
+      .configure(pool, configOf("IPAddressPool", "wide", { addresses: ["10.0.0.0/16"] }), ...objects)
+      .lead();
+  };
   beforeEach(() => {
     clock = new ManualClock();
     store = new HistoryStore(undefined);
-    [states, silent, decisions, objects] = [[], [], new Map(), noObjects];
-    recorder = start();
+    start();
   });
 
   const rows = () =>
@@ -50,15 +36,15 @@ describe("HistoryRecorder", () => {
       about: row.subjects.map(({ name }) => name),
     }));
   const report = async (reported: SpeakerState[]) => {
-    states = reported;
-    recorder.speakersChanged();
+    for (const state of reported) cluster.speaker(state.node, state);
     await clock.advance(1_000);
   };
-  const decide = (service: string, addresses: string[]) => {
-    const rest = { events: [], trace: [], needsWrite: false, ...(addresses.length > 0 && { pool: "first" }) };
-    decisions.set(service, { service, addresses, ...rest });
-    recorder.serviceChanged(service);
-  };
+  /** Without an address the Service is deleted. */
+  const decide = (service: string, [address]: string[], ingress: string[] = []) =>
+    address === undefined
+      ? cluster.send({ type: "service", service })
+      : cluster.service(service.split("/")[1], { namespace: "shop", loadBalancerIP: address, ingress });
+  const haveWeb = () => decide("shop/web", ["192.0.2.1"], ["192.0.2.1"]);
   const moved = (id: number, to: string, count: number): HistoryEntry => ({
     ...{ id, kind: "moved", protocol: "layer2", at: clock.now(), startedAt: clock.now(), from: "node3", to },
     ...{ why: reason("announce.no-endpoints"), tookMs: 600 + count, count },
@@ -66,7 +52,7 @@ describe("HistoryRecorder", () => {
   });
 
   test("an address is allocated and released; the one that a Service already had is not recorded", () => {
-    decide("shop/old", ["192.0.2.9"]);
+    decide("shop/old", ["192.0.2.9"], ["192.0.2.9"]);
     decide("shop/web", ["192.0.2.1"]);
     clock.advance(1_000);
     decide("shop/web", []);
@@ -107,10 +93,12 @@ describe("HistoryRecorder", () => {
       speakerState({ node: "node1", history: [moved(1, "node1", 3)] }),
       speakerState({ node: "node2", history: [moved(1, "node2", 4)] }),
     ];
+    haveWeb();
     await report(reported);
     const entry = { kind: "moved", from: "node3", to: ["node1", "node2"], count: 7, tookMs: 604 };
     expect(rows()).toMatchObject([entry]);
-    recorder = start();
+    start();
+    haveWeb();
     await report(reported);
     expect(rows()).toMatchObject([entry]);
     const subject = { is: "service", name: "shop/web" } as const;
@@ -122,15 +110,51 @@ describe("HistoryRecorder", () => {
       ...{ id: 1, kind: "started", protocol: "bgp", at: clock.now(), startedAt: clock.now(), to },
       ...{ why: reason("move.first"), count: 1, addresses: ["192.0.2.1/32"] },
     });
+    haveWeb();
     await report(["node1", "node2", "node3"].map((node) => speakerState({ node, history: [started(node)] })));
     expect(rows()).toMatchObject([{ kind: "started", to: ["node1", "node2", "node3"], count: 1 }]);
     expect(rows()[0]?.about).toContain("shop/web");
   });
 
+  test("the loss of one of three paths is a move to the others, and that of the last one a loss", async () => {
+    const peer = configOf("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "198.51.100.1" });
+    start(configOf("BGPAdvertisement", "bgp", {}), peer);
+    haveWeb();
+    const routes = [{ prefix: "192.0.2.1/32", services: ["shop/web"], peers: ["tor"], since: 0 }];
+    await report(
+      ["node1", "node2", "node3"].map((node) => speakerState({ node, routes, sessions: [session()] })),
+    );
+    const lose = (node: string) => {
+      const why = reason("bgp.session-down", { peer: "tor" });
+      const when = { at: clock.now(), startedAt: clock.now() };
+      const history = [
+        {
+          id: 1,
+          kind: "lost",
+          protocol: "bgp",
+          ...when,
+          from: node,
+          why,
+          count: 1,
+          addresses: ["192.0.2.1/32"],
+        },
+      ];
+      return speakerState({ node, history, sessions: [session({ state: "Idle" })] });
+    };
+    const announcements = () => rows().filter(({ protocol }) => protocol === "bgp");
+    await report([lose("node2")]);
+    expect(announcements()).toMatchObject([{ kind: "moved", from: "node2", to: ["node1", "node3"] }]);
+    await clock.advance(60_000);
+    await report([lose("node1"), lose("node3")]);
+    expect(announcements().map(({ kind }) => kind)).toEqual(["lost", "moved"]);
+    expect(announcements()[0].to).toBeUndefined();
+  });
+
   test("a pool that fills steadily has a date", async () => {
-    const ended = new AbortController();
-    recorder.samplePools(ended.signal);
-    for (held = 1; held <= 50; held++) await clock.advance(1_800_000);
+    for (let held = 1; held <= 50; held++) {
+      decide(`shop/web${held}`, [`192.0.2.${held}`]);
+      await clock.advance(1_800_000);
+    }
     const leftMs = (recorder.fullAt("first") ?? 0) - clock.now();
     expect(leftMs / 1_800_000).toBeCloseTo(50, 0);
     ended.abort();
@@ -153,12 +177,10 @@ describe("HistoryRecorder", () => {
   });
 
   test("a speaker that stops answering and answers again, with the duration", async () => {
-    await report([]);
-    silent = [{ node: "node1", problem: "connection refused", at: clock.now() }];
-    await report([]);
-    await clock.advance(4_000);
-    silent = [];
-    await report([]);
+    await report([speakerState()]);
+    cluster.silence("node1");
+    await clock.advance(5_000);
+    await report([speakerState()]);
     expect(rows()).toMatchObject([
       { kind: "speaker-back", tookMs: 5_500 },
       { kind: "speaker-silent", text: "connection refused" },
@@ -166,21 +188,20 @@ describe("HistoryRecorder", () => {
   });
 
   test("changes of the configuration, with the user if known", () => {
-    recorder.configured();
-    recorder.recordWriter("IPAddressPool", "first", "anna");
-    objects = { ...noObjects, pools: [configOf("IPAddressPool", "first", { addresses: ["192.0.2.0/24"] })] };
-    recorder.configured();
+    const others = cluster.state.configuration.resources.pools;
+    const configure = (range: string) =>
+      cluster.configure(...others, configOf("IPAddressPool", "new", { addresses: [range] }));
+    recorder.recordWriter("IPAddressPool", "new", "anna");
+    configure("203.0.113.0/24");
     clock.advance(60_000);
-    objects = { ...noObjects, pools: [configOf("IPAddressPool", "first", { addresses: ["192.0.2.0/25"] })] };
-    recorder.configured();
-    recorder.configured();
-    objects = noObjects;
+    configure("203.0.113.0/25");
+    configure("203.0.113.0/25");
     clock.advance(1);
-    recorder.configured();
+    cluster.configure(...others);
     expect(rows().map(({ kind, user, about }) => [kind, user, about[0]])).toEqual([
-      ["deleted", undefined, "IPAddressPool/first"],
-      ["changed", undefined, "IPAddressPool/first"],
-      ["created", "anna", "IPAddressPool/first"],
+      ["deleted", undefined, "IPAddressPool/new"],
+      ["changed", undefined, "IPAddressPool/new"],
+      ["created", "anna", "IPAddressPool/new"],
     ]);
   });
 });

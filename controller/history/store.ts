@@ -121,7 +121,7 @@ export class HistoryStore {
     const { id } = this.#database
       .query(
         `INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)
-         ON CONFLICT (key) DO UPDATE SET at = excluded.at, body = excluded.body RETURNING id`,
+         ON CONFLICT (key) DO UPDATE SET at = excluded.at, kind = excluded.kind, body = excluded.body RETURNING id`,
       )
       .get(key, row.at, row.kind, body) as { id: number };
     const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");

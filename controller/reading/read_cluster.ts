@@ -1,21 +1,35 @@
-import type { Decision } from "#core/ipam/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import { issuesOf } from "#core/report/mod.ts";
 import {
   type Connection,
   connectKubernetes,
   type KubeClient,
   KubeError,
+  type KubeObject,
   type Logger,
-  type PodView,
+  podOf,
+  podView,
+  type ResourceType,
+  readLease,
   resources,
   speakerSelector,
   systemClock,
   watchForController,
   whenAllocatable,
 } from "#k8s/mod.ts";
-import type { ConsolePort } from "#server/ports.ts";
-import { openModel } from "../model.ts";
-import { Topics } from "../topics.ts";
-import { rejectedBySpeakers, WrittenStates } from "./written_states.ts";
+import { Configuration } from "../configuration.ts";
+import type { Context } from "../context.ts";
+import { EventLoop } from "../event_loop.ts";
+import { leaseName } from "../leader/leadership.ts";
+import { readOtherWriters } from "../leader/other_writers.ts";
+import { watchObjects } from "../watch_objects.ts";
+import {
+  type PublishedReports,
+  parsePublishedReports,
+  publishedEvent,
+  reportsAnnotation,
+} from "./published_reports.ts";
+import { rejectedBySpeakers, statusKinds, WrittenStates } from "./written_states.ts";
 
 export interface ReadingOptions {
   kubeconfig?: string;
@@ -28,61 +42,49 @@ export interface ReadingOptions {
 
 export interface ClusterReading {
   connection: Connection;
-  view: ConsolePort;
-  /** All Pods of speakers, ready or not. */
-  speakerPods: PodView[];
-  /** The addresses in the Service's status. */
-  addressesOf(service: string): readonly string[];
-  /** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
-  unwritten(): Decision[];
+  state: ClusterState;
   /** Issues that speakers report, each with their nodes. */
   rejectedBySpeakers: { message: string; nodes: string[] }[];
-  /** The class of a Service that belongs to another load balancer. */
-  otherClassOf(service: string): string | undefined;
   /** There is no pool, but a ConfigMap in the format from before MetalLB 0.13. */
   hasOldConfig: boolean;
   /** Sentences about what could not be listed; results that depend on it are missing. */
   refused: string[];
+  /** The Lease shows that no controller is running. */
+  isControllerDown: boolean;
+  /** Nodes of whose speakers only status objects are known: these may be out of date, and show no conflict. */
+  unreported: string[];
   close(): void;
 }
 
 /**
- * Reads a cluster once and decides everything as the controller would, using only list and watch. It also works if no
- * controller answers, or if another one runs.
+ * Reads a cluster once and decides everything as the controller would, without writing. It also works if no controller
+ * answers, or if another one runs.
  */
 export async function readCluster(options: ReadingOptions): Promise<ClusterReading> {
+  const { kubeconfig, loadBalancerClass, version, limitMs } = options;
   const ended = new AbortController();
   const refused = new Set<string>();
   const connection = await connectKubernetes({
-    kubeconfig: options.kubeconfig,
+    kubeconfig,
     namespace: options.namespace,
-    userAgent: `metallb/${options.version}`,
+    userAgent: `metallb/${version}`,
   });
   const { client, namespace } = connection;
   // Permanent errors are reported at once; informers would retry forever.
   await client.list(resources.ipAddressPools, { namespace }).catch(explainRefusal);
-  const labels = await speakerLabels(client, namespace);
-  const copy = openCopy(connection, options, {
-    labels,
-    log: warningCollector(refused),
-    signal: ended.signal,
-  });
+  const api = { client, namespace, log: warningCollector(refused), clock: systemClock, signal: ended.signal };
+  const caches = watchForController({ ...api, speakerLabels: await speakerLabels(client, namespace) });
+  const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
+  const { state } = context.loop;
   try {
-    await copy.complete((work) => within(options.limitMs, work, refused));
-    const { caches, model, addressesOf } = copy;
-    const { issues } = model.configuration;
-    const own = new Set(issues.map(({ kind, name, message }) => `${kind} "${name}": ${message}`));
-    const rejected = await rejectedBySpeakers(connection);
+    const speakers = await within(limitMs, load(context), refused);
+    const own = issuesOf(state).map(({ kind, name, message }) => `${kind} "${name}": ${message}`);
+    const rejected = await rejectedBySpeakers(context);
     return {
-      ...{ addressesOf, connection, view: model.view },
-      speakerPods: [...caches.speakers.values()],
-      unwritten: () => [...model.allocation.book.decisions()].filter(({ needsWrite }) => needsWrite),
-      rejectedBySpeakers: rejected.filter(({ message }) => !own.has(message)),
-      otherClassOf(service) {
-        const { type, loadBalancerClass } = caches.services.get(service) ?? {};
-        const isOther = type === "LoadBalancer" && loadBalancerClass !== options.loadBalancerClass;
-        return isOther ? loadBalancerClass : undefined;
-      },
+      ...speakers,
+      connection,
+      state,
+      rejectedBySpeakers: rejected.filter(({ message }) => !own.some((known) => known.startsWith(message))),
       hasOldConfig: caches.pools.size === 0 && (await hasConfigMap(connection)),
       refused: [...refused],
       close: () => ended.abort(),
@@ -93,56 +95,63 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   }
 }
 
-/** The controller's own model, with copies of the cluster and the speakers' status objects as input. */
-function openCopy(
-  { client, namespace }: Connection,
-  { loadBalancerClass }: ReadingOptions,
-  { labels, log, signal }: { labels: string; log: Logger; signal: AbortSignal },
-) {
-  const common = { client, namespace, log, signal, clock: systemClock };
-  const caches = watchForController({ ...common, speakerLabels: labels });
-  const written = Promise.withResolvers<WrittenStates>();
-  let asked = 0;
-  const model = openModel({
-    ...{ ...common, caches, loadBalancerClass },
-    recorder: { record() {} },
-    topics: new Topics(),
-    isSingleReading: true,
-    token: async () => undefined,
-    // The speakers' Pods cannot be reached from here, so their status objects are used instead.
-    async fetch(url) {
-      const { hostname } = new URL(url);
-      const pods = [...caches.speakers.values()];
-      const pod = pods.find(({ podIP }) => `[${podIP}]` === hostname || podIP === hostname);
-      if (!pod?.ready) throw new Error("its Pod is not ready");
-      asked++;
-      return Response.json((await written.promise).stateOf(pod));
-    },
-  });
-  const addressesOf = (service: string) => [
-    ...(caches.services.get(service)?.ingress ?? []),
-    ...(model.allocation.book.decision(service)?.external?.addresses ?? []),
-  ];
-  const isFor = (service: string, peer: string) => model.world.isFor(service, peer);
-
-  /** Resolves when everything is listed and decided, and each ready speaker was read once. */
-  async function complete(limited: <T>(work: Promise<T>) => Promise<T>): Promise<void> {
-    await limited(whenAllocatable(caches));
-    await limited(caches.speakers.whenAnswered());
-    model.configuration.start();
-    model.allocation.start({ enqueue() {}, forget() {} });
+/** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
+async function load(context: Context): Promise<Pick<ClusterReading, "isControllerDown" | "unreported">> {
+  const { client, namespace, caches, loop } = context;
+  watchObjects(context);
+  await Promise.all([whenAllocatable(caches), caches.speakers.whenAnswered()]);
+  new Configuration(context).start("standby");
+  loop.send({ type: "role", role: "leader" });
+  // A kind that is not installed or may not be listed counts as empty.
+  const list = async (kind: ResourceType): Promise<KubeObject[]> =>
+    (await client.list(kind, { namespace }).catch(() => ({ items: [] }))).items;
+  const [objects, { published, isControllerDown }] = await Promise.all([
+    Promise.all(statusKinds.map(list)),
+    readLeader(context),
     // Without the right to list events only this finding is missing.
-    await limited(
-      model.allocation.otherWriters
-        .readEvents((service) => caches.services.get(service) !== undefined)
-        .catch(() => {}),
-    );
-    written.resolve(await WrittenStates.read({ client, namespace, addressesOf, isFor }));
-    const ready = [...caches.speakers.values()].filter((pod) => pod.ready && pod.podIP !== undefined);
-    await limited(settled(() => asked >= ready.length));
+    readOtherWriters(context).catch(() => {}),
+  ]);
+  const written = new WrittenStates(loop.state, objects);
+  const unreported: string[] = [];
+  for (const { pod, node } of loop.state.speakers.all()) {
+    const known = published?.speakers[pod.name];
+    const event = known && publishedEvent(written.stateOf(pod), known);
+    if (!event && pod.ready) unreported.push(node);
+    loop.send(event ?? written.eventOf(pod));
   }
+  loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
+  return { isControllerDown, unreported: unreported.sort() };
+}
 
-  return { caches, model, addressesOf, complete };
+/** The clocks of this machine and of the controller's node may differ. */
+const clockSkewMs = 15_000;
+
+/** Reports count only while the controller that published them is known to run: by its Lease, or else by its Pod. */
+async function readLeader({
+  client,
+  namespace,
+  clock,
+}: Context): Promise<{ published?: PublishedReports; isControllerDown: boolean }> {
+  const get = (kind: ResourceType, name: string): Promise<KubeObject | undefined> =>
+    client.get(kind, name, namespace).catch(() => undefined);
+  const [own, leaseObject] = await Promise.all([
+    get(resources.configurationStates, "controller"),
+    get(resources.leases, leaseName),
+  ]);
+  const published = parsePublishedReports(own?.metadata.annotations?.[reportsAnnotation]);
+  const lease = leaseObject && readLease(leaseObject);
+  const isHeld = lease?.holder && clock.now() < Date.parse(lease.renewTime) + lease.durationMs + clockSkewMs;
+  if (isHeld)
+    return {
+      published: podOf(lease.holder) === published?.by ? published : undefined,
+      isControllerDown: false,
+    };
+  // A Lease may be left from before a return to MetalLB, whose controller writes this object without reports.
+  if (!published) return { isControllerDown: lease !== undefined && !own };
+  const pod = lease ? undefined : await get(resources.pods, published.by);
+  return pod && podView(pod).ready
+    ? { published, isControllerDown: false }
+    : { isControllerDown: lease !== undefined };
 }
 
 async function hasConfigMap({ client, namespace }: Connection): Promise<boolean> {
@@ -172,12 +181,6 @@ function explainRefusal(error: unknown): never {
       "There are no IPAddressPools in this cluster: neither MetalLB nor metallb-ts is installed",
     );
   throw error;
-}
-
-async function settled(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await Bun.sleep(5);
-  // Gives the model time to process the answers.
-  await Bun.sleep(5);
 }
 
 async function within<T>(limitMs: number, work: Promise<T>, refused: ReadonlySet<string>): Promise<T> {

@@ -1,21 +1,21 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import {
-  announcedAddresses,
-  type KubeClient,
-  type KubeObject,
-  type PodView,
-  type ResourceType,
-  resources,
-} from "#k8s/mod.ts";
+  type ClusterEvent,
+  type ClusterState,
+  matchingAdvertisements,
+  peersOf,
+  type SpeakerPodView,
+} from "#core/cluster/mod.ts";
+import { announcedService } from "#core/report/mod.ts";
+import { announcedAddresses, type KubeObject, resources } from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
 
-interface Sources {
-  client: Pick<KubeClient, "list">;
-  namespace: string;
-  /** `namespace/name` -> its addresses. */
-  addressesOf(service: string): readonly string[];
-  /** Whether the Service's route should be sent to that BGPPeer. Absent: only sent routes are known. */
-  isFor?(service: string, peer: string): boolean;
-}
+/** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
+export const statusKinds = [
+  resources.serviceL2Statuses,
+  resources.serviceBgpStatuses,
+  resources.bgpSessionStates,
+] as const;
 
 /** The state of one node, from its status objects. */
 interface NodeState {
@@ -28,7 +28,7 @@ interface NodeState {
 export async function rejectedBySpeakers({
   client,
   namespace,
-}: Pick<Sources, "client" | "namespace">): Promise<{ message: string; nodes: string[] }[]> {
+}: ApiContext): Promise<{ message: string; nodes: string[] }[]> {
   const { items } = await client
     .list(resources.configurationStates, { namespace, labelSelector: "metallb.io/component-type=speaker" })
     .catch(() => ({ items: [] }));
@@ -43,39 +43,28 @@ export async function rejectedBySpeakers({
   return Array.from(found, ([message, nodes]) => ({ message, nodes }));
 }
 
-/**
- * The speakers' states, as far as their status objects contain them, for readers that cannot reach the Pods:
- * ServiceL2Status, ServiceBGPStatus (MetalLB's speakers write both, too) and BGPSessionState.
- */
+/** The speakers' states, as far as their status objects contain them, for readers that cannot reach the Pods. */
 export class WrittenStates {
   readonly #byNode = new Map<string, NodeState>();
 
-  /** A kind that is not installed or may not be listed counts as empty. */
-  static async read({
-    client,
-    namespace,
-    addressesOf,
-    isFor = () => false,
-  }: Sources): Promise<WrittenStates> {
-    const states = new WrittenStates();
-    const list = async (kind: ResourceType): Promise<KubeObject[]> =>
-      (await client.list(kind, { namespace }).catch(() => ({ items: [] }))).items;
-    const [layer2, bgp, sessions, peers] = await Promise.all(
-      [
-        resources.serviceL2Statuses,
-        resources.serviceBgpStatuses,
-        resources.bgpSessionStates,
-        resources.bgpPeers,
-      ].map(list),
-    );
-    for (const object of layer2 ?? []) states.#addLayer2(object, addressesOf);
-    for (const object of sessions ?? []) states.#addSession(object, peers ?? []);
-    for (const object of bgp ?? []) states.#addBgp(object, addressesOf, isFor);
-    return states;
+  /** The objects are those of {@link statusKinds}, in that order. */
+  constructor(
+    private readonly state: ClusterState,
+    [layer2 = [], bgp = [], sessions = []]: readonly Iterable<KubeObject>[],
+  ) {
+    for (const object of layer2) this.#addLayer2(object);
+    for (const object of sessions) this.#addSession(object);
+    for (const object of bgp) this.#addBgp(object);
+  }
+
+  /** A Pod that is not ready counts as silent. */
+  eventOf(pod: SpeakerPodView): ClusterEvent {
+    if (!pod.ready) return { type: "speakerSilent", pod: pod.name, problem: "its Pod is not ready" };
+    return { type: "speakerState", pod: pod.name, state: this.stateOf(pod) };
   }
 
   /** In the format in which the speaker of this Pod would answer. */
-  stateOf({ name, nodeName = name }: PodView): SpeakerState {
+  stateOf({ name, nodeName = name }: SpeakerPodView): SpeakerState {
     const known = this.#byNode.get(nodeName) ?? emptyState();
     return {
       version: 1,
@@ -91,11 +80,11 @@ export class WrittenStates {
     };
   }
 
-  #addLayer2(object: KubeObject, addressesOf: Sources["addressesOf"]): void {
+  #addLayer2(object: KubeObject): void {
     const { node, serviceName, serviceNamespace, interfaces } = fields(object);
     const names = Array.isArray(interfaces) ? interfaces.map(({ name }) => String(name)) : [];
     const service = `${serviceNamespace}/${serviceName}`;
-    for (const address of announcedAddresses(object) ?? addressesOf(service)) {
+    for (const address of announcedAddresses(object) ?? writtenAddresses(this.state, service)) {
       this.#of(node).announcements.push({
         address,
         services: [service],
@@ -111,32 +100,33 @@ export class WrittenStates {
   }
 
   /** The status lists the peers that were sent the route; peers whose session is down are added. */
-  #addBgp(
-    object: KubeObject,
-    addressesOf: Sources["addressesOf"],
-    isFor: NonNullable<Sources["isFor"]>,
-  ): void {
+  #addBgp(object: KubeObject): void {
     const { node, serviceName, serviceNamespace, peers } = fields(object);
     const service = `${serviceNamespace}/${serviceName}`;
     const { routes, sessions } = this.#of(node);
-    const missing = sessions.filter(({ peer, state }) => state !== "Established" && isFor(service, peer));
+    const announced = announcedService(this.state, service);
+    const advertisements = announced
+      ? matchingAdvertisements(announced, this.state.config.bgpAdvertisements)
+      : [];
+    const isFor = (peer: string): boolean =>
+      advertisements.some((one) => one.peers.length === 0 || one.peers.includes(peer));
+    const missing = sessions.filter(({ peer, state }) => state !== "Established" && isFor(peer));
     const sent = Array.isArray(peers) ? peers.map(String) : [];
     const all = [...new Set([...sent, ...missing.map(({ peer }) => peer)])];
-    for (const prefix of addressesOf(service))
+    for (const prefix of writtenAddresses(this.state, service))
       routes.push({ prefix, services: [service], peers: all, since: createdAt(object) });
   }
 
-  #addSession(object: KubeObject, peers: readonly KubeObject[]): void {
+  #addSession(object: KubeObject): void {
     const { node, peer, bgpPeer, bgpStatus, bfdStatus, vrf } = fields(object);
-    const spec = peers.find(({ metadata }) => metadata.name === bgpPeer)?.spec as
-      | { myASN?: number; peerASN?: number; peerPort?: number }
-      | undefined;
+    const view = this.state.nodes.get(String(node));
+    const spec = view && peersOf(view, this.state.config.peers).find(({ name }) => name === bgpPeer);
     this.#of(node).sessions.push({
       peer: String(bgpPeer),
       address: String(peer),
       port: spec?.peerPort ?? 179,
-      myASN: spec?.myASN ?? 0,
-      ...(spec?.peerASN && { peerASN: spec.peerASN }),
+      myASN: spec?.localASN ?? spec?.myASN ?? 0,
+      peerASN: spec?.peerASN,
       state: bgpStatus === "Established" || bgpStatus === "Active" ? bgpStatus : "Idle",
       since: createdAt(object),
       prefixesSent: 0,
@@ -154,6 +144,11 @@ export class WrittenStates {
     this.#byNode.set(String(node), known);
     return known;
   }
+}
+
+/** The addresses that speakers announce for the Service: those of its status, whatever would be decided now. */
+export function writtenAddresses({ book }: ClusterState, service: string): string[] {
+  return [...(book.view(service)?.ingress ?? []), ...(book.decision(service)?.external?.addresses ?? [])];
 }
 
 function emptyState(): NodeState {

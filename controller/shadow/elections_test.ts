@@ -1,24 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
-import { parseConfig, type Resource } from "#core/config/mod.ts";
+import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import type { ServiceL2StatusView } from "#k8s/mod.ts";
-import { serviceOf } from "../testing.ts";
-import { compareElections, type ElectionFacts } from "./elections.ts";
-import { takeover } from "./takeover.ts";
+import { compareElections } from "./elections.ts";
 
-const resource = (kind: string, name: string, spec: unknown): Resource => ({
-  kind,
-  metadata: { name },
-  spec,
-});
-const { config } = parseConfig({
-  pools: [resource("IPAddressPool", "first", { addresses: ["192.168.1.0/24"] })],
-  l2Advertisements: [resource("L2Advertisement", "all", {})],
-  bgpAdvertisements: [],
-  peers: [],
-  bfdProfiles: [],
-  communities: [],
-});
+const pool = configOf("IPAddressPool", "first", { addresses: ["192.168.1.0/24"] });
 const address = "192.168.1.240";
 const nodes = ["iris1", "iris2", "iris3"];
 /** MetalLB's rule, implemented again: the lowest sha256(node + "#" + ip) wins. */
@@ -36,27 +22,20 @@ const status = (node: string): ServiceL2StatusView => ({
   createdAt: 0,
 });
 
-function compare(statuses: ServiceL2StatusView[], more: Partial<ElectionFacts> = {}) {
-  const services = [
-    serviceOf({ ingress: [address], annotations: { "metallb.io/ip-allocated-from-pool": "first" } }),
-  ];
-  const { book } = takeover({
-    services,
-    namespaces: [],
-    config,
-    heldPools: new Set(),
-    loadBalancerClass: "",
-  });
-  return compareElections({
-    services,
-    book,
-    config,
-    endpointsOf: () => [{ addresses: ["10.244.0.1"], nodeName: "iris1", canServe: true }],
-    nodes: nodes.map((name) => ({ name, labels: {}, networkUnavailable: false, internalIPs: [] })),
-    speakerNodes: new Set(nodes),
-    statuses,
-    ...more,
-  });
+function compare(
+  statuses,
+  { speakers = nodes, pods = ["iris1"], advertisements = [configOf("L2Advertisement", "all", {})] } = {},
+) {
+  const cluster = new TestCluster();
+  for (const node of nodes) cluster.node(node);
+  for (const node of speakers) cluster.speaker(node);
+  cluster.configure(pool, ...advertisements).send({ type: "role", role: "standby" });
+  const { state } = cluster.service(
+    "web",
+    { ingress: [address], annotations: { "metallb.io/ip-allocated-from-pool": "first" } },
+    pods,
+  );
+  return compareElections(state, state.after().book, statuses);
 }
 
 describe("compareElections()", () => {
@@ -75,16 +54,16 @@ describe("compareElections()", () => {
   });
 
   test("only nodes with a ready speaker take part", () => {
-    const without = new Set(nodes.filter((node) => node !== winner));
-    expect(compare([status(second)], { speakerNodes: without }).others).toEqual([]);
+    const without = nodes.filter((node) => node !== winner);
+    expect(compare([status(second)], { speakers: without }).others).toEqual([]);
   });
 
   test("reports no difference if no node can announce", () => {
-    expect(compare([], { endpointsOf: () => [] })).toEqual({ compared: 1, others: [] });
-    expect(compare([status(winner)], { endpointsOf: () => [] }).others).toMatchObject([{ has: [winner] }]);
+    expect(compare([], { pods: [] })).toEqual({ compared: 1, others: [] });
+    expect(compare([status(winner)], { pods: [] }).others).toMatchObject([{ has: [winner] }]);
   });
 
   test("does not compare Services of pools that no L2Advertisement covers", () => {
-    expect(compare([], { config: { ...config, l2Advertisements: [] } }).compared).toBe(0);
+    expect(compare([], { advertisements: [] }).compared).toBe(0);
   });
 });

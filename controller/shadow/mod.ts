@@ -7,6 +7,5 @@
  * for (const { service, kind, trace } of changes) console.log(service, kind, trace);
  * ```
  */
-export { compareElections, type ElectionFacts } from "./elections.ts";
 export { Shadow } from "./shadow.ts";
 export { type Takeover, type TakeoverFacts, takeover } from "./takeover.ts";

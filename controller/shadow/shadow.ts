@@ -1,38 +1,21 @@
-import type { Config } from "#core/config/mod.ts";
-import type { EndpointView } from "#core/ipam/mod.ts";
+import { Deadline } from "#clock/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
 import {
-  type Clock,
-  type ControllerCaches,
-  type KubeClient,
+  createInformer,
+  type Informer,
   type KubeObject,
-  type Logger,
   onAnyChange,
   type ServiceL2StatusView,
   serviceL2StatusView,
   whenAllocatable,
 } from "#k8s/mod.ts";
-import type { SpeakerFetch } from "../speaker_link.ts";
+import type { Context } from "../context.ts";
+import { Lasting, type LastingChanges } from "../lasting.ts";
+import { statusKinds, WrittenStates } from "../reading/written_states.ts";
 import { NewAllocations, otherChoices } from "./choices.ts";
 import { compareElections } from "./elections.ts";
-import { type DifferenceChanges, LastingDifferences } from "./lasting_differences.ts";
 import { takeover } from "./takeover.ts";
-import { WrittenSpeakers } from "./written_speakers.ts";
-
-interface Parts {
-  caches: ControllerCaches;
-  endpointsOf(service: string): readonly EndpointView[];
-  config(): Config | undefined;
-  loadBalancerClass: string;
-  client: KubeClient;
-  namespace: string;
-  log: Logger;
-  clock: Clock;
-  signal: AbortSignal;
-  /** The report has changed. */
-  changed(): void;
-}
 
 type Change = Omit<ShadowReport["changes"][number], "since">;
 type OtherAnnouncer = Omit<ShadowReport["otherAnnouncers"][number], "since">;
@@ -41,6 +24,10 @@ type OtherAnnouncer = Omit<ShadowReport["otherAnnouncers"][number], "since">;
 const settleMs = 5_000;
 /** Comparing uses at most a tenth of the time. */
 const restShare = 10;
+/** Status objects come in bursts. */
+const readAfterMs = 500;
+/** Events that are no change of the cluster. */
+const ownEvents: ReadonlySet<string> = new Set(["speakerState", "speakerSilent", "tick", "contact"]);
 /** Limit of log lines of one kind in each comparison. */
 const linesMax = 100;
 /** How many choices the report keeps. They are history, not current differences. */
@@ -52,111 +39,90 @@ const choicesMax = 100;
  * when it is over.
  */
 export class Shadow {
-  readonly #parts: Parts;
-  readonly #speakers: WrittenSpeakers;
-  readonly #changes: LastingDifferences<Change>;
-  readonly #elections: LastingDifferences<OtherAnnouncer>;
+  /** One copy for each of {@link statusKinds}. */
+  readonly #statuses: readonly Informer<KubeObject>[];
+  readonly #changes = new Lasting<Change>(
+    ({ service, kind, has, wants }) => JSON.stringify([service, kind, has, wants]),
+    () => settleMs,
+  );
+  readonly #elections = new Lasting<OtherAnnouncer>(
+    ({ service, has, wants }) => JSON.stringify([service, has, wants]),
+    () => settleMs,
+  );
   readonly #newAllocations = new NewAllocations();
+  readonly #listeners: (() => void)[] = [];
+  readonly #reading: Deadline;
+  readonly #comparing: Deadline;
   #report: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
-  #isStarted = false;
-  #cancel: (() => void) | undefined;
   /** The shortest pause before the next comparison. */
   #restMs = settleMs;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    const { caches, signal } = parts;
-    this.#speakers = new WrittenSpeakers({ ...parts, services: caches.services, pods: caches.speakers });
-    this.#changes = new LastingDifferences(settleMs, ({ service, kind, has, wants }) =>
-      JSON.stringify([service, kind, has, wants]),
+  constructor(private readonly context: Context) {
+    const { client, clock, signal } = context;
+    this.#statuses = statusKinds.map((resource) =>
+      createInformer(client, { ...context, resource, project: withoutManagers }),
     );
-    this.#elections = new LastingDifferences(settleMs, ({ service, has, wants }) =>
-      JSON.stringify([service, has, wants]),
-    );
-    signal.addEventListener("abort", () => this.#cancel?.(), { once: true });
-    const mark = () => this.#schedule(this.#restMs);
-    for (const cache of [caches.services, caches.namespaces, caches.nodes, caches.slices, caches.speakers]) {
-      onAnyChange<unknown>(cache, mark);
-    }
-    onAnyChange(this.#speakers.layer2, mark);
+    this.#reading = new Deadline(clock, signal, () => this.#readSpeakers());
+    this.#comparing = new Deadline(clock, signal, () => this.#compare());
   }
 
   get report(): ShadowReport {
     return this.#report;
   }
 
-  /** Answers requests for the speakers' states from their status objects. */
-  get fetch(): SpeakerFetch {
-    return this.#speakers.fetch;
+  /** Calls back after each comparison. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
   }
 
   /** Compares as soon as every list is complete, and after each change. */
-  run(): void {
-    const { caches, log, signal } = this.#parts;
+  async run(): Promise<void> {
+    const { caches, loop, log, signal } = this.context;
     log.info("shadow: looking on, writing nothing");
-    const lists = [
+    await Promise.all([
       whenAllocatable(caches),
-      caches.speakers.whenAnswered(),
-      this.#speakers.layer2.whenAnswered(),
-    ];
-    void Promise.all(lists).then(() => {
-      if (signal.aborted) return;
-      this.#isStarted = true;
-      this.#schedule(0);
-    });
+      ...[caches.speakers, ...this.#statuses].map((copy) => copy.whenAnswered()),
+    ]);
+    const changed = (): void => {
+      this.#reading.within(readAfterMs);
+      this.#comparing.within(this.#restMs);
+    };
+    for (const copy of this.#statuses) onAnyChange(copy, changed);
+    loop.subscribe(({ event }) => ownEvents.has(event.type) || changed(), signal);
+    this.#comparing.within(0);
   }
 
-  /** The configuration in force has changed. */
-  configured(): void {
-    this.#schedule(this.#restMs);
-  }
-
-  #schedule(delayMs: number): void {
-    const { clock, signal } = this.#parts;
-    if (!this.#isStarted || this.#cancel || signal.aborted) return;
-    this.#cancel = clock.after(delayMs, () => {
-      this.#cancel = undefined;
-      this.#compare();
-    });
+  /** MetalLB's speakers serve no state, and on an administrator's machine this process must not send its token to Pods. */
+  #readSpeakers(): void {
+    const { loop } = this.context;
+    const written = new WrittenStates(
+      loop.state,
+      this.#statuses.map((copy) => copy.values()),
+    );
+    for (const { pod } of loop.state.speakers.all()) loop.send(written.eventOf(pod));
   }
 
   #compare(): void {
-    const { caches, endpointsOf, loadBalancerClass, clock, changed } = this.#parts;
-    const config = this.#parts.config();
-    const { layer2 } = this.#speakers;
-    if (!config) return;
+    const { loop, clock } = this.context;
+    const { state } = loop;
+    const [layer2] = this.#statuses;
+    if (!state.configuration) return;
+    this.#readSpeakers();
     const now = { wall: clock.now(), steady: clock.steady() };
-    const accepted = new Set(config.pools.map(({ name }) => name));
-    const present = [...caches.pools.values()].map(({ metadata }) => metadata.name);
-    const services = [...caches.services.values()];
-    const facts = {
-      services,
-      namespaces: [...caches.namespaces.values()],
-      config,
-      heldPools: new Set(present.filter((name) => !accepted.has(name))),
-      loadBalancerClass,
-    };
+    const { loadBalancerClass } = state.options;
+    const services = [...state.services.keys()].flatMap((service) => state.book.view(service) ?? []);
+    const namespaces = Array.from(state.namespaces, ([name, labels]) => ({ name, labels }));
+    const facts = { ...state.configuration, services, namespaces, loadBalancerClass };
     const taken = takeover(facts);
     const chosen = otherChoices(facts, this.#newAllocations.since(services, loadBalancerClass));
-    const { compared, others } = layer2.synced
-      ? compareElections({
-          services,
-          book: taken.book,
-          endpointsOf,
-          config,
-          nodes: caches.nodes.values(),
-          speakerNodes: new Set(
-            [...caches.speakers.values()].flatMap((pod) => (pod.ready && pod.nodeName) || []),
-          ),
-          statuses: [...layer2.values()].flatMap(understood),
-        })
+    const { compared, others } = layer2?.synced
+      ? compareElections(state, taken.book, [...layer2.values()].flatMap(understood))
       : { compared: 0, others: [] };
     const changes = this.#changes.set(taken.changes, now);
     const elections = this.#elections.set(others, now);
     this.#logDifferences(changes, elections);
     this.#logChoices(chosen);
     const choices = [...chosen.map((one) => ({ ...one, since: now.wall })), ...(this.#report.choices ?? [])];
-    const notCompared = layer2.synced ? undefined : (layer2.lastError ?? "no answer yet");
     this.#report = {
       comparedAt: now.wall,
       services: taken.services,
@@ -164,16 +130,16 @@ export class Shadow {
       choices: choices.slice(0, choicesMax),
       elections: compared,
       otherAnnouncers: elections.lasting,
-      ...(notCompared !== undefined && { notCompared }),
+      notCompared: layer2?.synced ? undefined : (layer2?.lastError ?? "no answer yet"),
     };
-    changed();
+    for (const listener of this.#listeners) listener();
     this.#restMs = Math.max(settleMs, (clock.steady() - now.steady) * restShare);
-    if (changes.hasPending || elections.hasPending) this.#schedule(this.#restMs);
+    if (changes.nextAt ?? elections.nextAt) this.#comparing.within(this.#restMs);
   }
 
   /** The report has all differences; the log has a limit for each comparison. */
-  #logDifferences(changes: DifferenceChanges<Change>, elections: DifferenceChanges<OtherAnnouncer>): void {
-    const { log } = this.#parts;
+  #logDifferences(changes: LastingChanges<Change>, elections: LastingChanges<OtherAnnouncer>): void {
+    const { log } = this.context;
     // A MetalLB release that wrote no annotation yet leaves all Services without one: one line with their count is
     // enough.
     const recorded = changes.started.filter(({ kind }) => kind === "records").length;
@@ -203,7 +169,7 @@ export class Shadow {
 
   #logChoices(chosen: readonly Omit<Change, "kind">[]): void {
     for (const { service, has, wants, why } of chosen.slice(0, linesMax)) {
-      this.#parts.log.info("shadow: would have chosen another address; the one it has stays", {
+      this.context.log.info("shadow: would have chosen another address; the one it has stays", {
         service,
         has: has.addresses,
         wants: wants.addresses,
@@ -222,4 +188,10 @@ function understood(object: KubeObject): ServiceL2StatusView[] {
   } catch {
     return [];
   }
+}
+
+/** managedFields are the largest part of an object and not needed here. */
+function withoutManagers(object: KubeObject): KubeObject {
+  const { managedFields: _, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
+import { serviceOf } from "#core/cluster/testing/mod.ts";
 import { parseConfig, type Resource } from "#core/config/mod.ts";
-import { serviceOf } from "../testing.ts";
 import { takeover } from "./takeover.ts";
 
 const resource = (kind: string, name: string, spec: unknown): Resource => ({

@@ -1,25 +1,6 @@
-import {
-  backoffMs,
-  type Clock,
-  createInformer,
-  type Informer,
-  type KubeClient,
-  type KubeObject,
-  type Logger,
-  sleep,
-} from "#k8s/mod.ts";
+import { backoffMs, type Clock, createInformer, type Informer, type KubeObject, sleep } from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
 import { type TrustingObject, trustingObjects } from "./trusting_objects.ts";
-
-interface Parts {
-  client: KubeClient;
-  log: Logger;
-  clock: Clock;
-  signal: AbortSignal;
-  /** Only the leader writes; the other replicas watch. */
-  isWriter(): boolean;
-  /** Another replica has injected a different authority: the local certificate is out of date. */
-  outdated(): void;
-}
 
 interface Trusting {
   readonly name: string;
@@ -41,14 +22,20 @@ const fieldManager = "MetalLB";
  * the order of installation does not matter.
  */
 export class AuthorityInjection {
-  readonly #parts: Parts;
   readonly #runs: (() => void)[] = [];
   readonly #informers: Informer<Trusting>[] = [];
   #caBundle: string | undefined;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    const { client, log, signal, clock } = parts;
+  /**
+   * Only a writer injects; the other replicas watch. They call `outdated` when another replica has injected a different
+   * authority, so that the local certificate is out of date.
+   */
+  constructor(
+    private readonly context: ApiContext,
+    private readonly isWriter: () => boolean,
+    outdated: () => void,
+  ) {
+    const { client, log, signal, clock } = context;
     for (const target of trustingObjects) {
       const informer = createInformer(client, {
         resource: target.resource,
@@ -60,8 +47,8 @@ export class AuthorityInjection {
       this.#runs.push(run);
       this.#informers.push(informer);
       const look = (object: Trusting) => {
-        if (parts.isWriter()) run();
-        else if (this.#caBundle !== undefined && this.#wrong(object).length > 0) parts.outdated();
+        if (isWriter()) run();
+        else if (this.#caBundle !== undefined && this.#wrong(object).length > 0) outdated();
       };
       informer.subscribe({ changed: look, removed: () => {} });
     }
@@ -73,8 +60,7 @@ export class AuthorityInjection {
       (informer) =>
         informer.lastError !== undefined ||
         (informer.synced &&
-          (!this.#parts.isWriter() ||
-            [...informer.values()].every((each) => this.#wrong(each).length === 0))),
+          (!this.isWriter() || [...informer.values()].every((each) => this.#wrong(each).length === 0))),
     );
   }
 
@@ -88,12 +74,12 @@ export class AuthorityInjection {
   #updaterOf(target: TrustingObject, informer: Informer<Trusting>): () => void {
     let isRunning = false;
     let isDue = false;
-    const pause = new Pause(this.#parts.clock);
+    const pause = new Pause(this.context.clock);
     const run = async () => {
       isDue = true;
       if (isRunning) return;
       isRunning = true;
-      const { clock, signal } = this.#parts;
+      const { clock, signal } = this.context;
       while (isDue && !signal.aborted) {
         isDue = false;
         const outcome = await this.#write(target, informer);
@@ -113,11 +99,11 @@ export class AuthorityInjection {
     target: TrustingObject,
     informer: Informer<Trusting>,
   ): Promise<"right" | "written" | "failed"> {
-    const { client, log, signal } = this.#parts;
+    const { client, log, signal } = this.context;
     const caBundle = this.#caBundle;
     const [object] = informer.values();
     const wrong = object ? this.#wrong(object) : [];
-    if (caBundle === undefined || !object || wrong.length === 0 || !this.#parts.isWriter()) return "right";
+    if (caBundle === undefined || !object || wrong.length === 0 || !this.isWriter()) return "right";
     const patch = [
       { op: "test", path: "/metadata/resourceVersion", value: object.resourceVersion },
       ...wrong.map(({ pointer }) => ({ op: "add", path: `${pointer}/caBundle`, value: caBundle })),
@@ -125,7 +111,7 @@ export class AuthorityInjection {
     const what = `${target.resource.kind}/${target.name}`;
     try {
       await client.patch(target.resource, { name: target.name }, "json", patch, { fieldManager });
-      log.info("told the API server whom to trust", { object: what });
+      log.info("updated the caBundle", { object: what });
       return "written";
     } catch (error) {
       if (!signal.aborted)

@@ -4,22 +4,12 @@ import {
   issueCertificate,
   type KeyedCertificate,
 } from "#k8s/certificates/mod.ts";
-import { type KubeClient, KubeError, type KubeObject, type Logger, resources } from "#k8s/mod.ts";
+import { KubeError, type KubeObject, resources } from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
 
 /** The certificate that the webhooks serve, and the CA that the API server should trust. */
 export interface WebhookCertificate extends KeyedCertificate {
   readonly caPem: string;
-}
-
-interface Parts {
-  client: KubeClient;
-  namespace: string;
-  /** MetalLB's is `metallb-webhook-cert`. */
-  secretName: string;
-  /** The name that the API server connects to: `<service>.<namespace>.svc`. */
-  serverName: string;
-  log: Logger;
-  now(): Date;
 }
 
 /** MetalLB's values: names, lifetime, and how long before its end a certificate is renewed. */
@@ -36,11 +26,12 @@ const attemptsMax = 5;
  * broken or about to expire, a new one is written, unless another replica was faster.
  */
 export class CertificateSecret {
-  readonly #parts: Parts;
-
-  constructor(parts: Parts) {
-    this.#parts = parts;
-  }
+  /** `serverName` is the name that the API server connects to: `<service>.<namespace>.svc`. */
+  constructor(
+    private readonly context: ApiContext,
+    private readonly secretName: string,
+    private readonly serverName: string,
+  ) {}
 
   /**
    * Rejects with the API server's error. Undefined: there is no valid certificate, and this replica may not create one.
@@ -62,7 +53,10 @@ export class CertificateSecret {
   }
 
   async #read(): Promise<KubeObject | undefined> {
-    const { client, namespace, secretName } = this.#parts;
+    const {
+      context: { client, namespace },
+      secretName,
+    } = this;
     try {
       return await client.get(resources.secrets, secretName, namespace);
     } catch (error) {
@@ -72,13 +66,17 @@ export class CertificateSecret {
   }
 
   #fault({ authority, serving }: Contents): string | undefined {
-    const until = new Date(this.#parts.now().getTime() + renewDays * dayMs);
-    return certificateFault(serving, authority, this.#parts.serverName, until);
+    const until = new Date(this.context.clock.now() + renewDays * dayMs);
+    return certificateFault(serving, authority, this.serverName, until);
   }
 
   async #renew(stored: KubeObject | undefined, why: string): Promise<WebhookCertificate> {
-    const { client, namespace, secretName, serverName, log, now } = this.#parts;
-    const validity = { now: now(), days: certificateDays };
+    const {
+      context: { client, namespace, log, clock },
+      secretName,
+      serverName,
+    } = this;
+    const validity = { now: new Date(clock.now()), days: certificateDays };
     const authority = await createAuthority({ ...authorityName, ...validity });
     const serving = await issueCertificate(authority, {
       commonName: serverName,

@@ -1,7 +1,8 @@
-import { backoffMs, type Clock, type KubeClient, type Logger, sleep } from "#k8s/mod.ts";
+import { backoffMs, sleep } from "#k8s/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { certificateFolder, TlsListener, type TlsPolicy } from "#server/tls/mod.ts";
 import { createWebhooks } from "#server/webhooks/mod.ts";
+import type { ApiContext } from "../context.ts";
 import { AuthorityInjection } from "./authority_injection.ts";
 import { CertificateSecret, type WebhookCertificate } from "./certificate_secret.ts";
 
@@ -22,17 +23,12 @@ export interface WebhookServerOptions {
   policy: TlsPolicy;
 }
 
-interface Parts {
-  client: KubeClient;
-  namespace: string;
-  admission: AdmissionPort;
+interface Hooks {
+  readonly admission: AdmissionPort;
   /** Only the leader creates certificates and injects the CA. */
-  leadership: { readonly leads: boolean; onChange(listener: () => void): void };
-  log: Logger;
-  clock: Clock;
-  signal: AbortSignal;
+  readonly leadership: { readonly leads: boolean; onChange(listener: () => void): void };
   /** Called with each new serving certificate, as PEM. */
-  shown?: (certPem: string) => void;
+  readonly shown?: (certPem: string) => void;
 }
 
 /** How often the certificate is checked. */
@@ -48,7 +44,6 @@ const requestBytesMax = 16 * 1024 * 1024;
  * managed elsewhere. It waits for the API server, which is the only client.
  */
 export class WebhookServer {
-  readonly #parts: Parts;
   readonly #options: WebhookServerOptions;
   readonly #listener: TlsListener;
   #shown: string | undefined;
@@ -57,13 +52,16 @@ export class WebhookServer {
   /** Ends the current pause, because the certificate may have changed. */
   #again = new AbortController();
 
-  constructor(options: WebhookServerOptions, parts: Parts) {
+  constructor(
+    options: WebhookServerOptions,
+    private readonly context: ApiContext,
+    private readonly hooks: Hooks,
+  ) {
     this.#options = options;
-    this.#parts = parts;
     const { hostname, port, unixSocket, policy } = options;
     const app = createWebhooks({
-      admission: parts.admission,
-      fault: parts.log.error,
+      admission: hooks.admission,
+      fault: context.log.error,
     });
     this.#listener = new TlsListener({
       ...{ hostname, port, unixSocket, policy, requestBytesMax },
@@ -85,7 +83,7 @@ export class WebhookServer {
 
   /** Runs until the signal aborts; failures are logged and retried. */
   async run(): Promise<void> {
-    const { clock, signal, log } = this.#parts;
+    const { clock, signal, log } = this.context;
     const { certificateDirectory } = this.#options;
     const next = certificateDirectory === undefined ? this.#own() : certificateFolder(certificateDirectory);
     const checkMs = certificateDirectory === undefined ? ownCheckMs : fileCheckMs;
@@ -109,16 +107,16 @@ export class WebhookServer {
 
   /** Gets the certificate from the Secret and injects its CA. */
   #own(): () => Promise<WebhookCertificate | undefined> {
-    const { client, namespace, leadership, log, clock, signal } = this.#parts;
+    const { leadership } = this.hooks;
     const { serviceName, secretName } = this.#options;
-    const secret = new CertificateSecret({
-      ...{ client, namespace, secretName, log },
-      serverName: `${serviceName}.${namespace}.svc`,
-      now: () => new Date(clock.now()),
-    });
+    const secret = new CertificateSecret(
+      this.context,
+      secretName,
+      `${serviceName}.${this.context.namespace}.svc`,
+    );
     const again = () => this.#again.abort();
     const isWriter = () => leadership.leads;
-    const injection = new AuthorityInjection({ client, log, clock, signal, isWriter, outdated: again });
+    const injection = new AuthorityInjection(this.context, isWriter, again);
     this.#injection = injection;
     leadership.onChange(again);
     return async () => {
@@ -132,7 +130,7 @@ export class WebhookServer {
     if (certificate.certPem === this.#shown) return;
     await this.#listener.show(certificate);
     this.#shown = certificate.certPem;
-    this.#parts.shown?.(certificate.certPem);
-    this.#parts.log.info("webhooks are served", { port: this.#listener.port });
+    this.hooks.shown?.(certificate.certPem);
+    this.context.log.info("webhooks are served", { port: this.#listener.port });
   }
 }

@@ -1,7 +1,12 @@
 /** What is known about the cluster: its objects, what each speaker reports, and the facts about nodes. */
 
 export { AllocatedAddresses } from "./allocated_addresses.ts";
+export { whyDown } from "./announcers.ts";
+export { cachedByRevision, cachedByService } from "./cache.ts";
+export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
 export { EndpointHistory } from "./endpoint_history.ts";
+export { compareText, isEqual } from "./equal.ts";
+export type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { KnownServices } from "./known_services.ts";
@@ -24,6 +29,7 @@ export {
   whyNodeIsExcluded,
 } from "./nodes.ts";
 export { ReportedFacts } from "./reported_facts.ts";
+export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export {
   hasEndpoint,
   isReadyOn,
@@ -31,10 +37,13 @@ export {
   isTerminatingOn,
   matchingAdvertisements,
   readyNodes,
+  selectsPool,
   servingNodes,
 } from "./services.ts";
 export type * from "./shapes/mod.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
+export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
+export { ClusterState, graceMs, type ServiceRecord, type ServiceStatus } from "./state.ts";
 export {
   type AddressOwner,
   type AnnouncedService,

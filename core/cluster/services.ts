@@ -60,7 +60,10 @@ export function matchingAdvertisements<Advertisement extends Selection>(
  * Whether the advertisement selects the pool. A deleted pool whose Services keep their addresses is selected by its
  * name, or by an advertisement for all pools; its labels are unknown.
  */
-function selectsPool({ pools, ipAddressPools, ipAddressPoolSelectors }: Selection, pool: string): boolean {
+export function selectsPool(
+  { pools, ipAddressPools, ipAddressPoolSelectors }: Selection,
+  pool: string,
+): boolean {
   if (pools.has(pool)) return true;
   if (ipAddressPools) return ipAddressPools.includes(pool);
   return ipAddressPoolSelectors === undefined;

@@ -27,6 +27,7 @@ export {
   onRemovalAnnotation,
   poolAnnotation,
   serviceKey,
+  splitServiceKey,
   takenOverAnnotation,
 } from "./service/service_key.ts";
 export type {

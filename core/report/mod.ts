@@ -1,5 +1,34 @@
-/** What users are shown about the cluster, in the console, the API and the CLI. */
+/**
+ * What users are shown about the cluster, as pure functions of a `ClusterState`. The console, `/api/v1`, `status`,
+ * `explain`, the metrics and the bundle only render it. A prediction is the same report of a changed copy of the state.
+ *
+ * ```ts
+ * overview(state).attention;
+ * serviceDetail(state, "shop/web")?.trace;
+ * const prediction = new Prediction(state, state.after({ type: "nodeFailure", node: "node1" }));
+ * while (prediction.step());
+ * prediction.effects();
+ * ```
+ */
 
+export { remainingSenders, servicesBehind } from "./announcements.ts";
+export { waitingServices } from "./attention.ts";
+export { announcedService, electionOf, expectedRoutes, isAdvertised } from "./expected.ts";
+export {
+  findingsOf,
+  issuesOf,
+  lintFindings,
+  networkFindings,
+  secretPath,
+  speakerIssues,
+} from "./findings.ts";
+export { layer2Page } from "./layer2.ts";
+export { clusterOf } from "./nodes.ts";
+export { contactOf, overview } from "./overview.ts";
+export { peerRoutes } from "./peer_routes.ts";
+export { poolDetail, poolRows } from "./pools.ts";
+export { Prediction } from "./prediction.ts";
+export { countByStatus, serviceDetail, servicePage } from "./services.ts";
 export type { Page, Topic } from "./shapes/common.ts";
 export {
   type HistoryGroup,
@@ -28,7 +57,9 @@ export type {
   Effect,
   Effects,
   NodeFailure,
+  RouteEffect,
   ServiceTrial,
+  SessionEffect,
   TrialRoute,
 } from "./shapes/prediction.ts";
 export type { PeerRoute, PeerRoutes, SessionPast, SessionPeriod } from "./shapes/routes.ts";
@@ -51,3 +82,5 @@ export type {
   ShadowReport,
 } from "./shapes/shadow.ts";
 export type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
+export { membership, sessionRows, silentSpeakers, speakerDetail, speakerRows } from "./speakers.ts";
+export { tryService } from "./trial.ts";

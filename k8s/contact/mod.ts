@@ -9,17 +9,17 @@
  * ```
  */
 import type { Clock } from "#clock/mod.ts";
+import type { ComponentName } from "#core/cluster/mod.ts";
 import type { Logger } from "../logger.ts";
 import type { ContactListener } from "../transport.ts";
 import type { KubeError } from "../types.ts";
 import { CachedState, type WatchedCopy } from "./cached_state.ts";
-import { type Denial, Denials, type Part } from "./missing_rights.ts";
+import { type Denial, Denials } from "./missing_rights.ts";
 
 export type { Denial } from "./missing_rights.ts";
-export { effectOf } from "./missing_rights.ts";
 
 interface Options {
-  readonly part: Part;
+  readonly part: ComponentName;
   readonly log: Logger;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -28,7 +28,7 @@ interface Options {
 }
 
 /** Longer than the silence at rest: the Lease is renewed every 12 s, and watches get a bookmark each minute. */
-const quietMs: Readonly<Record<Part, number>> = { controller: 13_000, speaker: 70_000 };
+const quietMs: Readonly<Record<ComponentName, number>> = { controller: 13_000, speaker: 70_000 };
 
 type Called = Parameters<ContactListener["denied"]>[0];
 

@@ -12,4 +12,5 @@
  */
 export { podOf } from "./election.ts";
 export { type ElectorOptions, LeaseElector, type PodState, type Role } from "./lease_elector.ts";
+export { readLease } from "./record.ts";
 export { defaultLeaseMs, type LeaseTiming, leaseMsMin, timingOf } from "./timing.ts";

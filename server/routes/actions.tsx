@@ -1,5 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Context, Hono } from "hono";
+import { reason } from "#core/reason/mod.ts";
 import type { Effects, ServiceTrial } from "#core/report/mod.ts";
 import { nameIn } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
@@ -198,7 +200,11 @@ function visibleEffects(effects: Effects, namespaces: readonly string[] | undefi
   return {
     addresses: effects.addresses.filter(isOwn),
     announcers: effects.announcers.filter(isOwn),
-    more: 0,
+    refused: effects.refused.filter(isOwn),
+    ...{ sessions: [], routes: [], more: 0 },
+    // The reasons name nodes, pools and peers of the whole cluster.
+    unknown: effects.unknown.length > 0 ? [reason("predict.not-shown")] : [],
+    isPartial: effects.isPartial,
   };
 }
 

@@ -11,7 +11,7 @@ import { nthAddress } from "./examples.ts";
 import { table } from "./measure.ts";
 
 const { services, program } = readOptions({ services: 10_000 });
-/** As in controller/status_writer.ts. */
+/** As in controller/leader/status_writer.ts. */
 const writersMax = 8;
 const timeoutMs = 120_000;
 const rows: (string | number)[][] = [];

@@ -39,7 +39,7 @@ api.close();
 process.exit(0);
 
 async function measure(announced: number): Promise<void> {
-  const { app, view, stop } = await openRealConsole(api, size, announced);
+  const { app, loop, stop } = await openRealConsole(api, size, announced);
   // Services count as unannounced only after a while.
   await Bun.sleep(8_000);
   const login = await app.request(`http://console/login?token=${realToken}`);
@@ -62,7 +62,10 @@ async function measure(announced: number): Promise<void> {
   }
   const rest = await cpuMs(() => Bun.sleep(10_000));
   const changes = await cpuMs(() => {
-    for (let index = 0; index < 1_000; index++) view.serviceChanged(`default/s${index}`);
+    for (let index = 0; index < 1_000; index++) {
+      const service = `default/s${index}`;
+      loop.send({ type: "service", service, view: loop.state.book.view(service) });
+    }
   });
   unwatched.push([announced, rest, changes]);
   stop();

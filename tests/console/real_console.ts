@@ -1,8 +1,14 @@
 /** The console of a real controller with an API server in the same process; only the speakers' reports are made up. */
 
-import { consoleOptions, prepareConsole } from "#controller/console/mod.ts";
-import { openModel } from "#controller/model.ts";
-import { Topics } from "#controller/topics.ts";
+import { ApiWatch } from "#controller/api_watch.ts";
+import { Configuration } from "#controller/configuration.ts";
+import { consoleOptions } from "#controller/console/mod.ts";
+import { sharedSessionKey } from "#controller/console/session_key.ts";
+import { EventLoop } from "#controller/event_loop.ts";
+import { HistoryRecorder, openHistory } from "#controller/history/mod.ts";
+import { Leadership } from "#controller/leader/leadership.ts";
+import { SpeakerPolls } from "#controller/speaker_polls.ts";
+import { watchObjects } from "#controller/watch_objects.ts";
 import { type KubeObject, resources, systemClock, watchForController } from "#k8s/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
@@ -109,30 +115,31 @@ export async function openRealConsole(
   const log = keptLog();
   const common = { client: api.client, namespace: ownNamespace, log, clock, signal };
   const caches = watchForController(common);
-  const model = openModel({
-    ...{ ...common, caches, topics: new Topics(), loadBalancerClass: "" },
-    recorder: { record() {} },
-    token: async () => undefined,
-    fetch: async (url, init) => {
-      const request = new URL(url);
-      // Nothing ever changes, so a long poll waits for its full time.
-      if (Number(request.searchParams.get("after") ?? 0) > 0) {
-        const { promise, reject } = Promise.withResolvers();
-        init.signal.addEventListener("abort", reject, { once: true });
-        await Promise.race([Bun.sleep(Number(request.searchParams.get("wait")) * 1_000), promise]);
-        return new Response(null, { status: 304 });
-      }
-      return Response.json({
-        ...stateOf(Number(request.hostname.split(".").at(-1)) - 1, size, announced),
-        ...reported,
-      });
-    },
-  });
+  const loop = new EventLoop(common, { loadBalancerClass: "" });
+  const context = { ...common, caches, loop };
+  watchObjects(context);
+  const apiWatch = new ApiWatch(common, loop);
+  apiWatch.start(caches, async () => {});
+  const fetch = async (url, init) => {
+    const request = new URL(url);
+    // Nothing ever changes, so a long poll waits for its full time.
+    if (Number(request.searchParams.get("after") ?? 0) > 0) {
+      const { promise, reject } = Promise.withResolvers();
+      init.signal.addEventListener("abort", reject, { once: true });
+      await Promise.race([Bun.sleep(Number(request.searchParams.get("wait")) * 1_000), promise]);
+      return new Response(null, { status: 304 });
+    }
+    return Response.json({
+      ...stateOf(Number(request.hostname.split(".").at(-1)) - 1, size, announced),
+      ...reported,
+    });
+  };
+  const polls = new SpeakerPolls(context, fetch, async () => undefined);
   await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));
-  model.configuration.start();
-  model.allocation.start({ enqueue() {}, forget() {} });
-  const { view } = model;
-  while (view.speakers().filter(({ answers }) => answers).length < nodes) await Bun.sleep(20);
+  new Configuration(context).start("leader");
+  const history = new HistoryRecorder(context, openHistory(undefined, log));
+  loop.send({ type: "role", role: "leader" });
+  while (loop.state.speakers.announcers.states().length < nodes) await Bun.sleep(20);
   const connection = {
     ...{ client: api.client, namespace: ownNamespace },
     as: () => api.client,
@@ -147,13 +154,13 @@ export async function openRealConsole(
     logLevel: "none",
     version: "test",
   } as const;
-  const parts = { ...model, connection, caches, options, log, clock, signal };
+  const leadership = new Leadership(common, { podName: "controller", election: undefined });
   const app = createConsole({
-    sessionKey: prepareConsole(parts),
-    ...consoleOptions(parts),
+    ...consoleOptions({ ...context, connection, options, leadership, apiWatch, polls }, history),
+    sessionKey: sharedSessionKey(context, { secretName: "metallb-webhook-cert", isReadOnly: false }),
     version: "0.1.0",
   });
-  return { app, view, stop: () => ended.abort() };
+  return { app, loop, stop: () => ended.abort() };
 }
 
 function stateOf(index: number, { nodes, hasBgp }: ClusterSize, announced: number): SpeakerState {

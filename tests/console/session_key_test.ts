@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { sharedSessionKey } from "#controller/console/mod.ts";
+import { sharedSessionKey } from "#controller/console/session_key.ts";
 import { type KubeClient, KubeError, resources } from "#k8s/mod.ts";
 import { FastClock, keptLog } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
@@ -16,12 +16,15 @@ describe("sharedSessionKey()", () => {
   afterEach(() => api.close());
 
   const key = (client: Pick<KubeClient, "get" | "create" | "patch"> = api.client, isReadOnly = false) =>
-    sharedSessionKey({
-      ...{ client, namespace, secretName, isReadOnly },
-      log: keptLog(),
-      clock: new FastClock(100),
-      signal: new AbortController().signal,
-    });
+    sharedSessionKey(
+      {
+        ...{ client, namespace },
+        log: keptLog(),
+        clock: new FastClock(100),
+        signal: new AbortController().signal,
+      },
+      { secretName, isReadOnly },
+    );
 
   test("replicas that start together share one key, and so does the next run", async () => {
     const keys = await Promise.all([key(), key(), key(), key()]);

@@ -1,6 +1,9 @@
 /** What arrives from the API server: objects, watches and reviews. */
+
 import { expect } from "bun:test";
-import { Admission } from "#controller/admission.ts";
+import { systemClock } from "#clock/mod.ts";
+import { Admission } from "#controller/webhooks/admission.ts";
+import { TestCluster } from "#core/cluster/testing/mod.ts";
 import {
   type ConfigResources,
   lint,
@@ -127,17 +130,12 @@ fuzz("watch streams", {
   },
 });
 
-const empty = { values: () => new Map<string, never>().values() };
 const webhooks = createWebhooks({
-  admission: new Admission({
+  admission: new Admission(
+    new TestCluster().configure(...Object.values(examples).flat()).lead().state,
     namespace,
-    resources: () => examples,
-    config: () => inForce,
-    services: empty,
-    nodes: empty,
-    book: { decision: () => undefined, decisions: empty.values },
-    speakers: { gateways: () => [] },
-  }),
+    systemClock,
+  ),
   fault(_, { error }) {
     throw error;
   },

@@ -2,9 +2,12 @@
  * `metallb check`, the webhook and a running controller agree on every object that the unit tests of the
  * configuration create. Those tests run first, because they produce the objects.
  */
+
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { checkManifests } from "#cli/check/check_manifests.ts";
-import { Admission } from "#controller/admission.ts";
+import { systemClock } from "#clock/mod.ts";
+import { Admission } from "#controller/webhooks/admission.ts";
+import { TestCluster as Known } from "#core/cluster/testing/mod.ts";
 import type { Resource } from "#core/config/mod.ts";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
@@ -34,19 +37,8 @@ const wrong: Readonly<Record<string, object>> = {
   BFDProfile: { detectMultiplier: 1 },
   Community: { communities: [{ name: "x", value: "x" }] },
 };
-const none = {
-  ...{ pools: [], l2Advertisements: [], bgpAdvertisements: [], peers: [], bfdProfiles: [], communities: [] },
-};
-const nobody = { values: () => [].values() };
 const webhook = createWebhooks({
-  admission: new Admission({
-    namespace,
-    resources: () => none,
-    services: nobody,
-    nodes: nobody,
-    book: { decision: () => undefined, decisions: nobody.values },
-    speakers: { gateways: () => [] },
-  }),
+  admission: new Admission(new Known().configure().state, namespace, systemClock),
 });
 
 let cluster: TestCluster;

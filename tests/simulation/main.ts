@@ -16,6 +16,7 @@ interface Options extends Size {
   seeds: number;
   replay?: string[];
   plant?: string;
+  previews?: true;
   trace?: true;
   keepGoing?: true;
   shrink: boolean;
@@ -38,6 +39,7 @@ const options = new Command("bun run sim")
   .addOption(
     new Option("--plant <fault>", "put a mistake into the product").choices(Object.keys(plantedFaults)),
   )
+  .option("--previews", "add single changes, and compare previews and findings with what happens")
   .option("--trace", "print actions, logs and writes")
   .option("--keep-going", "do not stop at the first failure")
   .option("--no-shrink", "do not shrink a failure")
@@ -47,7 +49,7 @@ const options = new Command("bun run sim")
 const planted = plantedFaults[options.plant ?? ""];
 installLoader(planted ? [planted] : []);
 const { play } = await import("./system/play.ts");
-const { scenarioOf } = await import("./system/scenario.ts");
+const { scenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
 const realSetImmediate = setImmediate;
 replaceGlobals();
@@ -74,7 +76,12 @@ process.exitCode = total.failures > 0 ? 1 : 0;
 function* scenarios(): Generator<[name: string, Scenario]> {
   const { replay, seed: first, seeds } = options;
   if (replay) for (const file of replay) yield [file, readScenario(file)];
-  else for (let seed = first; seed < first + seeds; seed++) yield [`seed ${seed}`, scenarioOf(seed, options)];
+  else
+    for (let seed = first; seed < first + seeds; seed++)
+      yield [
+        `seed ${seed}`,
+        (options.previews || planted?.isPreviewed ? previewScenarioOf : scenarioOf)(seed, options),
+      ];
 }
 
 /** In its own turn of the real event loop, so that the last run can be collected. */

@@ -33,6 +33,15 @@ test(
 );
 
 test(
+  "a preview equals what then happens, and status, the API and the pages name the same findings",
+  async () => {
+    const runs = [1, 11].map((first) => sim("--previews", "--seed", first, "--seeds", 10, "--no-shrink"));
+    for (const { output } of await Promise.all(runs)) expect(output).toStartWith("10 played, 0 failed");
+  },
+  limitMs,
+);
+
+test(
   "30 nodes keep every invariant",
   async () => {
     expect((await sim("--nodes", 30, "--no-shrink")).output).toStartWith("1 played, 0 failed");

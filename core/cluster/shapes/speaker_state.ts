@@ -145,6 +145,7 @@ const missingRightSchema = v.object({
   /** The API server's message. */
   message: text,
 });
+export type MissingRight = v.InferOutput<typeof missingRightSchema>;
 
 const { why: _why, ...issueWithoutReason } = issueSchema.entries;
 

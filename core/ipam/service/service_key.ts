@@ -10,3 +10,9 @@ export const poolAnnotation = serviceAnnotations.allocatedFromPool.name;
 export const onRemovalAnnotation = serviceAnnotations.onRemoval.name;
 export const takenOverAnnotation = serviceAnnotations.takenOverAt.name;
 export const dhcpClientAnnotation = serviceAnnotations.dhcpClient.name;
+
+/** Neither part can contain a slash. */
+export function splitServiceKey(key: string): { namespace: string; name: string } {
+  const slash = key.indexOf("/");
+  return { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+}

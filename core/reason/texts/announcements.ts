@@ -56,6 +56,8 @@ export const announcementsTexts = {
   "announce.local-pref-conflict":
     "BGPAdvertisements {first} and {second} announce the Service to the same peers with different localPref ({ours} and {theirs}); give both the same one",
   "announce.no-candidate": "no node can announce this address",
+  "announce.speaker-other-class":
+    "the speaker on node {node} serves the loadBalancerClass {class}, and the controller {served}; give both the same --lb-class",
   "announce.not-yet": "node {node} should announce the address, but its speaker does not report that it does",
   "announce.over-layer2": "node {node} answers for this address",
   "announce.other-node":

@@ -2,6 +2,7 @@ import { addressesTexts } from "./addresses.ts";
 import { announcementsTexts } from "./announcements.ts";
 import { bgpTexts } from "./bgp.ts";
 import { configurationTexts } from "./configuration.ts";
+import { predictionsTexts } from "./predictions.ts";
 import { rightsTexts } from "./rights.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
@@ -15,6 +16,7 @@ export const reasonTexts = {
   ...announcementsTexts,
   ...bgpTexts,
   ...configurationTexts,
+  ...predictionsTexts,
   ...rightsTexts,
   ...ruleTexts,
   ...statesTexts,

@@ -7,6 +7,28 @@ export interface Effect<Has> {
   service: string;
   before: Has[];
   after: Has[];
+  /** Why it loses something. */
+  why?: Reason;
+}
+
+/** The sessions with one BGPPeer that change in the same way. "none": there is no such session. */
+export interface SessionEffect {
+  peer: string;
+  nodes: string[];
+  before: "up" | "down" | "unknown" | "none";
+  after: SessionEffect["before"];
+  why?: Reason;
+}
+
+/** Numbers of prefixes that a BGPPeer's router gets. */
+export interface RouteEffect {
+  peer: string;
+  before: number;
+  after: number;
+  added: number;
+  removed: number;
+  /** Sent by other nodes, or with other attributes. */
+  changed: number;
 }
 
 export interface Effects {
@@ -14,6 +36,12 @@ export interface Effects {
   addresses: Effect<string>[];
   /** Services whose announcers change. */
   announcers: Effect<ServiceRow["announcers"][number]>[];
+  /** Services that keep their address, but do not get what they ask for. */
+  refused: { service: string; why: Reason }[];
+  sessions: SessionEffect[];
+  routes: RouteEffect[];
+  /** What cannot be predicted. The lists assume that it goes well. */
+  unknown: Reason[];
   /** Affected Services that are not listed. */
   more: number;
   /** There are too many Services to compare all of them. */

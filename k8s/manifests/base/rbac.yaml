@@ -122,6 +122,11 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates]
     verbs: [create]
+  # An annotation with the speakers' reports, for "metallb status".
+  - apiGroups: [metallb.io]
+    resources: [configurationstates]
+    resourceNames: [controller]
+    verbs: [patch]
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]

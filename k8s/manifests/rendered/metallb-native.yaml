@@ -2032,6 +2032,14 @@ rules:
   - create
 - apiGroups:
   - metallb.io
+  resourceNames:
+  - controller
+  resources:
+  - configurationstates
+  verbs:
+  - patch
+- apiGroups:
+  - metallb.io
   resources:
   - configurationstates/status
   verbs:

@@ -58,6 +58,8 @@ export const announcementsKo = {
   "announce.local-pref-conflict":
     "BGPAdvertisement {first}, {second}의 localPref({ours}, {theirs})가 서로 다른데 같은 피어에 이 서비스를 광고합니다. 같은 값으로 맞추세요",
   "announce.no-candidate": "이 주소를 광고할 수 있는 노드가 없습니다",
+  "announce.speaker-other-class":
+    "{node} 노드의 스피커는 {class} 클래스를, 컨트롤러는 {served} 클래스를 처리합니다. 양쪽의 --lb-class를 같게 하세요",
   "announce.not-yet": "{node} 노드가 광고해야 하지만, 스피커가 아직 광고한다고 보고하지 않았습니다",
   "announce.over-layer2": "{node} 노드가 이 주소에 응답합니다",
   "announce.other-node":

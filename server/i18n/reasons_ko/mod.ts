@@ -3,6 +3,7 @@ import { addressesKo } from "./addresses.ts";
 import { announcementsKo } from "./announcements.ts";
 import { bgpKo } from "./bgp.ts";
 import { configurationKo } from "./configuration.ts";
+import { predictionsKo } from "./predictions.ts";
 import { rightsKo } from "./rights.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
@@ -17,6 +18,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...announcementsKo,
   ...bgpKo,
   ...configurationKo,
+  ...predictionsKo,
   ...rightsKo,
   ...rulesKo,
   ...statesKo,

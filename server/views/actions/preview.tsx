@@ -1,15 +1,12 @@
 /** @jsxImportSource hono/jsx */
-import type { Child } from "hono/jsx";
-import type { Effect, Effects } from "#core/report/mod.ts";
+
 import type { Words } from "../../i18n/mod.ts";
 import type { Change, Preview } from "../../ports.ts";
 import { Heading } from "../layout.tsx";
-import { AnnouncerList } from "../parts/announcers.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
-import { ServiceLink } from "../parts/service_link.tsx";
-import { Table } from "../parts/table.tsx";
 import { objectPath } from "../paths.ts";
+import { EffectList } from "./effects.tsx";
 import { OwnerNote } from "./owner_note.tsx";
 
 export interface PreviewProps {
@@ -38,7 +35,7 @@ export function PreviewPage({ change, preview, words }: PreviewProps) {
       <Heading title={t(`preview.${change.what === "annotate" ? "replace" : change.what}`, { kind, name })} />
       <div class="stack">
         {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
-        <EffectList effects={effects} words={words} />
+        <EffectList effects={effects} hasWarnings={warnings.length > 0} words={words} />
         {warnings.length === 0 ? null : (
           <section aria-labelledby="warnings-title">
             <h2 id="warnings-title">{t("preview.warnings")}</h2>
@@ -109,74 +106,5 @@ function Diff({ lines, words }: { lines: Preview["lines"]; words: Words }) {
         ) : null,
       )}
     </pre>
-  );
-}
-
-export function EffectList({ effects, words }: { effects: Effects; words: Words }) {
-  const { t } = words;
-  const { addresses, announcers, more, isPartial } = effects;
-  return (
-    <section aria-labelledby="effects-title">
-      <h2 id="effects-title">{t("effects.title")}</h2>
-      {addresses.length + announcers.length === 0 ? (
-        <p class="calm">
-          <Mark tone="good" word={t("effects.none")} />
-        </p>
-      ) : null}
-      <EffectTable
-        title={t("effects.addresses")}
-        effects={addresses}
-        show={(held) => <span class="address">{held.join(", ")}</span>}
-        words={words}
-      />
-      <EffectTable
-        title={t("effects.announcers")}
-        effects={announcers}
-        show={(nodes) => <AnnouncerList announcers={nodes} words={words} />}
-        words={words}
-      />
-      {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
-      {isPartial ? <p class="muted">{t("effects.partial")}</p> : null}
-    </section>
-  );
-}
-
-interface EffectTableProps<Has> {
-  title: string;
-  effects: readonly Effect<Has>[];
-  show(has: Has[]): Child;
-  words: Words;
-}
-
-function EffectTable<Has>({ title, effects, show, words }: EffectTableProps<Has>) {
-  if (effects.length === 0) return null;
-  const { t } = words;
-  return (
-    <>
-      <h3>{title}</h3>
-      <Table
-        caption={title}
-        columns={[
-          { label: t("column.service") },
-          { label: t("effects.before"), width: 21 },
-          { label: t("effects.after"), width: 21 },
-        ]}
-      >
-        {effects.map(({ service, before, after }) => {
-          const [namespace = "", name = ""] = service.split("/");
-          return (
-            <tr>
-              <th scope="row">
-                <ServiceLink namespace={namespace} name={name} />
-              </th>
-              <td data-label={t("effects.before")}>{before.length > 0 ? show(before) : "–"}</td>
-              <td data-label={t("effects.after")}>
-                {after.length > 0 ? show(after) : <Mark tone="critical" word={t("effects.nothing")} />}
-              </td>
-            </tr>
-          );
-        })}
-      </Table>
-    </>
   );
 }

@@ -5,6 +5,8 @@ export interface PlantedFault extends Edit {
   readonly breaks: string;
   /** One of the seeds that do. After a change of scenario.ts, find another with `--seeds 600 --keep-going`. */
   readonly seed: number;
+  /** It is found with `--previews`. */
+  readonly isPreviewed?: true;
 }
 
 /** Mistakes that `--plant` puts into the product while it is loaded, to show that the simulator finds them. */
@@ -72,6 +74,24 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     file: "speaker/data_plane/layer2.ts",
     find: "if (isProbed) this.#probeFirst(found.entry",
     replace: "if (false) this.#probeFirst(found.entry",
+  },
+  /** A preview forgets that routes need a session. */
+  "routes-without-peers": {
+    breaks: "true-preview",
+    seed: 1,
+    isPreviewed: true,
+    file: "core/report/expected_sessions.ts",
+    find: "peersOf(node, state.config.peers)",
+    replace: "peersOf(node, real.config.peers)",
+  },
+  /** The leader does not publish that a speaker is silent. */
+  "unpublished-silence": {
+    breaks: "same-findings",
+    seed: 1,
+    isPreviewed: true,
+    file: "controller/reading/published_reports.ts",
+    find: "return silent.has(node)",
+    replace: "return false",
   },
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {

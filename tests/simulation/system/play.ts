@@ -1,3 +1,4 @@
+import { checkFindings } from "./invariants/findings.ts";
 import { Invariants } from "./invariants/mod.ts";
 import { Lan } from "./os/lan.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
@@ -46,10 +47,21 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   for (const actions of scenario.episodes) {
     const [first] = actions;
     if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;
+    const isPreviewed = scenario.isPreviewed && actions.length === 1 && first && "set" in first;
+    const checkPreview = isPreviewed ? await invariants.previews.before(first) : undefined;
     await Promise.all(actions.map((action) => act(world, invariants, action)));
     await invariants.recover();
-    if (scenario.restMs > 0 || actions !== scenario.episodes.at(-1)) await invariants.rest(scenario.restMs);
+    if (scenario.isPreviewed || scenario.restMs > 0 || actions !== scenario.episodes.at(-1))
+      await invariants.rest(scenario.restMs);
+    if (!invariants.isDamping) checkPreview?.();
+    if (scenario.isPreviewed) await checkFindings(world);
   }
+  if (!scenario.isPreviewed) return;
+  // The last node has no controller, and stays Ready.
+  const node = world.nodes.at(-1)?.name;
+  void act(world, invariants, { atMs: 0, fault: "unplug", node, forMs: 60_000 });
+  await Bun.sleep(30_000);
+  await checkFindings(world);
 }
 
 async function act(world: World, { addresses, announcers }: Invariants, action: Action): Promise<void> {

@@ -20,6 +20,8 @@ export interface Scenario {
   readonly episodes: readonly (readonly Action[])[];
   /** 0: the run ends as soon as the cluster has recovered from the last episode. */
   readonly restMs: number;
+  /** An episode of one change is previewed first, and findings are compared after each episode. */
+  readonly isPreviewed?: boolean;
 }
 
 export interface Size {
@@ -50,6 +52,14 @@ export function scenarioOf(seed: number, size: Size = {}): Scenario {
       withOtherBalancer(withRivals(author.episode(), second), third),
     ),
   };
+}
+
+/** A random state, from an episode with faults, and then one change at a time. */
+export function previewScenarioOf(seed: number, size: Size = {}): Scenario {
+  const scenario = scenarioOf(seed, size);
+  const author = new Author(new Dice(randomFrom(seed ^ 0x3333_3333)), scenario.nodes, scenario.controllers);
+  const changes = Array.from({ length: 6 }, () => [{ atMs: 0, ...author.change() }]);
+  return { ...scenario, restMs: 0, isPreviewed: true, episodes: [...scenario.episodes, ...changes] };
 }
 
 /** Other operators write pools that conflict, at the same moment or nearly so, and no webhook stops them. */
@@ -115,6 +125,10 @@ class Author {
       atMs += dice.between(0, dice.pick([2, 50, 300, 1_000, 3_000]));
       return { atMs, ...dice.pick(kinds).call(this) };
     });
+  }
+
+  change(): Change {
+    return this.dice.chance(0.6) ? this.#configChange() : this.#serviceChange();
   }
 
   #serviceChange(): Change {

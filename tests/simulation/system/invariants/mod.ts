@@ -8,6 +8,7 @@ import { watchClaims } from "./claims.ts";
 import { difference } from "./difference.ts";
 import { checkGrowth } from "./growth.ts";
 import { watchLeader } from "./leader.ts";
+import { Previews } from "./previews.ts";
 import { Metrics, Reports } from "./reports.ts";
 import { checkRoutes, watchSessions } from "./routes.ts";
 import { checkVerdict } from "./verdict.ts";
@@ -25,21 +26,27 @@ const dampedFromFlaps = 3;
 export class Invariants {
   readonly addresses: Addresses;
   readonly announcers: Announcers;
+  readonly previews: Previews;
   readonly #reports: Reports;
   #isAtRest = false;
   /** When damping ends, addresses move without an action. */
-  #isDamping = false;
+  isDamping = false;
 
   constructor(private readonly world: World) {
     this.addresses = new Addresses(world);
     this.announcers = new Announcers(world, this.addresses);
     this.#reports = new Reports(world, this.addresses, this.announcers.client);
+    this.previews = new Previews(world, this.addresses, this.announcers.client);
     watchClaims(world, this.addresses);
     watchLeader(world);
     watchSessions(world);
     world.api.writeListeners.push(({ pod, method, path }) => {
       const isMove =
-        this.#isDamping && pod.startsWith("speaker") && /\/(servicel2statuses|events)/.test(path);
+        this.isDamping &&
+        (pod.startsWith("speaker")
+          ? /\/(servicel2statuses|events)/
+          : /\/configurationstates\/controller$/
+        ).test(path);
       if (!isMove && !path.includes("/leases/")) this.#stirred(`${pod} sent ${method} ${path}`);
     });
     for (const router of world.routers)
@@ -76,7 +83,7 @@ export class Invariants {
     const isDamping = await this.#isAnyNodeDamped();
     await Bun.sleep(settleMs);
     this.#checkFlaps();
-    this.#isDamping = isDamping;
+    this.isDamping = isDamping;
     this.forgetPast();
     this.#checkNetwork(scheduler.fail);
     scheduler.trace("operator", "rests");
@@ -105,7 +112,7 @@ export class Invariants {
   /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. */
   #checkFlaps(): void {
     const isSpread = this.world.operator.wanted.l2.values().some((each) => each.isSpread);
-    if (this.announcers.failingNode && !this.#isDamping) this.announcers.checkMoves(isSpread ? 3 : 2);
+    if (this.announcers.failingNode && !this.isDamping) this.announcers.checkMoves(isSpread ? 3 : 2);
   }
 
   #stirred(what: string): void {
@@ -119,7 +126,7 @@ export class Invariants {
     const scraped = await Promise.all(this.world.pods.map(Metrics.scrape));
     this.announcers.isPaused = false;
     for (const metrics of scraped) checkGrowth(this.world, this.addresses, metrics);
-    if (this.#isDamping) return [];
+    if (this.isDamping) return [];
     this.#reports.checkGauges(scraped);
     await this.#reports.checkStatuses(this.world.scheduler.fail);
     return this.#reports.counterOffsets(scraped);

@@ -21,6 +21,10 @@ const replacedModules: Readonly<Record<string, string>> = {
   "node:worker_threads": "node/worker_threads.ts",
 };
 
+/** The context of each controller, by its Pod. */
+export const runningControllers = new Map();
+Object.assign(globalThis, { runningControllers });
+
 const worker = "speaker/data_plane/worker.ts";
 const adaptations: readonly Edit[] = [
   // The worker's script runs once for each speaker, and must not block.
@@ -30,6 +34,12 @@ const adaptations: readonly Edit[] = [
     replace: "$1export default async (workerData, runLoop) => {$2}",
   },
   { file: worker, find: "loop.run();", replace: "await runLoop(loop, layer2.owned);" },
+  // The console's pages have a preview only as HTML.
+  {
+    file: "controller/servers.ts",
+    find: /export async function openServers.*/,
+    replace: "$& globalThis.runningControllers.set(context.options.podName, context);",
+  },
   // Nothing may reach the real kernel.
   {
     file: "io/libc.ts",

@@ -66,6 +66,19 @@ export class Process {
     return this.#nextFd++;
   }
 
+  /** Runs the work on the main thread. The caller, a task of the kernel, gets the result. */
+  run<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { kernel } = this.host.lan;
+    return new Promise((resolve, reject) =>
+      this.main.after(0, () =>
+        work().then(
+          (result) => kernel.after(0, () => resolve(result)),
+          (error) => kernel.after(0, () => reject(error)),
+        ),
+      ),
+    );
+  }
+
   /** SIGKILL. */
   kill(): void {
     this.isAlive = false;

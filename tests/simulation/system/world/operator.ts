@@ -45,6 +45,13 @@ export class Operator {
     return true;
   }
 
+  /** The stored object as it would be after the change, without writing it. */
+  edited<K extends Kind>({ set, name, to }: Change<K>): Promise<KubeObject> {
+    const [before, after] = [this.wanted[set].get(name), to].map((settings) => objectOf[set](name, settings));
+    const patch = mergePatch(before as Json, after as Json) ?? {};
+    return this.client.patch(resourceOf(after), after.metadata, "merge", patch, { dryRun: true });
+  }
+
   poolOf(address: string): string | undefined {
     for (const [name, range] of this.wanted.pool)
       if (poolAddresses(name, range).flat().includes(address)) return name;

@@ -37,9 +37,7 @@ export class Pod {
   /** Starts the container, in a new Pod if the last one was deleted. */
   async start(): Promise<void> {
     if (!this.#exists) await this.#create();
-    const process = new Process(this.name, this.host);
-    process.files.set(`${serviceAccountDirectory}/token`, this.name);
-    process.files.set(`${serviceAccountDirectory}/ca.crt`, "");
+    const process = processWithToken(this.name, this.host, this.name);
     process.files.set(`${secretKeyPath}/secretkey`, "the simulator's secret");
     process.main.after(0, () => {
       this.#running = this.#run();
@@ -102,4 +100,12 @@ export class Pod {
       ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
     });
   }
+}
+
+/** A process with a service account. */
+export function processWithToken(name: string, host: Host, token: string): Process {
+  const process = new Process(name, host);
+  process.files.set(`${serviceAccountDirectory}/token`, token);
+  process.files.set(`${serviceAccountDirectory}/ca.crt`, "");
+  return process;
 }

@@ -1,0 +1,91 @@
+import type { StateChanges } from "#core/cluster/mod.ts";
+import { cachedByRevision } from "#core/cluster/mod.ts";
+import type { PeerRoutes, PoolSummary, Topic } from "#core/report/mod.ts";
+import * as report from "#core/report/mod.ts";
+import type { ConsolePort } from "#server/ports.ts";
+import type { HistoryRecorder } from "../history/mod.ts";
+import type { ServerContext } from "../servers.ts";
+import { ServiceEvents } from "./service_events.ts";
+
+const ofServices: readonly Topic[] = ["services", "pools", "layer2", "configuration"];
+const ofSpeakers: readonly Topic[] = ["speakers", "layer2", "bgp"];
+const everything: readonly Topic[] = [...ofServices, "speakers", "bgp"];
+
+/** By BGPPeer. With 10,000 routes a list takes longer than a page may. */
+const knownRoutes = cachedByRevision(() => new Map<string, PeerRoutes>());
+
+/** The report of the controller's state, together with what only this process has: history, events and the Lease. */
+export function consolePort(context: ServerContext, history: HistoryRecorder): ConsolePort {
+  const { loop, clock, leadership, apiWatch, polls, shadow } = context;
+  const { state } = loop;
+  const listeners = new Set<(topic: Topic) => void>();
+  const notify = (topics: readonly Topic[]): void => {
+    for (const topic of topics) for (const listener of listeners) listener(topic);
+  };
+  loop.subscribe((changes) => notify(topicsOf(changes)));
+  leadership.onChange(() => notify(["services", "configuration", "speakers"]));
+  history.onChange(() => notify(["history"]));
+  shadow?.onChange(() => notify(["services"]));
+  const events = new ServiceEvents(context, () => notify(["services"]));
+  const withForecast = <Pool extends PoolSummary>(pool: Pool): Pool => ({
+    ...pool,
+    fullAt: history.fullAt(pool.name),
+  });
+  return {
+    now: () => clock.now(),
+    contact: () => report.contactOf(state),
+    overview() {
+      const overview = report.overview(state);
+      return { ...overview, pools: overview.pools.map(withForecast), leadership: leadership.view() };
+    },
+    pools: () => report.poolRows(state).map(withForecast),
+    pool(name) {
+      const pool = report.poolDetail(state, name);
+      return pool && withForecast(pool);
+    },
+    services: (query) => report.servicePage(state, query),
+    async loadEvents(namespace, name) {
+      if (state.services.get(`${namespace}/${name}`)?.status) await events.load(`${namespace}/${name}`);
+    },
+    service(namespace, name) {
+      const key = `${namespace}/${name}`;
+      const detail = state.services.get(key)?.status && report.serviceDetail(state, key);
+      return (
+        detail && {
+          ...detail,
+          events: events.of(key).map(({ about: _, namespace: __, name: ___, ...event }) => event),
+        }
+      );
+    },
+    layer2: (query) => report.layer2Page(state, query),
+    moves: (limit) => state.speakers.moves.list(limit),
+    sessions: () => report.sessionRows(state),
+    peerRoutes(peer) {
+      const routes =
+        knownRoutes(state).get(peer) ?? report.peerRoutes(state.speakers.announcers.states(), peer);
+      if (routes.rows.length > 0) knownRoutes(state).set(peer, routes);
+      return routes;
+    },
+    speakers: () => report.speakerRows(state),
+    speaker: (node) => report.speakerDetail(state, node),
+    membership: () => report.membership(state),
+    issues: () => report.issuesOf(state),
+    findings: () => report.findingsOf(state),
+    history: (query) => history.store.query(query),
+    recordWriter: (kind, name, username) => history.recordWriter(kind, name, username),
+    watched(isWatched) {
+      apiWatch.watched(isWatched);
+      polls?.watched(isWatched);
+    },
+    subscribe(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+}
+
+function topicsOf({ event, services, areFactsChanged }: StateChanges): readonly Topic[] {
+  if (areFactsChanged) return everything;
+  if ("pod" in event) return services.size > 0 ? everything : ofSpeakers;
+  return "service" in event ? ofServices : everything;
+}

@@ -1,0 +1,23 @@
+import type { Clock, ControllerCaches, KubeClient, Logger } from "#k8s/mod.ts";
+import type { EventLoop } from "./event_loop.ts";
+
+/** What every task needs to run. It ends with the signal. */
+export interface Runtime {
+  readonly log: Logger;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** A task that talks to the API server. The leader's tasks get a client and a signal that end with its term. */
+export interface ApiContext extends Runtime {
+  readonly client: KubeClient;
+  /** Of the configuration and the speakers. */
+  readonly namespace: string;
+}
+
+/** A task that sends events to the loop, or acts on their results. */
+export interface Context extends ApiContext {
+  /** The objects as stored, with their versions. Writes are based on them; decisions are based on `loop.state`. */
+  readonly caches: ControllerCaches;
+  readonly loop: EventLoop;
+}

@@ -1,0 +1,55 @@
+import { Deadline } from "#clock/mod.ts";
+import { type ClusterEvent, ClusterState, type Moment, type StateChanges } from "#core/cluster/mod.ts";
+import type { Runtime } from "./context.ts";
+
+/** `tookMs`: the time to apply the event. */
+type Listener = (changes: StateChanges, tookMs: number) => void;
+
+/**
+ * The controller's one loop. Watches, polls and timers send events; each is applied to the state, and then every
+ * listener carries out its part of the changes. Listeners may send further events, which wait for their turn.
+ *
+ * It runs inside `send`, and not as a task of its own: the state is then never behind the copies that writes are based on.
+ */
+export class EventLoop {
+  readonly state: ClusterState;
+  readonly #clock: Runtime["clock"];
+  readonly #deadline: Deadline;
+  readonly #listeners = new Set<Listener>();
+  readonly #queue: ClusterEvent[] = [];
+  #isRunning = false;
+
+  constructor({ clock, signal }: Pick<Runtime, "clock" | "signal">, options: ClusterState["options"]) {
+    this.#clock = clock;
+    this.state = new ClusterState(options, this.#now());
+    this.#deadline = new Deadline(clock, signal, () => this.send({ type: "tick" }));
+  }
+
+  /** Until the signal aborts. */
+  subscribe(listener: Listener, signal?: AbortSignal): void {
+    if (signal?.aborted) return;
+    this.#listeners.add(listener);
+    signal?.addEventListener("abort", () => this.#listeners.delete(listener), { once: true });
+  }
+
+  send(event: ClusterEvent): void {
+    this.#queue.push(event);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    try {
+      for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
+        const now = this.#now();
+        const changes = this.state.apply(next, now);
+        const tookMs = this.#clock.steady() - now.steady;
+        for (const listener of this.#listeners) listener(changes, tookMs);
+      }
+    } finally {
+      this.#isRunning = false;
+      this.#deadline.set(this.state.nextDeadline());
+    }
+  }
+
+  #now(): Moment {
+    return { wall: this.#clock.now(), steady: this.#clock.steady() };
+  }
+}

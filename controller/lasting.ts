@@ -1,0 +1,52 @@
+import type { Moment } from "#core/cluster/mod.ts";
+
+interface Known<Value> {
+  readonly value: Value;
+  readonly since: Moment;
+  readonly hasLasted: boolean;
+}
+
+/** Result of {@link Lasting.set}. */
+export interface LastingChanges<Value> {
+  /** Values that have lasted long enough, each with the time since when. */
+  readonly lasting: (Value & { since: number })[];
+  /** Those of them that were not in the last result. */
+  readonly started: Value[];
+  /** Values of the last result that are gone. */
+  readonly ended: Value[];
+  /** When the next of the others will have lasted long enough, by the steady clock. */
+  readonly nextAt: number | undefined;
+}
+
+/** Filters out short-lived conditions: reports a value once when it has lasted, and once when it ends. */
+export class Lasting<Value> {
+  #known = new Map<string, Known<Value>>();
+
+  constructor(
+    private readonly keyOf: (value: Value) => string,
+    private readonly durationMsOf: (value: Value) => number,
+  ) {}
+
+  /** `values` are all current ones. */
+  set(values: readonly Value[], now: Moment): LastingChanges<Value> {
+    const known = new Map<string, Known<Value>>();
+    const lasting: (Value & { since: number })[] = [];
+    const started: Value[] = [];
+    let nextAt: number | undefined;
+    for (const value of values) {
+      const key = this.keyOf(value);
+      const { since = now, hasLasted: wasReported = false } = this.#known.get(key) ?? {};
+      const dueAt = since.steady + this.durationMsOf(value);
+      const hasLasted = now.steady >= dueAt;
+      known.set(key, { value, since, hasLasted });
+      if (!hasLasted) nextAt = Math.min(nextAt ?? dueAt, dueAt);
+      else lasting.push({ ...value, since: since.wall });
+      if (hasLasted && !wasReported) started.push(value);
+    }
+    const ended = [...this.#known].flatMap(([key, one]) =>
+      one.hasLasted && !known.has(key) ? [one.value] : [],
+    );
+    this.#known = known;
+    return { lasting, started, ended, nextAt };
+  }
+}

@@ -1,0 +1,184 @@
+import { Deadline } from "#clock/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import {
+  annotationFindings,
+  type ConfigFinding,
+  concernsService,
+  listOfKind,
+  mayEndSoon,
+  mayResolveItself,
+  unreachableCodes,
+} from "#core/config/mod.ts";
+import { reasonText } from "#core/reason/mod.ts";
+import { lintFindings, speakerIssues } from "#core/report/mod.ts";
+import { configKinds, type EventRecorder, type EventSubject } from "#k8s/mod.ts";
+import type { Context } from "../context.ts";
+import { Lasting } from "../lasting.ts";
+
+/** The objects of one `kubectl apply` arrive by several watches: the rest of it may end a problem. */
+const settleMs = 2_000;
+/** The same for a finding that a missing object causes, which may be in the next file. */
+const missingSettleMs = 10_000;
+/** A search for findings checks every Service: it waits this long after a change of the facts, and of a Service. */
+const afterFactsMs = 500;
+const afterServicesMs = 2_000;
+/** A pool may have ten thousand Services. */
+const servicesMax = 20;
+
+interface Problem {
+  readonly reason: "ConfigurationRejected" | "UnknownAnnotation" | "ConfigurationWarning";
+  readonly kind: string;
+  readonly name: string;
+  readonly text: string;
+  /** Problems with the same key are reported once. */
+  readonly key: string;
+  readonly settleMs: number;
+  readonly finding?: ConfigFinding;
+}
+
+const logMessages = {
+  ConfigurationRejected: "configuration rejected",
+  UnknownAnnotation: "annotation without effect",
+} as const;
+
+/**
+ * Reports each lasting problem of the configuration once, in the log and with a Warning event on its object. A finding
+ * that keeps clients from Services is also recorded on these.
+ */
+export class ConfigurationEvents {
+  readonly #context: Context;
+  readonly #recorder: Pick<EventRecorder, "record"> | undefined;
+  readonly #problems = new Lasting<Problem>(
+    ({ key }) => key,
+    (problem) => problem.settleMs,
+  );
+  /** By the problem's key: the Services that have its event. */
+  readonly #told = new Map<string, Set<string>>();
+  readonly #settling: Deadline;
+  #findings: readonly ConfigFinding[] = [];
+
+  /** Without a recorder, as on a standby, only rejected objects are reported, and only in the log. */
+  constructor(context: Context, recorder?: Pick<EventRecorder, "record">) {
+    this.#context = context;
+    this.#recorder = recorder;
+    const { loop, clock, signal } = context;
+    this.#settling = new Deadline(clock, signal, () => this.#update());
+    const searching = new Deadline(clock, signal, () => {
+      this.#findings = lintFindings(loop.state);
+      this.#update();
+    });
+    loop.subscribe(({ event, areFactsChanged, services }) => {
+      if (areFactsChanged) this.#update();
+      if (!recorder || loop.state.book.phase !== "allocating") return;
+      if (areFactsChanged || event.type === "role" || event.type === "namespace")
+        searching.within(afterFactsMs);
+      else if (services.size > 0 || event.type === "tick") searching.within(afterServicesMs);
+    }, signal);
+  }
+
+  #update(): void {
+    const { loop, clock, log } = this.#context;
+    const problems = [...this.#ofObjects(loop.state), ...this.#findings.flatMap(ofFinding)];
+    const { lasting, started, ended, nextAt } = this.#problems.set(problems, {
+      wall: clock.now(),
+      steady: clock.steady(),
+    });
+    this.#settling.set(nextAt);
+    for (const { reason, kind, name, text, finding } of started) {
+      const object = `${kind}/${name}`;
+      if (reason !== "ConfigurationWarning") log.warn(logMessages[reason], { object, issues: text });
+      else log.info("configuration warning", { object, path: finding?.path, finding: text });
+      this.#record(kind, name, reason, finding ? `${finding.path}: ${text}` : text);
+    }
+    for (const { reason, kind, name, key } of ended) {
+      this.#told.delete(key);
+      const isRejected = (other: Problem): boolean =>
+        other.reason === reason && other.kind === kind && other.name === name;
+      if (reason === "ConfigurationRejected" && !problems.some(isRejected))
+        log.info("configuration accepted", { object: `${kind}/${name}` });
+    }
+    for (const problem of lasting) this.#tellServices(problem);
+  }
+
+  /** An object's issues are one event. It is recorded again for each new version of the object. */
+  #ofObjects(state: ClusterState): Problem[] {
+    const issues = [
+      ...(state.configuration?.issues ?? []),
+      ...speakerIssues(state).map(({ issue }) => issue),
+    ];
+    const issuesOf = Map.groupBy(issues, ({ kind, name }) => `${kind}/${name}`);
+    return configKinds.flatMap((list) =>
+      [...this.#context.caches[list].values()].flatMap((object) => {
+        const {
+          kind,
+          metadata: { name, uid, generation },
+        } = object;
+        const problem = (reason: Problem["reason"], texts: readonly string[], waitMs: number): Problem[] => {
+          const text = texts.join("; ");
+          return text
+            ? [{ reason, kind, name, text, settleMs: waitMs, key: `${reason} ${uid} ${generation} ${text}` }]
+            : [];
+        };
+        const own = issuesOf.get(`${kind}/${name}`) ?? [];
+        return [
+          ...problem(
+            "ConfigurationRejected",
+            own.map(({ message }) => message),
+            own.every(mayEndSoon) ? settleMs : 0,
+          ),
+          ...problem(
+            "UnknownAnnotation",
+            annotationFindings(object).map(({ why }) => reasonText(why)),
+            0,
+          ),
+        ];
+      }),
+    );
+  }
+
+  #tellServices({ finding, key, text }: Problem): void {
+    if (!finding || !unreachableCodes.has(finding.why.code)) return;
+    const { book, config } = this.#context.loop.state;
+    const told = this.#told.get(key) ?? new Set<string>();
+    this.#told.set(key, told);
+    for (const { service, pool, addresses } of book.decisions()) {
+      if (told.size >= servicesMax) return;
+      const uid = book.view(service)?.uid ?? service;
+      if (told.has(uid) || pool !== finding.name) continue;
+      if (!concernsService(finding, { service, pools: [pool], addresses }, config)) continue;
+      told.add(uid);
+      this.#record("Service", service, "ConfigurationWarning", `${finding.kind} "${pool}": ${text}`);
+    }
+  }
+
+  #record(kind: string, name: string, reason: string, message: string): void {
+    const subject = subjectOf(this.#context, kind, name);
+    if (subject) this.#recorder?.record(subject, "Warning", reason, message);
+  }
+}
+
+/** Configuration and Services get the event UnknownAnnotation where they are read. */
+function ofFinding(finding: ConfigFinding): Problem[] {
+  const { kind, name, path, why } = finding;
+  if (why.code.startsWith("annotation.") && kind !== "Node") return [];
+  const [text, key] = [`${reasonText(why)} (${why.code})`, `${kind}/${name} ${path} ${why.code}`];
+  const waitMs = mayResolveItself(finding) ? missingSettleMs : settleMs;
+  return [{ reason: "ConfigurationWarning", kind, name, text, key, finding, settleMs: waitMs }];
+}
+
+/** A Service is named `namespace/name`. Undefined if there is no such object. */
+export function subjectOf(
+  { caches, namespace }: Context,
+  kind: string,
+  name: string,
+): EventSubject | undefined {
+  // The kubelet, too, gives a Node's name as its uid, and `kubectl describe` looks for that.
+  if (kind === "Node") return { apiVersion: "v1", kind, name, uid: name };
+  const list = listOfKind[kind];
+  const object = list && caches[list].get(`${namespace}/${name}`);
+  if (object) return { apiVersion: object.apiVersion, kind, name, namespace, uid: object.metadata.uid };
+  const service = list ? undefined : caches.services.get(name);
+  return (
+    service && { apiVersion: "v1", kind, name: service.name, namespace: service.namespace, uid: service.uid }
+  );
+}

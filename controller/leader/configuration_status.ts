@@ -1,0 +1,112 @@
+import type { ClusterState } from "#core/cluster/mod.ts";
+import type { ConfigIssue } from "#core/config/mod.ts";
+import { rejectedAnnotation } from "#core/config/mod.ts";
+import { secretPath, speakerIssues } from "#core/report/mod.ts";
+import { type ConfigObject, configKinds, configResources, ObjectReconciler } from "#k8s/mod.ts";
+import type { Configuration } from "../configuration.ts";
+import type { Context } from "../context.ts";
+
+/** A metav1.Condition; the reconciler adds its time. */
+export interface Condition {
+  readonly type: string;
+  readonly status: "True" | "False";
+  readonly reason: string;
+  readonly message: string;
+  readonly observedGeneration?: number;
+}
+
+/** What GitOps tools read of an object: kstatus compares `observedGeneration`, then looks at `Ready`. */
+export interface ReadyStatus {
+  readonly observedGeneration: number;
+  readonly conditions: readonly Condition[];
+}
+
+const secretReason = "SecretUnusable";
+/** Limit of metav1.Condition, in characters. */
+const messageMax = 32_768;
+
+/**
+ * The result for one generation of an object. Only speakers read Secrets, so while none of them answers, a stored
+ * condition about the Secret stays.
+ */
+export function readyStatus(
+  { status }: Pick<ConfigObject, "status">,
+  observedGeneration: number,
+  issues: readonly ConfigIssue[],
+  { doSpeakersAnswer }: { doSpeakersAnswer: boolean },
+): ReadyStatus {
+  const ready = (status: Condition["status"], reason: string, message: string): ReadyStatus => ({
+    observedGeneration,
+    conditions: [
+      { type: "Ready", status, reason, message: message.slice(0, messageMax), observedGeneration },
+    ],
+  });
+  if (issues.length > 0) {
+    const isOfSecret = issues.every(({ path }) => path === secretPath);
+    const messages = [...new Set(issues.map(({ message }) => message))];
+    return ready("False", isOfSecret ? secretReason : "Rejected", messages.sort().join("; "));
+  }
+  const stored = (status as Partial<ReadyStatus> | undefined)?.conditions?.find(
+    (each) => each.reason === secretReason && each.observedGeneration === observedGeneration,
+  );
+  if (stored && !doSpeakersAnswer) return ready("False", secretReason, stored.message);
+  return ready("True", "Accepted", "the object is in force");
+}
+
+/** The `Ready` condition of the stored objects; undefined for an object that is not validated yet. */
+export function readyStatusOf(state: ClusterState): (object: ConfigObject) => ReadyStatus | undefined {
+  const { resources, issues: own = [] } = state.configuration ?? {};
+  const validated = configKinds.flatMap((kind) => (resources?.[kind] ?? []) as readonly ConfigObject[]);
+  const generations = new Map(validated.map(({ metadata: { uid, generation = 0 } }) => [uid, generation]));
+  const all = [...own, ...speakerIssues(state).map(({ issue }) => issue)];
+  const issues = Map.groupBy(all, ({ kind, name }) => `${kind}/${name}`);
+  const doSpeakersAnswer = state.speakers.announcers.states().length > 0;
+  return (object) => {
+    const generation = generations.get(object.metadata.uid);
+    if (generation === undefined) return undefined;
+    return readyStatus(object, generation, issues.get(`${object.kind}/${object.metadata.name}`) ?? [], {
+      doSpeakersAnswer,
+    });
+  };
+}
+
+/**
+ * Writes the result of the validation on the objects: the mark of a rejected change, which speakers and other controllers
+ * read, and the `Ready` condition. The status of pools has its own writer.
+ */
+export function writeConfigurationStatus(
+  context: Context,
+  configuration: Pick<Configuration, "marks">,
+): void {
+  const { caches, loop, signal } = context;
+  const writers = configKinds.map((kind) => {
+    const options = {
+      ...context,
+      resource: configResources[kind],
+      stored: caches[kind],
+      fieldManager: "metallb-controller",
+    };
+    const conditions = kind === "pools" ? undefined : new ObjectReconciler({ ...options, isOptional: true });
+    return { kind, marks: new ObjectReconciler(options), conditions };
+  });
+  loop.subscribe(({ areFactsChanged }) => {
+    if (!areFactsChanged) return;
+    const statusOf = readyStatusOf(loop.state);
+    for (const { kind, marks, conditions } of writers) {
+      const objects = [...caches[kind].values()];
+      marks.setAll(
+        objects.flatMap(({ metadata: { name, uid, annotations } }) => {
+          const mark = configuration.marks.get(uid) ?? null;
+          const isNeeded = mark !== null || annotations?.[rejectedAnnotation] !== undefined;
+          return isNeeded ? [[name, { annotations: { [rejectedAnnotation]: mark } }] as const] : [];
+        }),
+      );
+      conditions?.setAll(
+        objects.flatMap((object) => {
+          const status = statusOf(object);
+          return status ? [[object.metadata.name, { status }] as const] : [];
+        }),
+      );
+    }
+  }, signal);
+}

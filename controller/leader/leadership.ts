@@ -1,0 +1,206 @@
+import type { LeadershipView } from "#core/report/mod.ts";
+import {
+  type KubeClient,
+  KubeError,
+  LeaseElector,
+  ownPod,
+  type PodState,
+  podOf,
+  resources,
+  sleep,
+  timingOf,
+} from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
+import { LeaderClient } from "./term_client.ts";
+
+export interface LeaderElection {
+  /** Duration of a Lease. It takes this long to replace a leader that crashed. */
+  readonly leaseMs: number;
+  /** The Deployment of the replicas, if its name is known. Its replica count is needed if Leases are forbidden. */
+  readonly deployment?: string;
+}
+
+interface Options {
+  /** Name of this Pod, or of this machine. */
+  readonly podName: string;
+  /** Undefined: there is one replica, which leads without a Lease. */
+  readonly election: LeaderElection | undefined;
+  /** `--shadow`: it never leads. */
+  readonly neverLeads?: boolean;
+}
+
+export const leaseName = "metallb-controller";
+/** Startup waits at most this long for the Lease, because the API server may be away. */
+const firstWordMs = 1_000;
+/** At shutdown it waits this long for writes under way, within the Pod's termination grace period. */
+const drainMs = 1_000;
+/** Time limit of a write if no other replica can take over. */
+const soleWriteMs = 10_000;
+
+/**
+ * Whether this replica writes. It leads in terms: each starts with {@link onTerm} and ends with the signal given there.
+ * Writes go through {@link client}, which refuses them outside a term.
+ */
+export class Leadership {
+  readonly client: LeaderClient;
+  readonly #elector: LeaseElector | undefined;
+  readonly #sole = new AbortController();
+  readonly #changes: (() => void)[] = [];
+  #begin: (term: AbortSignal, since: number) => void = () => {};
+  #term: AbortSignal | undefined;
+  #since = 0;
+  /** Whether the Deployment has one replica; read when this one starts to wait. */
+  #isOnly = false;
+  #isWaiting = false;
+
+  constructor(
+    private readonly context: ApiContext,
+    private readonly options: Options,
+  ) {
+    const { client, clock } = context;
+    const { election, neverLeads } = options;
+    const timing = election && !neverLeads ? timingOf(election.leaseMs) : undefined;
+    if (neverLeads) this.#sole.abort();
+    this.#elector = timing && this.#electorWith(timing);
+    this.client = new LeaderClient({
+      ...{ client, clock },
+      leads: () => this.leads,
+      term: () => this.#currentTerm(),
+      writeMs: timing?.writeMs ?? soleWriteMs,
+    });
+    this.#elector?.onChange(() => this.#changed());
+  }
+
+  get leads(): boolean {
+    return this.#elector ? this.#elector.leads : !this.#sole.signal.aborted;
+  }
+
+  /**
+   * Calls back when this replica starts to lead, at once if it leads already, with the term's signal and its start by
+   * the steady clock.
+   */
+  onTerm(begin: (term: AbortSignal, since: number) => void): void {
+    this.#begin = begin;
+    const term = this.#currentTerm();
+    if (term && term === this.#term) begin(term, this.#since);
+  }
+
+  /** Calls back when this replica starts or stops leading, or the leader changes. */
+  onChange(listener: () => void): void {
+    this.#changes.push(listener);
+  }
+
+  /** Identifies a term whose former leader did not release its Lease and may have writes under way. See `fence()`. */
+  get fence(): string | undefined {
+    return this.#elector && this.#elector.role === "leader" && !this.#elector.isHandedOver
+      ? this.#elector.holderSince
+      : undefined;
+  }
+
+  /**
+   * Resolves when the leader is known, or after a moment. Lists that start later need not be repeated when the term
+   * starts.
+   */
+  async start(): Promise<void> {
+    if (!this.#elector) return this.#changed();
+    this.#elector.start();
+    const enough = new AbortController();
+    await Promise.race([this.#elector.settled, sleep(this.context.clock, firstWordMs, enough.signal)]);
+    enough.abort();
+  }
+
+  /** Stops writing, then releases the Lease so that another replica can lead at once. */
+  async stop(): Promise<void> {
+    const drained = () => this.client.close(drainMs);
+    if (this.#elector) return this.#elector.release(drained);
+    await drained();
+    this.#sole.abort();
+  }
+
+  /** For the console. */
+  view(): LeadershipView {
+    const { podName } = this.options;
+    const elector = this.#elector;
+    if (!elector) return { role: this.options.neverLeads ? "shadow" : "sole", self: podName };
+    const { role, holder, holderSince, problem } = elector;
+    const since = Date.parse(holderSince ?? "");
+    return {
+      role,
+      self: podName,
+      leader: holder === undefined ? undefined : podOf(holder),
+      since: holder !== undefined && Number.isFinite(since) ? since : undefined,
+      problem,
+      isOnly: this.#isOnly || undefined,
+    };
+  }
+
+  #electorWith(timing: ReturnType<typeof timingOf>): LeaseElector {
+    const { client, namespace, log, clock } = this.context;
+    const { podName, election } = this.options;
+    const deployment = election?.deployment;
+    return new LeaseElector({
+      ...{ client, namespace, timing, log, clock },
+      name: leaseName,
+      identity: `${podName}_${crypto.randomUUID().slice(0, 8)}`,
+      ownPod: ownPod(client, namespace, podName),
+      podState: (pod, uid) => podState(client, namespace, pod, uid),
+      async owner() {
+        if (deployment === undefined) return undefined;
+        const { metadata } = await client.get(resources.deployments, deployment, namespace);
+        const { name, uid } = metadata;
+        return uid === undefined ? undefined : { apiVersion: "apps/v1", kind: "Deployment", name, uid };
+      },
+      replicas: () => this.#replicas(),
+    });
+  }
+
+  /** Undefined: unknown. */
+  async #replicas(): Promise<number | undefined> {
+    const { client, namespace } = this.context;
+    const { election } = this.options;
+    if (election?.deployment === undefined) return undefined;
+    const { spec } = await client.get(resources.deployments, election.deployment, namespace);
+    const { replicas } = (spec ?? {}) as { replicas?: unknown };
+    return typeof replicas === "number" ? replicas : 1;
+  }
+
+  async #checkReplicaCount(): Promise<void> {
+    const replicas = await this.#replicas().catch(() => undefined);
+    const isOnly = replicas === 1;
+    if (isOnly === this.#isOnly) return;
+    this.#isOnly = isOnly;
+    for (const listener of this.#changes) listener();
+  }
+
+  #currentTerm(): AbortSignal | undefined {
+    if (this.#elector) return this.#elector.term;
+    return this.#sole.signal.aborted ? undefined : this.#sole.signal;
+  }
+
+  #changed(): void {
+    const term = this.#currentTerm();
+    const isNew = term !== undefined && term !== this.#term;
+    this.#term = term;
+    if (isNew) {
+      this.#since = this.context.clock.steady();
+      this.#begin(term, this.#since);
+    }
+    const isWaiting = this.#elector?.role === "standby";
+    if (isWaiting && !this.#isWaiting) void this.#checkReplicaCount();
+    this.#isWaiting = isWaiting;
+    for (const listener of this.#changes) listener();
+  }
+}
+
+async function podState(client: KubeClient, namespace: string, name: string, uid: string): Promise<PodState> {
+  try {
+    const { metadata, status } = await client.get(resources.pods, name, namespace);
+    const { phase = "" } = (status ?? {}) as { phase?: string };
+    // A StatefulSet's next Pod has the same name; containers of a finished Pod do not start again.
+    if (metadata.uid !== uid || phase === "Succeeded" || phase === "Failed") return "gone";
+    return metadata.deletionTimestamp ? "leaving" : "running";
+  } catch (error) {
+    if (error instanceof KubeError && error.code === 404) return "gone";
+    throw error;
+  }
+}

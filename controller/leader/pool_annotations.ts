@@ -1,0 +1,141 @@
+import { Deadline } from "#clock/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import {
+  formatDhcpRecords,
+  formatReservations,
+  type Pool,
+  type PrefixState,
+  poolAnnotations,
+  rangeInPrefix,
+  usableRanges,
+} from "#core/config/mod.ts";
+import { choosePrefix, dhcpRecordsOf, dhcpSeedOf, restorePrefix } from "#core/ipam/mod.ts";
+import { nodesOfPool } from "#core/l2/election/mod.ts";
+import { matchesInterface, parseAddress, rangesOverlap } from "#core/net/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { clusterOf } from "#core/report/mod.ts";
+import type { ConfigObject, EventRecorder } from "#k8s/mod.ts";
+import type { Context } from "../context.ts";
+
+/**
+ * The state that the leader stores in the annotations of a pool: reservations, announced external IPs, the IPv6 prefix
+ * and DHCP leases (docs/decisions/003 and 013). They are in no manifest, so tools that apply manifests leave them alone.
+ */
+export class PoolAnnotations {
+  /** The last warning about each pool's prefix. */
+  readonly #warned = new WeakMap<Pool, string>();
+  /** An annotation has to change by time alone. */
+  readonly #prefixEnds: Deadline;
+
+  constructor(
+    private readonly context: Context,
+    private readonly recorder: Pick<EventRecorder, "record">,
+  ) {
+    this.#prefixEnds = new Deadline(context.clock, context.signal, () => context.loop.send({ type: "tick" }));
+  }
+
+  get #state(): ClusterState {
+    return this.context.loop.state;
+  }
+
+  /** Null removes an annotation. */
+  of(object: ConfigObject, pool: Pool): Record<string, string | null> {
+    const { book } = this.#state;
+    const prefix = this.#prefix(object, pool);
+    const uids = {
+      pool: object.metadata.uid,
+      cluster: this.context.caches.namespaces.get("kube-system")?.uid,
+    };
+    const seed = pool.dhcp && dhcpSeedOf(pool, book, uids);
+    return {
+      [poolAnnotations.recorded.name]: book.recordedIn(pool.name) ?? null,
+      [poolAnnotations.announcedExternal.name]: this.#externalIps(pool) || null,
+      [poolAnnotations.currentPrefix.name]: prefix ? JSON.stringify(prefix) : null,
+      [poolAnnotations.leases.name]: seed ? this.#leases(pool, seed) : null,
+      [poolAnnotations.dhcpSeed.name]: seed ?? null,
+    };
+  }
+
+  #externalIps({ name, policy }: Pool): string {
+    if (!policy?.announcesExternalIps) return "";
+    return formatReservations(
+      [...this.#state.book.decisions()].flatMap(({ service, external }) =>
+        external?.pool === name
+          ? { service, addresses: external.addresses.flatMap((text) => parseAddress(text) ?? []) }
+          : [],
+      ),
+    );
+  }
+
+  #leases(pool: Pool, seed: string): string {
+    const { book, speakers } = this.#state;
+    const probed = speakers.announcers.conflicts().filter(({ phase }) => phase === "probe");
+    const states = speakers.announcers.states();
+    const records = dhcpRecordsOf(pool, book, {
+      seed,
+      hasOlderSpeakers: states.some(({ readsDhcpIdentity }) => !readsDhcpIdentity),
+      reports: states.flatMap(({ dhcp = [] }) => dhcp),
+      strangerAt: (address) => probed.find((conflict) => conflict.address === address)?.mac,
+      nowMs: this.context.clock.now(),
+    });
+    return formatDhcpRecords(records);
+  }
+
+  #prefix(object: ConfigObject, pool: Pool): PrefixState | undefined {
+    if (!pool.prefix) return undefined;
+    const { graceMs, interface: on } = pool.prefix;
+    const now = this.context.clock.now();
+    const reports = this.#reportedPrefixes(pool.name, on);
+    const state = pool.prefix.state ?? restorePrefix(this.#statuses(pool), reports, graceMs, now);
+    let next = choosePrefix(state, reports, graceMs, now);
+    const other = next && next.current !== state?.current ? this.#overlapped(pool, next.current) : undefined;
+    if (next && other) {
+      this.#warn(
+        object,
+        pool,
+        reason("prefix.overlap", { prefix: next.current, interface: on, other: other.name }),
+      );
+      next = choosePrefix(state, [], graceMs, now);
+    }
+    for (const endsAt of Object.values(next?.former ?? {})) this.#prefixEnds.within(endsAt - now);
+    return next;
+  }
+
+  #statuses({ name }: Pool): (readonly string[])[] {
+    return [...this.#state.book.decisions()]
+      .filter(({ pool }) => pool === name)
+      .map(({ addresses }) => addresses);
+  }
+
+  /** Empty until every speaker was asked: after a start the first one to answer must not decide alone. */
+  #reportedPrefixes(pool: string, pattern: string): string[][] {
+    const { speakers, config } = this.#state;
+    if (speakers.all().some(({ pod, state, silent }) => pod.podIP !== undefined && !state && !silent))
+      return [];
+    return nodesOfPool(pool, config.l2Advertisements, clusterOf(this.#state).nodes).map(({ name }) =>
+      (speakers.announcers.stateOf(name)?.prefixes ?? [])
+        .filter((each) => matchesInterface([pattern], each.interface))
+        .map(({ prefix }) => prefix),
+    );
+  }
+
+  #overlapped({ name, ranges }: Pool, prefix: string): Pool | undefined {
+    const moved = ranges.map((range) => rangeInPrefix(range, prefix));
+    return this.#state.config.pools.find(
+      (other) =>
+        other.name !== name &&
+        usableRanges(other).some((range) => moved.some((own) => rangesOverlap(own, range))),
+    );
+  }
+
+  #warn({ apiVersion, kind, metadata: { name, uid } }: ConfigObject, pool: Pool, why: Reason): void {
+    const {
+      recorder,
+      context: { namespace },
+    } = this;
+    const text = reasonText(why);
+    if (this.#warned.get(pool) === text) return;
+    this.#warned.set(pool, text);
+    recorder.record({ apiVersion, kind, namespace, name, uid }, "Warning", "PrefixNotUsed", text);
+  }
+}

@@ -1,0 +1,72 @@
+import type { Decision } from "#core/ipam/mod.ts";
+import type { VersionedService } from "#k8s/mod.ts";
+import type { ServiceSources } from "./status_writer.ts";
+
+/** A Service whose status has an address, or may get it by a write that is based on `resourceVersion`. */
+interface Claim {
+  readonly service: string;
+  readonly resourceVersion: string;
+  readonly untilMs: number;
+}
+
+/** A write that the watch has not shown after this time counts as failed. */
+const unconfirmedMaxMs = 30_000;
+/** After at least so many new claims, those that the watch has settled are forgotten. */
+const sweepEvery = 256;
+
+/**
+ * An address is free as soon as that is decided, but it stays in the status of its last Service until a write removes
+ * it. Written to the next Service before that, it would lead to both.
+ */
+export class Releases {
+  /** By address. */
+  readonly #claims = new Map<string, Claim[]>();
+  #sweepAtMs = 0;
+  #sweepAtSize = sweepEvery;
+
+  constructor(private readonly context: ServiceSources) {}
+
+  /** The Service's status has these addresses, or they are being written to it. */
+  claim(service: string, addresses: readonly string[]): void {
+    if (addresses.length === 0) return;
+    const { services, clock } = this.context;
+    const now = clock.steady();
+    const { resourceVersion = "" } = services.get(service) ?? {};
+    const claim = { service, resourceVersion, untilMs: now + unconfirmedMaxMs };
+    for (const address of addresses) {
+      const others = this.#claims.get(address)?.filter((each) => each.service !== service) ?? [];
+      this.#claims.set(address, [...others, claim]);
+    }
+    if (now >= this.#sweepAtMs || this.#claims.size >= this.#sweepAtSize) this.#sweep(now);
+  }
+
+  /** Whether another Service has to release an address before this one can get it. */
+  mustWait({ addresses }: Decision, { ingress }: VersionedService): boolean {
+    return addresses.some(
+      (address) =>
+        !ingress.includes(address) && this.#claims.get(address)?.some((claim) => this.#isDue(address, claim)),
+    );
+  }
+
+  #isDue(address: string, claim: Claim): boolean {
+    const { services, book } = this.context;
+    const [seen, decided] = [services.get(claim.service), book.decision(claim.service)];
+    if (!seen || !decided || decided.addresses.includes(address)) return false;
+    return seen.ingress.includes(address) ? decided.needsWrite : this.#isUnconfirmed(claim);
+  }
+
+  #isUnconfirmed({ service, resourceVersion, untilMs }: Claim): boolean {
+    const { services, clock } = this.context;
+    return services.get(service)?.resourceVersion === resourceVersion && clock.steady() < untilMs;
+  }
+
+  #sweep(now: number): void {
+    this.#sweepAtMs = now + unconfirmedMaxMs;
+    for (const [address, claims] of this.#claims) {
+      const kept = claims.filter((claim) => this.#isUnconfirmed(claim) || this.#isDue(address, claim));
+      if (kept.length > 0) this.#claims.set(address, kept);
+      else this.#claims.delete(address);
+    }
+    this.#sweepAtSize = 2 * this.#claims.size + sweepEvery;
+  }
+}

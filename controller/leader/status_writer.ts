@@ -1,0 +1,225 @@
+import type { ServiceBook } from "#core/ipam/mod.ts";
+import {
+  type Decision,
+  dhcpClientAnnotation,
+  onRemovalAnnotation,
+  poolAnnotation,
+  takenOverAnnotation,
+} from "#core/ipam/mod.ts";
+import {
+  backoffMs,
+  type Informer,
+  isOlderVersion,
+  KubeError,
+  resources,
+  type VersionedService,
+} from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
+import { Releases } from "./releases.ts";
+
+/** The Services as they are stored, and as they should be. */
+export interface ServiceSources extends Omit<ApiContext, "namespace"> {
+  readonly services: Pick<Informer<VersionedService>, "get">;
+  readonly book: Pick<ServiceBook, "decision">;
+}
+
+interface Hooks {
+  /** What has to happen before the Service is written. */
+  ready?(service: string): Promise<void> | undefined;
+  failed(): void;
+}
+
+export const statusFieldManager = "metallb-controller";
+
+/** Concurrent writes that a busy API server accepts from one client without queueing. */
+export const writersMax = 8;
+/** After so many writes, those that the watch has delivered are forgotten. */
+const sweepEvery = 256;
+
+/** If the watch is even slower, the next write is only a conflict. */
+const watchLagMaxMs = 5_000;
+
+/**
+ * Writes the decided status and annotations of Services, with one PATCH of services/status each. The PATCH has the
+ * resourceVersion that the decision is based on, so a change by another client in between is a conflict and is not
+ * overwritten. Failed writes are retried with bounded backoff, always with the latest decision.
+ */
+export class StatusWriter {
+  readonly #due = new Set<string>();
+  /** Never reaches the end. A new iterator would first step over the places of all deleted entries. */
+  readonly #oldestDue = this.#due.values();
+  readonly #busy = new Set<string>();
+  readonly #again = new Set<string>();
+  readonly #failures = new Map<string, { count: number; cancel: () => void }>();
+  /** resourceVersion of our last write until the watch delivers it: older copies must not be the base of a write. */
+  readonly #written = new Map<string, string>();
+  readonly #releases: Releases;
+
+  constructor(
+    private readonly context: ServiceSources,
+    private readonly hooks: Hooks,
+  ) {
+    this.#releases = new Releases(context);
+  }
+
+  /** Services with a write that is due, under way or waiting for a retry. */
+  get pending(): number {
+    return this.#due.size + this.#busy.size + this.#failures.size;
+  }
+
+  /** More writes are due than are sent at a time. */
+  get isBehind(): boolean {
+    return this.#due.size > writersMax;
+  }
+
+  enqueue(service: string): void {
+    this.#releases.claim(service, this.context.services.get(service)?.ingress ?? []);
+    if (this.#busy.has(service)) {
+      this.#again.add(service);
+      return;
+    }
+    this.#failures.get(service)?.cancel();
+    this.#due.add(service);
+    this.#pump();
+  }
+
+  /** The Service was deleted. */
+  forget(service: string): void {
+    this.#failures.get(service)?.cancel();
+    this.#failures.delete(service);
+    this.#written.delete(service);
+    this.#due.delete(service);
+  }
+
+  #pump(): void {
+    while (this.#due.size > 0 && this.#busy.size < writersMax && !this.context.signal.aborted) {
+      const service = this.#oldestDue.next().value as string;
+      this.#due.delete(service);
+      this.#busy.add(service);
+      this.#write(service).finally(() => {
+        this.#busy.delete(service);
+        if (this.#again.delete(service)) this.enqueue(service);
+        else this.#pump();
+      });
+    }
+  }
+
+  async #write(service: string): Promise<void> {
+    const { services, book } = this.context;
+    // Lets the other decisions of this turn be queued: one of them may release the address.
+    await Promise.resolve();
+    const awaited = this.hooks.ready?.(service);
+    if (awaited) await awaited;
+    const decision = book.decision(service);
+    const seen = services.get(service);
+    if (!decision?.needsWrite || !seen) return this.#settle(service);
+    const written = this.#written.get(service);
+    if (written !== undefined && isOlderVersion(seen.resourceVersion, written))
+      return this.#awaitWatch(service, written);
+    this.#written.delete(service);
+    if (!this.#releases.mustWait(decision, seen)) return this.#patch(decision, seen);
+    // Two Services that swap their addresses would wait for each other, so after one pause it releases its own.
+    const kept = seen.ingress.filter((address) => decision.addresses.includes(address));
+    if (this.#failures.has(service) && kept.length < seen.ingress.length)
+      await this.#patch({ ...decision, addresses: kept }, seen);
+    this.#retry(service, (count) => backoffMs(count, 1));
+  }
+
+  async #patch(decision: Decision, seen: VersionedService): Promise<void> {
+    const { services, client, log } = this.context;
+    const { service } = decision;
+    const { namespace, name } = seen;
+    this.#releases.claim(service, decision.addresses);
+    try {
+      const answer = await client.patch(
+        resources.services,
+        { namespace, name, subresource: "status" },
+        "merge",
+        statusPatch(decision, seen),
+        { fieldManager: statusFieldManager },
+      );
+      const { resourceVersion } = answer.metadata;
+      if (resourceVersion && services.get(service)) this.#remember(service, resourceVersion);
+      log.info("service updated", { service, ips: decision.addresses, pool: decision.pool });
+      this.#settle(service);
+    } catch (error) {
+      this.#fail(service, error);
+    }
+  }
+
+  /** The watch delivers our own write, and queues the Service again if more is needed. Not so if a restore of etcd undid it. */
+  #awaitWatch(service: string, written: string): void {
+    this.#settle(service);
+    this.context.clock.after(watchLagMaxMs, () => {
+      if (this.#written.get(service) !== written) return;
+      this.#written.delete(service);
+      this.enqueue(service);
+    });
+  }
+
+  #remember(service: string, resourceVersion: string): void {
+    this.#written.set(service, resourceVersion);
+    if (this.#written.size % sweepEvery > 0) return;
+    for (const [key, written] of this.#written)
+      if (this.context.services.get(key)?.resourceVersion === written) this.#written.delete(key);
+  }
+
+  #settle(service: string): void {
+    this.#failures.delete(service);
+  }
+
+  #fail(service: string, error: unknown): void {
+    const { log, clock, signal } = this.context;
+    if (signal.aborted) return;
+    if (error instanceof KubeError && error.code === 404) {
+      this.#settle(service);
+      return;
+    }
+    const count = (this.#failures.get(service)?.count ?? 0) + 1;
+    const isConflict = error instanceof KubeError && error.code === 409;
+    if (isConflict) log.debug("service changed meanwhile, deciding again", { service });
+    else {
+      this.hooks.failed();
+      log.warn("cannot update service", { service, attempt: count, error: String(error) });
+    }
+    const retryAfterMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0;
+    this.#retry(service, () => Math.max(backoffMs(count, clock.random()), retryAfterMs));
+  }
+
+  #retry(service: string, delayMs: (count: number) => number): void {
+    const before = this.#failures.get(service);
+    before?.cancel();
+    const count = (before?.count ?? 0) + 1;
+    const cancel = this.context.clock.after(delayMs(count), () => {
+      this.#due.add(service);
+      this.#pump();
+    });
+    this.#failures.set(service, { count, cancel });
+  }
+}
+
+/** RFC 7396: null removes a field. An empty ingress list equals a missing one; the API server sets `ipMode`. */
+function statusPatch(decision: Decision, seen: VersionedService): object {
+  const pool = decision.addresses.length > 0 ? decision.pool : undefined;
+  const wanted: Record<string, string | undefined> = {
+    [poolAnnotation]: pool,
+    [onRemovalAnnotation]: decision.outlivesPool ? "keep" : undefined,
+    [takenOverAnnotation]: undefined,
+    [dhcpClientAnnotation]: decision.dhcpClient ?? seen.annotations[dhcpClientAnnotation],
+  };
+  let annotations: Record<string, string | null> | undefined;
+  for (const name in wanted) {
+    if (seen.annotations[name] === wanted[name]) continue;
+    annotations ??= {};
+    annotations[name] = wanted[name] ?? null;
+  }
+  const { resourceVersion } = seen;
+  return {
+    metadata: annotations ? { resourceVersion, annotations } : { resourceVersion },
+    status: {
+      loadBalancer: {
+        ingress: decision.addresses.length > 0 ? decision.addresses.map((ip) => ({ ip })) : null,
+      },
+    },
+  };
+}

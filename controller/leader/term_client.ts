@@ -1,0 +1,93 @@
+import { type CallLimits, type Clock, type KubeClient, KubeError, sleep } from "#k8s/mod.ts";
+
+interface Options {
+  client: KubeClient;
+  clock: Clock;
+  /** Checked before each write, and again right before it is sent. */
+  leads(): boolean;
+  /** Aborts when the current term ends; undefined: there is none. */
+  term(): AbortSignal | undefined;
+  /** Time limit of one write, which the server enforces, too. */
+  writeMs: number;
+}
+
+/**
+ * The leader's client. Reads always pass. A write is refused if this replica does not lead, is aborted when its term
+ * ends, and has a time limit at the server: when another replica starts to lead, none of our writes can still take
+ * effect (docs/decisions/011-two-controllers.md).
+ */
+export class LeaderClient implements KubeClient {
+  readonly #options: Options;
+  readonly #underWay = new Set<Promise<unknown>>();
+  /** Until then a write without an answer may still be carried out. */
+  #doubtUntil = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+
+  readonly get: KubeClient["get"];
+  readonly list: KubeClient["list"];
+  readonly pages: KubeClient["pages"];
+  readonly watch: KubeClient["watch"];
+  readonly review: KubeClient["review"];
+
+  constructor(options: Options) {
+    this.#options = options;
+    const { client } = options;
+    this.get = (...given) => client.get(...given);
+    this.list = (...given) => client.list(...given);
+    this.pages = (...given) => client.pages(...given);
+    this.watch = (...given) => client.watch(...given);
+    this.review = (...given) => client.review(...given);
+  }
+
+  readonly create: KubeClient["create"] = (resource, object, options) =>
+    this.#write((limits) => this.#options.client.create(resource, object, { ...options, ...limits }));
+
+  readonly patch: KubeClient["patch"] = (resource, target, type, body, options) =>
+    this.#write((limits) =>
+      this.#options.client.patch(resource, target, type, body, { ...options, ...limits }),
+    );
+
+  readonly remove: KubeClient["remove"] = (resource, name, namespace) =>
+    this.#write((limits) => this.#options.client.remove(resource, name, namespace, limits));
+
+  /** Refuses new writes and waits for those under way. False if one of them may still be carried out afterwards. */
+  async close(limitMs: number): Promise<boolean> {
+    const { clock } = this.#options;
+    this.#isClosed = true;
+    const late = new AbortController();
+    await Promise.race([Promise.allSettled(this.#underWay), sleep(clock, limitMs, late.signal)]);
+    late.abort();
+    return this.#underWay.size === 0 && clock.steady() >= this.#doubtUntil;
+  }
+
+  async #write<T>(send: (limits: CallLimits) => Promise<T>): Promise<T> {
+    const { term, writeMs, clock } = this.#options;
+    this.#mayGo();
+    const signal = term();
+    const mayGo = () => this.#mayGo();
+    const write = send(signal ? { timeoutMs: writeMs, mayGo, signal } : { timeoutMs: writeMs, mayGo });
+    this.#underWay.add(write);
+    try {
+      return await write;
+    } catch (error) {
+      // After a server timeout (5xx) it is unknown, too.
+      const isRefused = error instanceof KubeError && error.code < 500;
+      if (!isRefused && !(error instanceof NotLeadingError)) this.#doubtUntil = clock.steady() + writeMs;
+      throw error;
+    } finally {
+      this.#underWay.delete(write);
+    }
+  }
+
+  #mayGo(): void {
+    if (this.#isClosed || !this.#options.leads()) throw new NotLeadingError();
+  }
+}
+
+/** A write by a replica that does not lead, or no longer leads. */
+export class NotLeadingError extends Error {
+  constructor() {
+    super("this replica of the controller does not lead");
+    this.name = "NotLeadingError";
+  }
+}

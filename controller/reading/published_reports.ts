@@ -1,0 +1,127 @@
+/*
+ * `metallb status` and `explain` reach only the API server, and status objects do not say that a speaker is silent or
+ * that another host has an address. So the leader publishes that part of the speakers' reports in an annotation of its
+ * ConfigurationState. It holds nothing that changes at rest or with each Service, such as counters.
+ */
+import * as v from "valibot";
+import {
+  type AddressRecord,
+  type ClusterEvent,
+  type ClusterState,
+  dampedUntilMs,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
+import { clusterOf, silentSpeakers } from "#core/report/mod.ts";
+import { parseSpeakerState } from "#server/controller/mod.ts";
+
+export const reportsAnnotation = "metallb.io/speaker-reports";
+
+/** An object's annotations may have 256 KiB together. */
+const lengthMax = 200_000;
+/** For each speaker. */
+const recordsMax = 20;
+
+const publishedSchema = v.object({
+  /** The leader's Pod. */
+  by: v.string(),
+  denials: v.array(
+    v.object({ verb: v.string(), resource: v.string(), since: v.number(), message: v.string() }),
+  ),
+  /** By Pod. */
+  speakers: v.record(
+    v.string(),
+    v.object({
+      silent: v.optional(v.object({ at: v.number(), problem: v.string() })),
+      /** Fields of a speaker's state. */
+      state: v.optional(v.record(v.string(), v.unknown())),
+      /** By BGPPeer: fields of the sessions that are down. */
+      down: v.optional(v.record(v.string(), v.record(v.string(), v.unknown()))),
+    }),
+  ),
+});
+export type PublishedReports = v.InferOutput<typeof publishedSchema>;
+type PublishedSpeaker = PublishedReports["speakers"][string];
+
+/** The annotation's value. If there are too many speakers, those that fit are listed, and the silent ones first. */
+export function publishedReports(state: ClusterState, by: string): string {
+  const silent = new Set(silentSpeakers(state).map(({ node }) => node));
+  const all = state.speakers.all().flatMap((speaker): [string, PublishedSpeaker][] => {
+    const { pod, node, state: last } = speaker;
+    if (!speaker.silent) return last ? [[pod.name, summaryOf(state, last)]] : [];
+    // MetalLB's speakers never answer, but they write status objects.
+    const isMetallb = !last && clusterOf(state).living.has(node);
+    return silent.has(node) && !isMetallb ? [[pod.name, { silent: speaker.silent }]] : [];
+  });
+  let length = 0;
+  const fitting = all
+    .sort(([a, one], [b, other]) => Number(!one.silent) - Number(!other.silent) || (a < b ? -1 : 1))
+    .filter((entry) => {
+      length += JSON.stringify(entry).length;
+      return length <= lengthMax;
+    });
+  const published: PublishedReports = {
+    by,
+    denials: [...state.contact.denials],
+    speakers: Object.fromEntries(fitting),
+  };
+  return JSON.stringify(published);
+}
+
+function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker {
+  const { node, build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince, facts, ring } =
+    report;
+  const parsed = clusterOf(state).electorate.node(node)?.facts;
+  const summary: Partial<SpeakerState> = {
+    ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
+    // Failures are forgotten one by one, and only matter while the node is damped.
+    facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
+    conflicts: report.conflicts
+      ?.slice(0, recordsMax)
+      .map((conflict) => ({ ...conflict, lastAt: conflict.since })),
+    addresses: report.addresses?.filter(isBlocked).slice(0, recordsMax),
+    ring: ring?.isBlocked
+      ? { ...ring, watchers: [], targets: [], verdicts: [], awareness: 0, accusations: 0, vetoes: 0 }
+      : undefined,
+  };
+  const down = report.sessions
+    .filter((session) => session.state !== "Established")
+    .map(({ peer, downSince, lastError }) => [
+      peer,
+      { downSince, lastError: lastError && { ...lastError, at: downSince ?? 0 } },
+    ]);
+  return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
+}
+
+/** Reasons that the reader finds by itself, or that end within a moment. */
+const derivedCodes: ReadonlySet<string> = new Set([
+  "state.no-peer",
+  "bgp.queued",
+  "bgp.session-down",
+  "bgp.session-failing",
+]);
+
+function isBlocked({ state, why, missingPeers }: AddressRecord): boolean {
+  if (missingPeers?.length) return missingPeers.some((missing) => !derivedCodes.has(missing.why.code));
+  return state === "blocked" && !derivedCodes.has(why.code);
+}
+
+/** Undefined if the annotation is missing or cannot be read. */
+export function parsePublishedReports(text: string | undefined): PublishedReports | undefined {
+  const result = v.safeParse(v.pipe(v.string(), v.parseJson(), publishedSchema), text);
+  return result.success ? result.output : undefined;
+}
+
+/** What the leader knows of a speaker, on top of its status objects; undefined if that cannot be read. */
+export function publishedEvent(
+  written: SpeakerState,
+  { silent, state, down }: PublishedSpeaker,
+): ClusterEvent | undefined {
+  const { pod } = written;
+  if (silent) return { type: "speakerSilent", pod, problem: silent.problem, since: silent.at };
+  const sessions = written.sessions.map((session) => ({ ...session, ...down?.[session.peer] }));
+  try {
+    return { type: "speakerState", pod, state: parseSpeakerState({ ...written, ...state, sessions }) };
+  } catch {
+    return undefined;
+  }
+}

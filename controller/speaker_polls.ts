@@ -1,0 +1,94 @@
+import type { SpeakerPodView, SpeakerState } from "#core/cluster/mod.ts";
+import { silentSpeakers } from "#core/report/mod.ts";
+import { idleWaitSeconds } from "#server/speaker/mod.ts";
+import type { Context, Runtime } from "./context.ts";
+import { pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
+
+interface Poll {
+  readonly view: SpeakerPodView;
+  readonly stop: AbortController;
+  /** Aborted to ask the speaker at once whether it is still there. */
+  doubt: AbortController;
+  isLoggedSilent: boolean;
+}
+
+/** The limit of polls per second for all speakers together while a console is open. */
+const pollsPerSecond = 20;
+
+/** Polls every speaker from the start of its Pod to its end, and sends its states to the loop. */
+export class SpeakerPolls {
+  /** By the Pod's name. */
+  readonly #polls = new Map<string, Poll>();
+  #isWatched = false;
+
+  constructor(
+    private readonly context: Runtime & Pick<Context, "loop">,
+    private readonly fetch: SpeakerFetch,
+    private readonly token: () => Promise<string | undefined>,
+  ) {
+    context.loop.subscribe(
+      ({ event }) => event.type === "speakerPod" && this.#podChanged(event.pod, event.view),
+    );
+  }
+
+  /** While a console is open, polls are short, so that a speaker that hangs shows within seconds. */
+  watched(isWatched: boolean): void {
+    this.#isWatched = isWatched;
+    if (isWatched) for (const poll of this.#polls.values()) askAtOnce(poll);
+  }
+
+  #podChanged(pod: string, view: SpeakerPodView | undefined): void {
+    const known = this.#polls.get(pod);
+    if (known && known.view.podIP === view?.podIP && known.view.nodeName === view?.nodeName) return;
+    known?.stop.abort();
+    this.#polls.delete(pod);
+    if (view?.podIP === undefined) return;
+    const poll = { view, stop: new AbortController(), doubt: new AbortController(), isLoggedSilent: false };
+    this.#polls.set(pod, poll);
+    const { clock, log, signal } = this.context;
+    pollSpeaker({
+      ...{ clock, fetch: this.fetch, token: this.token, podIP: view.podIP },
+      signal: AbortSignal.any([signal, poll.stop.signal]),
+      waitSeconds: () =>
+        this.#isWatched
+          ? Math.min(idleWaitSeconds, Math.ceil(this.#polls.size / pollsPerSecond))
+          : idleWaitSeconds,
+      doubt: () => poll.doubt.signal,
+      answered: (state) => this.#answered(poll, state),
+      silent: (problem) => this.#silent(poll, problem),
+    }).catch((error: unknown) => log.error("polling a speaker ended", { pod, error: String(error) }));
+  }
+
+  #answered(poll: Poll, state: SpeakerState): void {
+    const { loop, log } = this.context;
+    const pod = poll.view.name;
+    if (poll.isLoggedSilent) log.info("speaker answers again", { node: state.node });
+    poll.isLoggedSilent = false;
+    // A node that fails closes no connection, but the other speakers report it within a second.
+    const lost = lostIn(state).difference(lostIn(loop.state.speakers.get(pod)?.state));
+    if (lost.size > 0)
+      for (const other of this.#polls.values()) if (lost.has(other.view.nodeName ?? "")) askAtOnce(other);
+    loop.send({ type: "speakerState", pod, state });
+  }
+
+  #silent(poll: Poll, problem: string): void {
+    const { loop, log } = this.context;
+    const { name: pod, nodeName } = poll.view;
+    if (poll.isLoggedSilent && loop.state.speakers.get(pod)?.silent?.problem === problem) return;
+    loop.send({ type: "speakerSilent", pod, problem });
+    if (poll.isLoggedSilent || !silentSpeakers(loop.state).some(({ node }) => node === (nodeName ?? pod)))
+      return;
+    log.warn("speaker does not answer", { node: nodeName, error: problem });
+    poll.isLoggedSilent = true;
+  }
+}
+
+function askAtOnce(poll: Poll): void {
+  const { doubt } = poll;
+  poll.doubt = new AbortController();
+  doubt.abort();
+}
+
+function lostIn(state: SpeakerState | undefined): Set<string> {
+  return new Set(state?.members.filter((member) => member.state !== "alive").map(({ node }) => node));
+}

@@ -1,0 +1,33 @@
+import type { ClusterEvent } from "#core/cluster/mod.ts";
+import { serviceKey } from "#core/ipam/mod.ts";
+import { EndpointIndex, type Informer } from "#k8s/mod.ts";
+import type { Context } from "./context.ts";
+import { storedFindings } from "./leader/pool_status.ts";
+
+/** Sends each change of an object to the loop. The configuration's objects are validated together: see `Configuration`. */
+export function watchObjects({ caches, loop }: Pick<Context, "caches" | "loop">): void {
+  /** `view` is undefined if the object was deleted. */
+  const forward = <View>(
+    cache: Informer<View>,
+    eventOf: (known: View, view?: View, key?: string) => ClusterEvent,
+  ): void =>
+    cache.subscribe({
+      changed: (view, _, key) => loop.send(eventOf(view, view, key)),
+      removed: (known) => loop.send(eventOf(known)),
+    });
+  // The cache's own key is used where there is one, because a second string for each Service costs memory.
+  forward(caches.services, (known, view, service = serviceKey(known)) => ({
+    type: "service",
+    service,
+    view,
+  }));
+  forward(caches.nodes, ({ name }, view) => ({ type: "node", name, view }));
+  forward(caches.namespaces, ({ name }, view) => ({ type: "namespace", name, labels: view?.labels }));
+  forward(caches.speakers, ({ name }, view) => ({ type: "speakerPod", pod: name, view }));
+  forward(caches.pools, ({ metadata }, view) => {
+    return { type: "storedFindings", pool: metadata.name, findings: view ? storedFindings(view) : [] };
+  });
+  new EndpointIndex(caches.slices, (service, endpoints, index) =>
+    loop.send({ type: "endpoints", service, endpoints, ready: index.servingCount(service) }),
+  );
+}

@@ -1,0 +1,63 @@
+import type { ConfigFinding } from "#core/config/mod.ts";
+import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import type { ValidatedConfiguration } from "./configuration.ts";
+import type { Instant, MissingRight } from "./shapes/mod.ts";
+import type { ReportEvent } from "./speaker_reports.ts";
+
+/** Everything that can change a `ClusterState`. An absent object was deleted. Services are named `namespace/name`. */
+export type ClusterEvent =
+  | { readonly type: "service"; readonly service: string; readonly view?: ServiceView }
+  | {
+      readonly type: "endpoints";
+      readonly service: string;
+      readonly endpoints: readonly EndpointView[];
+      /** How many can serve. */
+      readonly ready: number;
+    }
+  | { readonly type: "node"; readonly name: string; readonly view?: NodeView }
+  | { readonly type: "namespace"; readonly name: string; readonly labels?: Readonly<Record<string, string>> }
+  | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }
+  /** The findings in the status of a pool. */
+  | { readonly type: "storedFindings"; readonly pool: string; readonly findings: readonly ConfigFinding[] }
+  /** All lists are complete. A leader allocates; a standby takes the addresses from the Services' status. */
+  | { readonly type: "role"; readonly role: "leader" | "standby" }
+  /** Another program keeps overwriting the Service's status; without `why` it has stopped. */
+  | { readonly type: "otherWriter"; readonly service: string; readonly why?: Reason }
+  | { readonly type: "contact"; readonly contact: ApiStatus }
+  /** Only in predictions: the node's speaker and Pods are gone. */
+  | { readonly type: "nodeFailure"; readonly node: string }
+  /** Time has passed. */
+  | { readonly type: "tick" }
+  | ReportEvent;
+
+/** This process's contact with the API server. */
+export interface ApiStatus {
+  /** The watch of Services, without any delay. */
+  readonly api: { readonly connected: boolean; readonly since: Instant };
+  /** Since when the local copies may be out of date, and the error. */
+  readonly cachedSince?: Instant;
+  readonly problem?: string;
+  /** Since when it has accepted connections without answering. Only checked while a console is open. */
+  readonly hangsSince?: Instant;
+  readonly denials: readonly MissingRight[];
+}
+
+/** The results of one event. */
+export interface StateChanges {
+  readonly event: ClusterEvent;
+  /** New decisions with their events, for the leader to carry out. */
+  readonly decisions: readonly Decision[];
+  /** Services whose object, decision, endpoints or announcers changed. */
+  readonly services: ReadonlySet<string>;
+  /** Nodes, the configuration, or what speakers say about their nodes changed: that may concern every Service. */
+  readonly areFactsChanged: boolean;
+  /** The event's Service had the decided status, and somebody has changed it. */
+  readonly isOverwritten: boolean;
+}
+
+/** Milliseconds by the wall clock, for people, and by the steady clock, for durations. */
+export interface Moment {
+  readonly wall: Instant;
+  readonly steady: number;
+}

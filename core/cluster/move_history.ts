@@ -1,0 +1,60 @@
+import type { Move } from "./shapes/mod.ts";
+
+const movesMax = 500;
+/** Two speakers report the same move at about the same time, each by its own clock. */
+const sameMoveMs = 3_000;
+
+/**
+ * The moves that speakers report, newest first. A move that two nodes report, or one speaker reports again, is listed
+ * once. If only one of the reports has a duration, that report is kept.
+ */
+export class MoveHistory {
+  readonly #moves: Move[] = [];
+  readonly #byAddress = new Map<string, Move[]>();
+
+  list(limit: number): Move[] {
+    return this.#moves.slice(0, limit);
+  }
+
+  /** True if a move was new. */
+  add(moves: readonly Move[]): boolean {
+    let isNew = false;
+    for (const move of moves) isNew = this.#addOne(move) || isNew;
+    return isNew;
+  }
+
+  #addOne(move: Move): boolean {
+    const twin = this.#byAddress.get(move.address)?.find((other) => isSameMove(other, move));
+    if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return false;
+    if (twin) this.#remove(twin);
+    const place = this.#placeFor(move.at);
+    if (place >= movesMax) return false;
+    this.#moves.splice(place, 0, move);
+    this.#byAddress.set(move.address, [move, ...(this.#byAddress.get(move.address) ?? [])]);
+    const oldest = this.#moves[movesMax];
+    if (oldest) this.#remove(oldest);
+    return true;
+  }
+
+  /** Index of the first move that is not newer. */
+  #placeFor(at: number): number {
+    let [low, high] = [0, this.#moves.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#moves[middle] as Move).at > at) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #remove(move: Move): void {
+    this.#moves.splice(this.#moves.lastIndexOf(move), 1);
+    const others = this.#byAddress.get(move.address)?.filter((each) => each !== move) ?? [];
+    if (others.length > 0) this.#byAddress.set(move.address, others);
+    else this.#byAddress.delete(move.address);
+  }
+}
+
+function isSameMove(a: Move, b: Move): boolean {
+  return a.from === b.from && a.to === b.to && Math.abs(a.at - b.at) <= sameMoveMs;
+}

@@ -1,0 +1,107 @@
+import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
+import { isEqual } from "./equal.ts";
+import { MoveHistory } from "./move_history.ts";
+import type { Instant, SpeakerState } from "./shapes/mod.ts";
+
+export interface SpeakerPodView {
+  readonly name: string;
+  readonly nodeName?: string;
+  readonly podIP?: string;
+  readonly ready: boolean;
+  /** Its arguments have `--ignore-exclude-lb`. Only used for a speaker that does not report its flags. */
+  readonly ignoresExcludeLabel?: true;
+}
+
+/** `pod` is the Pod's name. */
+export type ReportEvent =
+  | { readonly type: "speakerPod"; readonly pod: string; readonly view?: SpeakerPodView }
+  | { readonly type: "speakerState"; readonly pod: string; readonly state: SpeakerState }
+  | {
+      readonly type: "speakerSilent";
+      readonly pod: string;
+      readonly problem: string;
+      readonly since?: Instant;
+    };
+
+/** One speaker's Pod, from its creation to its deletion. */
+export interface ReportingSpeaker {
+  readonly node: string;
+  readonly pod: SpeakerPodView;
+  readonly addedAt: Instant;
+  /** Its last report, also while it is silent. */
+  readonly state?: SpeakerState;
+  readonly lastSeen?: Instant;
+  /** Since when it does not answer, and the error. */
+  readonly silent?: { readonly at: Instant; readonly problem: string };
+}
+
+const unchanged: ReportedChanges = { addresses: new Set(), services: new Set() };
+
+/** The speakers' Pods, and what each speaker reports. */
+export class SpeakerReports {
+  readonly announcers = new AnnouncerIndex();
+  readonly moves = new MoveHistory();
+  readonly #speakers = new Map<string, ReportingSpeaker>();
+  #deletedAt = Number.NEGATIVE_INFINITY;
+
+  all(): ReportingSpeaker[] {
+    return [...this.#speakers.values()];
+  }
+
+  get(pod: string): ReportingSpeaker | undefined {
+    return this.#speakers.get(pod);
+  }
+
+  /** When the Pod of a speaker that had reported its interfaces was last deleted. */
+  get deletedAt(): Instant {
+    return this.#deletedAt;
+  }
+
+  apply(event: ReportEvent, now: Instant): ReportedChanges & { areFactsChanged: boolean } {
+    const before = this.#speakers.get(event.pod);
+    const after = speakerAfter(before, event, now);
+    if (after) this.#speakers.set(event.pod, after);
+    else this.#speakers.delete(event.pod);
+    if (before?.state?.facts && !after?.state) this.#deletedAt = now;
+    const [previous, current] = [reportOf(before), reportOf(after)];
+    const areFactsChanged = !isEqual(factsOf(before), factsOf(after));
+    if (current && current !== previous) {
+      this.moves.add([...new Set(current.moves).difference(new Set(before?.state?.moves))]);
+      return { ...this.announcers.set(current.node, current), areFactsChanged };
+    }
+    // A newer Pod on the same node may answer already.
+    const isOver = previous && !current && this.announcers.stateOf(previous.node) === previous;
+    return { ...(isOver ? this.announcers.set(previous.node, undefined) : unchanged), areFactsChanged };
+  }
+}
+
+function speakerAfter(
+  known: ReportingSpeaker | undefined,
+  event: ReportEvent,
+  now: Instant,
+): ReportingSpeaker | undefined {
+  if (event.type === "speakerPod") {
+    const { view: pod } = event;
+    if (!pod) return undefined;
+    if (known && known.pod.podIP === pod.podIP && known.pod.nodeName === pod.nodeName)
+      return { ...known, pod };
+    return { node: pod.nodeName ?? pod.name, pod, addedAt: now };
+  }
+  if (!known) return undefined;
+  if (event.type === "speakerState")
+    return { ...known, node: event.state.node, state: event.state, lastSeen: now, silent: undefined };
+  return { ...known, silent: { at: event.since ?? known.silent?.at ?? now, problem: event.problem } };
+}
+
+/** The last report of a silent speaker may no longer be true. */
+export function reportOf(speaker: ReportingSpeaker | undefined): SpeakerState | undefined {
+  return speaker?.silent ? undefined : speaker?.state;
+}
+
+/** What a speaker contributes to the facts about nodes and about the configuration. */
+function factsOf(speaker: ReportingSpeaker | undefined): unknown {
+  const state = reportOf(speaker);
+  const members = state?.members.map((member) => `${member.node} ${member.state}`).join();
+  const reported = state && [state.facts, state.flags, state.issues, state.gateways, members];
+  return speaker && [speaker.pod.ignoresExcludeLabel, reported];
+}

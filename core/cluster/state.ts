@@ -1,0 +1,307 @@
+/*
+ * Everything that a process knows about the cluster: the parsed objects, the allocations, and what each speaker reports.
+ *
+ * It changes only in `apply`, one event at a time, and each event gets the next revision. Whatever is derived from the
+ * state (core/report) is a pure function of it, and may be cached by one of the revisions: nothing is invalidated by hand.
+ * `after` applies events to a copy, which is how changes are predicted.
+ */
+import type { Config, ConfigFinding } from "#core/config/mod.ts";
+import {
+  type Decision,
+  type EndpointView,
+  type NodeView,
+  ServiceBook,
+  type ServiceView,
+} from "#core/ipam/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import type { ValidatedConfiguration } from "./configuration.ts";
+import { isEqual } from "./equal.ts";
+import type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
+import { AddressGroups } from "./groups.ts";
+import type { Instant } from "./shapes/mod.ts";
+import { SpeakerReports } from "./speaker_reports.ts";
+
+/** "partial": announced, but not by every node or to every peer. */
+export type ServiceStatus = "pending" | "unannounced" | "partial" | "announced";
+
+/** What is known of a Service besides its object and its decision, which the book has. */
+export interface ServiceRecord {
+  readonly key: string;
+  endpoints: readonly EndpointView[];
+  endpointsReady: number;
+  /** Undefined: it needs no address from this load balancer. */
+  status: ServiceStatus | undefined;
+  since: Instant;
+  /** Of the last change to it, or to a Service that shares an address with it. */
+  revision: number;
+}
+
+export interface StateOptions {
+  /** `--lb-class`; empty: Services without a class. */
+  readonly loadBalancerClass: string;
+  /** The state is not watched over time, so nothing waits for a grace period. */
+  readonly isSnapshot?: boolean;
+}
+
+/** How long conditions may last before they count. */
+export const graceMs = {
+  /** An address that was just allocated is not announced yet. */
+  unannounced: 5_000,
+  /** Two nodes answer for an address during a handover. */
+  twoAnnouncers: 2_000,
+  /** A Pod has its address before its speaker listens, and a deleted Pod's successor may not exist yet. */
+  speakerStart: 10_000,
+  /** A speaker that has never answered may still be pulling its image. */
+  firstReport: 300_000,
+} as const;
+
+/** Pools that were missing at startup have this long to be restored, counted from when the first one is back. */
+const restoreMs = 60_000;
+/** Services that share an address have this long to change together. GitOps tools pause between their steps. */
+const sharingGraceMs = 30_000;
+/** Grace periods that end within this time share one tick. */
+const tickStepMs = 500;
+
+const noConfig: Config = {
+  pools: [],
+  l2Advertisements: [],
+  bgpAdvertisements: [],
+  peers: [],
+  bfdProfiles: [],
+};
+const none: readonly never[] = [];
+
+export class ClusterState {
+  readonly options: StateOptions;
+  /** The real state, if this one is a prediction. */
+  readonly basis: ClusterState | undefined;
+  readonly book: ServiceBook;
+  readonly speakers: SpeakerReports;
+  readonly groups = new AddressGroups();
+  readonly services = new Map<string, ServiceRecord>();
+  readonly nodes = new Map<string, NodeView>();
+  readonly namespaces = new Map<string, Readonly<Record<string, string>>>();
+  /** By pool. */
+  readonly storedFindings = new Map<string, readonly ConfigFinding[]>();
+  /** By Service. */
+  readonly otherWriters = new Map<string, Reason>();
+  /** Since when several nodes answer for an address. */
+  readonly contested = new Map<string, Instant>();
+  readonly failedNodes = new Set<string>();
+  /** Of the last event; of the last one that changed facts; of the last one that changed which addresses there are. */
+  readonly revisions = { any: 0, facts: 0, addresses: 0 };
+  /** Undefined until every kind is listed. */
+  configuration: ValidatedConfiguration | undefined;
+  contact: ApiStatus;
+  /** The time of the last event. */
+  now: Moment;
+  /** When grace periods end, by the steady clock. */
+  readonly #ticks = new Set<number>();
+
+  constructor(options: StateOptions, now: Moment, basis?: ClusterState) {
+    this.options = options;
+    this.basis = basis;
+    this.now = now;
+    this.contact = { api: { connected: true, since: now.wall }, denials: [] };
+    this.speakers = basis?.speakers ?? new SpeakerReports();
+    const loadBalancerClass = options.loadBalancerClass || undefined;
+    // A prediction shows how things end.
+    this.book = new ServiceBook(
+      basis ? { loadBalancerClass } : { loadBalancerClass, restoreMs, sharingGraceMs },
+    );
+  }
+
+  get config(): Config {
+    return this.configuration?.config ?? noConfig;
+  }
+
+  hasLasted(since: Instant, durationMs: number): boolean {
+    return this.options.isSnapshot === true || this.now.wall - since >= durationMs;
+  }
+
+  /** When to apply a `tick`, by the steady clock. */
+  nextDeadline(): number | undefined {
+    const at = Math.min(this.book.nextDeadline() ?? Number.POSITIVE_INFINITY, ...this.#ticks);
+    return Number.isFinite(at) ? at : undefined;
+  }
+
+  apply(event: ClusterEvent, now: Moment): StateChanges {
+    this.now = now;
+    const revision = ++this.revisions.any;
+    for (const at of this.#ticks) if (at <= now.steady) this.#ticks.delete(at);
+    const due = this.book.tick(now.steady);
+    const {
+      decisions = none,
+      services = none,
+      areFactsChanged = false,
+      isOverwritten = false,
+    } = this.#store(event);
+    if (areFactsChanged) this.revisions.facts = revision;
+    const decided = due.length === 0 ? decisions : [...due, ...decisions];
+    const changed = new Set<string>();
+    for (const service of services) this.#update(service, changed);
+    for (const { service } of decided) this.#update(service, changed);
+    return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten };
+  }
+
+  /** A copy in which a leader has started and the events have happened. This state is not changed. */
+  after(...events: readonly ClusterEvent[]): ClusterState {
+    const copy = new ClusterState(this.options, this.now, this);
+    for (const event of [...this.#asEvents(), { type: "role", role: "leader" } as const, ...events])
+      copy.apply(event, this.now);
+    return copy;
+  }
+
+  *#asEvents(): Iterable<ClusterEvent> {
+    const { configuration, book } = this;
+    if (configuration) yield { type: "configuration", configuration };
+    for (const [name, labels] of this.namespaces) yield { type: "namespace", name, labels };
+    for (const [name, view] of this.nodes) yield { type: "node", name, view };
+    for (const [pool, findings] of this.storedFindings) yield { type: "storedFindings", pool, findings };
+    for (const { key: service, endpoints, endpointsReady: ready } of this.services.values()) {
+      yield { type: "endpoints", service, endpoints, ready };
+      if (book.view(service)) yield { type: "service", service, view: book.view(service) };
+    }
+  }
+
+  #store(event: ClusterEvent): Stored {
+    const { book } = this;
+    switch (event.type) {
+      case "service":
+        return this.#storeService(event.service, event.view);
+      case "endpoints":
+        Object.assign(this.#record(event.service), {
+          endpoints: event.endpoints,
+          endpointsReady: event.ready,
+        });
+        return { services: [event.service] };
+      case "node": {
+        const areFactsChanged = !isEqual(this.nodes.get(event.name), event.view);
+        put(this.nodes, event.name, event.view);
+        return { areFactsChanged };
+      }
+      case "namespace":
+        put(this.namespaces, event.name, event.labels);
+        return { decisions: book.setNamespace(event.name, event.labels) };
+      case "configuration": {
+        const { config, heldPools, lostPools } = event.configuration;
+        this.configuration = event.configuration;
+        return { decisions: book.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
+      }
+      case "storedFindings":
+        put(this.storedFindings, event.pool, event.findings.length > 0 ? event.findings : undefined);
+        return {};
+      case "role":
+        if (event.role === "standby") this.otherWriters.clear();
+        return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
+      case "otherWriter":
+        put(this.otherWriters, event.service, event.why);
+        return { services: [event.service] };
+      case "contact":
+        this.contact = event.contact;
+        return {};
+      case "nodeFailure":
+        this.failedNodes.add(event.node);
+        for (const record of this.services.values())
+          record.endpoints = record.endpoints.filter(({ nodeName }) => nodeName !== event.node);
+        return { areFactsChanged: true };
+      case "tick":
+        return {};
+      default:
+        return this.#storeReport(event);
+    }
+  }
+
+  #storeService(service: string, view: ServiceView | undefined): Stored {
+    const { book } = this;
+    const services = [service];
+    if (!view) {
+      this.otherWriters.delete(service);
+      return { services, decisions: book.remove(service) };
+    }
+    const previous = book.view(service);
+    const wasAsDecided = book.decision(service)?.needsWrite === false;
+    const decisions = book.upsert(view, service);
+    // When the type changes, the API server itself clears the status.
+    const isStatusEdit =
+      previous?.type === view.type && (view.hasIngressHostname || !isEqual(view.ingress, previous.ingress));
+    return {
+      services,
+      decisions,
+      isOverwritten: wasAsDecided && isStatusEdit && book.decision(service)?.needsWrite,
+    };
+  }
+
+  #storeReport(event: Parameters<SpeakerReports["apply"]>[0]): Stored {
+    const { speakers, contested, now } = this;
+    const wasKnown = speakers.get(event.pod) !== undefined;
+    const { addresses, services, areFactsChanged } = speakers.apply(event, now.wall);
+    if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
+    if (!wasKnown) this.#tickAfter(graceMs.firstReport);
+    if (addresses.size > 0) this.revisions.addresses = this.revisions.any;
+    for (const address of addresses) {
+      if (speakers.announcers.answeringFor(address).length < 2) contested.delete(address);
+      else if (!contested.has(address)) {
+        contested.set(address, now.wall);
+        this.#tickAfter(graceMs.twoAnnouncers);
+      }
+    }
+    const holders = [...addresses].flatMap((address) => [...this.groups.holdersOf(address)]);
+    return { services: [...services, ...holders], areFactsChanged };
+  }
+
+  /** Brings the Service's record up to date, and adds all Services that this concerns to `changed`. */
+  #update(key: string, changed: Set<string>): void {
+    const { revisions, groups } = this;
+    const record = this.#record(key);
+    const decision = this.book.announced(key);
+    const status = decision && this.#statusOf(decision);
+    const addresses = (status && decision?.addresses) ?? none;
+    if (!status !== !record.status || !isEqual(groups.addressesOf(key), addresses))
+      revisions.addresses = revisions.any;
+    if (status !== record.status) {
+      Object.assign(record, { status, since: this.now.wall });
+      if (status === "unannounced") this.#tickAfter(graceMs.unannounced);
+    }
+    for (const service of groups.set(key, addresses)) {
+      this.#record(service).revision = revisions.any;
+      changed.add(service);
+    }
+    if (!this.book.view(key) && record.endpoints.length === 0) this.services.delete(key);
+  }
+
+  #statusOf({ service, addresses, external }: Decision): ServiceStatus | undefined {
+    const { type, loadBalancerClass = "" } = this.book.view(service) ?? {};
+    const isServed =
+      type === "LoadBalancer" ? loadBalancerClass === this.options.loadBalancerClass : external;
+    if (!isServed) return undefined;
+    if (addresses.length === 0) return "pending";
+    const { announcers } = this.speakers;
+    const isAnnounced =
+      announcers.bgpOf(service).length > 0 ||
+      addresses.some((one) => announcers.answeringFor(one).length > 0);
+    if (!isAnnounced) return "unannounced";
+    return announcers.missingOf(service).length > 0 ? "partial" : "announced";
+  }
+
+  #record(key: string): ServiceRecord {
+    let record = this.services.get(key);
+    if (!record) {
+      record = { key, endpoints: none, endpointsReady: 0, status: undefined, since: 0, revision: 0 };
+      this.services.set(key, record);
+    }
+    return record;
+  }
+
+  #tickAfter(delayMs: number): void {
+    this.#ticks.add((Math.floor((this.now.steady + delayMs) / tickStepMs) + 1) * tickStepMs);
+  }
+}
+
+/** What storing an event has changed at first hand. */
+type Stored = Partial<Omit<StateChanges, "services"> & { services: readonly string[] }>;
+
+function put<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
+  if (value === undefined) map.delete(key);
+  else map.set(key, value);
+}

@@ -1,0 +1,224 @@
+import {
+  type ClusterState,
+  type ComponentName,
+  effectOfMissingRight,
+  graceMs,
+  type MissingRight,
+} from "#core/cluster/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { whyUnannounced } from "./announcements.ts";
+import { whyConflict } from "./expected.ts";
+import { findingsOf, issuesOf } from "./findings.ts";
+import { fullPools, poolRefusals } from "./pool_refusals.ts";
+import { poolRows } from "./pools.ts";
+import type { AttentionItem } from "./shapes/overview.ts";
+import type { PoolCounts, PoolSummary } from "./shapes/pools.ts";
+import { membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
+
+/** `href` is left out where the subject is a Service. */
+type Problem = Omit<AttentionItem, "count" | "href"> & { href?: string };
+
+/** More lines than this of one kind and reason become one line with a count. */
+const foldAbove = 5;
+const nearlyFullPercent = 90;
+const ranks: Record<AttentionItem["severity"], number> = { critical: 0, warning: 1, info: 2 };
+
+/** Everything that needs an administrator's attention, most harmful first. Many similar lines become one. */
+export function attention(state: ClusterState): AttentionItem[] {
+  const problems = sources.flatMap((source) => source(state));
+  const groups = Map.groupBy(problems, ({ kind, severity, why }) => `${kind} ${severity} ${why?.code}`);
+  return [...groups.values()]
+    .flatMap((group) =>
+      group.length <= foldAbove
+        ? group.map((problem) => itemOf(state, problem, 1))
+        : group.slice(0, 1).map((first) => itemOf(state, first, group.length)),
+    )
+    .sort((a, b) => ranks[a.severity] - ranks[b.severity]);
+}
+
+/** Only for lines that are shown: ten thousand Services may be waiting. */
+function itemOf({ book }: ClusterState, problem: Problem, count: number): AttentionItem {
+  const {
+    kind,
+    subject,
+    why,
+    href = `/services/${subject.split("/").map(encodeURIComponent).join("/")}`,
+  } = problem;
+  const refusals =
+    why?.code === "pool.all-failed" ? poolRefusals(book.decision(subject)?.trace ?? []) : undefined;
+  return { ...problem, count, refusals, href: count > 1 ? (foldedHref[kind] ?? href) : href };
+}
+
+const foldedHref: Partial<Record<AttentionItem["kind"], string>> = {
+  "service-pending": "/services?state=pending",
+  "no-announcer": "/services?state=unannounced",
+  "address-conflict": "/layer2",
+  "ring-blocked": "/speakers",
+  "pool-full": "/pools",
+  "pool-nearly-full": "/pools",
+  "pool-unadvertised": "/pools",
+  "config-lint": "/configuration",
+};
+
+/** Problems of one severity stay in this order. */
+const sources: readonly ((state: ClusterState) => Problem[])[] = [
+  controllerProblems,
+  missingRights,
+  speakerProblems,
+  conflicts,
+  unannounced,
+  sessionsDown,
+  poolProblems,
+  waitingServices,
+  configurationProblems,
+];
+
+function controllerProblems({
+  contact: { cachedSince: since, problem: text },
+  book,
+}: ClusterState): Problem[] {
+  const found: Problem[] = [];
+  const severity = "critical";
+  if (since !== undefined)
+    found.push({ severity, kind: "api-away", subject: "Kubernetes API", href: "/", since, text });
+  if (book.isHolding) {
+    const why = reason("pool.all-vanished");
+    found.push({ severity, kind: "pools-vanished", subject: "IPAddressPool", href: "/pools", why });
+  }
+  return found;
+}
+
+/** One line for each right, also if many speakers lack it. */
+function missingRights({ contact, speakers }: ClusterState): Problem[] {
+  const line = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Problem => {
+    const { why: code, severity } = effectOfMissingRight(part, verb, resource);
+    const why = reason(code, { part: who, verb, resource });
+    const href = part === "controller" ? "/" : "/speakers";
+    return { severity, kind: "forbidden", subject: `${verb} ${resource}`, why, href, since };
+  };
+  const reported = speakers.announcers
+    .states()
+    .flatMap(({ node, denials = [] }) => denials.map((denial) => ({ ...denial, node })))
+    .sort((a, b) => a.since - b.since);
+  return [
+    ...contact.denials.map((denial) => line("controller", "controller", denial)),
+    ...[...Map.groupBy(reported, ({ verb, resource }) => `${verb} ${resource}`).values()].flatMap((all) =>
+      all
+        .slice(0, 1)
+        .map((first) => line("speaker", `speaker ${namedNodes(all.map(({ node }) => node))}`, first)),
+    ),
+  ];
+}
+
+function speakerProblems(state: ClusterState): Problem[] {
+  return [
+    ...silentSpeakers(state).map(({ node: subject, problem: text, at: since }): Problem => {
+      return { severity: "critical", kind: "speaker-silent", subject, text, href: "/speakers", since };
+    }),
+    ...membership(state).ringBlocked.map(({ node, port }): Problem => {
+      const [why, href] = [reason("ring.blocked", { node, port }), `/speakers/${encodeURIComponent(node)}`];
+      return { severity: "warning", kind: "ring-blocked", subject: node, why, href };
+    }),
+  ];
+}
+
+/** Addresses that several nodes answer for, and those that another host uses. */
+function conflicts(state: ClusterState): Problem[] {
+  const { announcers } = state.speakers;
+  const line = (address: string, why: Reason, since: number): Problem => {
+    const href = `/layer2?search=${encodeURIComponent(address)}`;
+    return { severity: "critical", kind: "address-conflict", subject: address, why, href, since };
+  };
+  return [
+    ...[...state.contested]
+      .filter(([, since]) => state.hasLasted(since, graceMs.twoAnnouncers))
+      .map(([address, since]) => {
+        const nodes = announcers.answeringFor(address).sort().join(", ");
+        return line(address, reason("conflict.two-nodes", { nodes }), since);
+      }),
+    ...announcers
+      .conflicts()
+      .map((conflict) => line(conflict.address, whyConflict(conflict), conflict.since)),
+  ];
+}
+
+function unannounced(state: ClusterState): Problem[] {
+  return [...state.services.values()]
+    .filter(({ status, since }) => status === "unannounced" && state.hasLasted(since, graceMs.unannounced))
+    .sort((a, b) => a.since - b.since)
+    .map(({ key: subject, since }) => {
+      const why = whyUnannounced(state, subject);
+      // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
+      const severity = why.code === "announce.no-endpoints" ? "warning" : "critical";
+      return { severity, kind: "no-announcer", subject, why, since };
+    });
+}
+
+function sessionsDown(state: ClusterState): Problem[] {
+  return sessionRows(state)
+    .filter((session) => session.state !== "Established")
+    .map((session) => ({
+      severity: "critical",
+      kind: "session-down",
+      subject: `${session.node} – ${session.peer}`,
+      text: session.lastError ? `${session.state}: ${session.lastError.text}` : session.state,
+      href: "/bgp",
+      since: session.downSince ?? session.since,
+    }));
+}
+
+/** The oldest first; `since` is the time of its creation. */
+export function waitingServices({ services, book }: ClusterState): (Problem & { since: number })[] {
+  return [...services.values()]
+    .filter(({ status }) => status === "pending")
+    .map(({ key: subject }) => {
+      const [why, since] = [book.decision(subject)?.pending, book.view(subject)?.creationTimestampMs ?? 0];
+      return { severity: "warning", kind: "service-pending", subject, why, since } as const;
+    })
+    .sort((a, b) => a.since - b.since);
+}
+
+function poolProblems(state: ClusterState): Problem[] {
+  const waiting = new Map<string, number>();
+  for (const { key, status } of state.services.values())
+    for (const pool of status === "pending" ? fullPools(state.book.decision(key)?.trace ?? []) : [])
+      waiting.set(pool, (waiting.get(pool) ?? 0) + 1);
+  return poolRows(state).flatMap((pool) => problemsOfPool(pool, waiting.get(pool.name)));
+}
+
+function problemsOfPool(pool: PoolSummary, waiting: number | undefined): Problem[] {
+  const about = { subject: pool.name, href: `/pools/${encodeURIComponent(pool.name)}` };
+  const found: Problem[] = [];
+  if (pool.l2Advertisements.length + pool.bgpAdvertisements.length === 0)
+    found.push({
+      ...about,
+      severity: pool.serviceCount > 0 ? "critical" : "warning",
+      kind: "pool-unadvertised",
+    });
+  const percent = Math.max(takenPercent(pool.ipv4), takenPercent(pool.ipv6));
+  if (waiting || percent >= 100)
+    found.push({ ...about, severity: waiting ? "critical" : "warning", kind: "pool-full", waiting });
+  else if (percent >= nearlyFullPercent)
+    found.push({ ...about, severity: "warning", kind: "pool-nearly-full", text: `${Math.floor(percent)} %` });
+  return found;
+}
+
+/** Addresses that no new Service can get: held, reserved or cooling down. */
+function takenPercent({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
+  return total === "0" ? 0 : ((used + reserved + cooling) / Number(total)) * 100;
+}
+
+function configurationProblems(state: ClusterState): Problem[] {
+  const href = "/configuration";
+  const rejected = issuesOf(state).map(({ kind, name, message: text }): Problem => {
+    return { severity: "warning", kind: "config-rejected", subject: `${kind} ${name}`, text, href };
+  });
+  // A pool without an advertisement has its own line.
+  const found = findingsOf(state)
+    .filter(({ why }) => why.code !== "lint.pool-unadvertised")
+    .map(({ severity, kind, name, why }): Problem => {
+      const about = kind === "Service" ? { subject: name } : { subject: `${kind} ${name}`, href };
+      return { ...about, severity, kind: "config-lint", why };
+    });
+  return [...rejected, ...found];
+}

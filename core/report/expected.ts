@@ -1,0 +1,157 @@
+/*
+ * What should be announced for a Service: the speakers' own election and routes, computed from the state. For the real
+ * state this tells why something is not announced. For a predicted state it is all that there is.
+ */
+import { announceBgp, type BgpAnnouncement, type BgpRoute } from "#core/bgp/routes/mod.ts";
+import {
+  type AddressConflict,
+  type AddressGroup,
+  type AnnouncedService,
+  type ClusterState,
+  cachedByRevision,
+  hasInterface,
+  type NodeFacts,
+  selectsPool,
+} from "#core/cluster/mod.ts";
+import { ElectionGroup, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { expectedSessions } from "./expected_sessions.ts";
+import { clusterOf } from "./nodes.ts";
+
+/** Undefined while the Service holds no address. */
+export function announcedService(state: ClusterState, service: string): AnnouncedService | undefined {
+  const [record, view] = [state.services.get(service), state.book.view(service)];
+  const { pool, addresses = [] } = state.book.announced(service) ?? {};
+  if (!record?.status || !view || pool === undefined || addresses.length === 0) return undefined;
+  const owners = clusterOf(state).nodeAddresses.ownersOf(addresses);
+  return { view: { ...view, ingress: addresses }, pool, endpoints: record.endpoints, owners };
+}
+
+/** Whether an advertisement of that kind has the Service's pool. */
+export function isAdvertised(
+  state: ClusterState,
+  service: string,
+  kind: "l2Advertisements" | "bgpAdvertisements",
+): boolean {
+  const pool = state.book.announced(service)?.pool;
+  return pool !== undefined && state.config[kind].some((advertisement) => selectsPool(advertisement, pool));
+}
+
+/** Undefined if no Service holds the address. */
+export function electionOf(state: ClusterState, address: string): Layer2Election | undefined {
+  const [holder] = state.groups.holdersOf(address);
+  const group = holder === undefined ? undefined : state.groups.groupOf(holder);
+  if (!group) return undefined;
+  const spread = spreadPlaces(state).get(group.firstAddress);
+  const elections = elect(electionGroup(state, group), clusterOf(state).electorate, state.now.wall, spread);
+  return elections.find(({ addresses }) => addresses.includes(address));
+}
+
+/** Speakers read the incumbent from the ServiceL2Status. Except for short delays it is the node that they report. */
+function electionGroup(state: ClusterState, group: AddressGroup): ElectionGroup {
+  const incumbent = group.addresses
+    .flatMap((address) => state.speakers.announcers.answeringFor(address))
+    .find((node) => !state.failedNodes.has(node));
+  const services = group.services.flatMap((service) => announcedService(state, service) ?? []);
+  return new ElectionGroup({ ...group, services, incumbent }, state.config.l2Advertisements);
+}
+
+const spreadPlaces = cachedByRevision((state) => {
+  const groups = new Map<string, ElectionGroup>();
+  const isSpread = state.config.l2Advertisements.some(({ policy }) => policy?.isSpread);
+  for (const service of isSpread ? state.groups.services() : []) {
+    const group = state.groups.groupOf(service);
+    if (group && !groups.has(group.firstAddress)) groups.set(group.firstAddress, electionGroup(state, group));
+  }
+  return planSpread([...groups.values()], clusterOf(state).electorate, state.now.wall);
+});
+
+/** The node that should answer for an address and its interfaces (none: all), or why no node does. */
+export type ExpectedAnswer =
+  | { readonly node: string; readonly interfaces: readonly string[]; readonly why?: undefined }
+  | { readonly node?: undefined; readonly interfaces?: undefined; readonly why: Reason };
+
+/** The election always has a last resort, but that node may be unable to answer. */
+export function expectedAnswer(state: ClusterState, address: string): ExpectedAnswer {
+  const election = electionOf(state, address);
+  const node = election?.winner;
+  if (!election || node === undefined) return { why: whyNoWinner(election) };
+  const { interfaces } = election;
+  const facts = clusterOf(state).electorate.node(node)?.facts;
+  const why = whyProbing(state, address) ?? whyOtherClass(state, node);
+  if (why) return { why };
+  if (!facts || hasInterface(facts, interfaces)) return { node, interfaces };
+  if (interfaces.length === 0) return { why: reason("announce.no-usable-interface", { node }) };
+  return { why: reason("announce.no-matching-interface", { node, interfaces: interfaces.join(", ") }) };
+}
+
+/** Reasons why a node is no candidate that come from the configuration, not from a failure. */
+const ordinary: ReadonlySet<string> = new Set(["announce.no-local-endpoints", "announce.node-not-selected"]);
+
+/** If only one node could announce, its problem says most. */
+function whyNoWinner(election: Layer2Election | undefined): Reason {
+  const [only, ...others] = election?.group.blocked
+    ? []
+    : (election?.ranking.filter(({ why }) => !ordinary.has(why.code)) ?? []);
+  return (
+    (others.length === 0 ? only?.why : undefined) ?? election?.blocked ?? reason("announce.no-candidate")
+  );
+}
+
+/** An address that another host uses is not announced until that host releases it. */
+export function whyProbing(state: ClusterState, address: string): Reason | undefined {
+  const conflict = state.speakers.announcers.conflictsOf(address).find(({ phase }) => phase === "probe");
+  return conflict && whyConflict(conflict);
+}
+
+/** A sentence: which host, where, and what to do. */
+export function whyConflict(conflict: AddressConflict & { node: string }): Reason {
+  const { address, mac, ownMac, node, interface: on, phase } = conflict;
+  return reason(`conflict.${phase}`, { address, mac, ownMac, node, interface: on });
+}
+
+/** A speaker with another `--lb-class` takes part in elections, but knows none of our Services. */
+function whyOtherClass({ speakers, options }: ClusterState, node: string): Reason | undefined {
+  const own = options.loadBalancerClass;
+  const theirs = speakers.announcers.stateOf(node)?.flags?.loadBalancerClass ?? own;
+  if (theirs === own) return undefined;
+  return reason("announce.speaker-other-class", { node, class: theirs || "none", served: own || "none" });
+}
+
+/** The routes that the node should offer its peers, or why there are none. */
+export function offeredRoutes(
+  state: ClusterState,
+  service: AnnouncedService,
+  node: NodeFacts,
+): BgpAnnouncement {
+  const { nodes, ignoreExcludeLabel } = clusterOf(state);
+  const offered = announceBgp(service, state.config.bgpAdvertisements, node, ignoreExcludeLabel, nodes);
+  if (offered.blocked) return offered;
+  const blocked = node.hasSpeaker
+    ? whyOtherClass(state, node.name)
+    : reason("announce.speaker-absent", { node: node.name });
+  return blocked ? { routes: [], blocked } : offered;
+}
+
+export interface ExpectedRoute {
+  readonly node: NodeFacts;
+  readonly peer: string;
+  readonly route: BgpRoute;
+}
+
+/** The routes that reach a router, if sessions in an unknown state come up. */
+export function expectedRoutes(state: ClusterState, key: string): ExpectedRoute[] {
+  const service = isAdvertised(state, key, "bgpAdvertisements") && announcedService(state, key);
+  if (!service) return [];
+  const found: ExpectedRoute[] = [];
+  const sessionsOf = expectedSessions(state);
+  for (const node of clusterOf(state).nodes) {
+    const sessions = sessionsOf.get(node.name)?.filter((session) => session.state !== "down") ?? [];
+    for (const route of sessions.length > 0 ? offeredRoutes(state, service, node).routes : [])
+      for (const { peer, families } of sessions) {
+        const isForPeer = route.peers.length === 0 || route.peers.includes(peer);
+        if (isForPeer && families.includes(route.prefix.address.family)) found.push({ node, peer, route });
+      }
+  }
+  return found;
+}

@@ -1,0 +1,177 @@
+import { type ClusterState, isEqual, selectsPool } from "#core/cluster/mod.ts";
+import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
+import type { Decision, TraceStep } from "#core/ipam/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { answeringFor, missingOf, routingNodes, whyNoRoute } from "./announcements.ts";
+import {
+  announcedService,
+  electionOf,
+  expectedAnswer,
+  isAdvertised,
+  offeredRoutes,
+  whyConflict,
+  whyProbing,
+} from "./expected.ts";
+import { lintFindings } from "./findings.ts";
+import { clusterOf } from "./nodes.ts";
+
+/**
+ * Every decision about a Service in order: the allocator's, the advertisements that select it, what each node can do,
+ * and the announcer. Each step has its reason.
+ */
+export function explain(state: ClusterState, service: string): TraceStep[] {
+  const decision = state.book.announced(service);
+  if (!decision) return [];
+  const stages = [advertisementSteps, layer2Steps, bgpSteps, missingSteps, conflictSteps, findingSteps];
+  return [...decision.trace, ...stages.flatMap((steps) => steps(state, decision))];
+}
+
+const findingStages: Readonly<Record<string, TraceStep["stage"]>> = {
+  Service: "service",
+  IPAddressPool: "pool",
+};
+
+/** The findings that concern the Service, except those that another step says already. */
+function findingSteps(state: ClusterState, { service, pool, addresses, trace }: Decision): TraceStep[] {
+  const asked = trace.filter(({ stage }) => stage === "pool").map(({ subject }) => subject);
+  const subject = { service, addresses, pools: pool === undefined ? asked : [pool] };
+  return lintFindings(state)
+    .filter((finding) => concernsService(finding, subject, state.config))
+    .filter(({ why }) => why.code !== "lint.pool-unadvertised")
+    .filter(({ why }) => !trace.some((step) => isEqual(step.why, why)))
+    .map(({ kind, name, why }) => ({
+      stage: findingStages[kind] ?? "advertisement",
+      subject: name,
+      verdict: "noted",
+      why,
+    }));
+}
+
+/** Missing announcements that speakers report, without nodes that send no route at all: those already have a step. */
+function missingSteps(state: ClusterState, { service }: Decision): TraceStep[] {
+  return missingOf(state, service)
+    .filter(({ node, protocol }) => protocol === "layer2" || routingNodes(state, service).includes(node))
+    .map(({ node, why }) => ({ stage: "announcer", subject: node, verdict: "blocked", why }));
+}
+
+/** Other hosts that use an address, and other programs that write the status. */
+function conflictSteps(
+  { speakers, otherWriters }: ClusterState,
+  { service, addresses }: Decision,
+): TraceStep[] {
+  const steps = addresses
+    .flatMap((address) => speakers.announcers.conflictsOf(address))
+    .map((conflict): TraceStep => {
+      return {
+        stage: "announcer",
+        subject: conflict.address,
+        verdict: "blocked",
+        why: whyConflict(conflict),
+      };
+    });
+  const why = otherWriters.get(service);
+  return why ? [...steps, { stage: "service", subject: service, verdict: "blocked", why }] : steps;
+}
+
+const protocols = [
+  ["l2Advertisements", "layer 2"],
+  ["bgpAdvertisements", "BGP"],
+] as const;
+
+function advertisementSteps(state: ClusterState, decision: Decision): TraceStep[] {
+  const service = announcedService(state, decision.service);
+  if (!service) return [];
+  const { pool, view } = service;
+  const steps = protocols.flatMap(([kind, protocol]) =>
+    state.config[kind].map((advertisement): TraceStep => {
+      const isOfPool = selectsPool(advertisement, pool);
+      const isOfService = matchesAnySelector(advertisement.serviceSelectors, view.labels);
+      const subject = advertisement.name;
+      const stage = "advertisement";
+      if (!isOfPool)
+        return { stage, subject, verdict: "skipped", why: reason("announce.other-pool", { protocol, pool }) };
+      if (!isOfService) {
+        return {
+          stage,
+          subject,
+          verdict: "skipped",
+          why: reason("announce.service-not-selected", { protocol }),
+        };
+      }
+      const patterns = "interfaces" in advertisement && advertisement.interfacePatterns;
+      const why = patterns
+        ? reason("announce.selected-interfaces", {
+            pool,
+            interfaces: [...advertisement.interfaces, ...patterns].join(", "),
+          })
+        : reason("announce.selected", { protocol, pool });
+      return { stage, subject, verdict: "chosen", why };
+    }),
+  );
+  if (steps.some((step) => step.verdict === "chosen")) return steps;
+  const why = reason("announce.no-advertisement", { protocol: "layer 2 or BGP", pool });
+  return [...steps, { stage: "advertisement", subject: pool, verdict: "blocked", why }];
+}
+
+function layer2Steps(state: ClusterState, { service, addresses }: Decision): TraceStep[] {
+  if (!isAdvertised(state, service, "l2Advertisements")) return [];
+  const steps = electionSteps(state, addresses[0] ?? "");
+  const parts = [...Map.groupBy(addresses, (address) => electionOf(state, address)?.addresses[0]).values()];
+  if (parts.length < 2) return steps;
+  // Several announcers: a step for each, and one for each node that is no candidate.
+  const announcers = parts.flatMap((part): TraceStep[] => {
+    const [first = ""] = part;
+    const [node] = answeringFor(state, first);
+    if (node === undefined) return electionSteps(state, first).filter(({ stage }) => stage === "announcer");
+    const why = reason("announce.won-own-address", { node, address: part.join(", ") });
+    return [{ stage: "announcer", subject: node, verdict: "chosen", why }];
+  });
+  return [...announcers, ...steps.filter(({ stage, verdict }) => stage === "node" && verdict === "blocked")];
+}
+
+/** The election determines who should announce; the speakers report who does. */
+function electionSteps(state: ClusterState, address: string): TraceStep[] {
+  const { ranking = [], blocked } = electionOf(state, address) ?? {};
+  const [announcer] = answeringFor(state, address);
+  const steps = ranking.map(({ node, rank, why }): TraceStep => {
+    if (node === announcer) {
+      const announces = rank === 1 ? why : reason("announce.over-layer2", { node });
+      return { stage: "announcer", subject: node, verdict: "chosen", why: announces };
+    }
+    if (rank !== 1) return { stage: "node", subject: node, verdict: rank === 0 ? "blocked" : "skipped", why };
+    if (announcer !== undefined)
+      return {
+        stage: "node",
+        subject: node,
+        verdict: "skipped",
+        why: reason("announce.other-node", { node, announcer }),
+      };
+    // A conflict has its own step.
+    const cause = whyProbing(state, address)
+      ? reason("state.probing", { node })
+      : expectedAnswer(state, address).why;
+    return {
+      stage: "announcer",
+      subject: node,
+      verdict: "blocked",
+      why: cause ?? reason("announce.not-yet", { node }),
+    };
+  });
+  return blocked
+    ? [...steps, { stage: "announcer", subject: address, verdict: "blocked", why: blocked }]
+    : steps;
+}
+
+function bgpSteps(state: ClusterState, { service: key }: Decision): TraceStep[] {
+  const service = isAdvertised(state, key, "bgpAdvertisements") && announcedService(state, key);
+  if (!service) return [];
+  const senders = routingNodes(state, key);
+  return clusterOf(state).nodes.map((facts): TraceStep => {
+    const { name: node } = facts;
+    const { blocked } = offeredRoutes(state, service, facts);
+    if (blocked) return { stage: "node", subject: node, verdict: "blocked", why: blocked };
+    return senders.includes(node)
+      ? { stage: "announcer", subject: node, verdict: "chosen", why: reason("announce.over-bgp", { node }) }
+      : { stage: "announcer", subject: node, verdict: "blocked", why: whyNoRoute(state, node, key) };
+  });
+}

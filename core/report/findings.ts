@@ -1,0 +1,108 @@
+import { type ClusterState, cachedByRevision, graceMs } from "#core/cluster/mod.ts";
+import {
+  type ConfigFinding,
+  type ConfigIssue,
+  isIgnored,
+  type LintFacts,
+  lint,
+  type NodeNetwork,
+  networkCodes,
+} from "#core/config/mod.ts";
+import { clusterOf, parseFacts } from "./nodes.ts";
+import { namedNodes } from "./speakers.ts";
+
+/** Where a BGPPeer names the Secret with its password. */
+export const secretPath = "spec.passwordSecret.name";
+
+/** Only speakers read Secrets. All other issues that they report are found without them. */
+export function speakerIssues(state: ClusterState): { issue: ConfigIssue; nodes: string[] }[] {
+  const reported = state.speakers.announcers
+    .states()
+    .flatMap(({ node, issues }) =>
+      issues.filter(({ path }) => path === secretPath).map((issue) => ({ node, issue })),
+    );
+  const groups = Map.groupBy(reported, ({ issue }) => `${issue.kind} ${issue.name} ${issue.message}`);
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ issue }) => ({ issue, nodes: group.map(({ node }) => node) })),
+  );
+}
+
+/** Why objects are rejected, by the controller or by speakers. */
+export function issuesOf(state: ClusterState): ConfigIssue[] {
+  const reported = speakerIssues(state).map(({ issue, nodes }) => ({
+    ...issue,
+    message: `${issue.message} (said by the speaker of ${namedNodes(nodes)})`,
+  }));
+  return [...(state.configuration?.issues ?? []), ...reported];
+}
+
+/**
+ * Findings about the configuration in force. Those that need the speakers' reports are also stored in the pool's status,
+ * and are taken from there while a report is missing.
+ */
+export const lintFindings: (state: ClusterState) => readonly ConfigFinding[] = cachedByRevision((state) =>
+  lint(state.config, lintFacts(state)),
+);
+
+/** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */
+export function networkFindings(state: ClusterState): ConfigFinding[] {
+  return lint(state.config, nodeLintFacts(state)).filter(({ why }) => networkCodes.has(why.code));
+}
+
+/** Everything that is in force and may not do what was meant. */
+export function findingsOf(state: ClusterState): ConfigFinding[] {
+  const overwritten = [...state.otherWriters]
+    .filter(([service, why]) => !isIgnored(why, state.book.view(service)?.annotations))
+    .map(([name, why]): ConfigFinding => {
+      return { severity: "warning", kind: "Service", name, path: "status.loadBalancer", why };
+    });
+  return [...lintFindings(state), ...overwritten];
+}
+
+function lintFacts(state: ClusterState): LintFacts {
+  const { book } = state;
+  const services: NonNullable<LintFacts["services"]>[number][] = [];
+  for (const { service, addresses, pool } of book.decisions()) {
+    const view = book.view(service);
+    if (!view) continue;
+    const { clusterIPs, labels, annotations, externalTrafficPolicy, selector } = view;
+    const hasSelector = Object.keys(selector).length > 0;
+    services.push({
+      service,
+      addresses,
+      pool,
+      clusterIPs,
+      labels,
+      annotations,
+      externalTrafficPolicy,
+      hasSelector,
+    });
+  }
+  return { ...nodeLintFacts(state), services };
+}
+
+function nodeLintFacts(state: ClusterState): LintFacts {
+  const { namespaces, speakers } = state;
+  const networks = networksOf(state);
+  return {
+    networks,
+    earlier: networks ? undefined : [...state.storedFindings.values()].flat(),
+    // Without the right to list namespaces there are none.
+    namespaces: namespaces.size > 0 ? [...namespaces.keys()] : undefined,
+    ignoresExcludeLabel: clusterOf(state).ignoreExcludeLabel,
+    gateways: [...new Set(speakers.announcers.states().flatMap(({ gateways = [] }) => gateways))],
+    nodes: [...state.nodes.values()],
+  };
+}
+
+/** The last report of each node's interfaces; undefined while one is still to come. */
+export function networksOf(state: ClusterState): Map<string, NodeNetwork> | undefined {
+  const { speakers, now } = state;
+  if (now.wall - speakers.deletedAt < graceMs.speakerStart) return undefined;
+  const networks = new Map<string, NodeNetwork>();
+  for (const { node, state: last, addedAt } of speakers.all()) {
+    if (last?.facts) networks.set(node, parseFacts(last.facts));
+    else if (now.wall - addedAt < graceMs.firstReport || clusterOf(state).living.has(node)) return undefined;
+  }
+  return networks.size > 0 ? networks : undefined;
+}

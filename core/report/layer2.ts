@@ -1,0 +1,71 @@
+import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import { compareAddress, parseAddress } from "#core/net/mod.ts";
+import { electionOf, isAdvertised } from "./expected.ts";
+import { pageOf } from "./pages.ts";
+import type { Page } from "./shapes/common.ts";
+import type { Layer2Leader, Layer2Row } from "./shapes/layer2.ts";
+
+/** The addresses that are or should be announced on layer 2, in order. */
+const layer2Addresses = cachedByRevision(
+  (state): readonly string[] => {
+    const texts = new Set(state.speakers.announcers.layer2Addresses());
+    for (const service of state.groups.services())
+      if (isAdvertised(state, service, "l2Advertisements"))
+        for (const address of state.groups.addressesOf(service)) texts.add(address);
+    return [...texts]
+      .flatMap((text) => {
+        const address = parseAddress(text);
+        return address ? { text, address } : [];
+      })
+      .sort((a, b) => compareAddress(a.address, b.address))
+      .map(({ text }) => text);
+  },
+  ["addresses", "facts"],
+);
+
+export function layer2Page(
+  state: ClusterState,
+  query: { search: string; page: number; pageSize: number },
+): Page<Layer2Row> {
+  const text = query.search.trim().toLowerCase();
+  const { announcers } = state.speakers;
+  const found = layer2Addresses(state).filter(
+    (address) =>
+      address.includes(text) ||
+      [...state.groups.holdersOf(address)].some((service) => service.includes(text)) ||
+      announcers.layer2Of(address).some(([node]) => node.includes(text)),
+  );
+  return pageOf(found, query, (address) => layer2Row(state, address));
+}
+
+function layer2Row(state: ClusterState, address: string): Layer2Row {
+  const { announcers } = state.speakers;
+  const election = electionOf(state, address);
+  const conflicts = announcers.conflictsOf(address);
+  return {
+    address,
+    services: Array.from(state.groups.holdersOf(address), splitServiceKey),
+    leaders: announcers.layer2Of(address).map(([node, announcement]): Layer2Leader => {
+      const { interfaces, since, gratuitousAt, requests, responses, gratuitous, phase, yieldingTo } =
+        announcement;
+      const macs = interfaces.map(({ mac }) => mac);
+      const names = interfaces.map(({ name }) => name);
+      const counters = { requests, responses, gratuitous };
+      return {
+        node,
+        interfaces: names,
+        mac: macs[0] ?? "",
+        macs,
+        since,
+        counters,
+        gratuitousAt,
+        phase,
+        yieldingTo,
+      };
+    }),
+    candidates: [...(election?.ranking ?? [])],
+    conflicts: conflicts.length > 0 ? [...conflicts] : undefined,
+    note: election?.note,
+  };
+}

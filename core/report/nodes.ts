@@ -1,0 +1,57 @@
+import {
+  type Cluster,
+  type ClusterState,
+  cachedByRevision,
+  NodeAddresses,
+  nodeFacts,
+  reportOf,
+  type SpeakerFacts,
+  type SpeakerFactsState,
+} from "#core/cluster/mod.ts";
+import { Electorate } from "#core/l2/election/mod.ts";
+import { parsePrefix } from "#core/net/mod.ts";
+
+interface ReportedCluster extends Cluster {
+  readonly electorate: Electorate;
+  readonly nodeAddresses: NodeAddresses;
+  /** Nodes whose speakers answer, or that other speakers report alive, as they do with MetalLB's. */
+  readonly living: ReadonlySet<string>;
+}
+
+/** The nodes as the speakers see them in their own elections. */
+export const clusterOf: (state: ClusterState) => ReportedCluster = cachedByRevision(
+  ({ speakers, nodes: views, failedNodes }) => {
+    const states = speakers.announcers.states();
+    // Every speaker has the same list of members.
+    const members = states[0]?.members.filter((member) => member.state === "alive") ?? [];
+    const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
+    const nodes = Array.from(views.values(), (view) => {
+      const hasSpeaker = living.has(view.name);
+      const facts = hasSpeaker ? speakers.announcers.stateOf(view.name)?.facts : undefined;
+      return nodeFacts(view, { hasSpeaker, facts: facts && parseFacts(facts) });
+    });
+    const ignoreExcludeLabel = speakers
+      .all()
+      .some((speaker) => reportOf(speaker)?.flags?.ignoreExcludeLabel ?? speaker.pod.ignoresExcludeLabel);
+    const cluster = { nodes, ignoreExcludeLabel };
+    return {
+      ...cluster,
+      living,
+      electorate: new Electorate(cluster),
+      nodeAddresses: new NodeAddresses(nodes),
+    };
+  },
+  ["facts"],
+);
+
+/** A route that cannot be parsed is left out. */
+export function parseFacts({ interfaces, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {
+  return {
+    ...rest,
+    interfaces: interfaces.map(({ name, connected }) => ({
+      name,
+      connected: connected.flatMap((text) => parsePrefix(text) ?? []),
+    })),
+    stableSince: stableSince / 1000,
+  };
+}

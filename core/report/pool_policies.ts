@@ -1,0 +1,91 @@
+import type { LabelSelector, Pool, PoolPolicy } from "#core/config/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import { formatAddress, formatRange } from "#core/net/mod.ts";
+import type { PoolAllocation, PoolPolicies } from "./shapes/pools.ts";
+
+/** The policies that the pool's annotations set, for the console. */
+export function poolPolicies({ policy, prefix, dhcp }: Pool): PoolPolicies | undefined {
+  if (!policy && !prefix && !dhcp) return undefined;
+  return {
+    ...(policy && allocationPolicies(policy)),
+    ...(prefix && {
+      prefix: {
+        interface: prefix.interface,
+        ...(prefix.state && { current: prefix.state.current }),
+        former: Object.entries(prefix.state?.former ?? {}).map(([prefix, until]) => ({ prefix, until })),
+      },
+    }),
+    ...(dhcp && {
+      dhcp: {
+        interface: dhcp.interface,
+        clients: Object.entries(dhcp.clients ?? {}).map(([service, { mac, lease }]) => ({
+          ...splitServiceKey(service),
+          mac,
+          ...(lease && { lease }),
+        })),
+      },
+    }),
+  };
+}
+
+function allocationPolicies(policy: PoolPolicy): PoolPolicies {
+  const { excluded, reservations, recorded, reuseAfterMs, quota, onRemoval } = policy;
+  const reserved = [
+    ...reservations.map((one) => ({ ...one, by: "pool" as const })),
+    ...recorded.map((one) => ({ ...one, by: "service" as const })),
+  ];
+  return {
+    ...(excluded.length > 0 && {
+      excluded: excluded.map((range) =>
+        range.first.value === range.last.value ? formatAddress(range.first) : formatRange(range),
+      ),
+    }),
+    ...(reserved.length > 0 && {
+      reservations: reserved.map(({ service, addresses, by }) => ({
+        ...splitServiceKey(service),
+        addresses: addresses.map(formatAddress),
+        by,
+      })),
+    }),
+    ...(reuseAfterMs > 0 && { reuseAfterMs }),
+    ...(quota && {
+      quota: {
+        namespaces: Object.entries(quota.byNamespace).map(([namespace, limit]) => ({ namespace, limit })),
+        ...(quota.others !== undefined && { others: quota.others }),
+      },
+    }),
+    ...(onRemoval && { onRemoval }),
+    ...(policy.ignoresLoadBalancerIp && { ignoresLoadBalancerIp: true }),
+    ...(policy.announcedExternal && {
+      externalIps: policy.announcedExternal.map(({ service, addresses }) => ({
+        ...splitServiceKey(service),
+        addresses: addresses.map(formatAddress),
+      })),
+    }),
+  };
+}
+
+/** Undefined: the pool serves every Service. */
+export function poolAllocation({ serviceAllocation }: Pool): PoolAllocation | undefined {
+  if (!serviceAllocation) return undefined;
+  const { priority, namespaces, namespaceSelectors, serviceSelectors } = serviceAllocation;
+  return {
+    priority,
+    namespaces: [...namespaces],
+    namespaceSelectors: namespaceSelectors.map(selectorText),
+    serviceSelectors: serviceSelectors.map(selectorText),
+  };
+}
+
+/** In the syntax of `kubectl get -l`; an empty selector selects everything. */
+function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
+  const terms = [
+    ...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`),
+    ...matchExpressions.map(({ key, operator, values }) => {
+      if (operator === "Exists") return key;
+      if (operator === "DoesNotExist") return `!${key}`;
+      return `${key} ${operator === "In" ? "in" : "notin"} (${values.join(",")})`;
+    }),
+  ];
+  return terms.length === 0 ? "*" : terms.join(",");
+}

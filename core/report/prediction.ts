@@ -1,0 +1,260 @@
+/*
+ * A prediction compares two reports: what is expected for the real state, and what is expected for a copy to which the
+ * change was applied (`ClusterState.after`). Both sides are expectations, so that a fault which exists already does not
+ * count as an effect of the change.
+ */
+import { type ClusterState, isEqual } from "#core/cluster/mod.ts";
+import type { ConfigFinding } from "#core/config/mod.ts";
+import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { announcerList, whyUnannounced } from "./announcements.ts";
+import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
+import { expectedSessions } from "./expected_sessions.ts";
+import { lintFindings } from "./findings.ts";
+import { clusterOf } from "./nodes.ts";
+import type { AddressMove, Effects, NodeFailure, RouteEffect, SessionEffect } from "./shapes/prediction.ts";
+
+/** How many Services and addresses are listed; the others are counted. */
+const servicesShown = 50;
+const movesShown = 500;
+
+/** How a Service is reached. */
+interface Placement {
+  /** By address. */
+  readonly layer2: ReadonlyMap<string, ExpectedAnswer>;
+  readonly bgp: readonly string[];
+  /** By `peer prefix`: its senders and attributes, as a text to compare. */
+  readonly routes: ReadonlyMap<string, string>;
+}
+
+interface Compared {
+  readonly service: string;
+  readonly before: Placement;
+  readonly after: Placement;
+}
+
+export class Prediction {
+  readonly #compared: Compared[] = [];
+  /** Services that are not compared yet. */
+  readonly #left: string[];
+
+  constructor(
+    readonly before: ClusterState,
+    readonly after: ClusterState,
+  ) {
+    const listed = [...before.services.values(), ...after.services.values()].filter(({ status }) => status);
+    this.#left = [...new Set(listed.map(({ key }) => key))].sort().reverse();
+  }
+
+  /** Compares the announcements of one more Service; false if all are done. Until then results are partial. */
+  step(): boolean {
+    const service = this.#left.pop();
+    if (service === undefined) return false;
+    this.#compared.push({
+      service,
+      before: placementOf(this.before, service),
+      after: placementOf(this.after, service),
+    });
+    return true;
+  }
+
+  /** `limit` is the length of each list of Services. */
+  effects(limit: number = servicesShown): Effects {
+    const services = [...this.#compared.map(({ service }) => service), ...this.#left.toReversed()];
+    const addresses = services.flatMap((service) => this.#addressEffect(service) ?? []);
+    const moved = new Set(addresses.map(({ service }) => service));
+    const refused = services.flatMap((service) => {
+      const why = moved.has(service) ? undefined : this.#newRefusal(service);
+      return why ? { service, why } : [];
+    });
+    const announcers = this.#compared.flatMap((one) =>
+      moved.has(one.service) ? [] : this.#announcerEffect(one),
+    );
+    const sessions = sessionEffects(this.before, this.after);
+    const unknown = [
+      ...sessions.flatMap(({ after, why }) => (after === "unknown" && why ? why : [])),
+      ...this.#compared.flatMap((one) => this.#unknownInterfaces(one)),
+      ...this.#unknownAddresses(moved),
+    ];
+    return {
+      addresses: addresses.slice(0, limit),
+      announcers: announcers.slice(0, limit),
+      refused: refused.slice(0, limit),
+      sessions,
+      routes: routeEffects(this.#compared),
+      unknown: [...new Map(unknown.map((why) => [JSON.stringify(why), why])).values()].slice(0, limit),
+      more: [addresses, announcers, refused].reduce(
+        (sum, { length }) => sum + Math.max(0, length - limit),
+        0,
+      ),
+      isPartial: this.#left.length > 0 || undefined,
+    };
+  }
+
+  /** Findings that the change would cause. */
+  newFindings(): ConfigFinding[] {
+    const keyOf = ({ kind, name, path, why }: ConfigFinding): string => `${kind}/${name} ${path} ${why.code}`;
+    const known = new Set(lintFindings(this.before).map(keyOf));
+    return lintFindings(this.after).filter((finding) => !known.has(keyOf(finding)));
+  }
+
+  /** If the change is the failure of that node: where each of its addresses moves. */
+  nodeFailure(node: string): NodeFailure {
+    const moves = new Map<string, AddressMove>();
+    const routed = this.#compared.filter(({ before }) => before.bgp.includes(node));
+    const alone = routed
+      .filter(({ after }) => announcersIn(after).length === 0)
+      .map(({ service }) => service);
+    for (const { service, before, after } of this.#compared)
+      for (const [address, { node: to, why }] of after.layer2) {
+        if (before.layer2.get(address)?.node !== node) continue;
+        moves.set(address, {
+          address,
+          to,
+          why,
+          services: [...(moves.get(address)?.services ?? []), service],
+        });
+      }
+    // Addresses without a new announcer come first.
+    const all = [...moves.values()].sort((a, b) => Number(a.to !== undefined) - Number(b.to !== undefined));
+    return {
+      moves: all.slice(0, movesShown),
+      total: all.length,
+      takenBy: [...Map.groupBy(all, ({ to }) => to)].flatMap(([to, { length }]) =>
+        to === undefined ? [] : { node: to, addresses: length },
+      ),
+      bgp: { total: routed.length, alone: alone.slice(0, servicesShown) },
+      isPartial: this.#left.length > 0 || undefined,
+    };
+  }
+
+  #addressEffect(service: string): Effects["addresses"][number] | undefined {
+    const [before, after] = [this.before.groups.addressesOf(service), this.after.groups.addressesOf(service)];
+    if (isEqual(before, after)) return undefined;
+    return { service, before: [...before], after: [...after], why: this.#newRefusal(service) };
+  }
+
+  /** What the allocator objects to after the change, and did not before. */
+  #newRefusal(service: string): Reason | undefined {
+    const { pending, trace = [] } = this.after.book.decision(service) ?? {};
+    const known = this.before.book.decision(service)?.trace ?? [];
+    const objections = trace.filter(
+      ({ verdict, why }) => verdict === "blocked" || why.code.startsWith("annotation."),
+    );
+    return [...(pending ? [pending] : []), ...objections.map(({ why }) => why)].find(
+      ({ code }) => !known.some(({ why }) => why.code === code),
+    );
+  }
+
+  #announcerEffect({ service, ...placements }: Compared): Effects["announcers"] {
+    const [before, after] = [announcersIn(placements.before), announcersIn(placements.after)];
+    const nodesOf = ({ layer2 }: Placement): unknown =>
+      Array.from(layer2.values(), ({ node }) => node ?? []).flat();
+    if (isEqual(before, after) && isEqual(nodesOf(placements.before), nodesOf(placements.after))) return [];
+    return [
+      { service, before, after, why: after.length === 0 ? whyUnannounced(this.after, service) : undefined },
+    ];
+  }
+
+  /** Nothing tells on which of a node's networks the clients are. */
+  #unknownInterfaces({ before, after }: Compared): Reason[] {
+    return [...after.layer2].flatMap(([address, { node, interfaces }]) => {
+      const earlier = before.layer2.get(address)?.interfaces;
+      if (node === undefined || interfaces.length === 0 || isEqual(earlier, interfaces)) return [];
+      const usable = clusterOf(this.after).electorate.node(node)?.facts?.interfaces;
+      if (!usable) return reason("predict.unreported-interfaces", { node });
+      const left = usable
+        .map(({ name }) => name)
+        .filter((name) => earlier && (earlier.length === 0 || matchesInterface(earlier, name)))
+        .filter((name) => !matchesInterface(interfaces, name));
+      return left.length > 0 ? reason("predict.fewer-interfaces", { node, interfaces: left.join(", ") }) : [];
+    });
+  }
+
+  /** The copy knows nothing of cool-downs, and the network decides the addresses of some pools. */
+  #unknownAddresses(moved: ReadonlySet<string>): Reason[] {
+    const { before, after } = this;
+    const used = new Set(Array.from(moved, (service) => after.book.decision(service)?.pool));
+    return after.config.pools.flatMap((current) => {
+      const { name: pool, dhcp, prefix } = current;
+      const isChanged = !isEqual(
+        current,
+        before.config.pools.find(({ name }) => name === pool),
+      );
+      if ((dhcp || prefix) && isChanged) return reason("predict.from-network", { pool });
+      const { ipv4 = 0, ipv6 = 0 } = before.book.allocator.poolUse(pool)?.cooling ?? {};
+      return used.has(pool) && ipv4 + ipv6 > 0 ? reason("predict.cool-down", { pool }) : [];
+    });
+  }
+}
+
+function placementOf(state: ClusterState, service: string): Placement {
+  const addresses = isAdvertised(state, service, "l2Advertisements") ? state.groups.addressesOf(service) : [];
+  const expected = expectedRoutes(state, service);
+  const routes = Map.groupBy(expected, ({ peer, route }) => `${peer} ${formatPrefix(route.prefix)}`);
+  return {
+    layer2: new Map(addresses.map((address) => [address, expectedAnswer(state, address)])),
+    bgp: [...new Set(expected.map(({ node }) => node.name))],
+    routes: new Map(
+      Array.from(routes, ([key, all]) => [
+        key,
+        all
+          .map(({ node, route }) => [node.name, node.isDraining, route.localPref, route.communities].join())
+          .join(),
+      ]),
+    ),
+  };
+}
+
+function announcersIn({ layer2, bgp }: Placement): Effects["announcers"][number]["before"] {
+  return announcerList(
+    [...layer2.values()].flatMap(({ node }) => node ?? []),
+    bgp,
+  );
+}
+
+function sessionEffects(before: ClusterState, after: ClusterState): SessionEffect[] {
+  const [current, next] = [expectedSessions(before), expectedSessions(after)];
+  const effects = new Map<string, SessionEffect>();
+  for (const node of new Set([...current.keys(), ...next.keys()])) {
+    const [had, has] = [current.get(node) ?? [], next.get(node) ?? []];
+    for (const peer of new Set([...had, ...has].map((session) => session.peer))) {
+      const [one, other] = [had, has].map((sessions) => sessions.find((session) => session.peer === peer));
+      if (isEqual(one, other)) continue;
+      const effect = {
+        peer,
+        before: one?.state ?? "none",
+        after: other?.state ?? "none",
+        why: other?.why,
+      } as const;
+      const key = JSON.stringify(effect);
+      effects.set(key, { ...effect, nodes: [...(effects.get(key)?.nodes ?? []), node] });
+    }
+  }
+  return [...effects.values()];
+}
+
+function routeEffects(compared: readonly Compared[]): RouteEffect[] {
+  // Several Services may have one prefix.
+  const [before, after] = (["before", "after"] as const).map((side) => {
+    const routes = new Map<string, Set<string>>();
+    for (const one of compared)
+      for (const [key, senders] of one[side].routes)
+        routes.set(key, (routes.get(key) ?? new Set()).add(senders));
+    return routes;
+  }) as [Map<string, Set<string>>, Map<string, Set<string>>];
+  const byPeer = Map.groupBy(new Set([...before.keys(), ...after.keys()]), (key) =>
+    key.slice(0, key.indexOf(" ")),
+  );
+  return Array.from(byPeer, ([peer, keys]): RouteEffect => {
+    const kept = keys.filter((key) => before.has(key) && after.has(key));
+    const changed = kept.filter(
+      (key) => before.get(key)?.symmetricDifference(after.get(key) ?? new Set()).size,
+    ).length;
+    const [had, has] = [before, after].map((routes) => keys.filter((key) => routes.has(key)).length) as [
+      number,
+      number,
+    ];
+    return { peer, before: had, after: has, added: has - kept.length, removed: had - kept.length, changed };
+  }).filter(({ added, removed, changed }) => added + removed + changed > 0);
+}

@@ -1,0 +1,164 @@
+import { describe, expect, test } from "bun:test";
+import { configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { overview } from "./overview.ts";
+import { Prediction } from "./prediction.ts";
+
+const nodes = ["node1", "node2", "node3"];
+const pool = configOf("IPAddressPool", "lan", { addresses: ["192.0.2.0/24"] });
+const l2 = (spec = {}) => configOf("L2Advertisement", "l2", spec);
+const bgp = (spec = {}) => configOf("BGPAdvertisement", "bgp", spec);
+const peer = (spec = {}) =>
+  configOf("BGPPeer", "tor", { myASN: 64512, peerASN: 64513, peerAddress: "198.51.100.1", ...spec });
+const nothing = {
+  addresses: [],
+  announcers: [],
+  refused: [],
+  sessions: [],
+  routes: [],
+  unknown: [],
+  more: 0,
+};
+
+function running(objects, report = { facts: facts("eth0", "eth1"), sessions: [session()] }) {
+  const cluster = new TestCluster();
+  for (const node of nodes) cluster.speaker(node, report);
+  return cluster
+    .configure(pool, ...objects)
+    .lead()
+    .service("web")
+    .service("mail");
+}
+
+function predict({ state }, event) {
+  const prediction = new Prediction(state, state.after(event));
+  while (prediction.step());
+  return prediction;
+}
+
+const effectsOf = (before, after, report) => {
+  const cluster = running(before, report);
+  return predict(cluster, cluster.configuration(pool, ...after)).effects();
+};
+const codes = (reasons) => reasons.map(({ code }) => code);
+
+describe("the effects of", () => {
+  test("no change are none, and the real state stays as it is", () => {
+    const cluster = running([l2(), bgp(), peer()]);
+    const before = structuredClone(overview(cluster.state));
+    expect(predict(cluster, { type: "tick" }).effects()).toEqual(nothing);
+    predict(cluster, cluster.configuration());
+    predict(cluster, { type: "nodeFailure", node: "node2" });
+    expect(overview(cluster.pass(0).state)).toEqual(before);
+  });
+
+  test("deleting the only BGPPeer: no session, no route, no announcer", () => {
+    const { sessions, routes, announcers } = effectsOf([bgp(), peer()], [bgp()]);
+    expect(sessions).toEqual([{ peer: "tor", nodes, before: "up", after: "none" }]);
+    expect(routes).toEqual([{ peer: "tor", before: 2, after: 0, added: 0, removed: 2, changed: 0 }]);
+    expect(announcers).toMatchObject(Array(2).fill({ after: [], why: { code: "state.no-peer" } }));
+  });
+
+  test("a wrong AS number: the router's is known, so the sessions end", () => {
+    const { sessions, routes, unknown } = effectsOf([bgp(), peer()], [bgp(), peer({ peerASN: 64777 })]);
+    expect(sessions).toMatchObject([{ after: "down", why: { params: { actual: 64513, asked: 64777 } } }]);
+    expect([routes[0].after, unknown]).toEqual([0, []]);
+  });
+
+  test.each([{ myASN: 64999 }, { peerAddress: "198.51.100.2", peerASN: 1 }, { password: "new" }])(
+    "settings that only the router can accept are unknown: %j",
+    (spec) => {
+      const { sessions, unknown } = effectsOf([bgp(), peer()], [bgp(), peer(spec)]);
+      expect([sessions[0].after, codes(unknown)]).toEqual(["unknown", ["predict.changed-session"]]);
+    },
+  );
+
+  test("a new peer are unknown, and so is the repair of a session that is down", () => {
+    expect(codes(effectsOf([bgp()], [bgp(), peer()]).unknown)).toEqual(["predict.new-session"]);
+    const repaired = effectsOf([bgp(), peer({ peerASN: 1 })], [bgp(), peer()], {
+      sessions: [session({ state: "Active" })],
+    });
+    expect(repaired.sessions).toMatchObject([{ before: "down", after: "unknown" }]);
+  });
+
+  test("another aggregation length, and of other attributes", () => {
+    const routes = (spec) => effectsOf([bgp(), peer()], [bgp(spec), peer()]).routes;
+    expect(routes({ aggregationLength: 24 })).toEqual([
+      { peer: "tor", before: 2, after: 1, added: 1, removed: 2, changed: 0 },
+    ]);
+    expect(routes({ communities: ["65000:1"] })).toEqual([
+      { peer: "tor", before: 2, after: 2, added: 0, removed: 0, changed: 2 },
+    ]);
+  });
+
+  test("an interface that no node has: no announcer", () => {
+    const { announcers } = effectsOf([l2()], [l2({ interfaces: ["eth9"] })]);
+    expect(announcers).toMatchObject(
+      Array(2).fill({ after: [], why: { code: "announce.no-matching-interface" } }),
+    );
+  });
+
+  test("fewer interfaces, or of interfaces that speakers do not report, are unknown", () => {
+    const unknown = (report) =>
+      new Set(codes(effectsOf([l2()], [l2({ interfaces: ["eth1"] })], report).unknown));
+    expect(unknown()).toEqual(new Set(["predict.fewer-interfaces"]));
+    expect(unknown({})).toEqual(new Set(["predict.unreported-interfaces"]));
+  });
+
+  test.each([
+    ["banana", { refused: [{ service: "default/web" }], addresses: [] }],
+    ["192.0.2.1", { refused: [{ service: "default/web" }], addresses: [] }],
+    ["192.0.2.9", { refused: [], addresses: [{ before: ["192.0.2.0"], after: ["192.0.2.9"] }] }],
+  ])("pinning a Service to %s", (address, expected) => {
+    const cluster = running([l2()]);
+    const current = cluster.state.book.view("default/web");
+    const view = {
+      ...current,
+      annotations: { ...current.annotations, "metallb.io/loadBalancerIPs": address },
+    };
+    expect(predict(cluster, { type: "service", service: "default/web", view }).effects()).toMatchObject(
+      expected,
+    );
+  });
+
+  test("a new Service are unknown while addresses of its pool cool down", () => {
+    const cooling = {
+      ...pool,
+      metadata: { ...pool.metadata, annotations: { "metallb.io/reuse-after": "10m" } },
+    };
+    const cluster = running([l2()]).configure(cooling, l2());
+    const view = {
+      ...cluster.state.book.view("default/web"),
+      name: "new",
+      uid: "new",
+      ingress: [],
+      annotations: {},
+    };
+    cluster.send({ type: "service", service: "default/web" });
+    expect(
+      codes(predict(cluster, { type: "service", service: "default/new", view }).effects().unknown),
+    ).toEqual(["predict.cool-down"]);
+  });
+
+  test("a comparison that was cut short are partial, but have all addresses", () => {
+    const cluster = running([l2()]);
+    const effects = new Prediction(cluster.state, cluster.state.after(cluster.configuration(l2()))).effects(
+      1,
+    );
+    expect(effects).toMatchObject({
+      isPartial: true,
+      addresses: [{ service: "default/mail", after: [] }],
+      more: 1,
+    });
+  });
+});
+
+test("when a node fails its addresses move, except those of Services whose only Pod is there", () => {
+  const cluster = running([l2(), bgp(), peer()]).service("local", { externalTrafficPolicy: "Local" }, [
+    "node1",
+  ]);
+  const { moves, bgp: routed } = predict(cluster, { type: "nodeFailure", node: "node1" }).nodeFailure(
+    "node1",
+  );
+  expect(moves[0]).toMatchObject({ services: ["default/local"], why: { code: "announce.no-endpoints" } });
+  expect(routed).toEqual({ total: 3, alone: ["default/local"] });
+});

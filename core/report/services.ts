@@ -1,0 +1,155 @@
+import {
+  type ClusterState,
+  cachedByRevision,
+  compareText,
+  type ServiceRecord,
+  type ServiceStatus,
+} from "#core/cluster/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
+import { compareAddress, parseAddress } from "#core/net/mod.ts";
+import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
+import { explain } from "./explain.ts";
+import { pageOf } from "./pages.ts";
+import { poolRefusals } from "./pool_refusals.ts";
+import type {
+  ServiceCounts,
+  ServiceDetail,
+  ServicePage,
+  ServiceQuery,
+  ServiceRow,
+} from "./shapes/services.ts";
+
+/** The Services of this load balancer, by name. */
+export const listedServices: (state: ClusterState) => readonly ServiceRecord[] = cachedByRevision(
+  (state) =>
+    [...state.services.values()].filter(({ status }) => status).sort((a, b) => compareText(a.key, b.key)),
+  ["addresses"],
+);
+
+export function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, number> {
+  const counts = { pending: 0, unannounced: 0, partial: 0, announced: 0 };
+  for (const { status } of records) if (status) counts[status]++;
+  return counts;
+}
+
+export function servicePage(state: ClusterState, query: ServiceQuery): ServicePage {
+  const { namespaces, descending } = query;
+  const matches = searchFor(state, query.search.trim().toLowerCase());
+  const found = listedServices(state).filter(
+    ({ key }) => (namespaces?.includes(key.slice(0, key.indexOf("/"))) ?? true) && matches(key),
+  );
+  const { pending, unannounced, partial } = countByStatus(found);
+  const counts: ServiceCounts = {
+    all: found.length,
+    assigned: found.length - pending,
+    pending,
+    unannounced,
+    partial,
+  };
+  const wanted = found.filter(({ status }) =>
+    query.state === "assigned" ? status !== "pending" : query.state === "all" || query.state === status,
+  );
+  if (descending) wanted.reverse();
+  // Equal entries stay in the order of their names.
+  const order = orders[query.sort]?.(state);
+  if (order) wanted.sort((a, b) => (descending ? -1 : 1) * order(a, b));
+  return { ...pageOf(wanted, query, ({ key }) => serviceRow(state, key) as ServiceRow), counts };
+}
+
+/** Names, addresses and pools are lower case already. */
+function searchFor(state: ClusterState, text: string): (service: string) => boolean {
+  const { book, groups, speakers } = state;
+  const isNode = speakers.announcers.states().some(({ node }) => node.includes(text));
+  return (service) => {
+    if (service.includes(text)) return true;
+    const addresses = groups.addressesOf(service);
+    if (addresses.some((address) => address.includes(text))) return true;
+    if (addresses.length > 0 && book.announced(service)?.pool?.includes(text)) return true;
+    if (!isNode) return false;
+    const isFound = (node: string): boolean => node.includes(text);
+    return (
+      speakers.announcers.bgpOf(service).some(isFound) ||
+      addresses.some((address) => speakers.announcers.answeringFor(address).some(isFound))
+    );
+  };
+}
+
+type Order = (a: ServiceRecord, b: ServiceRecord) => number;
+
+const statusRank: Record<ServiceStatus, number> = { pending: 0, unannounced: 1, partial: 2, announced: 3 };
+
+/** Services without an address come last. */
+const byAddress = cachedByRevision(
+  (state): Order => {
+    const parsed = new Map(
+      listedServices(state).map((record) => [
+        record,
+        parseAddress(state.groups.addressesOf(record.key)[0] ?? ""),
+      ]),
+    );
+    return (one, other) => {
+      const [a, b] = [parsed.get(one), parsed.get(other)];
+      return a && b ? compareAddress(a, b) : a ? -1 : b ? 1 : 0;
+    };
+  },
+  ["addresses"],
+);
+
+const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | undefined> = {
+  name: undefined,
+  address: byAddress,
+  pool: ({ book }) => {
+    const poolOf = ({ key }: ServiceRecord): string => book.announced(key)?.pool ?? "\uffff";
+    return (a, b) => compareText(poolOf(a), poolOf(b));
+  },
+  // Newest first.
+  age: ({ book }) => {
+    const createdAt = ({ key }: ServiceRecord): number => book.view(key)?.creationTimestampMs ?? 0;
+    return (a, b) => createdAt(b) - createdAt(a);
+  },
+  state: () => (a, b) => statusRank[a.status ?? "pending"] - statusRank[b.status ?? "pending"],
+};
+
+export function serviceRow(state: ClusterState, service: string): ServiceRow | undefined {
+  const [record, view, decision] = [
+    state.services.get(service),
+    state.book.view(service),
+    state.book.announced(service),
+  ];
+  if (!record || !view || !decision) return undefined;
+  const addresses = [...decision.addresses];
+  const isWaiting = addresses.length === 0;
+  const announcers = announcersOf(state, addresses, [service]);
+  const missing = missingOf(state, service);
+  const refusals = isWaiting ? poolRefusals(decision.trace) : [];
+  return {
+    namespace: view.namespace,
+    name: view.name,
+    addresses,
+    pool: isWaiting ? undefined : decision.pool,
+    ports: view.ports.map(({ port, protocol }) => `${port}/${protocol}`),
+    externalTrafficPolicy: view.externalTrafficPolicy,
+    endpointsReady: record.endpointsReady,
+    announcers,
+    createdAt: view.creationTimestampMs,
+    pending:
+      decision.pending ?? (isWaiting || announcers.length > 0 ? undefined : whyUnannounced(state, service)),
+    missing: missing.length > 0 ? missing : undefined,
+    refusals: refusals.length > 0 ? refusals : undefined,
+  };
+}
+
+/** Without events, which are not part of the state. */
+export function serviceDetail(state: ClusterState, service: string): ServiceDetail | undefined {
+  const row = serviceRow(state, service);
+  const asks = asksOf(state.book.view(service) ?? {});
+  return row && { ...row, asks, trace: explain(state, service), events: [] };
+}
+
+function asksOf(view: Partial<ServiceView>): ServiceDetail["asks"] {
+  const { addressPool, loadBalancerIps, reserve } = serviceAnnotations;
+  const [pool, addresses] = [addressPool.text(view) || undefined, loadBalancerIps.text(view) || undefined];
+  const isReserved = reserve.read(view) || undefined;
+  return pool || addresses || isReserved ? { pool, addresses, isReserved } : undefined;
+}

@@ -1,0 +1,122 @@
+import {
+  type BgpSessionRow,
+  type ClusterState,
+  compareText,
+  graceMs,
+  isDraining,
+  peersOf,
+  type ReportingSpeaker,
+  reportOf,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
+import { formatAddress } from "#core/net/mod.ts";
+import { clusterOf } from "./nodes.ts";
+import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
+
+export function speakerRows(state: ClusterState): SpeakerRow[] {
+  return state.speakers
+    .all()
+    .map((speaker) => speakerRow(state, speaker))
+    .sort((a, b) => compareText(a.node, b.node));
+}
+
+export function speakerDetail(state: ClusterState, node: string): SpeakerDetail | undefined {
+  const speaker = state.speakers.all().find((one) => one.node === node);
+  const {
+    interfaces = [],
+    members = [],
+    conflicts = [],
+    ring,
+    facts,
+  } = state.speakers.announcers.stateOf(node) ?? {};
+  return speaker && { ...speakerRow(state, speaker), interfaces, fellows: members, conflicts, ring, facts };
+}
+
+function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): SpeakerRow {
+  const { node, pod, state: last, lastSeen, silent } = speaker;
+  const current = reportOf(speaker);
+  return {
+    node,
+    pod: pod.name,
+    address: pod.podIP ?? "",
+    answers: current !== undefined,
+    lastSeen,
+    error: silent?.problem ?? (pod.podIP === undefined ? "its Pod has no address yet" : undefined),
+    version: last?.build,
+    startedAt: last?.startedAt,
+    announcedLayer2: current?.announcements.filter(({ yieldingTo }) => yieldingTo === undefined).length ?? 0,
+    announcedBgp: current?.routes.length ?? 0,
+    sessionsUp: current?.sessions.filter((session) => session.state === "Established").length ?? 0,
+    sessionsTotal: current?.sessions.length ?? 0,
+    members: current?.members.filter((member) => member.state === "alive").length ?? 0,
+    membersBy: current && membersBy(current),
+    isDraining: isDraining(nodes.get(node) ?? {}) || undefined,
+    isRingBlocked: current?.ring?.isBlocked,
+    cachedSince: current?.cachedSince,
+    recordOnly: last?.recordOnly ?? false,
+  };
+}
+
+/** Undefined if the speaker does not report the source of its members. */
+function membersBy({ members }: SpeakerState): SpeakerRow["membersBy"] {
+  if (!members.some(({ by }) => by !== undefined)) return undefined;
+  const counts = { ring: 0, memberlist: 0, pod: 0 };
+  for (const { state, by } of members) if (state === "alive" && by !== undefined) counts[by]++;
+  return counts;
+}
+
+/** Speakers that do not answer, and are not just starting. */
+export function silentSpeakers(state: ClusterState): { node: string; problem: string; at: number }[] {
+  return state.speakers
+    .all()
+    .flatMap(({ node, silent, state: last }) =>
+      silent && (last || state.hasLasted(silent.at, graceMs.speakerStart)) ? { node, ...silent } : [],
+    );
+}
+
+/** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
+export function sessionRows(state: ClusterState): BgpSessionRow[] {
+  const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
+  for (const { node, sessions, bfd = [] } of state.speakers.announcers.states())
+    for (const session of sessions)
+      rows.push({ node, ...session, bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)) });
+  return rows.sort((a, b) => compareText(a.node, b.node) || compareText(a.peer, b.peer));
+}
+
+function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {
+  if (!silent || state.speakers.announcers.stateOf(node)) return [];
+  // MetalLB's speakers never answer here; the other speakers report that they are alive.
+  if (!last && clusterOf(state).living.has(node)) return [];
+  const text = `the speaker on ${node} does not answer: ${silent.problem}`;
+  return peersOf(state.nodes.get(node) ?? { name: node, labels: {} }, state.config.peers).map((peer) => ({
+    node,
+    peer: peer.name,
+    address: peer.peerAddress ? formatAddress(peer.peerAddress) : (peer.interface ?? ""),
+    port: peer.peerPort,
+    myASN: peer.localASN ?? peer.myASN,
+    peerASN: peer.peerASN,
+    vrf: peer.vrf,
+    state: "Idle",
+    since: silent.at,
+    downSince: silent.at,
+    lastError: { at: silent.at, text },
+    ...{ prefixesSent: 0, prefixesReceived: 0, flaps: 0, capabilities: [] },
+  }));
+}
+
+/** How the speakers watch each other, from their own reports. */
+export function membership(state: ClusterState): MembershipSummary {
+  const withoutFacts = clusterOf(state).nodes.filter(({ hasSpeaker, facts }) => hasSpeaker && !facts);
+  const silent = withoutFacts.map(({ name }) => name).sort();
+  const ringBlocked = state.speakers.announcers
+    .states()
+    .flatMap(({ node, ring }) => (ring?.isBlocked ? { node, port: ring.port } : []))
+    .sort((a, b) => compareText(a.node, b.node));
+  return { extras: { inForce: silent.length === 0, silent }, ringBlocked };
+}
+
+/** The first three nodes by name, and the number of the others. */
+export function namedNodes(nodes: readonly string[]): string {
+  const first = nodes.toSorted().slice(0, 3).join(", ");
+  return nodes.length > 3 ? `${first} (+${nodes.length - 3})` : first;
+}

@@ -1,0 +1,170 @@
+/** @jsxImportSource hono/jsx */
+import type { Child } from "hono/jsx";
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import type { Effect, Effects, RouteEffect, SessionEffect } from "#core/report/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import { AnnouncerList } from "../parts/announcers.tsx";
+import { Mark, type Tone } from "../parts/mark.tsx";
+import { ServiceLink } from "../parts/service_link.tsx";
+import { Table } from "../parts/table.tsx";
+
+interface EffectListProps {
+  effects: Effects;
+  /** The page has warnings about the change elsewhere. */
+  hasWarnings: boolean;
+  words: Words;
+}
+
+/** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
+export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
+  const { t } = words;
+  const { addresses, announcers, refused, sessions, routes, unknown, more, isPartial } = effects;
+  const isEmpty = [addresses, announcers, refused, sessions, routes, unknown].every(
+    ({ length }) => length === 0,
+  );
+  return (
+    <section aria-labelledby="effects-title">
+      <h2 id="effects-title">{t("effects.title")}</h2>
+      {isEmpty && !isPartial ? (
+        <p class="calm">
+          <Mark tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
+        </p>
+      ) : null}
+      {refused.length + unknown.length === 0 && !isPartial ? null : (
+        <ul class="calm">
+          {refused.map(({ service, why }) => (
+            <li>
+              <Mark tone="critical" word={t("effects.refused")} />{" "}
+              <ServiceLink {...splitServiceKey(service)} />: {words.reason(why)}
+            </li>
+          ))}
+          {[...unknown.map((why) => words.reason(why)), ...(isPartial ? [t("effects.partial")] : [])].map(
+            (text) => (
+              <li>
+                <Mark tone="warning" word={t("effects.unknown")} /> {text}
+              </li>
+            ),
+          )}
+        </ul>
+      )}
+      <EffectTable
+        title={t("effects.sessions")}
+        subject="BGPPeer"
+        words={words}
+        rows={sessions.map((one) => sessionRow(one, words))}
+      />
+      <EffectTable
+        title={t("effects.routes")}
+        subject="BGPPeer"
+        words={words}
+        rows={routes.map((one) => routeRow(one, words))}
+      />
+      <EffectTable
+        title={t("effects.addresses")}
+        subject={t("column.service")}
+        rows={serviceRows(addresses, (held) => <span class="address">{held.join(", ")}</span>, words)}
+        words={words}
+      />
+      <EffectTable
+        title={t("effects.announcers")}
+        subject={t("column.service")}
+        rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} words={words} />, words)}
+        words={words}
+      />
+      {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
+    </section>
+  );
+}
+
+interface Row {
+  subject: Child;
+  before: Child;
+  after: Child;
+  /** Below the subject. */
+  note?: string;
+}
+
+const sessionTones: Record<SessionEffect["after"], Tone> = {
+  up: "good",
+  down: "critical",
+  none: "idle",
+  unknown: "warning",
+};
+
+function sessionRow({ peer, nodes, before, after, why }: SessionEffect, words: Words): Row {
+  const mark = (state: SessionEffect["after"]): Child => (
+    <Mark tone={sessionTones[state]} word={words.t(`effects.session.${state}`)} />
+  );
+  const named = nodes.length > 3 ? words.t("effects.nodes", { count: nodes.length }) : nodes.join(", ");
+  // An unknown result has its own line above.
+  const note = why && after !== "unknown" ? words.reason(why) : undefined;
+  return {
+    subject: (
+      <>
+        <bdi>{peer}</bdi> <span class="muted">{named}</span>
+      </>
+    ),
+    before: mark(before),
+    after: mark(after),
+    note,
+  };
+}
+
+function routeRow({ peer, before, after, ...counts }: RouteEffect, words: Words): Row {
+  const routes = (count: number): string => words.t("effects.routeCount", { count });
+  const note = (["added", "removed", "changed"] as const)
+    .filter((what) => counts[what] > 0)
+    .map((what) => words.t(`effects.routes.${what}`, { count: counts[what] }))
+    .join(", ");
+  const left = after === 0 ? <Mark tone="critical" word={routes(0)} /> : routes(after);
+  return { subject: <bdi>{peer}</bdi>, before: routes(before), after: left, note };
+}
+
+/** A reason is shown once for the rows that follow each other with it. */
+function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) => Child, words: Words): Row[] {
+  return effects.map(({ service, before, after, why }, index) => ({
+    subject: <ServiceLink {...splitServiceKey(service)} />,
+    before: before.length > 0 ? show(before) : "–",
+    after: after.length > 0 ? show(after) : <Mark tone="critical" word={words.t("effects.nothing")} />,
+    note: why && why.code !== effects[index - 1]?.why?.code ? words.reason(why) : undefined,
+  }));
+}
+
+function EffectTable({
+  title,
+  subject,
+  rows,
+  words,
+}: {
+  title: string;
+  subject: string;
+  rows: readonly Row[];
+  words: Words;
+}) {
+  if (rows.length === 0) return null;
+  const { t } = words;
+  return (
+    <>
+      <h3>{title}</h3>
+      <Table
+        caption={title}
+        columns={[
+          { label: subject },
+          { label: t("effects.before"), width: 21 },
+          { label: t("effects.after"), width: 21 },
+        ]}
+      >
+        {rows.map((row) => (
+          <tr>
+            <th scope="row">
+              {row.subject}
+              {row.note ? <p class="why">{row.note}</p> : null}
+            </th>
+            <td data-label={t("effects.before")}>{row.before}</td>
+            <td data-label={t("effects.after")}>{row.after}</td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
