@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import type { Cluster as ClusterModel, User as UserModel } from "@kubernetes/client-node";
 // The parser behind `KubeConfig`. The class itself would add a quarter to the private memory of a controller or speaker
-// that is started with --kubeconfig (docs/decisions/001-libraries.md).
+// that is started with --kubeconfig (docs/decisions/001-use-libraries-outside-the-core.md).
 import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist/config_types.js";
 import * as v from "valibot";
 import { type Clock, systemClock } from "#clock/mod.ts";

@@ -12,7 +12,7 @@ import type { Leadership } from "./leadership.ts";
 /**
  * Turns a standby into the leader and back. Before the first decision of a term, every copy that allocation depends on
  * is listed again after the Lease was taken: the former leader had stopped by then, so the list includes its last write
- * (docs/decisions/011-two-controllers.md).
+ * (docs/decisions/011-elect-one-controller-by-a-lease.md).
  */
 export class LeaderRole {
   readonly #configuration: Configuration;

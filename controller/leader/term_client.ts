@@ -14,7 +14,7 @@ interface Options {
 /**
  * The leader's client. Reads always pass. A write is refused if this replica does not lead, is aborted when its term
  * ends, and has a time limit at the server: when another replica starts to lead, none of our writes can still take
- * effect (docs/decisions/011-two-controllers.md).
+ * effect (docs/decisions/011-elect-one-controller-by-a-lease.md).
  */
 export class LeaderClient implements KubeClient {
   readonly #options: Options;

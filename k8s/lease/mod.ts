@@ -1,6 +1,6 @@
 /**
  * Elects the replica that writes, by a Lease (coordination.k8s.io/v1), like client-go's leaderelection.
- * docs/decisions/011-two-controllers.md explains its times, and why two replicas never lead at once.
+ * docs/decisions/011-elect-one-controller-by-a-lease.md explains its times, and why two replicas never lead at once.
  *
  * ```ts
  * const elector = new LeaseElector({ client, namespace, name: "metallb-controller", identity, timing: timingOf(30_000), log, clock });

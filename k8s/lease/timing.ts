@@ -18,7 +18,7 @@ export interface LeaseTiming {
 }
 
 /**
- * 30 s: one write in ten seconds, and a takeover at most 30 s after a crash (docs/decisions/011-two-controllers.md).
+ * 30 s: one write in ten seconds, and a takeover at most 30 s after a crash (docs/decisions/011-elect-one-controller-by-a-lease.md).
  */
 export const defaultLeaseMs = 30_000;
 export const leaseMsMin = 3_000;

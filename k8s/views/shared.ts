@@ -1,3 +1,8 @@
+/**
+ * Equal values of thousands of objects are stored once. Without this a controller with 6,000 Services has 14 % more
+ * private memory at rest (94 instead of 82 MiB, `bun run bench scale`).
+ */
+
 /** Rare values fill the table too, so it starts again when it is full; frequent ones are soon back. */
 const sharedMax = 2_048;
 const texts = new Map<string, string>();
