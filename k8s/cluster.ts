@@ -117,7 +117,7 @@ function watchShared(options: ClusterOptions, project: (object: KubeObject) => C
 }
 
 function watcher({ client, log, signal, clock = systemClock, after }: ClusterOptions) {
-  const common = { log, signal, clock, ...(after && { after }) };
+  const common = { log, signal, clock, after };
   return <T>(
     what: Pick<InformerOptions<T>, "resource" | "namespace" | "labelSelector" | "fieldSelector"> & {
       project: (object: KubeObject) => T;

@@ -65,8 +65,8 @@ export class EventRecorder {
   readonly #options: RecorderOptions;
   readonly #clock: Clock;
   /** Ordered by last use, so that the first entry is removed first. */
-  readonly #recorded = new Map<number, Series>();
-  readonly #buckets = new Map<number, TokenBucket>();
+  readonly #recorded = new Map<string, Series>();
+  readonly #buckets = new Map<string, TokenBucket>();
   readonly #queue: Queued[] = [];
   #forgotAt = -Infinity;
   #senders = 0;
@@ -82,8 +82,8 @@ export class EventRecorder {
   record(subject: EventSubject, type: EventType, reason: string, message: string): void {
     const now = this.#clock.now();
     const about = `${subject.kind}/${subject.namespace ?? ""}/${subject.name}/${subject.uid ?? ""}`;
-    if (!this.#bucket(keyOf(about), now).take(now)) return;
-    const key = keyOf(`${about}/${type}/${reason}/${message}`);
+    if (!this.#bucket(about, now).take(now)) return;
+    const key = `${about}/${type}/${reason}/${message}`;
     let series = this.#recorded.get(key);
     if (series && now - series.lastAt > forgetAfterMs) series = undefined;
     series ??= { name: undefined, count: 0, firstAt: now, lastAt: now, isQueued: false };
@@ -105,7 +105,7 @@ export class EventRecorder {
     return this.#senders === 0 ? Promise.resolve() : this.#idle.promise;
   }
 
-  #bucket(about: number, now: number): TokenBucket {
+  #bucket(about: string, now: number): TokenBucket {
     const bucket = this.#buckets.get(about) ?? new TokenBucket(burstPerObject, refillPerObjectMs, now);
     this.#buckets.delete(about);
     this.#buckets.set(about, bucket);
@@ -213,11 +213,6 @@ export class EventRecorder {
   }
 }
 
-/** 53 bits in place of the text: enough to tell a few thousand apart. */
-function keyOf(text: string): number {
-  return Number(Bun.hash.wyhash(text) >> 11n);
-}
-
 /** Events about cluster-scoped objects are in `default`. */
 function namespaceOf(event: Queued): string {
   return event.subject.namespace ?? "default";
@@ -239,6 +234,6 @@ function cut(text: string, bytesMax: number): string {
 }
 
 /** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
-function trim(map: Map<number, unknown>, limit: number): void {
+function trim(map: Map<string, unknown>, limit: number): void {
   if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
 }

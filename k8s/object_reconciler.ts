@@ -497,11 +497,12 @@ export class ObjectReconciler {
     const { name } = object.metadata;
     const wanted = this.#wanted.get(key);
     if (!wanted || wanted === "keep") return;
-    const manager = fieldManager !== undefined && { fieldManager };
     try {
       if (verb === "patch") {
         const body = { metadata: { annotations: wanted.annotations } };
-        this.#learnResponse(await client.patch(resource, { name, namespace }, "merge", body, { ...manager }));
+        this.#learnResponse(
+          await client.patch(resource, { name, namespace }, "merge", body, { fieldManager }),
+        );
         return;
       }
       const status = this.#withTimes(wanted.status ?? {}, object.status);
@@ -511,8 +512,8 @@ export class ObjectReconciler {
         : { status: mergePatch(object.status, status) };
       const target = { name, namespace, subresource: "status" } as const;
       const stored = await client.patch(resource, target, patchType, body, {
-        ...manager,
-        ...(isApplied && { force: true }),
+        fieldManager,
+        force: isApplied || undefined,
       });
       if (wanted.status && !Bun.deepEquals(stored.status, status))
         this.#accepted.set(key, { wanted: wanted.status, stored: stored.status });

@@ -20,7 +20,7 @@ export const wget: Applet = async (args, output) => {
   try {
     response = await fetch(here(url), {
       headers,
-      ...(timeoutMs !== undefined && { signal: AbortSignal.timeout(timeoutMs) }),
+      signal: timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs),
       tls: { rejectUnauthorized: checksCertificate },
     });
   } catch (error) {

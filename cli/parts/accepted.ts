@@ -90,6 +90,6 @@ export function warnOf(
   write?: (line: string) => void,
 ): void {
   const level = command.opts().logLevel as LogLevel;
-  const log = createLogger({ level, component: command.name(), ...(write && { write }) });
+  const log = createLogger({ level, component: command.name(), write });
   for (const { given, meaning } of findings) log.warn(`${given}: ${meaning}`, { op: "startup" });
 }

@@ -77,7 +77,7 @@ export class Denials {
     const key = keyOf(called);
     if (!this.#denials.delete(key)) return;
     const [verb, resource] = key.split(" ");
-    this.log.info("a right that was missing is there", { verb, resource });
+    this.log.info("a missing right was granted", { verb, resource });
     this.changed();
   }
 }

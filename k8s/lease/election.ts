@@ -70,8 +70,8 @@ export function looked(
   const deleted = record ? undefined : (before?.record ?? before?.deleted);
   const seen = {
     ...{ resourceVersion, atMs: now.steadyMs, isFree },
-    ...(record && { record }),
-    ...(deleted && { deleted }),
+    record,
+    deleted,
   };
   const next = { ...election, mustLook: false, seen };
   return record?.holder === identity ? next : stoppedLeading(next);

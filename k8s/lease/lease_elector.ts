@@ -357,11 +357,14 @@ export class LeaseElector {
     const wanted = await replicas?.().catch(() => undefined);
     if (this.#ended.signal.aborted || this.#term) return;
     if (wanted !== undefined && wanted > 1) {
-      log.error("nobody may lead: Leases are forbidden to this account, and there is more than one replica", {
-        lease: name,
-        replicas: wanted,
-        help: "apply the roles of this release, or scale to one replica",
-      });
+      log.error(
+        "no replica can lead: Leases are forbidden to this account, and there is more than one replica",
+        {
+          lease: name,
+          replicas: wanted,
+          help: "apply the roles of this release, or scale to one replica",
+        },
+      );
       this.#changed();
       return;
     }

@@ -152,7 +152,7 @@ function resourceOf(object: Record<string, unknown>, kind: string): Resource {
       ...(typeof generation === "number" && { generation }),
       ...(typeof creationTimestamp === "string" && { creationTimestamp }),
     },
-    ...(object.spec !== undefined && { spec: object.spec }),
+    spec: object.spec,
   };
 }
 

@@ -29,7 +29,8 @@ export function configObject(object: KubeObject): ConfigObject {
     throw new ShapeError(`Cannot read ${object.kind} "${metadata.name}": ${apiVersion} is not known`);
   const editedAt = lastEditOf(object);
   return {
-    ...{ ...resource, apiVersion },
+    ...resource,
+    apiVersion,
     editedAt,
     metadata: { ...resource.metadata, uid: metadata.uid },
     status,

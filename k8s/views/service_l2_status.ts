@@ -20,7 +20,7 @@ export function announcedAddresses({ metadata }: StoredObject): string[] | undef
   return metadata.annotations?.[announcedAddressesAnnotation]?.split(",");
 }
 
-/** A ServiceL2Status, kept small because there may be ten thousand. */
+/** The fields of a ServiceL2Status that are used. */
 export interface ServiceL2StatusView {
   readonly name: string;
   /** `namespace/name` */
@@ -71,92 +71,27 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     const labels = Object.values(l2StatusLabels).join(", ");
     throw new Error(`ServiceL2Status "${metadata.name}" must carry the labels ${labels}`);
   }
-  const isOwnService = status.serviceName === serviceName && status.serviceNamespace === serviceNamespace;
   const isOther =
     (status.node && status.node !== owner && labelValue(status.node) !== owner) ||
     (status.serviceName && status.serviceName !== serviceName) ||
     (status.serviceNamespace && status.serviceNamespace !== serviceNamespace);
-  const common = sharedValue<Common>({
-    owner,
-    node: status.node || owner,
-    isStuck: Boolean(isOther),
-    interfaces: status.interfaces?.map(({ name }) => name ?? "").sort() ?? none,
-    ownerReferences: metadata.ownerReferences ?? none,
-    deletionTimestamp: metadata.deletionTimestamp || undefined,
-    isOwnService,
-    status: isOwnService ? withoutService(object.status) : object.status,
-  });
-  const created = sharedText(metadata.creationTimestamp ?? "");
-  const service = sharedKey(`${serviceNamespace}/${serviceName}`);
   const addresses = metadata.annotations[announcedAddressesAnnotation];
-  return new CompactStatus(metadata.name, service, created, addresses, common);
-}
-
-function withoutService(status: unknown): object {
-  const { serviceName: _name, serviceNamespace: _namespace, ...rest } = status as Record<string, unknown>;
-  return rest;
-}
-
-/** Equal for nearly all objects of one speaker. */
-interface Common extends Pick<ServiceL2StatusView, "owner" | "node" | "isStuck" | "interfaces"> {
-  readonly ownerReferences: readonly { readonly kind: string; readonly uid: string }[];
-  readonly deletionTimestamp: string | undefined;
-  /** The status names the Service of the labels. Then `status` lacks these two fields. */
-  readonly isOwnService: boolean;
-  readonly status: unknown;
-}
-
-/** Every speaker holds the objects of all nodes, so `metadata` and `status` are put together when they are read. */
-class CompactStatus implements ServiceL2StatusView, StoredObject {
-  constructor(
-    readonly name: string,
-    readonly service: string,
-    private readonly creationTimestamp: string,
-    private readonly addresses: string | undefined,
-    private readonly common: Common,
-  ) {}
-
-  get createdAt(): number {
-    return Date.parse(this.creationTimestamp) || 0;
-  }
-
-  get owner(): string {
-    return this.common.owner;
-  }
-
-  get node(): string {
-    return this.common.node;
-  }
-
-  get isStuck(): boolean {
-    return this.common.isStuck;
-  }
-
-  get interfaces(): readonly string[] {
-    return this.common.interfaces;
-  }
-
-  get metadata(): StoredObject["metadata"] {
-    const { owner, ownerReferences, deletionTimestamp } = this.common;
-    const slash = this.service.indexOf("/");
-    const labels = {
-      [l2StatusLabels.node]: owner,
-      [l2StatusLabels.serviceNamespace]: this.service.slice(0, slash),
-      [l2StatusLabels.serviceName]: this.service.slice(slash + 1),
-    };
-    const { name, creationTimestamp, addresses } = this;
-    const annotations = addresses === undefined ? undefined : { [announcedAddressesAnnotation]: addresses };
-    return { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp };
-  }
-
-  get status(): unknown {
-    const { isOwnService, status } = this.common;
-    if (!isOwnService) return status;
-    const { labels } = this.metadata;
-    return {
-      ...(status as object),
-      serviceName: labels?.[l2StatusLabels.serviceName],
-      serviceNamespace: labels?.[l2StatusLabels.serviceNamespace],
-    };
-  }
+  return {
+    name: metadata.name,
+    service: sharedKey(`${serviceNamespace}/${serviceName}`),
+    owner: sharedText(owner),
+    node: sharedText(status.node || owner),
+    isStuck: Boolean(isOther),
+    interfaces: sharedValue(status.interfaces?.map(({ name }) => name ?? "").sort() ?? none),
+    createdAt: Date.parse(metadata.creationTimestamp ?? "") || 0,
+    metadata: {
+      name: metadata.name,
+      labels: metadata.labels,
+      annotations: addresses === undefined ? undefined : { [announcedAddressesAnnotation]: addresses },
+      ownerReferences: sharedValue(metadata.ownerReferences ?? none),
+      creationTimestamp: sharedText(metadata.creationTimestamp ?? ""),
+      deletionTimestamp: metadata.deletionTimestamp || undefined,
+    },
+    status: object.status,
+  };
 }

@@ -78,7 +78,7 @@ export async function nodeObject(
       return await client.get(resources.nodes, name);
     } catch (error) {
       if (signal.aborted) throw error;
-      if (attempt % 20 === 0) log.info("waits for its Node", { node: name, error: String(error) });
+      if (attempt % 20 === 0) log.info("waiting for its Node", { node: name, error: String(error) });
       await sleep(systemClock, retryMs, signal);
     }
   }

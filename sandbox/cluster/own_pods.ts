@@ -151,7 +151,7 @@ export class OwnPods {
       await this.#client
         .remove(resources.pods, pod.name, metallbNamespace, { gracePeriodSeconds: 0 })
         .catch((error) => {
-          this.#log.debug("a Pod was gone before its last word", { pod: pod.name, error });
+          this.#log.debug("a Pod was deleted before its final status was written", { pod: pod.name, error });
         });
     }
     this.#logs.remove(pod);

@@ -106,8 +106,8 @@ export class WorkQueue {
     // After a conflict the watch delivers the other write, so this is retried without a log line.
     const isRace = error instanceof KubeError && (error.code === 409 || error.code === 404);
     const fields = { queue: name, key, failures: count + 1, delayMs, error: String(error) };
-    if (isRace && clock.now() - sinceMs < raceMs) log.debug("tries again", fields);
-    else log.warn("cannot bring an object to its wanted state, tries again", fields);
+    if (isRace && clock.now() - sinceMs < raceMs) log.debug("retrying", fields);
+    else log.warn("cannot reconcile an object, retrying", fields);
     this.#later(key, delayMs);
   }
 

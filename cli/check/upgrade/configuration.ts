@@ -20,7 +20,7 @@ export function checkConfiguration(facts: UpgradeFacts, installed: Installed): F
         message: why ?? message,
       }),
     ),
-    ...lint(config, { ...(nodes && { nodes }) }).map(({ kind, name, why }) =>
+    ...lint(config, { nodes }).map(({ kind, name, why }) =>
       finding("config.warned", { object: `${kind} ${name}`, message: why }),
     ),
     ...checkBgp(config, facts, installed),

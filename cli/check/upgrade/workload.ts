@@ -94,7 +94,7 @@ export function installedIn({
             podLabels["app.kubernetes.io/component"] === component)),
     );
   const [controller, speaker] = [part("controller"), part("speaker")];
-  return { all, ...(controller && { controller }), ...(speaker && { speaker }) };
+  return { all, controller, speaker };
 }
 
 /** MetalLB's own container, not a sidecar. */

@@ -117,7 +117,7 @@ export function startProxy(client: KubeClient, options: ProxyOptions): Proxy {
         isTablePresent = false;
         areRoutesStale = true;
         routes = undefined;
-        log.error("proxy: cannot program the node's network, tries again", { error: String(error) });
+        log.error("proxy: cannot program the node's network, retrying", { error: String(error) });
         await Bun.sleep(1000);
       }
     }
