@@ -71,12 +71,12 @@ describe("requests", () => {
   });
 
   test("are not sent if they are aborted while the connection opens", async () => {
-    const { send, requests } = await scripted(ok);
     const ended = new AbortController();
-    const aborted = textOf(send({ signal: ended.signal }, "/aborted"));
-    ended.abort(new Error("too late"));
-    expect([await aborted, await textOf(send())]).toEqual(["failed: too late", "ok"]);
-    expect(requests.join()).not.toContain("/aborted");
+    // The server reads the start of the TLS handshake, and never answers.
+    const { host, sockets, requests } = await scripted(() => ended.abort(new Error("too late")));
+    expect(await textOf(sender(`https://${host}`)({ signal: ended.signal }))).toBe("failed: too late");
+    await closed(sockets[0]);
+    expect(requests).toHaveLength(1);
   });
 
   test("end with their own signal, not with that of an earlier request on the connection", async () => {
@@ -189,7 +189,13 @@ describe("a connection", () => {
 
   test("that stays silent takes the idle ones with it", async () => {
     const ended = new AbortController();
-    const { send, sockets } = await scripted(ok, ok, () => ended.abort(new Error("silent")), ok);
+    // The first response waits for the second request, so that each has its own connection.
+    const { send, sockets } = await scripted(
+      () => {},
+      () => sockets.map(ok),
+      () => ended.abort(new Error("silent")),
+      ok,
+    );
     await Promise.all([textOf(send()), textOf(send())]);
     expect([await textOf(send({ signal: ended.signal })), await textOf(send())]).toEqual([
       "failed: silent",
