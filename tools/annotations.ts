@@ -3,6 +3,7 @@ import { join } from "node:path";
 import {
   type Annotation,
   commonAnnotations,
+  configurationStateAnnotations,
   l2Annotations,
   nodeAnnotations,
   peerAnnotations,
@@ -79,6 +80,7 @@ const sections: readonly Section[] = [
       ko: "BGP 값은 노드의 모든 BGPPeer에 적용되고, `이름=값`으로 쓰면 해당 BGPPeer에만 적용됩니다. 여러 항목은 쉼표로 구분합니다. 잘못된 값은 노드의\nConfigurationState에 보고하고 무시합니다.",
     },
   },
+  { title: kind("ConfigurationState"), annotations: Object.values(configurationStateAnnotations) },
   { title: { en: "Any kind", ko: "모든 종류" }, annotations: Object.values(commonAnnotations) },
 ];
 
@@ -93,6 +95,7 @@ export function annotationPages(): Map<string, string> {
 function page(language: Language): string {
   const forUsers = sections.flatMap(({ title, annotations, note }) => {
     const rows = annotations.filter(({ isState }) => !isState).map((each) => cellsOf(each, language));
+    if (rows.length === 0) return [];
     return [`## ${title[language]}`, table(texts.columns[language], rows), ...(note ? [note[language]] : [])];
   });
   const state = sections.flatMap(({ title, annotations }) =>

@@ -24,6 +24,7 @@ import type {
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
+import { effectWarnings } from "../webhooks/admission_warnings.ts";
 import { lineDiff } from "./line_diff.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
 import { ownerOf } from "./owner.ts";
@@ -105,7 +106,10 @@ export class UserActions implements ActionPort {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
-        warnings: [...new Set([...issues, ...warnings])],
+        // The webhook sums up effects that the preview lists anyway.
+        warnings: [
+          ...new Set([...issues, ...warnings]).difference(new Set(effectWarnings(prediction, undefined))),
+        ],
         effects: prediction.effects(),
         owner: before && ownerOf(before),
         resourceVersion: before?.metadata.resourceVersion,

@@ -68,15 +68,16 @@ describe("Allocation", () => {
     const { services, clock, enqueued, add } = await start({ "metallb.io/reuse-after": "10m" });
     add("a");
     add("b");
-    await clock.advance(6_000);
+    await clock.advance(9_000);
     expect([enqueued.splice(0), clock.nextMs()]).toEqual([["default/a"], undefined]);
     services.remove("default/a");
-    expect(clock.nextMs()).toBe(600_000);
-    await clock.advance(599_999);
+    await clock.advance(2_000);
+    expect(clock.nextMs()).toBe(598_000);
+    await clock.advance(597_999);
     expect(enqueued).toEqual([]);
     await clock.advance(1);
     expect(enqueued).toEqual(["default/b"]);
-    await clock.advance(6_000);
+    await clock.advance(9_000);
     expect(clock.nextMs()).toBeUndefined();
   });
 

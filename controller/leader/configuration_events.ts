@@ -19,9 +19,6 @@ import { Lasting } from "../lasting.ts";
 const settleMs = 2_000;
 /** The same for a finding that a missing object causes, which may be in the next file. */
 const missingSettleMs = 10_000;
-/** A search for findings checks every Service: it waits this long after a change of the facts, and of a Service. */
-const afterFactsMs = 500;
-const afterServicesMs = 2_000;
 /** A pool may have ten thousand Services. */
 const servicesMax = 20;
 
@@ -63,16 +60,13 @@ export class ConfigurationEvents {
     this.#recorder = recorder;
     const { loop, clock, signal } = context;
     this.#settling = new Deadline(clock, signal, () => this.#update());
-    const searching = new Deadline(clock, signal, () => {
-      this.#findings = lintFindings(loop.state);
-      this.#update();
-    });
-    loop.subscribe(({ event, areFactsChanged, services }) => {
-      if (areFactsChanged) this.#update();
-      if (!recorder || loop.state.book.phase !== "allocating") return;
-      if (areFactsChanged || event.type === "role" || event.type === "namespace")
-        searching.within(afterFactsMs);
-      else if (services.size > 0 || event.type === "tick") searching.within(afterServicesMs);
+    loop.subscribe(({ areFactsChanged }) => {
+      const { revisions, book } = loop.state;
+      const isSettled = revisions.settled === revisions.any && book.phase !== "adopting";
+      // A standby searches too, so that no page has to wait for it.
+      const findings = isSettled ? lintFindings(loop.state) : this.#findings;
+      if (recorder) this.#findings = findings;
+      if (isSettled || areFactsChanged) this.#update();
     }, signal);
   }
 

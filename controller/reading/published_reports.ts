@@ -3,6 +3,7 @@
  * that another host has an address. So the leader publishes that part of the speakers' reports in an annotation of its
  * ConfigurationState. It holds nothing that changes at rest or with each Service, such as counters.
  */
+
 import * as v from "valibot";
 import {
   type AddressRecord,
@@ -11,10 +12,11 @@ import {
   dampedUntilMs,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
+import { configurationStateAnnotations } from "#core/config/mod.ts";
 import { clusterOf, silentSpeakers } from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
-export const reportsAnnotation = "metallb.io/speaker-reports";
+export const reportsAnnotation: string = configurationStateAnnotations.speakerReports.name;
 
 /** An object's annotations may have 256 KiB together. */
 const lengthMax = 200_000;

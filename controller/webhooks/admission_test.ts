@@ -381,7 +381,7 @@ describe("admission warnings", () => {
   test("a wrong AS number lists the sessions that end, and the Services that depend on them", async () => {
     [stored.l2Advertisements, stored.bgpAdvertisements] = [[], [configOf("BGPAdvertisement", "bgp", {})]];
     const [{ spec }] = stored.peers;
-    const why = "router tor has AS 64513, not 64777, so the session will not come up again";
+    const why = "the router of BGPPeer tor has AS 64513, not 64777, so the session will not come up again";
     expect((await update("BGPPeer", "tor", spec, { ...spec, peerASN: 64777 })).warnings).toEqual([
       `Services that no node will announce (2): default/mail, default/web; ${why}`,
       `BGP sessions with tor that end (1): node1; ${why}`,

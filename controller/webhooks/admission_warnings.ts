@@ -38,9 +38,9 @@ export function effectWarnings(prediction: Prediction, pool: string | undefined)
           `Services that no node will announce (${count}): ${listed(lost.map(({ service }) => service))}; ${reasonText(why)}`,
         ]
       : []),
-    ...sessions.flatMap(({ peer, nodes, before, why: cause }) =>
+    ...sessions.flatMap(({ peer, nodes, before, after, why: cause }) =>
       before === "up" && cause
-        ? `BGP sessions with ${peer} that end (${nodes.length}): ${listed(nodes)}; ${reasonText(cause)}`
+        ? `BGP sessions with ${peer} that ${after === "down" ? "end" : "may end"} (${nodes.length}): ${listed(nodes)}; ${reasonText(cause)}`
         : [],
     ),
   ];

@@ -59,6 +59,8 @@ export const graceMs = {
 const restoreMs = 60_000;
 /** Services that share an address have this long to change together. GitOps tools pause between their steps. */
 const sharingGraceMs = 30_000;
+/** The delay of `revisions.settled`. The objects of one `kubectl apply` arrive within the shorter one. */
+const settleMs = { facts: 500, others: 2_000 };
 /** Grace periods that end within this time share one tick. */
 const tickStepMs = 500;
 
@@ -88,8 +90,16 @@ export class ClusterState {
   /** Since when several nodes answer for an address. */
   readonly contested = new Map<string, Instant>();
   readonly failedNodes = new Set<string>();
-  /** Of the last event; of the last one that changed facts; of the last one that changed which addresses there are. */
-  readonly revisions = { any: 0, facts: 0, addresses: 0 };
+  /** The numbers of the last events that changed something. */
+  readonly revisions = {
+    any: 0,
+    /** What may concern every Service: see `StateChanges.areFactsChanged`. */
+    facts: 0,
+    /** Follows any change with a delay, so that what checks every Service runs once for many changes. */
+    settled: 0,
+    /** Which Services and addresses there are. */
+    addresses: 0,
+  };
   /** Undefined until every kind is listed. */
   configuration: ValidatedConfiguration | undefined;
   contact: ApiStatus;
@@ -97,6 +107,7 @@ export class ClusterState {
   now: Moment;
   /** When grace periods end, by the steady clock. */
   readonly #ticks = new Set<number>();
+  #settleAt: number | undefined;
 
   constructor(options: StateOptions, now: Moment, basis?: ClusterState) {
     this.options = options;
@@ -121,7 +132,9 @@ export class ClusterState {
 
   /** When to apply a `tick`, by the steady clock. */
   nextDeadline(): number | undefined {
-    const at = Math.min(this.book.nextDeadline() ?? Number.POSITIVE_INFINITY, ...this.#ticks);
+    const at = Math.min(
+      ...[this.book.nextDeadline(), this.#settleAt, ...this.#ticks].filter((one) => one !== undefined),
+    );
     return Number.isFinite(at) ? at : undefined;
   }
 
@@ -138,6 +151,17 @@ export class ClusterState {
     } = this.#store(event);
     if (areFactsChanged) this.revisions.facts = revision;
     const decided = due.length === 0 ? decisions : [...due, ...decisions];
+    if (event.type === "role" || (this.#settleAt ?? Number.POSITIVE_INFINITY) <= now.steady) {
+      this.revisions.settled = revision;
+      this.#settleAt = undefined;
+    } else if (
+      areFactsChanged ||
+      decided.length > 0 ||
+      (event.type !== "endpoints" && event.type !== "speakerState")
+    ) {
+      const at = now.steady + (areFactsChanged ? settleMs.facts : settleMs.others);
+      this.#settleAt = Math.min(this.#settleAt ?? at, at);
+    }
     const changed = new Set<string>();
     for (const service of services) this.#update(service, changed);
     for (const { service } of decided) this.#update(service, changed);

@@ -25,9 +25,12 @@ const ranks: Record<AttentionItem["severity"], number> = { critical: 0, warning:
 
 /** Everything that needs an administrator's attention, most harmful first. Many similar lines become one. */
 export function attention(state: ClusterState): AttentionItem[] {
-  const problems = sources.flatMap((source) => source(state));
-  const groups = Map.groupBy(problems, ({ kind, severity, why }) => `${kind} ${severity} ${why?.code}`);
-  return [...groups.values()]
+  const problems = sources.map((source) => source(state));
+  // Within one source, a reason belongs to one kind.
+  const groups = problems
+    .flatMap((all) => [...Map.groupBy(all, ({ why, kind }) => why?.code ?? kind).values()])
+    .flatMap((all) => [...Map.groupBy(all, ({ severity }) => severity).values()]);
+  return groups
     .flatMap((group) =>
       group.length <= foldAbove
         ? group.map((problem) => itemOf(state, problem, 1))

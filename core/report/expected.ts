@@ -81,8 +81,9 @@ export function expectedAnswer(state: ClusterState, address: string): ExpectedAn
   const why = whyProbing(state, address) ?? whyOtherClass(state, node);
   if (why) return { why };
   if (!facts || hasInterface(facts, interfaces)) return { node, interfaces };
-  if (interfaces.length === 0) return { why: reason("announce.no-usable-interface", { node }) };
-  return { why: reason("announce.no-matching-interface", { node, interfaces: interfaces.join(", ") }) };
+  if (interfaces.length === 0) return { why: reason("state.no-interface", { node }) };
+  const present = facts.interfaces.map(({ name }) => name).join(", ") || "-";
+  return { why: reason("state.no-such-interface", { node, wanted: interfaces.join(", "), present }) };
 }
 
 /** Reasons why a node is no candidate that come from the configuration, not from a failure. */

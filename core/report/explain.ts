@@ -47,9 +47,10 @@ function findingSteps(state: ClusterState, { service, pool, addresses, trace }: 
     }));
 }
 
-/** Missing announcements that speakers report, without nodes that send no route at all: those already have a step. */
+/** Missing announcements that speakers report. Conflicts, and nodes that send no route at all, have their own steps. */
 function missingSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   return missingOf(state, service)
+    .filter(({ why }) => !why.code.startsWith("conflict."))
     .filter(({ node, protocol }) => protocol === "layer2" || routingNodes(state, service).includes(node))
     .map(({ node, why }) => ({ stage: "announcer", subject: node, verdict: "blocked", why }));
 }

@@ -38,10 +38,11 @@ export function issuesOf(state: ClusterState): ConfigIssue[] {
 
 /**
  * Findings about the configuration in force. Those that need the speakers' reports are also stored in the pool's status,
- * and are taken from there while a report is missing.
+ * and are taken from there while a report is missing. A search checks every Service, so their changes show with a delay.
  */
-export const lintFindings: (state: ClusterState) => readonly ConfigFinding[] = cachedByRevision((state) =>
-  lint(state.config, lintFacts(state)),
+export const lintFindings: (state: ClusterState) => readonly ConfigFinding[] = cachedByRevision(
+  (state) => lint(state.config, lintFacts(state)),
+  ["facts", "settled"],
 );
 
 /** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */

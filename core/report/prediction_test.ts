@@ -92,9 +92,7 @@ describe("the effects of", () => {
 
   test("an interface that no node has: no announcer", () => {
     const { announcers } = effectsOf([l2()], [l2({ interfaces: ["eth9"] })]);
-    expect(announcers).toMatchObject(
-      Array(2).fill({ after: [], why: { code: "announce.no-matching-interface" } }),
-    );
+    expect(announcers).toMatchObject(Array(2).fill({ after: [], why: { code: "state.no-such-interface" } }));
   });
 
   test("fewer interfaces, or of interfaces that speakers do not report, are unknown", () => {

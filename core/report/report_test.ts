@@ -272,7 +272,7 @@ test("findings combine configuration, nodes, the speakers' reports, Services and
   const cluster = new TestCluster()
     .node("node1")
     .configure(lan, peer, configOf("BGPAdvertisement", "bgp", { aggregationLength: 24 }));
-  const codes = () => lintFindings(cluster.state).map(({ why }) => why.code);
+  const codes = () => lintFindings(cluster.pass(2_000).state).map(({ why }) => why.code);
   cluster.lead().service("web", { externalTrafficPolicy: "Local", selector: { app: "web" } });
   expect(codes()).toEqual(["lint.aggregate-local"]);
   cluster.node("node2", { internalIPs: ["192.0.2.9"] }).speaker("node1", { gateways: ["192.0.2.254"] });

@@ -1,5 +1,7 @@
 /** Predictions by a real controller, which writes nothing for them. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { layer2Page } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import type { ApiServer } from "#sandbox/api_server/mod.ts";
 import { words } from "#server/mod.ts";
@@ -88,7 +90,7 @@ describe("predictions in the console", () => {
   test("the failure of a node: where its addresses would move", async () => {
     const text = await get("/speakers/node1/failure");
     expect(text).toContain(t("failure.title", { node: "node1" }));
-    const { rows } = console.view.layer2({ search: "", page: 1, pageSize: 10 });
+    const { rows } = layer2Page(console.loop.state, { search: "", page: 1, pageSize: 10 });
     const own = rows.filter(({ candidates }) => candidates[0]?.node === "node1");
     expect(own.length).toBeGreaterThan(0);
     for (const { address, services, candidates } of own) {

@@ -206,6 +206,42 @@ describe.skipIf(lacking !== undefined)(title, () => {
     );
   });
 
+  test("a node that is cut off and stays Ready is named by status", async () => {
+    await cluster.sandbox("cut", "node2");
+    const { stdout } = await eventually("status shows it", async () => {
+      const found = await metallb("status");
+      return found.code === 1 && found.stdout.includes("Speaker does not answer: node2") && found;
+    });
+    expect(stdout).toContain("BGP sessions: 2 of 3 established");
+    await cluster.sandbox("heal", "node2");
+    await eventually("nothing needs attention", async () => (await metallb("status")).code === 0, 60_000);
+  });
+
+  test("status and explain name the other host that has an address", async () => {
+    const metadata = { name: "taken", namespace: "metallb-system" };
+    const spec = { addresses: ["192.168.1.100/32"], autoAssign: false };
+    const items = [
+      { apiVersion: "metallb.io/v1beta1", kind: "IPAddressPool", metadata, spec },
+      {
+        apiVersion: "metallb.io/v1beta1",
+        kind: "L2Advertisement",
+        metadata,
+        spec: { ipAddressPools: ["taken"] },
+      },
+      {
+        ...{ apiVersion: "v1", kind: "Service" },
+        metadata: { name: "taken", annotations: { "metallb.io/address-pool": "taken" } },
+        spec: { type: "LoadBalancer", selector: { app: "metallb-demo" }, ports: [{ port: 80 }] },
+      },
+    ];
+    const manifest = items.map((item) => JSON.stringify(item)).join("\n");
+    await cluster.apply(manifest);
+    const cause = /another host, MAC \S+ already uses 192\.168\.1\.100/;
+    await eventually("status shows it", async () => cause.test((await metallb("status")).stdout));
+    expect((await metallb("explain", "default/taken")).stdout).toMatch(cause);
+    await cluster.tryKubectl(["delete", "-f", "-"], manifest);
+  });
+
   test("errors that only speakers can find are listed under needs attention", async () => {
     await patch("bgppeer", "router", { passwordSecret: { name: "nowhere" } });
     const { stdout } = await eventually("status shows it", async () => {

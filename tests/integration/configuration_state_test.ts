@@ -150,6 +150,10 @@ describe("ConfigurationState", () => {
   });
 
   test("the state is not written again while the result stays the same", async () => {
+    await eventually("the leader has published the speakers' reports", 5_000, async () => {
+      const { metadata } = await client.get(resources.configurationStates, "controller", namespace);
+      return metadata.annotations !== undefined;
+    });
     const { resourceVersion } = await client.list(resources.configurationStates, { namespace });
     const versions = recordVersions(client, resources.configurationStates, resourceVersion);
     await configure(resources.ipAddressPools, "good", { addresses: ["192.0.2.128/25"] });

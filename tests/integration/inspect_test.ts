@@ -166,6 +166,12 @@ describe("the administrator's verbs", () => {
     expect([unwritten, refused]).toEqual([[], []]);
   });
 
+  test("without a controller, status and explain say what they do not know", async () => {
+    const unknown = "no controller reports on the speakers of node1, node2";
+    expect((await metallb(["status"])).stdout).toContain(`Not known\n  ? ${unknown}`);
+    expect((await metallb(["explain", "default/web"])).stdout).toContain(`Not known: ${unknown}`);
+  });
+
   test("an unreachable cluster, or one without MetalLB, gives a one-line error", async () => {
     const text = (await Bun.file(cluster.kubeconfig).text()).replace(
       /(server: https:\/\/127\.0\.0\.1):\d+/,

@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { checkUpgrade } from "#cli/check/upgrade/check_upgrade.ts";
-import { type Finding, verdictOf } from "#cli/check/upgrade/finding.ts";
+import { type Finding, severityOf } from "#cli/check/upgrade/finding.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { eventually } from "./controller_support.ts";
@@ -45,7 +45,7 @@ describe("metallb check upgrade", () => {
   test("nothing needs action, and only get and list are used", async () => {
     const client = await cluster.connect(await cluster.account("upgrader", ["system:masters"]));
     const findings = await checkUpgrade(client, namespace);
-    expect(findings.filter((each) => verdictOf(each) === "act")).toEqual([]);
+    expect(findings.filter((each) => severityOf(each) === "act")).toEqual([]);
     expect(findings).toContainEqual({ code: "service.ok", values: { count: 3 } });
     expect(findings).toContainEqual({ code: "config.ok", values: { count: 3 } });
     expect(codes(findings)).toContain("metallb.version");
@@ -201,7 +201,7 @@ describe("taking over, and going back", () => {
     const after = await cluster.held();
     expect(after).toEqual({ ...before, new: fresh });
     const findings = await checkUpgrade(cluster.admin, namespace);
-    expect(findings.filter((each) => verdictOf(each) === "act")).toEqual([]);
+    expect(findings.filter((each) => severityOf(each) === "act")).toEqual([]);
     expect(findings).toContainEqual({ code: "service.ok", values: { count: 4 } });
     // By the audit log, only the new Service's status and the controller's own objects were written.
     const statuses = cluster.requests.filter(

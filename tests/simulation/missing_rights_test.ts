@@ -27,6 +27,8 @@ const elsewhere: readonly RegExp[] = [
   /^controller patch (ipaddresspools|l2advertisements|bgpadvertisements|bgppeers|bfdprofiles|communities)$/,
   // Optional, for the condition Ready: tests/cluster/api/ready_test.ts runs without them.
   /^controller patch (l2advertisements|bgpadvertisements|bgppeers|bfdprofiles|communities)\/status$/,
+  // Optional too, for the speakers' reports.
+  /^controller patch configurationstates$/,
   // When the last pool is gone.
   /^speaker get customresourcedefinitions$/,
 ];

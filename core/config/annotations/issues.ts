@@ -42,13 +42,27 @@ const foreign: Readonly<Record<string, Annotation>> = {
   "purelb.io/service-group": addressPool,
 };
 
+const stateOfServices: ReadonlySet<string> = new Set(
+  Object.values<Annotation>(serviceAnnotations).flatMap(({ isState, name }) => (isState ? name : [])),
+);
+
+/** Most Services have none of these, and every Service is checked often. */
+function isForUsersOfService(name: string): boolean {
+  return !stateOfServices.has(name) && (isOwnAnnotation(name) || Object.hasOwn(foreign, name));
+}
+
 /**
  * The annotations that are ignored. A wrong value on a configuration object is not among them, because it rejects the
  * object; nor is a wrong address on a Service, which gets no address then.
  */
 export function unknownAnnotations(kind: string, written: Annotations | undefined): AnnotationIssue[] {
   const known = annotationsOfKind.get(kind);
-  if (!known || !written || Object.keys(written).length === 0) return [];
+  if (
+    !known ||
+    !written ||
+    !Object.keys(written).some(kind === "Service" ? isForUsersOfService : isOwnAnnotation)
+  )
+    return [];
   const misspelt = Object.keys(written)
     .filter(
       (name) =>

@@ -397,6 +397,13 @@ export const commonAnnotations = {
   }),
 };
 
+export const configurationStateAnnotations = {
+  speakerReports: state("speaker-reports", {
+    en: "on `controller`: what only the speakers know, such as silent speakers and address conflicts, for `metallb status`. Its format may change",
+    ko: "`controller`에 기록. 응답하지 않는 스피커나 주소 충돌처럼 스피커만 아는 정보이며 `metallb status`가 읽습니다. 형식은 바뀔 수 있습니다",
+  }),
+};
+
 const { ignoreFindings, rejectedChange } = commonAnnotations;
 const ofConfiguration = [ignoreFindings, rejectedChange];
 

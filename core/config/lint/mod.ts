@@ -41,7 +41,12 @@ export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
     ...lintAnnotations(objects),
   ];
   if (findings.length === 0) return findings;
-  const annotations = new Map(objects.map((each) => [`${each.kind}/${each.name}`, each.annotations]));
+  const named = new Set(findings.map(({ name }) => name));
+  const annotations = new Map(
+    objects
+      .filter(({ name }) => named.has(name))
+      .map((each) => [`${each.kind}/${each.name}`, each.annotations]),
+  );
   return findings.filter(({ kind, name, why }) => !isIgnored(why, annotations.get(`${kind}/${name}`)));
 }
 

@@ -1,5 +1,5 @@
 import { reason } from "#core/reason/mod.ts";
-import type { ConfigFinding, LintFacts, ServiceFacts } from "./types.ts";
+import type { ConfigFinding, LintFacts } from "./types.ts";
 
 /**
  * For a Service with externalTrafficPolicy Local, MetalLB uses the selector as part of the sharing key, and an empty
@@ -7,14 +7,16 @@ import type { ConfigFinding, LintFacts, ServiceFacts } from "./types.ts";
  * compatibility.
  */
 export function lintServices({ services = [] }: LintFacts): ConfigFinding[] {
+  const suspects = services.filter(
+    ({ externalTrafficPolicy, hasSelector }) => externalTrafficPolicy === "Local" && !hasSelector,
+  );
+  if (suspects.length === 0) return [];
   const clusterHolders = new Map<string, string>();
   for (const { service, externalTrafficPolicy, addresses } of services) {
     if (externalTrafficPolicy !== "Cluster") continue;
     for (const address of addresses) clusterHolders.set(address, service);
   }
-  const isSuspect = ({ externalTrafficPolicy, hasSelector }: ServiceFacts) =>
-    externalTrafficPolicy === "Local" && !hasSelector;
-  return services.filter(isSuspect).flatMap(({ service, addresses }) => {
+  return suspects.flatMap(({ service, addresses }) => {
     const address = addresses.find((each) => clusterHolders.has(each));
     if (address === undefined) return [];
     const other = clusterHolders.get(address) ?? "";

@@ -5,7 +5,8 @@ export const predictionsTexts = {
   "predict.changed-session":
     "the session with {peer} gets other settings, and stays up only if the router accepts them",
   "predict.unreported-session": "the speaker does not report its session with {peer}",
-  "predict.other-as": "router {peer} has AS {actual}, not {asked}, so the session will not come up again",
+  "predict.other-as":
+    "the router of BGPPeer {peer} has AS {actual}, not {asked}, so the session will not come up again",
   "predict.unreported-interfaces": "the speaker on node {node} does not report which interfaces it has",
   "predict.fewer-interfaces":
     "node {node} stops answering on {interfaces}; clients on that network lose the addresses",

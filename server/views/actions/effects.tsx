@@ -23,7 +23,7 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
     ({ length }) => length === 0,
   );
   return (
-    <section aria-labelledby="effects-title">
+    <section aria-labelledby="effects-title" class="stack">
       <h2 id="effects-title">{t("effects.title")}</h2>
       {isEmpty && !isPartial ? (
         <p class="calm">
@@ -144,7 +144,7 @@ function EffectTable({
   if (rows.length === 0) return null;
   const { t } = words;
   return (
-    <>
+    <div>
       <h3>{title}</h3>
       <Table
         caption={title}
@@ -165,6 +165,6 @@ function EffectTable({
           </tr>
         ))}
       </Table>
-    </>
+    </div>
   );
 }

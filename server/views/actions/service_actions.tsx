@@ -59,15 +59,12 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
         </form>
         {asks.addresses === undefined ? null : (
           <ChangeButton
-            change={annotate({
-              "metallb.io/loadBalancerIPs": null,
-              "metallb.universe.tf/loadBalancerIPs": null,
-            })}
+            change={annotate(serviceAnnotations.loadBalancerIps.patch(null))}
             label={t("actions.unpin")}
           />
         )}
         <ChangeButton
-          change={annotate({ "metallb.io/reserve": asks.isReserved ? null : "true" })}
+          change={annotate(serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
           label={t(asks.isReserved ? "actions.unreserve" : "actions.reserve")}
         />
         {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
