@@ -31,7 +31,7 @@ interface SessionStatus {
   readonly bfdStatus: "Up" | "Down" | "N/A";
 }
 
-interface Options {
+interface Dependencies {
   readonly options: Pick<SpeakerOptions, "nodeName" | "podName" | "recordOnly">;
   readonly client: KubeClient;
   readonly namespace: string;
@@ -54,7 +54,7 @@ export class BgpStatuses {
   /** Services that lost a peer, with their remaining peers. */
   readonly #losses = new Map<string, { peers: readonly string[]; readonly cancel: () => void }>();
 
-  constructor({ options: { nodeName, podName }, ...common }: Options) {
+  constructor({ options: { nodeName, podName }, ...common }: Dependencies) {
     this.#node = nodeName;
     this.#clock = common.clock ?? systemClock;
     common.signal.addEventListener("abort", () => this.#cancelLosses(), { once: true });
@@ -159,6 +159,6 @@ function bgpStatus({ state, isWaiting }: Omit<BgpSessionRow, "node">): SessionSt
 }
 
 /** Undefined for a speaker that only records, because it announces nothing. */
-export function openBgpStatuses(options: Options): BgpStatuses | undefined {
-  return options.options.recordOnly ? undefined : new BgpStatuses(options);
+export function openBgpStatuses(dependencies: Dependencies): BgpStatuses | undefined {
+  return dependencies.options.recordOnly ? undefined : new BgpStatuses(dependencies);
 }
