@@ -45,7 +45,7 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
 
   function release(tree: string, flags: string[], home = env): Promise<Finished> {
     const target = ["--registry", `127.0.0.1:${port}/lab`, "--platform", `linux/${architecture}`];
-    const command = [process.execPath, join(tree, "k8s", "release", "main.ts"), ...target, ...flags];
+    const command = [process.execPath, join(tree, "tools", "release", "main.ts"), ...target, ...flags];
     return run(["sh", "-c", `umask ${tree === root ? "022" : "077"} && exec "$@"`, "sh", ...command], {
       env: home,
       timeoutMs,

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const build = join(import.meta.dir, "..", "..", "..", "k8s", "image", "build.ts");
+const build = join(import.meta.dir, "..", "..", "..", "tools", "image", "build.ts");
 
 interface Descriptor {
   digest: string;
