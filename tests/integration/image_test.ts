@@ -45,6 +45,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const settings = json(blob(config)).config;
     expect([settings.User, settings.Entrypoint]).toEqual(["65534:65534", ["/usr/bin/metallb"]]);
     expect(settings.Env).toEqual([
+      "BUN_CONFIG_MAX_HTTP_REQUESTS=8192",
       "BUN_JSC_forceRAMSize=140000000",
       "BUN_JSC_minEdenToOldGenerationRatio=0.12",
       "BUN_JSC_numberOfGCMarkers=1",
