@@ -113,7 +113,7 @@ describe.skipIf(lacking !== undefined)(
       await page.getByLabel("Address ranges").fill("192.168.1.242-192.168.1.245");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
       const row = page.locator("tr", { hasText: "metallb-demo" });
-      await row.getByText("192.168.1.242").waitFor();
+      await row.getByText("192.168.1.242", { exact: true }).waitFor();
       await shoot("shrink");
       await page.getByRole("link", { name: "Cancel" }).click();
       await page.getByRole("heading", { level: 1, name: "first" }).waitFor();

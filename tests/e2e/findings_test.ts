@@ -78,7 +78,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
   });
 
   test("a pool outside the nodes' subnets, until a route makes it work and the annotation says so", async () => {
-    await offer("routed", "192.168.7.40/32");
+    await offer("routed", "192.168.7.40/31");
     await expectEverywhere(
       "routed",
       "routed",
@@ -121,7 +121,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
       await must(["ip", "-n", namespace, "-batch", "-"], {
         input: `addr add 10.46.0.${host}/24 dev iot\nlink set iot up\n`,
       });
-    await offer("iot", "10.46.0.200/32");
+    await offer("iot", "10.46.0.200/31");
     await expectEverywhere("iot", "iot", "which some nodes have (node1) and others do not (node2, node3)");
 
     const versions = () =>
@@ -163,7 +163,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
   });
 
   test("a namespace that does not exist, until it is created", async () => {
-    await offer("office", "192.168.1.150/32", { serviceAllocation: { namespaces: ["shop"] } });
+    await offer("office", "192.168.1.150/31", { serviceAllocation: { namespaces: ["shop"] } });
     await expectEverywhere("office", "office", "correct the name, or create the namespace");
     await cluster.kubectl("create", "namespace", "shop");
     await eventually("it is gone", async () => !(await api("/configuration/findings")).includes("lint."));
