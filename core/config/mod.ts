@@ -19,7 +19,6 @@ export {
   type AnnotationIssue,
   addressCount,
   poolStateAnnotations,
-  serviceAnnotationIssues,
   unknownAnnotations,
 } from "./annotations/issues.ts";
 export {

@@ -212,17 +212,18 @@ function createApi(): ApiServer {
 /** Every version of a kind's objects from now on, as a watch reports them. */
 export function recordVersions(client: KubeClient, resource: ResourceType, resourceVersion: string) {
   const abort = new AbortController();
-  const seen: { type: string; name: string; resourceVersion: string }[] = [];
+  const seen: { type: string; name: string; object: KubeObject }[] = [];
   const done = (async () => {
     const watch = client.watch(resource, resourceVersion, { signal: abort.signal, timeoutSeconds: 300 });
     for await (const { type, object } of watch) {
       if (type === "BOOKMARK") continue;
-      seen.push({ type, name: object.metadata.name, resourceVersion: object.metadata.resourceVersion ?? "" });
+      seen.push({ type, name: object.metadata.name, object });
     }
   })().catch(() => {});
   return {
     of: (name: string) => seen.filter((event) => event.name === name).map(({ type }) => type),
     all: () => seen.length,
+    objects: () => seen.map(({ object }) => object),
     async stop() {
       abort.abort();
       await done;

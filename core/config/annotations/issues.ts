@@ -73,11 +73,6 @@ export function unknownAnnotations(kind: string, written: Annotations | undefine
   return [...misspelt, ...ofService, ...wrongCode(written)].filter(({ why }) => !isIgnored(why, written));
 }
 
-/** Everything that is wrong with a Service's annotations, as far as it shows without the pools. */
-export function serviceAnnotationIssues(service: Annotated): AnnotationIssue[] {
-  return [...faultsOf(loadBalancerIps, service), ...unknownAnnotations("Service", service.annotations)];
-}
-
 /** The number of addresses of each family that the Service asks for, or why the annotation has no effect. */
 export function addressCount(annotations: Annotations): number | Reason {
   const service = { annotations };

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { annotationsOfKind, poolAnnotations, serviceAnnotationIssues, serviceAnnotations } from "../mod.ts";
+import { annotationsOfKind, poolAnnotations, serviceAnnotations, unknownAnnotations } from "../mod.ts";
 
 const { addressPool } = serviceAnnotations;
 
@@ -46,7 +46,8 @@ test.each([
   ["metallb.io/addresses", "0", ["annotation.address-count"]],
   ["metallb.io/addressPool", "a", ["annotation.misspelt"]],
 ])("a Service with %s: %s has the issues %j", (name, text, codes) => {
-  expect(serviceAnnotationIssues({ annotations: { [name]: text } }).map(({ why }) => why.code)).toEqual(
-    codes,
-  );
+  const annotations = { [name]: text };
+  const others = unknownAnnotations("Service", annotations).map(({ why }) => why);
+  const faults = serviceAnnotations.loadBalancerIps.faults({ annotations });
+  expect([...faults, ...others].map(({ code }) => code)).toEqual(codes);
 });

@@ -43,13 +43,13 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "atMs + durationMs",
     replace: "$& / 2",
   },
-  /** A process prefers the version that it remembers to the controller's verdict. */
+  /** A process prefers the version that it remembers to the controller's mark. */
   "own-verdict": {
     breaks: "one-verdict",
     seed: 40,
     file: "core/config/accept.ts",
-    find: /const verdict = .*;/,
-    replace: "const verdict = undefined;",
+    find: /const currentMark = .*;/,
+    replace: "const currentMark = undefined;",
   },
   /** A speaker announces whatever is in the status of a Service that has the pool annotation. */
   "trusted-status": {
@@ -78,7 +78,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A preview forgets that routes need a session. */
   "routes-without-peers": {
     breaks: "true-preview",
-    seed: 1,
+    seed: 4,
     isPreviewed: true,
     file: "core/report/expected_sessions.ts",
     find: "peersOf(node, state.config.peers)",
