@@ -95,7 +95,11 @@ describe("the entries of a history", () => {
 
   test("a planned move has no duration", () => {
     const { tookMs: _, ...planned } = moved(0);
-    expect(historyOf([planned]).list()[0]).not.toHaveProperty("tookMs");
+    expect(
+      historyOf([planned])
+        .list()
+        .map(({ tookMs }) => tookMs),
+    ).toEqual([undefined]);
   });
 
   test("changes() is newest first across them, up to the limit", () => {
