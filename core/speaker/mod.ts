@@ -9,7 +9,6 @@
  */
 
 export { Announcements, type ServingCheck } from "./announcements.ts";
-export { withoutCommonEnds } from "./common_ends.ts";
 export type * from "./data_plane.ts";
 export type { BfdState, ServiceRoute, SpeakerAction, SpeakerEvent } from "./events.ts";
 export { History } from "./history.ts";

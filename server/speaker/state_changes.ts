@@ -4,8 +4,7 @@
  * older readers do not send it: both cases lead to the whole state.
  */
 import * as v from "valibot";
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { withoutCommonEnds } from "#core/speaker/mod.ts";
+import { type SpeakerState, withoutCommonEnds } from "#core/cluster/mod.ts";
 
 /** Its value is the `snapshot` of the last answer, or any other text at first. */
 export const baseHeader = "Metallb-Base";

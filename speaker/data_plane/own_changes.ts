@@ -1,5 +1,5 @@
+import { withoutCommonEnds } from "#core/cluster/mod.ts";
 import type { OwnedAddress } from "#core/speaker/mod.ts";
-import { withoutCommonEnds } from "#core/speaker/mod.ts";
 import type { WireCommand } from "./protocol.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
