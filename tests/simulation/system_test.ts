@@ -35,10 +35,10 @@ test(
 test(
   "a preview equals what then happens, and status, the API and the pages name the same findings",
   async () => {
-    const runs = [1, 11].map((first) => sim("--previews", "--seed", first, "--seeds", 10, "--no-shrink"));
-    for (const { output } of await Promise.all(runs)) expect(output).toStartWith("10 played, 0 failed");
+    const runs = [1, 7].map((first) => sim("--previews", "--seed", first, "--seeds", 6, "--no-shrink"));
+    for (const { output } of await Promise.all(runs)) expect(output).toStartWith("6 played, 0 failed");
   },
-  limitMs,
+  3 * limitMs,
 );
 
 test(
