@@ -1,5 +1,6 @@
 /** What the client and the router see. */
 import { eventually } from "../../e2e/support/eventually.ts";
+import { type Held, whileHolding } from "../../e2e/support/held_connections.ts";
 import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import type { Pinged } from "../../e2e/support/http_pinger_child.ts";
 import { patienceMs } from "./cluster.ts";
@@ -73,4 +74,13 @@ export async function during(
   };
   const pinged = await whilePinging(cluster, address, rest, { everyMs: 100, patienceMs: 10_000 });
   return { [address]: pinged, ...results };
+}
+
+/** Keeps `count` busy connections open to each address during the work. */
+export function holding(
+  addresses: readonly string[],
+  count: number,
+  work: () => Promise<unknown>,
+): Promise<Record<string, Held>> {
+  return whileHolding(cluster, addresses, count, work);
 }

@@ -7,12 +7,13 @@ export const pauseImage = "localhost/pause:1";
 /** The name in `docs/examples`. */
 export const webImage = "nginx:1.27-alpine";
 
-/** Answers with the Pod's name and the client's address. */
+/** Answers with the Pod's name and the client's address. It closes no busy connection, so that tests can count cuts. */
 const nginxConfiguration = `daemon off; master_process off; user root; pid /nginx.pid;
-events {}
+events { worker_connections 16384; }
 http {
   access_log off;
-  server { listen 80; listen [::]:80; return 200 "$hostname $remote_addr"; }
+  keepalive_requests 1000000; keepalive_time 24h;
+  server { listen 80 backlog=4096; listen [::]:80 backlog=4096; return 200 "$hostname $remote_addr"; }
 }`;
 
 /** Writes `base.tar` in the format of `docker save`. Both images share one layer. */

@@ -1,0 +1,53 @@
+import type { Held } from "./held_connections_child.ts";
+
+export type { Held };
+
+interface Lan {
+  command(station: "client", ...argv: string[]): string[];
+}
+
+export interface HeldConnections extends AsyncDisposable {
+  /** Waits for one more answer on each connection, closes them, and returns the counts by address. */
+  end(): Promise<Record<string, Held>>;
+}
+
+/** Opens `count` HTTP connections to each address, and keeps them busy. Resolves when each has had an answer. */
+export async function holdConnections(
+  lan: Lan,
+  addresses: readonly string[],
+  count: number,
+): Promise<HeldConnections> {
+  const program = [process.execPath, `${import.meta.dir}/held_connections_child.ts`, `${count}`];
+  const child = Bun.spawn(lan.command("client", ...program, ...addresses), {
+    stdin: "pipe",
+    stdout: "pipe",
+    stderr: "inherit",
+  });
+  const output = child.stdout.pipeThrough(new TextDecoderStream());
+  const first = output.values({ preventCancel: true });
+  const isOpen = !(await first.next()).done;
+  await first.return?.();
+  if (!isOpen) throw new Error(`Cannot open ${count} connections to each of ${addresses.join(", ")}`);
+  return {
+    async end() {
+      child.stdin.end();
+      return JSON.parse((await Array.fromAsync(output)).join(""));
+    },
+    async [Symbol.asyncDispose]() {
+      child.stdin.end();
+      await child.exited;
+    },
+  };
+}
+
+/** The same during a piece of work. */
+export async function whileHolding(
+  lan: Lan,
+  addresses: readonly string[],
+  count: number,
+  work: () => Promise<unknown>,
+): Promise<Record<string, Held>> {
+  await using held = await holdConnections(lan, addresses, count);
+  await work();
+  return await held.end();
+}
