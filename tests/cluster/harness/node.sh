@@ -8,6 +8,8 @@ state=$1 name=$2 kubelet=$3 proxy=$4
 own=$state/$name logs=$state/logs/$name
 is_cgroup2() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
 delegate() { sed 's/[^ ]\+/+&/g' "$1/cgroup.controllers" >"$1/cgroup.subtree_control"; }
+# No cgroup survives a real power cut. The kubelet waits for the container of each one that it finds.
+clear_cgroup() { find "$1" -mindepth 1 -depth -type d -delete || true; }
 
 # Every kubelet wants /kubepods, so each gets a cgroup as the root of its cgroup namespace.
 join_cgroups() {
@@ -16,6 +18,7 @@ join_cgroups() {
   if is_cgroup2; then
     # A cgroup with processes cannot delegate controllers, so this one is beside ours.
     mkdir -p "/sys/fs/cgroup/$cluster/$name"
+    clear_cgroup "/sys/fs/cgroup/$cluster/$name"
     delegate /sys/fs/cgroup && delegate "/sys/fs/cgroup/$cluster"
     echo $$ >"/sys/fs/cgroup/$cluster/$name/cgroup.procs"
     return
@@ -30,6 +33,7 @@ join_cgroups() {
       # By default all nodes together would get the CPU time of one busy process.
       [[ ,$hierarchy, != *,cpu,* ]] || echo 8192 >"$cgroup/cpu.shares"
     done
+    clear_cgroup "$cgroup"
     echo $$ >"$cgroup/cgroup.procs"
   done <<<"$(cat /proc/self/cgroup)"
 }
