@@ -55,11 +55,18 @@ describe.skipIf(lacking !== undefined)(title, () => {
     ]);
   });
 
-  test("the image has the program, its C library and no shell", async () => {
+  test("the image has the program, nft, conntrack, their libraries and no shell", async () => {
     const files = (await Bun.$`find . -type f`.cwd(root).quiet().text()).trim().split("\n");
     expect(files).toContain("./usr/bin/metallb");
-    const others = files.filter((file) => !/\/lib(64)?\//.test(file)).sort();
-    expect(others).toEqual(["./etc/group", "./etc/nsswitch.conf", "./etc/passwd", "./usr/bin/metallb"]);
+    const others = files.filter((file) => !/\/lib(64)?\/|\/copyright$/.test(file)).sort();
+    expect(others).toEqual([
+      "./etc/group",
+      "./etc/nsswitch.conf",
+      "./etc/passwd",
+      "./usr/bin/metallb",
+      "./usr/sbin/conntrack",
+      "./usr/sbin/nft",
+    ]);
   });
 
   /** In the image, as nobody, with only /proc and /dev from outside. */
@@ -72,6 +79,10 @@ describe.skipIf(lacking !== undefined)(title, () => {
 
   test("the program starts as nobody, with only /proc and /dev from outside", async () => {
     expect((await inside("/usr/bin/metallb --version")).trim()).toBe(manifest.version);
+  });
+
+  test.each(["nft", "conntrack"])("%s has its libraries", async (name) => {
+    expect(await inside(`/usr/sbin/${name} --version`)).toMatch(/ v\d+\.\d+/);
   });
 
   test("the programs that guides use exist: kubectl exec POD -- wget …, ip addr", async () => {
@@ -105,7 +116,9 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const { bomFormat, components } = json(join(directory, "image.tar.sbom.cdx.json"));
     expect(bomFormat).toBe("CycloneDX");
     const names = components.map(({ name }: { name: string }) => name);
-    expect(names).toEqual(expect.arrayContaining(["bun", "libc6", ...Object.keys(manifest.dependencies)]));
+    expect(names).toEqual(
+      expect.arrayContaining(["bun", "libc6", "nftables", "libmnl0", ...Object.keys(manifest.dependencies)]),
+    );
     expect(names).not.toContain("typescript");
   });
 });

@@ -1,13 +1,15 @@
 /**
  * `./run image [--platform linux/amd64,linux/arm64] [FILE]` builds the container image without a container engine: an OCI
- * archive with the compiled program and its C library, and an SBOM. `--root DIRECTORY` only writes the image's files, for the
+ * archive with the compiled program, its C library, nft and conntrack, and an SBOM. `--root DIRECTORY` only writes the image's files, for the
  * Dockerfile.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { foreignBun, foreignSysroot } from "./foreign.ts";
+import { hasDebianMirror } from "./debian_package.ts";
+import { addDebianPrograms } from "./debian_programs.ts";
+import { debianPrograms, foreignBun, foreignSysroot } from "./foreign.ts";
 import { type ImageFiles, writeOciArchive } from "./oci_archive.ts";
 import { type ImagePlatform, isOwn, type Platform, parsePlatforms, platformName } from "./platform.ts";
 import { created, projectRoot, version } from "./project.ts";
@@ -55,7 +57,15 @@ export async function compileProgram(
 export async function layOut(root: string, platform: ImagePlatform, compiled: string): Promise<ImageFiles> {
   const libraries = isOwn(platform) ? undefined : foreignLibraries(platform, await foreignSysroot(platform));
   await fillRootFilesystem(root, compiled, libraries);
-  return { root, architecture: platform.architecture };
+  const { architecture } = platform;
+  if (hasDebianMirror())
+    return {
+      root,
+      architecture,
+      packages: addDebianPrograms(root, await debianPrograms(platform), platform),
+    };
+  console.error("This machine is not Debian, so the image has no nft, and --net-admin will not work.");
+  return { root, architecture };
 }
 
 async function buildImage(file: string, platforms: ImagePlatform[], work: string): Promise<void> {

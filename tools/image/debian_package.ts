@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
 export interface DebianPackage {
   name: string;
@@ -18,28 +18,54 @@ const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
  * undefined.
  */
 export function unpackDebianPackage(wanted: DebianPackage, directory: string): string | undefined {
-  const codename = /^VERSION_CODENAME=(.+)$/m.exec(outputOf(["cat", "/etc/os-release"]))?.[1] ?? "";
-  const mirror = debianMirror(codename);
+  const { name, suite = codename(), architecture } = wanted;
+  return unpack({ suite, architecture }, ["download", `${name}/${suite}`], () => directory);
+}
+
+/** The same for packages and all that they depend on. Each gets a folder that is named after its file. */
+export function unpackWithDependencies(
+  names: readonly string[],
+  architecture: string,
+  directory: string,
+): string | undefined {
+  const verb = ["install", "--yes", "--download-only", "--no-install-recommends", ...names];
+  return unpack({ suite: codename(), architecture }, verb, (file) => join(directory, basename(file, ".deb")));
+}
+
+export function hasDebianMirror(): boolean {
+  return Bun.which("apt-get") !== null && debianMirror(codename()) !== undefined;
+}
+
+function codename(): string {
+  return /^VERSION_CODENAME=(.+)$/m.exec(outputOf(["cat", "/etc/os-release"]))?.[1] ?? "";
+}
+
+function unpack(source: Source, verb: string[], directoryOf: (file: string) => string): string | undefined {
+  const mirror = debianMirror(codename());
   if (!mirror) return "no Debian mirror among the machine's package sources";
   const folder = mkdtempSync(join(tmpdir(), "debian-package-"));
   try {
-    const trouble = fetchInto(folder, mirror, { suite: codename, ...wanted });
+    const trouble = fetchInto(folder, mirror, source, verb);
     if (trouble) return trouble;
-    const archive = readdirSync(folder).find((name) => name.endsWith(".deb"));
-    if (!archive) return "apt-get downloaded nothing";
-    mkdirSync(directory, { recursive: true });
-    return run(["dpkg", "-x", join(folder, archive), directory], folder);
+    const files = [...new Bun.Glob("**/*.deb").scanSync(folder)];
+    for (const file of files) {
+      mkdirSync(directoryOf(file), { recursive: true });
+      const failure = run(["dpkg", "-x", file, directoryOf(file)], folder);
+      if (failure) return failure;
+    }
+    return files.length > 0 ? undefined : "apt-get downloaded nothing";
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-type Complete = DebianPackage & { suite: string };
+type Source = Omit<DebianPackage, "name"> & { suite: string };
 
 function fetchInto(
   folder: string,
   mirror: string,
-  { name, suite, architecture }: Complete,
+  { suite, architecture }: Source,
+  download: string[],
 ): string | undefined {
   for (const path of ["lists/partial", "cache/archives/partial"])
     mkdirSync(join(folder, path), { recursive: true });
@@ -56,10 +82,11 @@ function fetchInto(
     `Dir::State::Status=${folder}/status`,
     `Dir::Cache=${folder}/cache`,
     "APT::Sandbox::User=root",
+    "Debug::NoLocking=true",
     "Acquire::Languages=none",
     "Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false",
   ].flatMap((option) => ["-o", option]);
-  for (const verb of [["update"], ["download", `${name}/${suite}`]]) {
+  for (const verb of [["update"], download]) {
     const trouble = run(["apt-get", "-q", ...options, ...verb], folder);
     if (trouble) return trouble;
   }

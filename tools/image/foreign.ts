@@ -1,7 +1,8 @@
-/** Bun and the C library for another platform. They are downloaded into `.tools/` if they are missing there. */
+/** Bun and the C library for another platform, and Debian's programs. They are downloaded into `.tools/` if they are missing there. */
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "./debian_package.ts";
+import { unpackDebianPackage, unpackWithDependencies } from "./debian_package.ts";
+import { programPackages } from "./debian_programs.ts";
 import type { ImagePlatform, Platform } from "./platform.ts";
 import { bunVersion, projectRoot } from "./project.ts";
 
@@ -25,6 +26,16 @@ export function foreignSysroot({ architecture }: ImagePlatform): Promise<string>
     console.log(`Fetching Debian's libc6 for ${architecture} …`);
     const trouble = unpackDebianPackage({ name: "libc6", architecture }, into);
     if (trouble) throw new Error(`The C library for ${architecture} could not be downloaded: ${trouble}`);
+  });
+}
+
+/** A directory with a folder for each package that `nft` and `conntrack` need. */
+export function debianPrograms({ architecture }: ImagePlatform): Promise<string> {
+  const names = programPackages.join(" and ");
+  return downloaded(`${programPackages.join("-")}-${architecture}`, (into) => {
+    console.log(`Fetching Debian's ${names} for ${architecture} …`);
+    const trouble = unpackWithDependencies(programPackages, architecture, into);
+    if (trouble) throw new Error(`${names} for ${architecture} could not be downloaded: ${trouble}`);
   });
 }
 

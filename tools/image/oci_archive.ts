@@ -1,11 +1,14 @@
 import { statSync } from "node:fs";
 import { runtimeEnvironment } from "#k8s/image/mod.ts";
+import type { PackageVersion } from "./debian_programs.ts";
 import { type Descriptor, digestOf, OciLayout, tar } from "./oci_layout.ts";
 
 export interface ImageFiles {
   /** The directory that becomes `/`. */
   root: string;
   architecture: "amd64" | "arm64";
+  /** The Debian packages of its other programs. */
+  packages?: readonly PackageVersion[];
 }
 
 export interface ImageOptions {

@@ -11,7 +11,7 @@ interface Lock {
   packages: Record<string, LockedPackage>;
 }
 
-/** The program's parts as CycloneDX 1.6: Bun, the images' C libraries, and every locked npm package that `dependencies` lead to. */
+/** The program's parts as CycloneDX 1.6: Bun, the images' Debian packages, and every locked npm package that `dependencies` lead to. */
 export function softwareBillOfMaterials(images: readonly ImageFiles[]): string {
   const manifest = JSON.parse(readFileSync(join(projectRoot, "package.json"), "utf8"));
   const text = readFileSync(join(projectRoot, "bun.lock"), "utf8");
@@ -24,6 +24,12 @@ export function softwareBillOfMaterials(images: readonly ImageFiles[]): string {
       purl: `pkg:npm/bun@${manifest.engines.bun}`,
     },
     ...images.flatMap(libcComponents),
+    ...images.flatMap(({ packages = [], architecture }) =>
+      packages.map(({ name, version }) => {
+        const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}`;
+        return { type: "library", name, version, purl };
+      }),
+    ),
     ...reachablePackages(
       lock,
       Object.keys(manifest.dependencies).filter((name) => name !== "bun"),

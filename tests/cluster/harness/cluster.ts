@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { debianPrograms } from "#tools/image/foreign.ts";
+import { parsePlatforms } from "#tools/image/platform.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { must } from "../../e2e/support/run.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
@@ -46,6 +48,8 @@ export class Cluster {
 
   /** A new cluster. Unless it is kept, it ends with this process, however that ends. */
   static async create({ keep }: { keep: boolean }): Promise<Cluster> {
+    // The docs' commands build the image on the client, which cannot download anything.
+    for (const platform of parsePlatforms()) await debianPrograms(platform);
     if (keep) rmSync(keptState, { recursive: true, force: true });
     const state = keep ? keptState : temporaryDirectory("cluster");
     mkdirSync(join(state, "logs"), { recursive: true, mode: 0o700 });

@@ -1,0 +1,52 @@
+/** Debian's `nft` and `conntrack`, which a speaker with `--net-admin` runs. */
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { ImagePlatform } from "./platform.ts";
+
+export const programPackages = ["nftables", "conntrack"] as const;
+const programs = ["usr/sbin/nft", "usr/sbin/conntrack"];
+
+export interface PackageVersion {
+  readonly name: string;
+  readonly version: string;
+}
+
+/**
+ * Copies the programs, the libraries that the image lacks for them, and their licences. `unpacked` has a folder for
+ * each package, named after its file. Returns the packages that were used.
+ */
+export function addDebianPrograms(root: string, unpacked: string, platform: ImagePlatform): PackageVersion[] {
+  const folders = readdirSync(unpacked).sort();
+  const used = new Set<string>();
+  const add = (path: string): void => {
+    if (existsSync(join(root, path))) return;
+    // Debian moves its libraries from /lib to /usr/lib.
+    const [found] = folders.flatMap((folder) =>
+      [path, join("usr", path)]
+        .map((each) => ({ folder, file: join(unpacked, folder, each) }))
+        .filter(({ file }) => existsSync(file)),
+    );
+    if (!found) return;
+    used.add(found.folder);
+    copy(found.file, join(root, path));
+    // `ldd` cannot read a program for another architecture, but the names of its libraries are in the file.
+    for (const [name] of readFileSync(found.file, "latin1").matchAll(/(?<=\0)lib[\w+-]+\.so\.\d+(?=\0)/g))
+      add(join(platform.libraries, name));
+  };
+  for (const path of programs) {
+    add(path);
+    if (!existsSync(join(root, path))) throw new Error(`The packages in ${unpacked} do not have /${path}`);
+  }
+  return [...used].sort().map((folder) => {
+    const [name = "", version = ""] = folder.split("_");
+    const licence = `usr/share/doc/${name}/copyright`;
+    if (existsSync(join(unpacked, folder, licence)))
+      copy(join(unpacked, folder, licence), join(root, licence));
+    return { name, version: decodeURIComponent(version) };
+  });
+}
+
+function copy(file: string, target: string): void {
+  mkdirSync(dirname(target), { recursive: true });
+  cpSync(realpathSync(file), target);
+}
