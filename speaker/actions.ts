@@ -12,6 +12,7 @@ import type { Routes } from "./routes.ts";
 import type { ServiceEvents } from "./service_events.ts";
 import type { ServingChecks } from "./serving_check.ts";
 import type { Version } from "./status.ts";
+import type { TrafficTables } from "./traffic/mod.ts";
 
 /** What a speaker acts on. One that only records has no data plane, memberlist or BGP statuses. */
 export interface Outputs {
@@ -23,6 +24,7 @@ export interface Outputs {
   readonly servingChecks: ServingChecks;
   readonly l2Statuses: L2Statuses;
   readonly bgpStatuses?: BgpStatuses;
+  readonly traffic?: TrafficTables;
   readonly events: ServiceEvents;
   readonly metrics: SpeakerMetrics;
   readonly version: Version;
@@ -41,6 +43,8 @@ const handlers: {
   "set-backups": ({ nodes }, { dataPlane }) => dataPlane?.backups(nodes),
   "set-ring": ({ peers }, { dataPlane }) => dataPlane?.peers(peers),
   "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
+
+  "set-rules": ({ rules, revision }, { traffic }) => traffic?.set(rules, revision),
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));

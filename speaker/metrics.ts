@@ -1,9 +1,10 @@
-import type { AddressChange, BfdSessionRow } from "#core/cluster/mod.ts";
+import type { AddressChange, BfdSessionRow, NetAdminState } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Members, Speaker } from "#core/speaker/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
+import type { TrafficTables } from "./traffic/mod.ts";
 
 /** A speaker's metrics. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -46,6 +47,40 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.#bfd(speaker);
     this.#members(speaker.members);
     this.#ring(() => speaker.node.ring);
+  }
+
+  /** The series of `--net-admin`. An address has them from its first packet on. */
+  watchTraffic(tables: Pick<TrafficTables, "state">): void {
+    const node = this.#node;
+    const families = [
+      ["received_packets", "Packets to the address", "packetsReceived"],
+      ["received_bytes", "Bytes of IP packets to the address", "bytesReceived"],
+      ["sent_packets", "Packets from the address", "packetsSent"],
+      ["sent_bytes", "Bytes of IP packets from the address", "bytesSent"],
+      ["connections", "New connections to the address", "connections"],
+      ["passed_on_packets", "Packets that went on to an earlier announcer of the address", "packetsPassedOn"],
+    ] as const;
+    for (const [name, help, field] of families) {
+      this.liveCounter(`metallb_traffic_${name}_total`, help, ["ip", "node"], (counter) => {
+        for (const each of tables.state().traffic ?? []) counter.inc({ ip: each.address, node }, each[field]);
+      });
+    }
+    const read = (name: string, help: string, value: (state: NetAdminState) => number | undefined): void =>
+      this.live(name, help, ["node"], (gauge) => {
+        const { netAdmin } = tables.state();
+        const current = netAdmin && value(netAdmin);
+        if (current !== undefined) gauge.set({ node }, current);
+      });
+    read(
+      "metallb_traffic_drained_connections",
+      "Connections that this node still serves while it is drained",
+      ({ connections }) => connections,
+    );
+    read(
+      "metallb_traffic_rules_ok_bool",
+      "1 while the nftables rules are in place, and no proxy in eBPF bypasses them",
+      ({ problem, ebpfProxy }) => Number(problem === undefined && ebpfProxy === undefined),
+    );
   }
 
   /** This node took an address over, or gave it up. */

@@ -61,6 +61,8 @@ export interface SpeakerOptions {
   ringIntervalMs?: number;
   /** Time between two announcements of an address: a Go duration, 0 for never. */
   gratuitousRefresh?: string;
+  /** For how long after a move connections are kept; undefined without `--net-admin`. */
+  keepConnectionsMs?: number;
   loadBalancerClass: string;
   ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */

@@ -7,6 +7,7 @@ import { BgpSpeaker } from "./bgp/mod.ts";
 import { openBgpStatuses } from "./bgp_status/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
 import { L2Statuses } from "./l2_status/mod.ts";
+import { openTraffic } from "./open_traffic.ts";
 import type { Connection } from "./options.ts";
 import { Routes } from "./routes.ts";
 import { ServiceEvents } from "./service_events.ts";
@@ -72,6 +73,7 @@ export function openOutputs(
     servingChecks,
     l2Statuses,
     bgpStatuses,
+    traffic: openTraffic(connection, speaker, send),
     events,
     metrics,
     version,

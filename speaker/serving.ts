@@ -11,6 +11,8 @@ interface Endpoints {
   state(): SpeakerState;
   /** Undefined if announcements are only recorded. */
   readonly prober: Prober | undefined;
+  /** Updates the figures that take time to read. */
+  beforeScrape(): Promise<void>;
   /** Missing conditions for readiness; empty when the speaker is ready. */
   waitingFor(): string[];
 }
@@ -18,9 +20,10 @@ interface Endpoints {
 /** Serves state, metrics and health checks. */
 export async function serveSpeaker(
   { options, client, namespace, metrics, version, log, clock }: Connection,
-  { state, prober, waitingFor }: Endpoints,
+  { state, prober, beforeScrape, waitingFor }: Endpoints,
 ): Promise<{ port: number; stop(): Promise<void> }> {
-  const scraped = registryMetrics(metrics.registry);
+  const { contentType, render } = registryMetrics(metrics.registry);
+  const scraped = { contentType, render: (accept: string) => beforeScrape().then(() => render(accept)) };
   const app = createSpeakerServer({
     state,
     version: () => version.number,

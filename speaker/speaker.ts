@@ -17,6 +17,7 @@ import { Inbox, runLoop } from "./loop.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import { openDataPlane } from "./open_data_plane.ts";
 import { openMemberlist } from "./open_memberlist.ts";
+import { isUninstalled } from "./open_traffic.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { Prober } from "./probe.ts";
@@ -53,6 +54,8 @@ export async function runSpeaker(
   const outputs = openOutputs(connection, { dataPlane, gossip }, speaker, inbox.send);
   const configuration = new SpeakerConfiguration(connection, inbox.send);
   metrics.watch(speaker, outputs.bgp);
+  if (outputs.traffic) metrics.watchTraffic(outputs.traffic);
+  await outputs.traffic?.start();
   const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.l2Statuses, configuration, inbox.send);
@@ -65,6 +68,7 @@ export async function runSpeaker(
       startedAt,
       issues: [...configuration.issues],
     }),
+    beforeScrape: async () => outputs.traffic?.refresh(),
     waitingFor: () => (speaker.isSynced ? [] : ["Services, nodes and configuration are not listed yet"]),
     prober: recordOnly
       ? undefined
@@ -75,7 +79,11 @@ export async function runSpeaker(
     async stop() {
       if (ended.signal.aborted) return;
       ended.abort();
-      await Promise.all([leave(speaker, outputs, inbox), connection.recorder.flush()]);
+      await Promise.all([
+        leave(speaker, outputs, inbox),
+        connection.recorder.flush(),
+        outputs.traffic?.stop(() => isUninstalled(connection)),
+      ]);
       inbox.close();
       await Promise.all([loop, served.stop()]);
       log.info("speaker stopped");
@@ -116,7 +124,7 @@ async function connectCluster(
 function stateOf(
   options: SpeakerOptions,
   speaker: Speaker,
-  { bgp, dhcp, gossip, version }: Outputs,
+  { bgp, dhcp, gossip, traffic, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
   const {
     nodeName: node,
@@ -134,6 +142,7 @@ function stateOf(
     recordOnly,
     flags: { ignoreExcludeLabel, loadBalancerClass },
     ...speaker.state(),
+    ...traffic?.state(),
     sessions: bgp.sessionsWithRoutes(),
     dhcp: dhcp.reports(),
     readsDhcpIdentity: true,

@@ -32,8 +32,21 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   cluster: ["ipam", "config", "net", "bytes", "reason"],
   l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
   bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  speaker: ["l2", "bgp", "bfd", "membership", "cluster", "ipam", "config", "net", "bytes", "reason"],
-  report: ["l2", "bgp", "cluster", "ipam", "config", "net", "bytes", "reason"],
+  traffic: ["cluster", "net"],
+  speaker: [
+    "l2",
+    "bgp",
+    "traffic",
+    "bfd",
+    "membership",
+    "cluster",
+    "ipam",
+    "config",
+    "net",
+    "bytes",
+    "reason",
+  ],
+  report: ["l2", "bgp", "traffic", "cluster", "ipam", "config", "net", "bytes", "reason"],
   bfd: ["net", "bytes"],
   dhcp: ["net", "bytes"],
   membership: ["net", "bytes", "duration"],
@@ -60,6 +73,7 @@ const speakerArrows: Readonly<Record<string, readonly string[]>> = {
   dhcp: [],
   gossip: [],
   l2_status: [],
+  traffic: [],
 };
 
 /** Top-level folders with subfolders, and what every subfolder may import. */

@@ -25,6 +25,7 @@ const packages = [
   { name: "dnsmasq-base", program: "dnsmasq", use: "DHCP tests" },
   { name: "kea-dhcp4-server", program: "kea-dhcp4", use: "DHCP tests" },
   { name: "keepalived", program: "keepalived", use: "the failover benchmark, to be compared with" },
+  { name: "iperf3", program: "iperf3", use: "the traffic benchmark" },
   { name: "tcpdump", program: "tcpdump", use: "tests that look at frames" },
   { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },
   { name: "curl", program: "curl", use: "end-to-end tests" },
@@ -38,7 +39,7 @@ const packages = [
     use: "the real cluster's Pod network",
   },
   { name: "iptables", program: "iptables", use: "kube-proxy" },
-  { name: "conntrack", program: "conntrack", use: "kube-proxy" },
+  { name: "conntrack", program: "conntrack", use: "kube-proxy, the connections of a drained node" },
   { name: "nginx", program: "nginx", use: "the real cluster's workload" },
   { name: "socat", program: "socat", use: "kubectl from this machine to the real cluster" },
   { name: "docker-registry", program: "docker-registry", use: "tests of a release" },
@@ -47,7 +48,7 @@ const packages = [
 ] as const;
 
 /** `./run sandbox` needs these for its LAN, its router, or its client. */
-const forSandbox = ["iproute2", "nftables", "bird2", "curl"];
+const forSandbox = ["iproute2", "nftables", "conntrack", "bird2", "curl"];
 
 const policyFile = "/usr/sbin/policy-rc.d";
 const policyMark = "# Written by metallb-ts while it installs test packages.";

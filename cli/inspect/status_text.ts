@@ -8,6 +8,7 @@ import {
   overview,
   type ServicePage,
   type ServiceQuery,
+  type SpeakerRow,
   servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
@@ -229,16 +230,24 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
   const lines = speakers
     .toSorted((a, b) => Number(!a.problem) - Number(!b.problem))
     .slice(0, shownMax)
-    .map(({ node, pod, problem, announcedLayer2, announcedBgp }) => [
+    .map(({ node, pod, problem, announcedLayer2, announcedBgp, ...row }) => [
       `  ${node}`,
       pod,
-      problem ? `✗ ${problem}` : translate("ready"),
+      problem ? `✗ ${problem}` : readyText(row, translate),
       String(announcedLayer2),
       String(announcedBgp),
     ]);
   const headings = (["pod", "state", "layer2", "bgp"] as const).map((name) => translate(`column.${name}`));
   const head = [`  ${translate("column.node")}`, ...headings];
   return [translate("speakers"), table([head, ...lines]), ...more(speakers.length - lines.length, translate)];
+}
+
+function readyText(
+  { isDraining, connections: count }: Pick<SpeakerRow, "isDraining" | "connections">,
+  translate: Translate,
+): string {
+  if (!isDraining) return translate("ready");
+  return count === undefined ? translate("drained") : translate("drainedWith", { count });
 }
 
 function sessionsHead(sessions: readonly BgpSessionRow[], translate: Translate): string {

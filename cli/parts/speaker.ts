@@ -1,4 +1,5 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
+import { parseDuration } from "#core/duration/mod.ts";
 import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
 import { boolean, common, everyAddress, flag, given, PartCommand, port, shared } from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
@@ -84,6 +85,21 @@ export function speakerCommand(version: string): Command {
         "also announce from nodes labelled exclude-from-external-load-balancers",
       ),
     )
+    .addOption(
+      boolean(
+        "--net-admin",
+        "use the capability NET_ADMIN: keep connections when an address moves, and count traffic",
+      ).env("METALLB_NET_ADMIN"),
+    )
+    .addOption(
+      flag(
+        "--keep-connections <duration>",
+        "with --net-admin: for how long after a move connections are kept; 0 for not at all",
+        "METALLB_KEEP_CONNECTIONS",
+      )
+        .default(3_600_000, "1h")
+        .argParser(keepConnectionsMs),
+    )
     .option("--record-only", "compute and show everything, but announce nothing; needs no privileges", false)
     .action((flags, command: Command) =>
       startPart(command, async () => {
@@ -96,7 +112,17 @@ export function speakerCommand(version: string): Command {
     );
 }
 
+const keepConnectionsMaxMs = 7 * 24 * 3_600_000;
+
+function keepConnectionsMs(text: string): number {
+  const ms = parseDuration(text);
+  if (ms !== undefined && (ms === 0 || (ms >= 1_000 && ms <= keepConnectionsMaxMs))) return ms;
+  throw new InvalidArgumentError(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
+}
+
 interface Own {
+  netAdmin: boolean;
+  keepConnections: number;
   mlBindport: number;
   mlWanConfig: boolean;
   ignoreExcludeLb: boolean;
@@ -122,6 +148,7 @@ export function speakerStart(flags: Flags, version: string) {
     memberlistSettingsFile: flags.mlConfigFile ?? "",
     ignoreExcludeLabel: flags.ignoreExcludeLb,
     recordOnly: flags.recordOnly,
+    keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
     ...given("secretKeyPath", flags.mlSecretKeyPath),

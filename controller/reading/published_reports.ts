@@ -75,6 +75,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
   const parsed = clusterOf(state).electorate.node(node)?.facts;
   const summary: Partial<SpeakerState> = {
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
+    netAdmin: report.netAdmin,
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
     conflicts: report.conflicts

@@ -7,6 +7,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyUnannounced } from "./announcements.ts";
+import { whyRulesFail } from "./connections.ts";
 import { whyConflict } from "./expected.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { fullPools, poolRefusals } from "./pool_refusals.ts";
@@ -57,6 +58,7 @@ const foldedHref: Partial<Record<AttentionItem["kind"], string>> = {
   "no-announcer": "/services?state=unannounced",
   "address-conflict": "/layer2",
   "ring-blocked": "/speakers",
+  nftables: "/speakers",
   "pool-full": "/pools",
   "pool-nearly-full": "/pools",
   "pool-unadvertised": "/pools",
@@ -71,6 +73,7 @@ const sources: readonly ((state: ClusterState) => Problem[])[] = [
   conflicts,
   unannounced,
   sessionsDown,
+  failingRules,
   poolProblems,
   waitingServices,
   configurationProblems,
@@ -168,6 +171,13 @@ function sessionsDown(state: ClusterState): Problem[] {
       href: "/bgp",
       since: session.downSince ?? session.since,
     }));
+}
+
+function failingRules({ speakers }: ClusterState): Problem[] {
+  return speakers.announcers.states().flatMap((report): Problem[] => {
+    const [why, href] = [whyRulesFail(report), `/speakers/${encodeURIComponent(report.node)}`];
+    return why ? [{ severity: "warning", kind: "nftables", subject: report.node, why, href }] : [];
+  });
 }
 
 /** The oldest first; `since` is the time of its creation. */

@@ -8,11 +8,19 @@ import type { ConfigFinding } from "#core/config/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
+import { connectionsAfterMove } from "./connections.ts";
 import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
 import { clusterOf } from "./nodes.ts";
-import type { AddressMove, Effects, NodeFailure, RouteEffect, SessionEffect } from "./shapes/prediction.ts";
+import type {
+  AddressMove,
+  ConnectionEffect,
+  Effects,
+  NodeFailure,
+  RouteEffect,
+  SessionEffect,
+} from "./shapes/prediction.ts";
 
 /** How many Services and addresses are listed; the others are counted. */
 const servicesShown = 50;
@@ -76,12 +84,16 @@ export class Prediction {
       ...this.#compared.flatMap((one) => this.#unknownInterfaces(one)),
       ...this.#unknownAddresses(moved),
     ];
+    const connections = this.#compared.flatMap((one) => this.#connectionEffects(one));
+    const distinct = [...new Map(connections.map((each) => [JSON.stringify(each), each])).values()];
+    distinct.sort((a, b) => Number(a.areKept) - Number(b.areKept));
     return {
       addresses: addresses.slice(0, limit),
       announcers: announcers.slice(0, limit),
       refused: refused.slice(0, limit),
       sessions,
       routes: routeEffects(this.#compared),
+      connections: distinct.length > 0 ? distinct.slice(0, limit) : undefined,
       unknown: [...new Map(unknown.map((why) => [JSON.stringify(why), why])).values()].slice(0, limit),
       more: [addresses, announcers, refused].reduce(
         (sum, { length }) => sum + Math.max(0, length - limit),
@@ -156,6 +168,16 @@ export class Prediction {
     ];
   }
 
+  #connectionEffects({ before, after }: Compared): ConnectionEffect[] {
+    const moved = [...after.layer2].flatMap(([address, { node: to }]) => {
+      const from = before.layer2.get(address)?.node;
+      return from && to && from !== to ? connectionsAfterMove(this.before, address, { from, to }) : [];
+    });
+    const [current, next] = [preferredNodes(this.before, before), preferredNodes(this.after, after)];
+    const isRerouted = current.length > 0 && next.length > 0 && !isEqual(current, next);
+    return isRerouted ? [...moved, { areKept: false, why: reason("connections.bgp") }] : moved;
+  }
+
   /** Nothing tells on which of a node's networks the clients are. */
   #unknownInterfaces({ before, after }: Compared): Reason[] {
     return [...after.layer2].flatMap(([address, { node, interfaces }]) => {
@@ -204,6 +226,12 @@ function placementOf(state: ClusterState, service: string): Placement {
       ]),
     ),
   };
+}
+
+/** The nodes that routers send to. They use a drained node only if there is no other. */
+function preferredNodes(state: ClusterState, { bgp }: Placement): readonly string[] {
+  const undrained = bgp.filter((node) => !clusterOf(state).electorate.node(node)?.isDraining);
+  return undrained.length > 0 ? undrained : bgp;
 }
 
 function announcersIn({ layer2, bgp }: Placement): Effects["announcers"][number]["before"] {

@@ -41,6 +41,38 @@ const effectsOf = (before, after, report) => {
 };
 const codes = (reasons) => reasons.map(({ code }) => code);
 
+describe("open connections after a drain", () => {
+  const keeping = { keepConnectionsMs: 3_600_000 };
+  const drained = (objects, netAdmin, subnet = "192.0.2") => {
+    const interfaces = [{ name: "eth0", connected: ["192.0.2.0/24"] }];
+    const cluster = running(objects, { facts: { ...facts(), interfaces }, sessions: [session()], netAdmin });
+    for (const [at, node] of nodes.entries()) cluster.node(node, { internalIPs: [`${subnet}.${101 + at}`] });
+    return nodes.flatMap((name) => {
+      const view = { ...cluster.state.nodes.get(name), annotations: { "metallb.io/drain": "true" } };
+      return predict(cluster, { type: "node", name, view }).effects().connections ?? [];
+    });
+  };
+
+  test.each([
+    ["connections.kept", keeping, undefined],
+    ["connections.no-right", undefined, undefined],
+    ["connections.off", { keepConnectionsMs: 0 }, undefined],
+    ["connections.rules-fail", { ...keeping, problem: "nft is not installed" }, undefined],
+    ["connections.ebpf", { ...keeping, ebpfProxy: "Cilium" }, undefined],
+    ["connections.no-path", keeping, "203.0.113"],
+  ])("at layer 2: %s", (code, netAdmin, subnet) => {
+    const effects = drained([l2()], netAdmin, subnet);
+    expect(new Set(effects.map(({ areKept, why }) => `${why.code} ${areKept}`))).toEqual(
+      new Set([`${code} ${code === "connections.kept"}`]),
+    );
+  });
+
+  test("over BGP they are cut, also with NET_ADMIN", () => {
+    const cut = { areKept: false, why: { code: "connections.bgp", params: {} } };
+    expect(drained([bgp(), peer()], keeping)).toEqual([cut, cut, cut]);
+  });
+});
+
 describe("the effects of", () => {
   test("no change are none, and the real state stays as it is", () => {
     const cluster = running([l2(), bgp(), peer()]);

@@ -1,4 +1,5 @@
 import {
+  type AddressTraffic,
   type BgpSessionRow,
   type ClusterState,
   compareText,
@@ -12,6 +13,8 @@ import {
 import { formatAddress } from "#core/net/mod.ts";
 import { clusterOf } from "./nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
+
+const busiestShown = 20;
 
 export function speakerRows(state: ClusterState): SpeakerRow[] {
   return state.speakers
@@ -28,8 +31,18 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
     conflicts = [],
     ring,
     facts,
+    netAdmin,
+    traffic,
   } = state.speakers.announcers.stateOf(node) ?? {};
-  return speaker && { ...speakerRow(state, speaker), interfaces, fellows: members, conflicts, ring, facts };
+  const bytesOf = ({ bytesReceived, bytesSent }: AddressTraffic): number => bytesReceived + bytesSent;
+  return (
+    speaker && {
+      ...speakerRow(state, speaker),
+      ...{ interfaces, fellows: members, conflicts, ring, facts },
+      keepConnectionsMs: netAdmin?.keepConnectionsMs,
+      traffic: traffic?.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, busiestShown),
+    }
+  );
 }
 
 function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): SpeakerRow {
@@ -51,6 +64,7 @@ function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): Speaker
     members: current?.members.filter((member) => member.state === "alive").length ?? 0,
     membersBy: current && membersBy(current),
     isDraining: isDraining(nodes.get(node) ?? {}) || undefined,
+    connections: current?.netAdmin?.connections,
     isRingBlocked: current?.ring?.isBlocked,
     cachedSince: current?.cachedSince,
     recordOnly: last?.recordOnly ?? false,

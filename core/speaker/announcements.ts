@@ -191,6 +191,13 @@ export class Announcements {
     return this.#known.of(key).incumbent;
   }
 
+  /** Whether the node has somewhere to send new connections to the address. */
+  isServedBy(address: string, node: string): boolean {
+    return [...this.#groups.holdersOf(address)].every(
+      (key) => !this.#mayBeLocal(key) || isServedOn(this.#known.of(key).endpoints, node),
+    );
+  }
+
   /** The addresses that the node announced last, and that have no announcer now. */
   *orphansOf(node: string): Generator<string> {
     for (const key of this.#groups.services()) {

@@ -4,6 +4,7 @@ import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { AddressRule, TrafficRules } from "#core/traffic/mod.ts";
 import type { ServingCheck } from "./announcements.ts";
 import type {
   BfdSessionSettings,
@@ -36,6 +37,13 @@ export type SpeakerEvent =
   | { type: "incumbent"; service: string; node: string | undefined }
   /** A ServiceL2Status says that these addresses were announced. MetalLB's and those of older releases name none. */
   | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
+  /** A node's ServiceL2Status has begun to name these addresses. */
+  | { type: "announced-by"; node: string; addresses: readonly string[] }
+  // From nftables
+  /** What the previous speaker on this node left; it comes before "synced". */
+  | { type: "rules-found"; moved: readonly AddressRule[] }
+  /** `nft` has ended for this "set-rules" and all before it, whether it succeeded or not. */
+  | { type: "rules-set"; revision: number }
   // From the network
   | { type: "gossip"; member: GossipMember }
   | { type: "gateways"; gateways: string[] }
@@ -69,6 +77,8 @@ export type SpeakerAction =
   | { do: "set-backups"; nodes: string[] }
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
+  // nftables
+  | { do: "set-rules"; rules: TrafficRules; revision: number }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }

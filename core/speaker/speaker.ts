@@ -14,6 +14,7 @@ import { Layer2Announcer } from "./layer2_announcer.ts";
 import { LocalNode } from "./local_node.ts";
 import { Members } from "./members.ts";
 import { type RingSettings, ringPeers } from "./ring_peers.ts";
+import { Traffic, type TrafficSettings } from "./traffic.ts";
 
 /*
  * The state of one speaker. Call `apply` with each event, carry out the actions that it returns, and send "tick" at
@@ -24,7 +25,7 @@ import { type RingSettings, ringPeers } from "./ring_peers.ts";
  * restarts would otherwise answer at the same time as its backup.
  */
 
-export interface SpeakerSettings extends RingSettings {
+export interface SpeakerSettings extends RingSettings, TrafficSettings {
   readonly loadBalancerClass: string;
   readonly ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */
@@ -69,6 +70,7 @@ export class Speaker {
   readonly layer2: Layer2Announcer;
   readonly bgp: BgpAnnouncer;
   readonly bfd: BfdPeers;
+  readonly traffic: Traffic;
   readonly history = new History();
   readonly #settings: SpeakerSettings;
   readonly #kernel: KernelTables;
@@ -109,12 +111,13 @@ export class Speaker {
     );
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
     this.bfd = new BfdPeers(kernel.isConnected, actions);
+    this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
     this.#kernel = kernel;
   }
 
   apply(event: SpeakerEvent, now: SpeakerTime): SpeakerAction[] {
     this.#handlers[event.type](event as never, now);
-    return this.#actions.splice(0);
+    return this.#actions.splice(0).map((action) => this.traffic.withoutHeld(action));
   }
 
   /** When to send "tick", steady ms. */
@@ -122,7 +125,7 @@ export class Speaker {
     if (this.#phase === "waiting" || this.#phase === "stopped") return undefined;
     if (this.#phase === "starting") return steadyMs;
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
-    const at = Math.min(this.#nextDecision(), steadyMs + (records - epochMs));
+    const at = Math.min(this.#nextDecision(), this.traffic.nextDeadline(), steadyMs + (records - epochMs));
     return at === Infinity ? undefined : Math.max(at, steadyMs);
   }
 
@@ -213,12 +216,20 @@ export class Speaker {
     },
     taken: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
     announced: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
-    released: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
+    released: (event, { epochMs, steadyMs }) => {
+      this.layer2.confirm(event, epochMs);
+      this.traffic.released(event.address, event.to, steadyMs);
+    },
     conflict: (event, { epochMs }) => {
       if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, epochMs);
     },
     // Counters alone do not wake readers; they are delivered with the next change.
     counters: ({ addresses }) => this.layer2.records.count(addresses),
+
+    "announced-by": ({ node, addresses }, { steadyMs }) =>
+      this.traffic.announcedBy(node, addresses, steadyMs),
+    "rules-found": ({ moved }) => this.traffic.found(moved),
+    "rules-set": ({ revision }) => this.traffic.installed(revision),
 
     "routes-delivered": ({ services }, { epochMs }) =>
       this.bgp.delivered(services, { now: epochMs, isStarting: this.#phase === "starting" }),
@@ -271,6 +282,7 @@ export class Speaker {
     this.#phase = "running";
     this.layer2.tick(now.epochMs);
     this.bgp.records.tick(now.epochMs);
+    this.traffic.tick(now.steadyMs);
     if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
     if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
   }
@@ -286,6 +298,7 @@ export class Speaker {
     const wasOutdated = this.#outdated.size > 0;
     this.#refresh(epochMs);
     const { layer2, routes, areBackupsChanged } = this.#announcements.decide(epochMs);
+    this.traffic.decided(layer2, this.#nodeFacts, steadyMs);
     this.layer2.decided(layer2, { now: epochMs, isStarting: this.#phase === "starting" });
     if (areBackupsChanged) this.#sendBackups();
     if (isAnnouncedAgain) this.layer2.announceAgain();

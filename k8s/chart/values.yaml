@@ -184,6 +184,10 @@ speaker:
   ringInterval: ""
   # New: how often gratuitous ARP is repeated for the switches (0: never); empty: 60s.
   gratuitousRefresh: ""
+  # New: the capability NET_ADMIN. Speakers then keep connections when an address moves, and count traffic.
+  netAdmin: false
+  # New, with netAdmin: for how long after a move connections are kept (0: not at all); empty: 1h.
+  keepConnections: ""
   # Do not announce on interfaces of Pods and containers (ConfigMap <fullname>-excludel2).
   excludeInterfaces:
     enabled: true

@@ -97,6 +97,7 @@ export const messagesEn = {
   "attention.pool-unadvertised": "Pool has no advertisement",
   "attention.config-rejected": "Configuration rejected",
   "attention.config-lint": "Configuration warning",
+  "attention.nftables": "The nftables rules have no effect",
   "attention.ring-blocked": "Speakers cannot reach each other",
   "attention.pools-vanished": "All address pools are gone",
   "attention.forbidden": "Permission missing",
@@ -431,8 +432,20 @@ export const messagesEn = {
   "speaker.interfacesNone": "It has not reported its interfaces yet.",
   "speaker.drain": "Maintenance",
   "speaker.drainHint":
-    "Moves the addresses of this node to other nodes, one by one and without packet loss. Addresses without another candidate stay:",
+    "Moves the addresses of this node to other nodes, one by one. Addresses without another candidate stay:",
   "speaker.undrainHint": "The node is drained. Addresses without another candidate stay on it. To end this:",
+  "speaker.drainKeeps":
+    "Open connections at layer 2 stay on this node for up to {duration}. Over BGP they are cut.",
+  "speaker.drainCuts":
+    "Open connections are cut. Speakers with NET_ADMIN can keep those at layer 2 (--net-admin, --keep-connections).",
+  "speaker.connections":
+    "{count} connection still depends on this node|{count} connections still depend on this node",
+  "speaker.noConnections": "No connection at layer 2 depends on this node",
+  "speaker.traffic": "Traffic since the speaker started",
+  "speaker.traffic.connections": "Connections",
+  "speaker.traffic.bytesReceived": "Bytes received",
+  "speaker.traffic.bytesSent": "Bytes sent",
+  "speaker.traffic.packetsPassedOn": "Packets passed on",
   "speaker.conflicts": "Addresses that another host also uses",
   "speakers.search": "Node, pod or address",
   "speakers.answers": "Answers",
@@ -583,6 +596,8 @@ export const messagesEn = {
   "preview.copy": "YAML to copy",
   "effects.title": "Effects",
   "effects.none": "No Service changes its address or its announcer, and no session or route changes",
+  "effects.kept": "Connections kept",
+  "effects.cut": "Connections cut",
   "effects.refused": "Refused",
   "effects.unknown": "Unknown",
   "effects.sessions": "Session changes",

@@ -155,7 +155,7 @@ function explainSilence(node: string, address: string, announcers: string[], t: 
 
 const checks = [
   { key: "check.cluster", kinds: ["api-away", "forbidden"] },
-  { key: "nav.speakers", kinds: ["speaker-silent", "ring-blocked"] },
+  { key: "nav.speakers", kinds: ["speaker-silent", "ring-blocked", "nftables"] },
   { key: "configuration.heading", kinds: ["config-rejected", "config-lint"] },
   { key: "nav.pools", kinds: ["pools-vanished", "pool-full", "pool-nearly-full", "pool-unadvertised"] },
   { key: "nav.services", kinds: ["address-conflict", "no-announcer", "service-pending"] },

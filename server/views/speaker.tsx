@@ -15,6 +15,7 @@ import { speakerPath } from "./paths.ts";
 import { SpeakerInterfaces } from "./speaker_interfaces.tsx";
 import { SpeakerMembers } from "./speaker_members.tsx";
 import { SpeakerRing } from "./speaker_ring.tsx";
+import { DrainedConnections, SpeakerTraffic } from "./speaker_traffic.tsx";
 import { SpeakerState } from "./speakers.tsx";
 
 const regionId = "speaker";
@@ -111,6 +112,7 @@ export function SpeakerRegion({
       {history === undefined ? null : (
         <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} now={now} words={words} />
       )}
+      <SpeakerTraffic speaker={speaker} words={words} />
       <SpeakerInterfaces speaker={speaker} words={words} />
       <SpeakerRing ring={speaker.ring} now={now} words={words} />
       <SpeakerMembers speaker={speaker} now={now} words={words} />
@@ -207,6 +209,7 @@ function Maintenance(props: MaintenanceProps) {
         </div>
       ) : null}
       <pre>{command}</pre>
+      <DrainedConnections speaker={props.speaker} words={words} />
     </section>
   );
 }

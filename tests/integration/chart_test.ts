@@ -98,6 +98,8 @@ const everything: Values = {
     wanConfig: true,
     ringInterval: "300ms",
     gratuitousRefresh: "0",
+    netAdmin: true,
+    keepConnections: "30m",
     nodeSelector: { rack: "a" },
     startupProbe: { enabled: true },
     livenessProbe: { port: 17473 },

@@ -239,6 +239,50 @@ export const panelRows: Readonly<Record<string, readonly Panel[]>> = {
       ],
     },
   ],
+  "Traffic (with --net-admin)": [
+    {
+      title: "Received, by address",
+      type: "timeseries",
+      width: 8,
+      unit: "Bps",
+      queries: [counter("metallb_traffic_received_bytes_total", "ip", "{{ip}}")],
+    },
+    {
+      title: "Sent, by address",
+      type: "timeseries",
+      width: 8,
+      unit: "Bps",
+      queries: [counter("metallb_traffic_sent_bytes_total", "ip", "{{ip}}")],
+    },
+    {
+      title: "New connections, by address",
+      type: "timeseries",
+      width: 8,
+      unit: "ops",
+      queries: [counter("metallb_traffic_connections_total", "ip", "{{ip}}")],
+    },
+    {
+      title: "Packets received, by node",
+      type: "timeseries",
+      width: 8,
+      unit: "pps",
+      queries: [counter("metallb_traffic_received_packets_total", "node", "{{node}}")],
+    },
+    {
+      title: "Packets passed on, by node",
+      type: "timeseries",
+      width: 8,
+      unit: "pps",
+      queries: [counter("metallb_traffic_passed_on_packets_total", "node", "{{node}}")],
+    },
+    {
+      title: "Connections on drained nodes",
+      type: "timeseries",
+      width: 8,
+      description: "At 0 a reboot of the node cuts no connection at layer 2.",
+      queries: [{ expr: "metallb_traffic_drained_connections", legend: "{{node}}" }],
+    },
+  ],
   Health: [
     {
       title: "Alive members, as each speaker sees them",

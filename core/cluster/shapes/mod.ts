@@ -9,3 +9,4 @@ export * from "./fields.ts";
 export * from "./moves.ts";
 export * from "./sessions.ts";
 export * from "./speaker_state.ts";
+export * from "./traffic.ts";

@@ -20,6 +20,7 @@ import {
 } from "./fields.ts";
 import { moveSchema } from "./moves.ts";
 import { bfdSessionSchema, sessionSchema } from "./sessions.ts";
+import { addressTrafficSchema, netAdminSchema } from "./traffic.ts";
 
 const movesMax = 10_000;
 const issuesMax = 10_000;
@@ -185,6 +186,9 @@ export const speakerStateSchema = v.object({
   dhcp: v.optional(list(dhcpReportSchema, addressesMax)),
   /** Its DHCP clients send the identifier and the host name that the controller has stored. */
   readsDhcpIdentity: v.optional(flag),
+  netAdmin: v.optional(netAdminSchema),
+  /** With `--net-admin`: the addresses that had traffic on this node. */
+  traffic: v.optional(list(addressTrafficSchema, addressesMax)),
   conflicts: v.optional(list(conflictSchema, addressesMax)),
   /** The API server has been away since then, and the speaker uses its last known state. */
   cachedSince: v.optional(instant),

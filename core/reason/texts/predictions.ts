@@ -13,5 +13,19 @@ export const predictionsTexts = {
   "predict.from-network": 'pool "{pool}" gets its addresses from the network',
   "predict.cool-down":
     'pool "{pool}" has addresses that are cooling down, so Services may get other ones than shown, or wait',
+  "connections.kept":
+    "node {to} passes open connections on to node {from}, which serves them for up to {duration}",
+  "connections.no-right":
+    "open connections to addresses that move to node {to} are cut, because its speaker runs without --net-admin",
+  "connections.off":
+    "open connections to addresses that move to node {to} are cut, because its speaker has --keep-connections=0",
+  "connections.no-path":
+    "node {to} cannot pass connections on to node {from}, which needs a speaker of metallb-ts and an InternalIP of the address's family in the same subnet",
+  "connections.bgp":
+    "over BGP other nodes get the traffic; each open connection that a router sends to another node is cut",
+  "connections.rules-fail":
+    "node {node} neither keeps connections nor counts traffic ({problem}). With --net-admin its speaker needs the capability NET_ADMIN and a kernel with nftables",
+  "connections.ebpf":
+    "on node {node}, {proxy} takes the Services' packets in eBPF before nftables sees them, so --net-admin neither keeps connections nor counts traffic",
   "predict.not-shown": "a part of the result cannot be predicted",
 } as const;

@@ -47,6 +47,7 @@ const attentionSchema = about(
       "forbidden",
       "pools-vanished",
       "api-away",
+      "nftables",
     ]),
     subject: about("Name of the Service, pool, node, session or object", text),
     why: v.optional(reasonSchema),

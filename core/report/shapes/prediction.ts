@@ -31,6 +31,12 @@ export interface RouteEffect {
   changed: number;
 }
 
+/** What happens to the open connections of some addresses that move. */
+export interface ConnectionEffect {
+  areKept: boolean;
+  why: Reason;
+}
+
 export interface Effects {
   /** Services that lose or change their address. */
   addresses: Effect<string>[];
@@ -40,6 +46,8 @@ export interface Effects {
   refused: { service: string; why: Reason }[];
   sessions: SessionEffect[];
   routes: RouteEffect[];
+  /** Those that are cut come first. Absent if no address moves. */
+  connections?: ConnectionEffect[];
   /** What cannot be predicted. The lists assume that it goes well. */
   unknown: Reason[];
   /** Affected Services that are not listed. */

@@ -1,8 +1,10 @@
 import * as v from "valibot";
 import {
   about,
+  addressTrafficSchema,
   conflictSchema,
   count,
+  durationMs,
   flag,
   instant,
   interfaceSchema,
@@ -32,6 +34,12 @@ export const speakerSchema = v.object({
     about("By how it knows them", v.object({ ring: count, memberlist: count, pod: count })),
   ),
   isDraining: v.optional(about("Its Node has `metallb.io/drain`", flag)),
+  connections: v.optional(
+    about(
+      "If it is drained and has `--net-admin`: the connections at layer 2 that still depend on it",
+      count,
+    ),
+  ),
   isRingBlocked: v.optional(about("No other speaker is heard on the ring's port", flag)),
   cachedSince: v.optional(about("Without the API server since then", instant)),
   recordOnly: about("It lacks the privileges to announce, and records what it would do", flag),
@@ -56,6 +64,10 @@ export const speakerDetailSchema = v.object({
   ring: v.optional(ringSchema),
   conflicts: v.array(conflictSchema),
   facts: v.optional(speakerFactsSchema),
+  keepConnectionsMs: v.optional(
+    about("With `--net-admin`: for how long after a move it keeps connections", durationMs),
+  ),
+  traffic: v.optional(about("With `--net-admin`: its 20 busiest addresses", v.array(addressTrafficSchema))),
 });
 export type SpeakerDetail = v.InferOutput<typeof speakerDetailSchema>;
 

@@ -80,6 +80,12 @@ spec:
             {{- with .Values.speaker.gratuitousRefresh }}
             - --gratuitous-refresh={{ . }}
             {{- end }}
+            {{- if .Values.speaker.netAdmin }}
+            - --net-admin
+            {{- end }}
+            {{- with .Values.speaker.keepConnections }}
+            - --keep-connections={{ . }}
+            {{- end }}
             {{- include "metallb.metricsArgs" (dict "root" . "component" "speaker") | nindent 12 }}
           env:
             - name: METALLB_NODE_NAME
@@ -138,7 +144,7 @@ spec:
             runAsUser: 0
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL], add: [NET_RAW, NET_BIND_SERVICE] }
+            capabilities: { drop: [ALL], add: [NET_RAW, NET_BIND_SERVICE{{ if .Values.speaker.netAdmin }}, NET_ADMIN{{ end }}] }
           volumeMounts:
             {{- if .Values.speaker.memberlist.enabled }}
             - { name: memberlist, mountPath: {{ .Values.speaker.memberlist.mlSecretKeyPath }}, readOnly: true }

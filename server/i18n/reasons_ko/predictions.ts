@@ -12,5 +12,18 @@ export const predictionsKo = {
   "predict.from-network": "“{pool}” 풀은 네트워크에서 주소를 받습니다",
   "predict.cool-down":
     "“{pool}” 풀에 재사용 대기 중인 주소가 있어, 서비스가 표시된 것과 다른 주소를 받거나 기다릴 수 있습니다",
+  "connections.kept":
+    "{to} 노드가 열려 있는 연결을 {from} 노드로 넘기고, 그 노드가 최대 {duration} 동안 계속 처리합니다",
+  "connections.no-right":
+    "{to} 노드의 스피커가 --net-admin 없이 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
+  "connections.off":
+    "{to} 노드의 스피커가 --keep-connections=0으로 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
+  "connections.no-path":
+    "{to} 노드는 {from} 노드로 연결을 넘길 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 주소 체계의 InternalIP가 필요합니다",
+  "connections.bgp": "BGP 트래픽을 받는 노드가 바뀝니다. 라우터가 다른 노드로 보내는 연결은 끊어집니다",
+  "connections.rules-fail":
+    "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem}). --net-admin을 쓰려면 스피커에 NET_ADMIN 권한과 nftables를 지원하는 커널이 필요합니다",
+  "connections.ebpf":
+    "{node} 노드에서는 {proxy}의 eBPF 프로그램이 nftables보다 먼저 서비스 패킷을 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
   "predict.not-shown": "결과의 일부는 예측할 수 없습니다",
 } as const satisfies Partial<Record<ReasonCode, string>>;

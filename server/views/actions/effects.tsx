@@ -18,7 +18,17 @@ interface EffectListProps {
 /** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
 export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
   const { t } = words;
-  const { addresses, announcers, refused, sessions, routes, unknown, more, isPartial } = effects;
+  const {
+    addresses,
+    announcers,
+    refused,
+    sessions,
+    routes,
+    connections = [],
+    unknown,
+    more,
+    isPartial,
+  } = effects;
   const isEmpty = [addresses, announcers, refused, sessions, routes, unknown].every(
     ({ length }) => length === 0,
   );
@@ -45,6 +55,16 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
               </li>
             ),
           )}
+        </ul>
+      )}
+      {connections.length === 0 ? null : (
+        <ul class="calm">
+          {connections.map(({ areKept, why }) => (
+            <li>
+              <Mark tone={areKept ? "good" : "warning"} word={t(areKept ? "effects.kept" : "effects.cut")} />{" "}
+              {words.reason(why)}
+            </li>
+          ))}
         </ul>
       )}
       <EffectTable

@@ -196,7 +196,7 @@ export function addSpeakers(world: World, nodes: string[]): void {
       ...(isSilent || nodes.length <= 3
         ? {}
         : { membersBy: { ring: nodes.length - 2, memberlist: 1, pod: 0 } }),
-      ...(index === 3 && { isDraining: true }),
+      ...(index === 3 && { isDraining: true, connections: 1_284 }),
       ...(index === 4 && { isRingBlocked: true }),
     });
   });
@@ -210,6 +210,16 @@ export function speakerDetail(world: World, node: string): SpeakerDetail | undef
   const isBlocked = row.isRingBlocked ?? false;
   return {
     ...row,
+    keepConnectionsMs: 3_600_000,
+    traffic: world.layer2.slice(0, 3).map(({ address }, index) => ({
+      address,
+      packetsReceived: 912_004 >> index,
+      bytesReceived: 104_882_310 >> index,
+      packetsSent: 1_204_770 >> index,
+      bytesSent: 1_530_448_212 >> index,
+      connections: 20_417 >> index,
+      packetsPassedOn: index === 1 ? 3_310 : 0,
+    })),
     interfaces: [
       {
         name: "eth0",

@@ -1,0 +1,29 @@
+import * as v from "valibot";
+import { about, count, durationMs, text } from "./fields.ts";
+
+export const addressTrafficSchema = about(
+  "The traffic of an address on one node, since its speaker started. Bytes are those of IP packets",
+  v.object({
+    address: text,
+    packetsReceived: count,
+    bytesReceived: count,
+    packetsSent: count,
+    bytesSent: count,
+    connections: about("New TCP connections, UDP flows and SCTP associations", count),
+    packetsPassedOn: about("Received packets that went on to an earlier announcer", count),
+  }),
+);
+export type AddressTraffic = v.InferOutput<typeof addressTrafficSchema>;
+
+export const netAdminSchema = about(
+  "Present if the speaker runs with `--net-admin`",
+  v.object({
+    keepConnectionsMs: about("For how long after a move it passes connections on", durationMs),
+    problem: v.optional(about("Why its nftables rules are not in place", text)),
+    ebpfProxy: v.optional(about("The proxy that takes packets before these rules", text)),
+    connections: v.optional(
+      about("If the node is drained: the connections to layer 2 addresses that it still serves", count),
+    ),
+  }),
+);
+export type NetAdminState = v.InferOutput<typeof netAdminSchema>;

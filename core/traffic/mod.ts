@@ -1,0 +1,15 @@
+/**
+ * What a speaker with NET_ADMIN does to traffic: it counts packets, and after a move it passes the packets of older
+ * connections on to the node that knows them.
+ *
+ * ```ts
+ * const announcers = new RecentAnnouncers("node2", 3_600_000);
+ * announcers.announced("192.0.2.1", "node1", 0);
+ * announcers.announced("192.0.2.1", "node2", 5_000);
+ * announcers.before("192.0.2.1"); // [{ node: "node1", sinceMs: 5_000, untilMs: 3_605_000 }]
+ * ```
+ */
+export { gatewayTo } from "./gateway.ts";
+export { type FoundRules, isConnectionTo, parseListing } from "./listing.ts";
+export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
+export { type AddressRule, noRules, rulesScript, type TrafficRules, tablesOf } from "./rules.ts";

@@ -1,0 +1,82 @@
+/*
+ * Only the node that accepted a connection has its conntrack entry, so only that node can serve it. Every speaker
+ * therefore keeps, for each address, the nodes that announced it: the latest first, and each node once. A node passes a
+ * packet that it does not know to the next one in this list.
+ *
+ *     moves            list       a packet of a connection that A accepted
+ *     A → B            B A        B → A
+ *     A → B → C        C B A      C → B → A
+ *     A → B → C → B    B C A      B → C → A
+ *     A → B → A        A B        A
+ *
+ * A client may still send to an earlier announcer, which then passes the packet to the first in the list. From there it
+ * only moves down, so it cannot loop while the speakers agree. They differ for a moment after a move, and then the
+ * packet's TTL ends a loop.
+ */
+
+export interface EarlierAnnouncer {
+  readonly node: string;
+  /** When it gave the address up, and when its connections are no longer kept. */
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+export class RecentAnnouncers {
+  readonly #current = new Map<string, string>();
+  readonly #earlier = new Map<string, readonly EarlierAnnouncer[]>();
+
+  /** `keptMs`: for how long after a move a node stays in the list. */
+  constructor(
+    private readonly node: string,
+    private readonly keptMs: number,
+  ) {}
+
+  current(address: string): string | undefined {
+    return this.#current.get(address);
+  }
+
+  /** The addresses with an earlier announcer. */
+  moved(): Iterable<string> {
+    return this.#earlier.keys();
+  }
+
+  /** The node announces the address from now on. */
+  announced(address: string, node: string, nowMs: number): void {
+    const previous = this.#current.get(address);
+    if (previous === node) return;
+    this.#current.set(address, node);
+    const others = (this.#earlier.get(address) ?? []).filter((each) => each.node !== node);
+    const last = previous && { node: previous, sinceMs: nowMs, untilMs: nowMs + this.keptMs };
+    this.setEarlier(address, last ? [last, ...others] : others);
+  }
+
+  setEarlier(address: string, earlier: readonly EarlierAnnouncer[]): void {
+    if (earlier.length > 0) this.#earlier.set(address, earlier);
+    else this.#earlier.delete(address);
+  }
+
+  /** Drops the earlier announcers whose time is over, and those that are gone. */
+  prune(nowMs: number, isGone: (node: string) => boolean): void {
+    const isKept = ({ node, untilMs }: EarlierAnnouncer): boolean => untilMs > nowMs && !isGone(node);
+    for (const [address, earlier] of this.#earlier)
+      if (!earlier.every(isKept)) this.setEarlier(address, earlier.filter(isKept));
+  }
+
+  forget(address: string): void {
+    this.#current.delete(address);
+    this.#earlier.delete(address);
+  }
+
+  /** This node's entry, if it gave the address up. */
+  own(address: string): EarlierAnnouncer | undefined {
+    return this.#earlier.get(address)?.find(({ node }) => node === this.node);
+  }
+
+  /** The nodes that announced it before this one, the latest first. Empty if this node is not in the list. */
+  before(address: string): readonly EarlierAnnouncer[] {
+    const earlier = this.#earlier.get(address) ?? [];
+    if (this.#current.get(address) === this.node) return earlier;
+    const at = earlier.findIndex(({ node }) => node === this.node);
+    return at < 0 ? [] : earlier.slice(at + 1);
+  }
+}

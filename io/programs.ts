@@ -1,0 +1,48 @@
+/** A program that hangs is killed after this. */
+const limitMs = 30_000;
+
+/**
+ * Runs a program from PATH or the `sbin` directories, and yields its output in pieces. Throws an Error with the first line
+ * of its complaint if it is missing or fails.
+ */
+async function* outputOf([name = "", ...args]: readonly string[], input = ""): AsyncGenerator<string> {
+  const path = Bun.which(name, { PATH: `${process.env.PATH ?? ""}:/usr/sbin:/sbin` });
+  if (path === null) throw new Error(`${name} is not installed`);
+  const child = Bun.spawn([path, ...args], {
+    stdin: input === "" ? "ignore" : Buffer.from(input),
+    stdout: "pipe",
+    stderr: "pipe",
+    timeout: limitMs,
+    killSignal: "SIGKILL",
+  });
+  const errors = child.stderr.text();
+  const decoder = new TextDecoder();
+  for await (const bytes of child.stdout) yield decoder.decode(bytes, { stream: true });
+  if ((await child.exited) === 0) return;
+  const [complaint] = (await errors).trim().split("\n");
+  throw new Error(`${name} failed: ${complaint?.slice(0, 200) || (child.signalCode ?? child.exitCode)}`);
+}
+
+/** Runs an nftables script as one transaction. Needs CAP_NET_ADMIN, as do the functions below. */
+export async function runNft(script: string): Promise<void> {
+  await Array.fromAsync(outputOf(["nft", "--file", "-"], script));
+}
+
+/** A table such as `ip filter`, as JSON. */
+export async function listNftTable(table: string): Promise<string> {
+  return (await Array.fromAsync(outputOf(["nft", "--json", "list", "table", ...table.split(" ")]))).join("");
+}
+
+/** Counts lines of the conntrack table, which may be too large to hold. */
+export async function countConntrack(isCounted: (line: string) => boolean): Promise<number> {
+  let count = 0;
+  let rest = "";
+  for (const family of ["ipv4", "ipv6"]) {
+    for await (const piece of outputOf(["conntrack", "--dump", "--family", family])) {
+      const lines = (rest + piece).split("\n");
+      rest = lines.pop() ?? "";
+      count += lines.filter(isCounted).length;
+    }
+  }
+  return count;
+}

@@ -1,0 +1,144 @@
+/** docs/connections.md: with NET_ADMIN no planned move cuts a connection. */
+import { describe, expect, test } from "bun:test";
+import { electionOrder } from "../e2e/support/election_order.ts";
+import { holdConnections } from "../e2e/support/held_connections.ts";
+import { addressesOfService, ask, holding, neighbourFor, until, untilAnswered } from "./harness/client.ts";
+import { proxyModes } from "./harness/configuration.ts";
+import { webImage } from "./harness/images.ts";
+import { type NodeName, nodes } from "./harness/plan.ts";
+import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
+
+const connections = 1_000;
+const policies = ["Cluster", "Local"];
+
+const apply = (...items: object[]) =>
+  cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+const metallb = (kind: string, spec: object) => ({
+  apiVersion: "metallb.io/v1beta1",
+  kind,
+  metadata: { name: "lan", namespace: "metallb-system" },
+  spec,
+});
+const web = (node: NodeName) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: node },
+  spec: {
+    selector: { matchLabels: { node } },
+    template: {
+      metadata: { labels: { app: "web", node } },
+      spec: { nodeName: node, containers: [{ name: "web", image: webImage }] },
+    },
+  },
+});
+const service = (name: string, policy: string, ipv4: string, selector: object) => ({
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: {
+    name,
+    annotations: { "metallb.io/loadBalancerIPs": `${ipv4},fd00:1::${ipv4.split(".")[3]}` },
+  },
+  spec: {
+    type: "LoadBalancer",
+    ipFamilyPolicy: "RequireDualStack",
+    externalTrafficPolicy: policy,
+    selector,
+    ports: [{ port: 80 }],
+  },
+});
+const drain = (node: NodeName, isDrained: boolean) =>
+  cluster.kubectl("annotate", "node", node, isDrained ? "metallb.io/drain=true" : "metallb.io/drain-");
+
+onCluster("planned moves with NET_ADMIN", () => {
+  test("the overlay installs the product", async () => {
+    await provideImage();
+    await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
+    await untilRolledOut();
+    await apply(
+      metallb("IPAddressPool", { addresses: ["192.168.1.200-192.168.1.250", "fd00:1::200-fd00:1::250"] }),
+      metallb("L2Advertisement", {}),
+      ...nodes.map(web),
+    );
+    for (const node of nodes) await cluster.kubectl("rollout", "status", `deployment/${node}`);
+  });
+
+  // Each mode has its own first node, because one that fails three times is damped.
+  describe.each(proxyModes.map((mode, index) => ({ mode, index })))(
+    "kube-proxy in $mode mode",
+    ({ mode, index }) => {
+      const order = [...nodes.slice(index), ...nodes.slice(0, index)];
+      const [first, second, third] = order as [NodeName, NodeName, NodeName];
+      const addresses: string[] = [];
+
+      const untilOn = async (node: NodeName): Promise<void> => {
+        for (const address of addresses)
+          await until(`${node} serves ${address}`, async () => {
+            await ask(address);
+            return (await neighbourFor(address)) === node;
+          });
+      };
+      const expectNoCut = (move: string, results: Awaited<ReturnType<typeof holding>>): void => {
+        const stallMs = Math.max(...Object.values(results).map(({ longestStallMs }) => longestStallMs));
+        console.log(`${mode}, ${move}: longest stall ${stallMs} ms`);
+        for (const address of addresses)
+          expect(results[address], address).toMatchObject({ connections, cut: 0 });
+      };
+
+      test("a Service of each policy has both families on one node", async () => {
+        await cluster.setProxyMode(mode);
+        const ipv4 = Array.from({ length: 51 }, (_, at) => `192.168.1.${200 + at}`).filter(
+          (address) => `${electionOrder(address, nodes)}` === `${order}`,
+        );
+        for (const [at, policy] of policies.entries()) {
+          const name = `${mode}-${policy.toLowerCase()}`;
+          // Kubernetes would send to the Pod of a node without power for another minute.
+          await apply(
+            service(name, policy, ipv4[at] ?? "", policy === "Local" ? { app: "web" } : { node: third }),
+          );
+          addresses.push(...(await addressesOfService(name)));
+        }
+        for (const address of addresses) await untilAnswered(address);
+        await untilOn(first);
+      });
+
+      test("drain of two nodes in a row, and back", async () => {
+        await using onFirst = await holdConnections(cluster, addresses, connections);
+        await drain(first, true);
+        await untilOn(second);
+        await using onSecond = await holdConnections(cluster, addresses, 50);
+        await drain(second, true);
+        await untilOn(third);
+        await until("status counts the connections of the drained node", async () =>
+          (await terminal().tryRun("metallb status")).stdout.includes(
+            `drained, connections: ${addresses.length * connections} `,
+          ),
+        );
+        await drain(second, false);
+        await untilOn(second);
+        await drain(first, false);
+        await untilOn(first);
+        expectNoCut("drain", await onFirst.end());
+        for (const held of Object.values(await onSecond.end())) expect(held.cut).toBe(0);
+      });
+
+      test.each(["failback", "a new node"])("%s", async (move) => {
+        await cluster.stop(first);
+        if (move === "a new node") await cluster.kubectl("delete", "node", first);
+        await untilOn(second);
+        const results = await holding(addresses, connections, async () => {
+          await cluster.start(first);
+          await untilOn(first);
+        });
+        expectNoCut(move, results);
+      });
+    },
+  );
+
+  test("an uninstall during a move leaves no table on any node", async () => {
+    const tables = async (): Promise<string> =>
+      (await Promise.all(nodes.map((node) => cluster.exec(node, "nft", "list", "tables")))).join();
+    expect(await tables()).toContain("table ip6 metallb");
+    await terminal().run("kubectl delete -k k8s/manifests/with-net-admin");
+    await until("the tables are gone", async () => !(await tables()).includes("metallb"));
+  });
+});

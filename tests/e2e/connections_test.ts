@@ -1,0 +1,102 @@
+/** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { lacking, type Served, StoryEnvironment } from "./stories/environment.ts";
+import { eventually } from "./support/eventually.ts";
+import { holdConnections } from "./support/held_connections.ts";
+import { run } from "./support/run.ts";
+
+describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: StoryEnvironment;
+  let web: Served;
+  beforeAll(async () => {
+    env = await StoryEnvironment.start();
+    web = await env.serve("web");
+  }, 90_000);
+  afterAll(() => env?.stop());
+
+  const metric = async (node: string, name: string): Promise<number> => {
+    const text = await (await env.cluster.get(`speaker-${node}`, "/metrics")).text();
+    return Number(new RegExp(`^metallb_traffic_${name}{.*} (\\d+)$`, "m").exec(text)?.[1]);
+  };
+  const drain = (node: string, value: string) =>
+    env.cluster.kubectl("annotate", "node", node, `metallb.io/drain${value}`);
+  const status = async (): Promise<string> => {
+    const main = `${import.meta.dir}/../../main.ts`;
+    const flags = ["--kubeconfig", env.cluster.kubeconfig];
+    return (await run([process.execPath, main, "status", ...flags], { env: { LANG: "C.UTF-8" } })).stdout;
+  };
+
+  test("a drain keeps and counts its connections, also when a firewall removes all tables afterwards", async () => {
+    const { address, announcer } = web;
+    await using held = await holdConnections(env.lan, [address], 100);
+    await eventually("they are counted", async () => (await metric(announcer, "connections_total")) >= 100);
+    await drain(announcer, "=true");
+    const next = await env.announcer(address, (node) => node !== announcer);
+    await eventually("status shows them", async () =>
+      (await status()).includes("drained, connections: 100 "),
+    );
+    expect(await metric(announcer, "drained_connections")).toBe(100);
+    expect(await metric(next, "passed_on_packets_total")).toBeGreaterThan(0);
+
+    // The node still serves the connections, and its next speaker must know that.
+    const pods = ["pods", "-n", "metallb-system", "-l", "component=speaker"];
+    await env.cluster.kubectl("delete", ...pods, `--field-selector=spec.nodeName=${announcer}`);
+    await eventually(
+      "the new speaker counts them",
+      async () => (await metric(announcer, "drained_connections")) === 100,
+    );
+    expect((await held.end())[address]).toMatchObject({ cut: 0 });
+    await eventually("none is left", async () => (await metric(announcer, "drained_connections")) === 0);
+
+    await env.lan.run(next, "nft", "delete", "table", "ip", "metallb");
+    await eventually("the rules are back", async () => {
+      await metric(next, "rules_ok_bool");
+      return (await env.lan.run(next, "nft", "list", "map", "ip", "metallb", "gateways")).stdout.includes(
+        address,
+      );
+    });
+    await drain(announcer, "-");
+    await env.announcer(address, (node) => node === announcer);
+  }, 120_000);
+
+  test("if nft fails the node still announces, and status says why", async () => {
+    const { address, announcer } = web;
+    await drain(announcer, "=true");
+    await env.announcer(address, (node) => node !== announcer);
+    // The kernel refuses every change of a table that another process owns.
+    const owner = Bun.spawn(env.lan.command(announcer, "nft", "--interactive"), {
+      stdin: "pipe",
+      stdout: "ignore",
+    });
+    env.cluster.onStop(() => owner.kill());
+    owner.stdin.write("delete table ip metallb; add table ip metallb { flags owner; }\n");
+    await eventually("the table has an owner", async () =>
+      (await env.lan.run(announcer, "nft", "list", "table", "ip", "metallb")).stdout.includes("flags owner"),
+    );
+    await drain(announcer, "-");
+    await eventually("it answers", async () => (await env.lan.answerer(address)) === announcer);
+    expect((await env.lan.run("client", "curl", "-m3", address)).stdout).toContain(
+      `received by ${announcer}`,
+    );
+    await eventually("status names it", async () =>
+      new RegExp(`nftables rules have no effect: ${announcer}: .*not permitted`).test(await status()),
+    );
+    owner.kill();
+    await eventually("it has recovered", async () => (await metric(announcer, "rules_ok_bool")) === 1);
+  }, 120_000);
+
+  test.each([
+    ["bpfin.cali", "Calico"],
+    ["cilium_host", "Cilium"],
+  ])(
+    "status names the proxy in eBPF that has the interface %s",
+    async (name, proxy) => {
+      const node = proxy === "Calico" ? "node1" : "node2";
+      await env.lan.run(node, "ip", "link", "add", name, "type", "bridge");
+      await eventually("status names it", async () =>
+        (await status()).includes(`on node ${node}, ${proxy} takes`),
+      );
+    },
+    60_000,
+  );
+});

@@ -1,0 +1,59 @@
+/** A server that answers TCP and UDP on port 7 with its name, or a client of such servers. See `LineProcess`. */
+import { createSocket, type Socket as UdpSocket } from "node:dgram";
+import { connect, createServer, type Socket } from "node:net";
+
+/** `flow` names a socket, which is opened at its first use. */
+export type TrafficCommand =
+  | { do: "serve"; name: string }
+  | { do: "tcp"; flow: string; address: string }
+  | { do: "udp"; flow: string; address: string; bytes?: number }
+  /** Sends a datagram, and closes the socket before the answer comes. */
+  | { do: "udp-and-close"; flow: string; address: string }
+  | { do: "close" | "reset"; flow: string };
+
+const port = 7;
+const patienceMs = 5_000;
+const tcp = new Map<string, Socket>();
+const udp = new Map<string, UdpSocket>();
+
+for await (const line of console) if (line) console.log(JSON.stringify(await carryOut(JSON.parse(line))));
+process.exit();
+
+async function carryOut(command: TrafficCommand): Promise<string> {
+  if (command.do === "serve") return serve(command.name);
+  const { flow } = command;
+  if (!("address" in command)) {
+    if (command.do === "reset") tcp.get(flow)?.resetAndDestroy();
+    else tcp.get(flow)?.end();
+    return "closed";
+  }
+  const { address } = command;
+  if (command.do === "tcp") {
+    const socket = tcp.get(flow) ?? connect({ host: address, port }).on("error", () => {});
+    tcp.set(flow, socket);
+    socket.write("?");
+    return new Promise((resolve) => {
+      socket.once("data", (data) => resolve(`${data}`)).once("close", () => resolve("cut"));
+      setTimeout(resolve, patienceMs, "silent");
+    });
+  }
+  const socket = udp.get(flow) ?? createSocket(address.includes(":") ? "udp6" : "udp4");
+  udp.set(flow, socket);
+  return new Promise((resolve) => {
+    if (command.do === "udp") socket.send(Buffer.alloc(command.bytes ?? 1), port, address);
+    else socket.send("late", port, address, () => socket.close(() => resolve("closed")));
+    socket.once("message", (data) => resolve(`${data}`));
+    setTimeout(resolve, patienceMs, "silent");
+  });
+}
+
+async function serve(name: string): Promise<string> {
+  const server = createServer((socket) => socket.on("data", () => socket.write(name)).on("error", () => {}));
+  await new Promise<void>((resolve) => server.listen({ host: "::", port }, resolve));
+  const socket = createSocket("udp6").on("error", () => {});
+  socket.on("message", (data, from) =>
+    setTimeout(() => socket.send(name, from.port, from.address), `${data}` === "late" ? 300 : 0),
+  );
+  await new Promise<void>((resolve) => socket.bind(port, resolve));
+  return "serving";
+}

@@ -1,0 +1,225 @@
+/** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { type AddressRule, isConnectionTo, parseListing, rulesScript } from "#core/traffic/mod.ts";
+import { eventually } from "../e2e/support/eventually.ts";
+import { must } from "../e2e/support/run.ts";
+import { L2Lan } from "./harness/l2_lan.ts";
+import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
+import { LineProcess } from "./harness/line_process.ts";
+import { cannotRun } from "./harness/netns_pair.ts";
+import type { TrafficCommand } from "./harness/traffic_child.ts";
+
+const lacking = cannotRun("nft", "conntrack", "tcpdump");
+const nodes = ["A", "B", "C"];
+const hourMs = 3_600_000;
+
+describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})` : ""}`, () => {
+  let lan: L2Lan;
+  const children = new Map<string, LineProcess>();
+  const on = (node: string, ...argv: string[]) => must(lan.command(node, ...argv));
+  const nft = (node: string, input: string) => must(lan.command(node, "nft", "-f", "-"), { input });
+
+  beforeAll(async () => {
+    lan = new L2Lan([...nodes, "client"]);
+    for (const name of [...nodes, "client"])
+      children.set(name, new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`));
+    for (const name of nodes) {
+      for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
+        lan.sysctl(name, `net.${setting}=1`);
+      await nft(
+        name,
+        `table inet proxy { chain prerouting { type nat hook prerouting priority dstnat
+          ip daddr 10.77.0.200 meta l4proto { tcp, udp } dnat ip to ${lan.address(name)}
+          ip6 daddr fd77::200 meta l4proto { tcp, udp } dnat ip6 to ${lan.address6(name)}
+        }; }`,
+      );
+      await children.get(name)?.ask({ do: "serve", name });
+    }
+  }, 60_000);
+  afterAll(async () => {
+    for (const child of children.values()) await child.end();
+    lan?.remove();
+  });
+
+  describe.each([
+    { family: "ipv4", ip: "ip", address: "10.77.0.200" },
+    { family: "ipv6", ip: "ip6", address: "fd77::200" },
+  ])("$family", ({ family, ip, address }) => {
+    let round = 0;
+    const send = (what: TrafficCommand["do"], flow: string, bytes?: number) => {
+      const target = what === "close" || what === "reset" ? {} : { address };
+      return children.get("client")?.ask({ do: what, flow: `${family} ${round} ${flow}`, ...target, bytes });
+    };
+    const found = async (node: string) =>
+      parseListing(await on(node, "nft", "--json", "list", "table", ip, "metallb"), 0);
+    const trafficOn = async (node: string) => (await found(node)).traffic[0];
+    const gatewayOf = (node: string) => (family === "ipv4" ? lan.address(node) : lan.address6(node));
+    const connectionsOn = async (node: string) =>
+      (await on(node, "conntrack", "--dump", "--family", family))
+        .split("\n")
+        .filter((line) => isConnectionTo(new Set([address]), line)).length;
+
+    /** The first node announces from now on, and each passes on to the next. The counters start anew. */
+    async function announcers(list: string[], passOn: Partial<AddressRule["passOn"]> = {}): Promise<void> {
+      for (const node of nodes) {
+        const at = list.indexOf(node);
+        const next = at < 0 ? undefined : list[at + 1];
+        const rule: AddressRule = {
+          address,
+          receivesUntilMs: at > 0 ? hourMs : undefined,
+          announcer: at > 0 ? gatewayOf(list[0] ?? "") : undefined,
+          passOn: next
+            ? { gateway: gatewayOf(next), untilMs: hourMs, learnsUdpUntilMs: 0, ...passOn }
+            : undefined,
+        };
+        await nft(node, rulesScript("unknown", { counted: [address], moved: [rule] }, 0));
+      }
+      const mac = lan.mac(list[0] ?? "");
+      for (const name of [...nodes, "client"].filter((name) => name !== list[0]))
+        lan.ip(name, "neighbour", "replace", address, "lladdr", mac, "dev", "eth0");
+    }
+
+    beforeEach(async () => {
+      round++;
+      for (const node of nodes) await on(node, "conntrack", "--flush");
+      await announcers(["A"]);
+    }, 30_000);
+
+    test("without passing on, a move cuts a connection", async () => {
+      expect(await send("tcp", "old")).toBe("A");
+      await announcers(["B"]);
+      expect(await send("tcp", "old")).toBe("cut");
+    });
+
+    test("each connection stays on its node through two moves and back, and new ones go to the announcer", async () => {
+      const opened = new Map<string, string>();
+      for (const list of ["A", "BA", "CBA", "BCA", "ABC"]) {
+        await announcers([...list]);
+        opened.set(list, list[0] ?? "");
+        for (const [flow, node] of opened) expect(await send("tcp", flow), `${flow} in ${list}`).toBe(node);
+      }
+    }, 30_000);
+
+    test.each(["BA", "BCA", "BAC"])(
+      "in %s a client that still sends to the last node keeps its connections",
+      async (list) => {
+        await send("tcp", "on A");
+        await announcers(["B", "A"]);
+        await send("tcp", "on B");
+        await announcers([...list]);
+        lan.ip(
+          "client",
+          "neighbour",
+          "replace",
+          address,
+          "lladdr",
+          lan.mac(list.at(-1) ?? ""),
+          "dev",
+          "eth0",
+        );
+        expect([await send("tcp", "on A"), await send("tcp", "on B")]).toEqual(["A", "B"]);
+      },
+    );
+
+    test("the old node sees its connections end, by FIN and by RST", async () => {
+      for (const flow of ["close", "reset"]) await send("tcp", flow);
+      await announcers(["B", "A"]);
+      expect([await connectionsOn("A"), await connectionsOn("B")]).toEqual([2, 0]);
+      await send("close", "close");
+      await send("reset", "reset");
+      await eventually("no connection is left", async () => (await connectionsOn("A")) === 0);
+    });
+
+    test("a packet that no node knows visits each node once", async () => {
+      for (const flow of ["data", "reset"]) await send("tcp", flow);
+      await announcers(["C", "B", "A"]);
+      await on("A", "conntrack", "--flush");
+      await send("reset", "reset");
+      await eventually("the packet has reached the last node", () => trafficOn("A"));
+      await Bun.sleep(100);
+      const counted = await Promise.all(nodes.map(trafficOn));
+      expect(counted).toMatchObject(
+        [0, 1, 1].map((passed) => ({ packetsReceived: 1, packetsPassedOn: passed })),
+      );
+    });
+
+    test("while two nodes pass on to each other, the TTL ends the loop", async () => {
+      await send("tcp", "lost");
+      await announcers(["B", "C"]);
+      const rule = { address, receivesUntilMs: hourMs, passOn: { gateway: gatewayOf("B"), untilMs: hourMs } };
+      await nft("C", rulesScript("unknown", { counted: [address], moved: [rule] }, 0));
+      await send("reset", "lost");
+      await eventually(
+        "the packet has gone round",
+        async () => (await trafficOn("C"))?.packetsReceived === 8,
+      );
+      await Bun.sleep(100);
+      expect((await trafficOn("C"))?.packetsReceived).toBe(8);
+    });
+
+    test("a UDP flow stays on its node with fragments and ICMP errors, and a later one is new", async () => {
+      expect(await send("udp", "old")).toBe("A");
+      await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
+      expect(await send("udp", "old", 4_000)).toBe("A");
+      await announcers(["B", "A"]);
+      expect([await send("udp", "old"), await send("udp", "new", 4_000)]).toEqual(["A", "B"]);
+
+      const counter = family === "ipv4" ? "IcmpInDestUnreachs" : "Icmp6InDestUnreachs";
+      const errors = async () => JSON.parse(await on("A", "nstat", "-asjz", counter)).kernel[counter];
+      const before = await errors();
+      await send("udp-and-close", "old");
+      await eventually("the old node has the ICMP error", async () => (await errors()) === before + 1);
+    });
+
+    test("UDP is not passed on to a node that cannot serve it", async () => {
+      await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
+      expect(await send("udp", "old")).toBe("A");
+      await announcers(["B", "A"], { learnsUdpUntilMs: undefined });
+      expect(await send("udp", "old")).toBe("B");
+    });
+
+    test("the next speaker finds the rules, and without one they end by themselves", async () => {
+      await send("tcp", "old");
+      await announcers(["B", "A"]);
+      expect((await found("A")).moved).toMatchObject([
+        { address, receivesUntilMs: expect.closeTo(hourMs, -5) },
+      ]);
+      expect((await found("B")).moved).toMatchObject([{ address, passOn: { gateway: gatewayOf("A") } }]);
+      await announcers(["B", "A"], { untilMs: 1_000 });
+      await eventually("the rule has ended", async () => (await found("B")).moved.length === 0);
+      expect(await send("tcp", "old")).toBe("cut");
+    });
+
+    test("the counters agree with a capture", async () => {
+      const seen = { packetsReceived: 0, bytesReceived: 0, packetsSent: 0, bytesSent: 0 };
+      const filter = ["--buffer-size=16384", "-s128", "-Q", "inout", `host ${address} and (tcp or udp)`];
+      const capture = await L2Tcpdump.start(lan, "A", filter, (line) => {
+        const [, frame = "", source = ""] = /length (\d+): (\S+)\.\d+ >/.exec(line) ?? [];
+        if (!frame) return;
+        const direction = source === address ? "Sent" : "Received";
+        seen[`packets${direction}`]++;
+        seen[`bytes${direction}`] += Number(frame) - 14;
+      });
+      for (let turn = 0; turn < 200; turn++) {
+        await send("tcp", `${turn % 20}`);
+        await send("udp", `${turn % 10}`, 1 + turn * 5);
+      }
+      await eventually("both have seen every packet", async () => {
+        expect(await trafficOn("A")).toEqual({ address, ...seen, connections: 30, packetsPassedOn: 0 });
+        return true;
+      }).finally(() => capture.stop());
+      expect(seen.packetsReceived).toBeGreaterThan(400);
+    }, 30_000);
+
+    test("a change of the addresses keeps the other counters, and without addresses the table goes", async () => {
+      const other = address.replace("200", "201");
+      const rules = (...counted: string[]) => ({ counted, moved: [] });
+      await send("udp", "one");
+      await nft("A", rulesScript(rules(address), rules(address, other), 0));
+      await nft("A", rulesScript(rules(address, other), rules(address), 0));
+      expect(await trafficOn("A")).toMatchObject({ packetsReceived: 1 });
+      await nft("A", rulesScript(rules(address), rules(), 0));
+      expect(await on("A", "nft", "list", "tables")).toBe("table inet proxy\n");
+    });
+  });
+});
