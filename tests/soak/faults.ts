@@ -14,6 +14,8 @@ interface Fault {
   readonly name: string;
   /** The node fails without notice, so probes are lost until another one takes over. */
   readonly losesProbes?: true;
+  /** No connection may be cut, and no request may fail. */
+  readonly sparesClients?: true;
   readonly restartsSpeaker?: true;
   begin(scene: Scene): unknown;
   end?(scene: Scene): unknown;
@@ -32,6 +34,7 @@ export const faults: readonly Fault[] = [
   },
   {
     name: "API server frozen",
+    sparesClients: true,
     begin: ({ cluster }) => cluster.freeze(true),
     end: ({ cluster }) => cluster.freeze(false),
   },
@@ -43,6 +46,7 @@ export const faults: readonly Fault[] = [
   },
   {
     name: "local endpoints leave a node",
+    sparesClients: true,
     begin: ({ client, node }) =>
       placeEndpoints(
         client,
@@ -83,16 +87,21 @@ export const faults: readonly Fault[] = [
     begin: (scene) => signalSpeaker(scene, "SIGSTOP"),
     end: (scene) => signalSpeaker(scene, "SIGCONT"),
   },
-  { name: "node drained", begin: (scene) => drain(scene, "true"), end: (scene) => drain(scene, null) },
+  {
+    name: "node drained",
+    sparesClients: true,
+    begin: (scene) => drain(scene, "true"),
+    end: (scene) => drain(scene, null),
+  },
 ];
 
-/** Faults and nodes take turns. The speaker of the first node is never restarted, so its memory has a slope. */
+/** Faults and nodes take turns. The speaker of the first node is never restarted, so its memory has a slope. Returns the fault's name. */
 export async function playFault(
   turn: number,
   cluster: TestCluster,
   client: KubeClient,
   journal: Journal,
-): Promise<void> {
+): Promise<string> {
   const fault = faults[turn % faults.length] as Fault;
   const victims = fault.restartsSpeaker ? nodes.slice(1) : nodes;
   const node = victims[
@@ -104,6 +113,7 @@ export async function playFault(
   await journal.attempt(`end of: ${fault.name}`, () => fault.end?.({ cluster, client, node }));
   await Bun.sleep(recoveryMs);
   journal.write({ type: "recovered" });
+  return fault.name;
 }
 
 function heal({ cluster, node }: Scene): Promise<unknown> {

@@ -1,7 +1,7 @@
 import { median } from "../bench/measure.ts";
 import { patienceMs } from "../e2e/support/probe_ledger.ts";
 import { faults } from "./faults.ts";
-import type { Entry, ProcessSample } from "./journal.ts";
+import type { Entry, Fact, ProcessSample } from "./journal.ts";
 import { probeEveryMs } from "./soak.ts";
 
 export interface ProbeFigures {
@@ -82,6 +82,24 @@ export function probeFigures(entries: readonly Entry[]): ProbeFigures[] {
   return [...rows.values()];
 }
 
+/** Sums by fault. */
+export function clientFigures(entries: readonly Entry[]): Omit<Extract<Fact, { type: "clients" }>, "type">[] {
+  return Array.from(
+    Map.groupBy(entriesOf(entries, "clients"), ({ during }) => during),
+    ([during, all]) => {
+      const sum = (name: "connections" | "cut" | "requests" | "failed"): number =>
+        all.reduce((total, each) => total + each[name], 0);
+      return {
+        during,
+        connections: sum("connections"),
+        cut: sum("cut"),
+        requests: sum("requests"),
+        failed: sum("failed"),
+      };
+    },
+  );
+}
+
 /** Each with the time since when its address has been answered twice. */
 function* doubleAnswers(entries: readonly Entry[]): Generator<{ atMs: number; sinceMs: number }> {
   const latest = new Map<string, { atMs: number; sinceMs: number }>();
@@ -147,6 +165,9 @@ export function findings(entries: readonly Entry[]): string[] {
     if (lostInARow * probeEveryMs > moveMaxMs) found.push(`${during}: ${lostInARow} probes lost in a row`);
     if (overlapMs > moveMaxMs) found.push(`${during}: two nodes answered for ${overlapMs} ms`);
   }
+  for (const { during, cut, failed } of clientFigures(entries))
+    if (cut + failed > 0 && faults.some(({ name, sparesClients }) => name === during && sparesClients))
+      found.push(`${during}: ${cut} connections cut, ${failed} requests failed`);
   for (const name of lastingProcesses)
     if (processFigures(entries, name)?.restarts) found.push(`${name} restarted`);
   for (const { atMs, silent } of entriesOf(entries, "services"))

@@ -49,6 +49,12 @@ test("a planned move must lose nothing", () => {
   expect(findings([probed(1, 0, 1), ...fault("node drained")])).toEqual(["node drained: 1 probes lost"]);
 });
 
+test("a cut connection is a finding after a drain, but not after a crash", () => {
+  const counts = { type: "clients", atMs: 0, connections: 60, cut: 20, requests: 200, failed: 1 };
+  const clients = ["node drained", "link down", "node drained"].map((during) => ({ ...counts, during }));
+  expect(findings([probed(1), ...clients])).toEqual(["node drained: 40 connections cut, 2 requests failed"]);
+});
+
 test("a takeover that does not come is a finding", () => {
   const entries = [probed(1, ...Array(21).fill(0)), ...fault("link down").slice(0, 1)];
   expect(findings(entries)).toEqual(["link down: 21 probes lost in a row"]);

@@ -17,6 +17,8 @@ export type Fact =
   /** A fault lasts until the next `recovered`. */
   | { type: "fault"; name: string; node: string }
   | { type: "recovered" }
+  /** What became of open connections, and of requests on new ones, during a fault. */
+  | { type: "clients"; during: string; connections: number; cut: number; requests: number; failed: number }
   | { type: "error"; step: string; message: string };
 
 /** `atMs` is in epoch ms. */

@@ -1,5 +1,6 @@
 import { median, table } from "../bench/measure.ts";
 import {
+  clientFigures,
   entriesOf,
   findings,
   lastingProcesses,
@@ -35,6 +36,11 @@ export function printReport(entries: readonly Entry[]): boolean {
       row.doubled,
       row.overlapMs,
     ]),
+  );
+  table(
+    "Open connections, and requests on new ones. A fault may hit the node of their one Pod",
+    ["during", "connections", "cut", "requests", "failed"],
+    clientFigures(entries).map((row) => [row.during, row.connections, row.cut, row.requests, row.failed]),
   );
   printPeriods(entries, minutes);
   printProcesses(entries);

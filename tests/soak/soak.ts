@@ -7,6 +7,7 @@ import { ArpProber } from "../e2e/support/arp_prober.ts";
 import { TestCluster } from "../e2e/support/cluster.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
 import { Churn, configuration } from "./churn.ts";
+import { deployWeb, withClients } from "./clients.ts";
 import { playFault } from "./faults.ts";
 import type { Journal } from "./journal.ts";
 import { takeSample } from "./sample.ts";
@@ -26,6 +27,7 @@ export async function soak(durationMs: number, journal: Journal, interrupted: Ab
   const prober = opened.use(new ArpProber(new ClusterLan(cluster).station("client").namespace, probeEveryMs));
   const churn = new Churn(client, prober, journal);
   await cluster.apply(configuration);
+  await deployWeb(cluster);
   await churn.start();
 
   const endMs = performance.now() + durationMs;
@@ -35,7 +37,9 @@ export async function soak(durationMs: number, journal: Journal, interrupted: Ab
     for (let turn = 0; ; turn++) {
       await journal.attempt("sample", () => takeSample(cluster, journal));
       if (isOver()) break;
-      await playFault(turn, cluster, client, journal);
+      await journal.attempt("clients", () =>
+        withClients(cluster, journal, () => playFault(turn, cluster, client, journal)),
+      );
       await Bun.sleep(calmMs);
     }
     hasFaults = false;
