@@ -79,6 +79,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("bird", "bgpd", "zebra", "vtysh", "gobgpd", "exabgp", "bgpctl", "tcpdump"),
   },
   {
+    name: "traffic",
+    description: "throughput through a node with the speaker's nftables table, beside none; --rounds N",
+    limitSeconds: 300,
+    lacks: () => cannotRun("nft", "iperf3"),
+  },
+  {
     name: "failover",
     description: "an announcer dies or goes, beside keepalived",
     limitSeconds: 200,

@@ -1,0 +1,96 @@
+/**
+ * Throughput through a node with the speaker's nftables table, beside the same node without it. The node translates
+ * the address to a Pod behind it, as kube-proxy does. The variants take turns, so that a change of the machine's load
+ * concerns all of them. `--rounds N`.
+ */
+import { parseArgs } from "node:util";
+import { formatAddress } from "#core/net/mod.ts";
+import { noRules, rulesScript, type TrafficRules } from "#core/traffic/mod.ts";
+import { eventually } from "../e2e/support/eventually.ts";
+import { must } from "../e2e/support/run.ts";
+import { L2Lan } from "../integration/harness/l2_lan.ts";
+import { wholeNumber } from "../whole_number.ts";
+import { cleanUpOnSignal } from "./ending.ts";
+import { cost, median, table } from "./measure.ts";
+
+const { values } = parseArgs({ options: { rounds: { type: "string", default: "15" } } });
+const rounds = wholeNumber(values.rounds);
+const address = "10.88.0.0";
+const loads = {
+  "TCP, Gbit/s": { flags: [], read: ({ bits_per_second }: Sum) => bits_per_second / 1e9 },
+  "UDP of 64 bytes, 1,000 packets/s": {
+    flags: ["--udp", "--bitrate=0", "--length=64"],
+    read: ({ bits_per_second }: Sum) => bits_per_second / 8 / 64 / 1e3,
+  },
+};
+interface Sum {
+  bits_per_second: number;
+}
+
+const lan = new L2Lan(["client", "node", "pod"]);
+const nft = (input: string): Promise<string> => must(lan.command("node", "nft", "-f", "-"), { input });
+const server = Bun.spawn(lan.command("pod", "iperf3", "--server"), { stdout: "ignore" });
+cleanUpOnSignal(cleanUp);
+try {
+  await measure();
+} finally {
+  await cleanUp();
+}
+
+function rulesFor(count: number, isMoved = false): TrafficRules {
+  const counted = Array.from({ length: count }, (_, at) =>
+    formatAddress({ family: "ipv4", value: 0x0a58_0000n + BigInt(at) }),
+  );
+  const passOn = { gateway: "10.77.0.99", untilMs: 3_600_000 };
+  return { counted, moved: isMoved ? counted.map((each) => ({ address: each, passOn })) : [] };
+}
+
+async function measure(): Promise<void> {
+  lan.sysctl("node", "net.ipv4.ip_forward=1");
+  for (const scope of ["all", "eth0"]) lan.sysctl("node", `net.ipv4.conf.${scope}.send_redirects=0`);
+  lan.ip("client", "route", "add", address, "via", lan.address("node"));
+  await nft(`table ip proxy {
+    chain prerouting { type nat hook prerouting priority dstnat; ip daddr ${address} dnat to ${lan.address("pod")}; }
+    chain postrouting { type nat hook postrouting priority srcnat; masquerade; }
+  }`);
+  const variants = Object.entries({
+    "no table": noRules,
+    "no table, again": noRules,
+    "1 address": rulesFor(1),
+    "10,000 addresses": rulesFor(10_000),
+    "10,000, all just moved": rulesFor(10_000, true),
+  }).map(([name, rules]) => ({ name, rules, loadMs: [] as number[], rates: [[], []] as number[][] }));
+  for (let round = 0; round < rounds; round++) {
+    const first = round % variants.length;
+    for (const { rules, loadMs, rates } of [...variants.slice(first), ...variants.slice(0, first)]) {
+      loadMs.push((await cost(() => nft(rulesScript("broken", rules, 0)))).wallMs);
+      for (const [at, { flags, read }] of Object.values(loads).entries())
+        rates[at]?.push(read(await iperf(flags)));
+    }
+  }
+  const [reference] = variants;
+  table(
+    `Medians of ${rounds} rounds; a share is that of the same round without a table`,
+    ["", ...Object.keys(loads).flatMap((name) => [name, "%"]), "nft, ms"],
+    variants.map(({ name, rates, loadMs }) => [
+      name,
+      ...rates.flatMap((each, at) => [
+        median(each),
+        median(each.map((rate, round) => (100 * rate) / (reference?.rates[at]?.[round] ?? Number.NaN))),
+      ]),
+      median(loadMs),
+    ]),
+  );
+}
+
+/** The server needs a moment between two tests. */
+function iperf(flags: readonly string[]): Promise<Sum> {
+  const command = lan.command("client", "iperf3", "--client", address, "--time=1", "--json", ...flags);
+  return eventually("iperf3 has a result", async () => JSON.parse(await must(command)).end.sum_received);
+}
+
+async function cleanUp(): Promise<void> {
+  server.kill();
+  await server.exited;
+  lan.remove();
+}
