@@ -14,6 +14,14 @@ const receiveBufferBytes = 1 << 20;
 /** Same number as SO_ATTACH_FILTER, but for reading. */
 const SO_GET_FILTER = 26;
 
+/**
+ * ETH_P_ALL. Such a socket sees a frame before the IP stack does. One bound to IPv4 would see it afterwards, and make the
+ * kernel copy every packet that it forwards.
+ */
+export const everyEtherType = 3;
+const SOL_PACKET = 263;
+const PACKET_IGNORE_OUTGOING = 23;
+
 /** For look(); a thread makes one call at a time. */
 const block = new MemoryBlock(64);
 const looked = { address: block.carve(32), length: block.carve(4) };
@@ -32,6 +40,7 @@ export class PacketSocket {
     this.fd = openSocket(AF_PACKET, SOCK_RAW, 0, what);
     try {
       setIntOption(this.fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
+      if (etherType === everyEtherType) setIntOption(this.fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
       this.attach(filter);
       const address = new MemoryBlock(0).carve(20);
       const length = writeLinkSockaddr(address.bytes, interfaceIndex, etherType);

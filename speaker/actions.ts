@@ -43,6 +43,9 @@ const handlers: {
   "set-backups": ({ nodes }, { dataPlane }) => dataPlane?.backups(nodes),
   "set-ring": ({ peers }, { dataPlane }) => dataPlane?.peers(peers),
   "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
+  "check-delivery": ({ checks }, { dataPlane }) => dataPlane?.send({ type: "check-delivery", checks }),
+  "end-stand-in": (_, { dataPlane }) => dataPlane?.send({ type: "end-stand-in" }),
+  "set-routing": ({ isRouting }, { dataPlane }) => dataPlane?.send({ type: "routing", isRouting }),
 
   "set-rules": ({ rules, revision }, { traffic }) => traffic?.set(rules, revision),
 
@@ -74,6 +77,7 @@ const handlers: {
   "report-assigned": ({ service, protocol }, { events }) => events.nodeAssigned(service, protocol),
   "report-failure": ({ services, why }, { events }) => events.announceFailed(services, why),
   "report-takeover": (takeover, { events }) => events.announcerLost(takeover.services, takeover),
+  "report-not-delivering": ({ service, why }, { events }) => events.nodeNotDelivering(service, why),
   "report-conflict"({ services, conflict }, { events, metrics }) {
     metrics.conflictFrames.inc({ ip: conflict.address });
     events.addressConflict(services, conflict);

@@ -54,6 +54,7 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   const again: string[][] = [];
   const dataPlane = {
     own: (addresses: OwnedAddress[]) => orders.push(addresses),
+    send() {},
     announce: (addresses: string[]) => again.push(addresses),
     ...{ standby() {}, backups() {}, peers() {}, onEvent() {} },
   };

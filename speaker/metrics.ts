@@ -43,6 +43,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.#announced(speaker);
     this.#layer2(speaker);
     this.#conflicts(speaker);
+    this.#delivery(speaker);
     this.#bgp(bgp);
     this.#bfd(speaker);
     this.#members(speaker.members);
@@ -98,6 +99,37 @@ export class SpeakerMetrics extends ComponentMetrics {
       (gauge) => {
         for (const { address, phase } of layer2.records.conflicts())
           gauge.inc({ ip: address, node: this.#node, phase });
+      },
+    );
+  }
+
+  #delivery({ delivery, node: own }: Speaker): void {
+    const node = this.#node;
+    this.live(
+      "metallb_speaker_delivery_failing",
+      "1 while this node fails the delivery check; the labels say what was tried",
+      ["node", "service", "ip", "port"],
+      (gauge) => {
+        const { service, address: ip, port } = delivery.state?.failure ?? {};
+        if (service !== undefined) gauge.set({ node, service, ip, port }, 1);
+      },
+    );
+    this.live(
+      "metallb_speaker_service_unanswered",
+      "1 for a checked Service that does not answer through this node, which is not the node's fault",
+      ["node", "service", "ip", "port"],
+      (gauge) => {
+        for (const { service, address: ip, port } of delivery.state?.unanswered ?? [])
+          gauge.set({ node, service, ip, port }, 1);
+      },
+    );
+    this.live(
+      "metallb_speaker_standing_in",
+      "1 while this node answers for another, whose speaker restarts",
+      ["node", "absent"],
+      (gauge) => {
+        const absent = own.facts?.standsInFor;
+        if (absent !== undefined) gauge.set({ node, absent }, 1);
       },
     );
   }

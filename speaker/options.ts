@@ -1,3 +1,4 @@
+import type { DeliverySettings } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
@@ -29,7 +30,7 @@ export interface Connection {
 }
 
 /** The settings of `metallb speaker`, from flags and METALLB_* variables. */
-export interface SpeakerOptions {
+export interface SpeakerOptions extends DeliverySettings {
   kubeconfig?: string;
   namespace?: string;
   nodeName: string;

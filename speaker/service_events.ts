@@ -27,7 +27,7 @@ export interface Takeover {
 }
 
 /**
- * Events on Services: `nodeAssigned` and `announceFailed` as in MetalLB, plus `announcerLost` and `addressConflict`.
+ * Events on Services: `nodeAssigned` and `announceFailed` as in MetalLB, plus `announcerLost`, `nodeNotDelivering` and `addressConflict`.
  * They are written only after a change.
  */
 export class ServiceEvents {
@@ -55,6 +55,11 @@ export class ServiceEvents {
   announceFailed(services: readonly string[], why: Reason): void {
     for (const service of services)
       this.#record(service, "Warning", "announceFailed", `not announced: ${reasonText(why)}`);
+  }
+
+  /** This node failed the delivery check with that Service. */
+  nodeNotDelivering(service: string, why: Reason): void {
+    this.#record(service, "Warning", "nodeNotDelivering", reasonText(why));
   }
 
   /** The last announcer failed, and this node took over. */

@@ -69,7 +69,10 @@ export async function runSpeaker(
       issues: [...configuration.issues],
     }),
     beforeScrape: async () => outputs.traffic?.refresh(),
-    waitingFor: () => (speaker.isSynced ? [] : ["Services, nodes and configuration are not listed yet"]),
+    waitingFor() {
+      if (!speaker.isSynced) return ["Services, nodes and configuration are not listed yet"];
+      return speaker.isTakingOver ? ["this node has not taken its addresses yet"] : [];
+    },
     prober: recordOnly
       ? undefined
       : new Prober({ interfaces: () => speaker.node.interfaces ?? [], pools: () => configuration.ranges }),
@@ -161,7 +164,7 @@ async function leave(
   metrics.stop();
   const bfdMs = speaker.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
   await Promise.all([
-    dataPlane?.stop(Math.max(speaker.canHandOver ? handoverGraceMs : 0, bfdMs)),
+    dataPlane?.stop(Math.max(speaker.canHandOver ? handoverGraceMs : 0, bfdMs), speaker.standIn()),
     gossip?.leave(),
     bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
   ]);

@@ -38,6 +38,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "bgp",
     "traffic",
     "bfd",
+    "delivery",
     "membership",
     "cluster",
     "ipam",
@@ -48,6 +49,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   ],
   report: ["l2", "bgp", "traffic", "cluster", "ipam", "config", "net", "bytes", "reason"],
   bfd: ["net", "bytes"],
+  delivery: ["net", "bytes"],
   dhcp: ["net", "bytes"],
   membership: ["net", "bytes", "duration"],
 };

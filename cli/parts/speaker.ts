@@ -5,8 +5,8 @@ import { boolean, common, everyAddress, flag, given, PartCommand, port, shared }
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
-/** All members know of a crash after 0.4, 0.6 or 1.1 s (docs/membership.md). */
-const ringIntervals = ["100ms", "150ms", "300ms"] as const;
+/** All members know of a crash after 0.2, 0.4, 0.6 or 1.1 s (docs/membership.md). */
+const ringIntervals = ["50ms", "100ms", "150ms", "300ms"] as const;
 /** `metallb speaker`. The speaker is loaded only when it runs. */
 export function speakerCommand(version: string): Command {
   return acceptFlags(secureOptions(common(new PartCommand("speaker"))))
@@ -80,6 +80,18 @@ export function speakerCommand(version: string): Command {
       ).default("60s"),
     )
     .addOption(
+      boolean("--delivery-check", "have other speakers check that this node delivers traffic", true).env(
+        "METALLB_DELIVERY_CHECK",
+      ),
+    )
+    .addOption(
+      flag(
+        "--stand-in-time <duration>",
+        "how long another speaker answers for this node while its speaker restarts; 0 to move its addresses at once",
+        "METALLB_STAND_IN_TIME",
+      ).argParser(standInMs).default(60_000, "60s"),
+    )
+    .addOption(
       boolean(
         "--ignore-exclude-lb",
         "also announce from nodes labelled exclude-from-external-load-balancers",
@@ -120,11 +132,19 @@ function keepConnectionsMs(text: string): number {
   throw new InvalidArgumentError(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
 }
 
+function standInMs(text: string): number {
+  const ms = parseDuration(text);
+  if (ms !== undefined && ms >= 0 && ms <= 600_000) return Math.round(ms);
+  throw new InvalidArgumentError(`It is a duration from 0s to 10m, such as 60s, not "${text}".`);
+}
+
 interface Own {
+  standInTime: number;
   netAdmin: boolean;
   keepConnections: number;
   mlBindport: number;
   mlWanConfig: boolean;
+  deliveryCheck: boolean;
   ignoreExcludeLb: boolean;
   recordOnly: boolean;
 }
@@ -151,6 +171,8 @@ export function speakerStart(flags: Flags, version: string) {
     keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
+    checksDelivery: flags.deliveryCheck,
+    standInMs: flags.standInTime,
     ...given("secretKeyPath", flags.mlSecretKeyPath),
     ...given("memberlistSecretName", flags.mlSecretName),
     ...given("excludedInterfacesFile", flags.excludel2File),

@@ -36,7 +36,7 @@ const publishedSchema = v.object({
       silent: v.optional(v.object({ at: v.number(), problem: v.string() })),
       /** Fields of a speaker's state. */
       state: v.optional(v.record(v.string(), v.unknown())),
-      /** By BGPPeer: fields of the sessions that are down. */
+      /** By BGPPeer: fields of the sessions that are down, or lack graceful restart. */
       down: v.optional(v.record(v.string(), v.record(v.string(), v.unknown()))),
     }),
   ),
@@ -76,6 +76,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
   const summary: Partial<SpeakerState> = {
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
     netAdmin: report.netAdmin,
+    delivery: report.delivery,
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
     conflicts: report.conflicts
@@ -87,10 +88,12 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
       : undefined,
   };
   const down = report.sessions
-    .filter((session) => session.state !== "Established")
-    .map(({ peer, downSince, lastError }) => [
+    .filter((session) => session.state !== "Established" || session.lacksGracefulRestart)
+    .map(({ peer, downSince, lastError, lacksGracefulRestart }) => [
       peer,
-      { downSince, lastError: lastError && { ...lastError, at: downSince ?? 0 } },
+      lacksGracefulRestart
+        ? { lacksGracefulRestart }
+        : { downSince, lastError: lastError && { ...lastError, at: downSince ?? 0 } },
     ]);
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
 }

@@ -7,7 +7,7 @@ import {
   type SpeakerPodView,
 } from "#core/cluster/mod.ts";
 import { announcedService } from "#core/report/mod.ts";
-import { announcedAddresses, type KubeObject, resources } from "#k8s/mod.ts";
+import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
@@ -95,6 +95,7 @@ export class WrittenStates {
         requests: 0,
         responses: 0,
         gratuitous: 0,
+        standsInFor: object.metadata.annotations?.[standsInForAnnotation],
       });
     }
   }

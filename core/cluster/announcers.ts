@@ -101,12 +101,16 @@ export class AnnouncerIndex {
       .sort(([, a], [, b]) => b.since - a.since);
   }
 
-  /** The nodes that answer for the address, the latest first; not those that probe for it or hand it over. */
+  /**
+   * The nodes that get the address's traffic, the latest first; not those that probe for it or hand it over. A stand-in
+   * answers for another node, also until that one is back.
+   */
   answeringFor(address: string): string[] {
-    return this.layer2Of(address)
+    const nodes = this.layer2Of(address)
       .filter(([node, { interfaces }]) => interfaces.length > 0 || this.stateOf(node)?.recordOnly)
-      .filter(([, { yieldingTo }]) => yieldingTo === undefined)
-      .map(([node]) => node);
+      .filter(([, { yieldingTo, standsInFor }]) => yieldingTo === undefined || yieldingTo === standsInFor)
+      .map(([node, { standsInFor }]) => standsInFor ?? node);
+    return nodes.length > 1 ? [...new Set(nodes)] : nodes;
   }
 
   /** The nodes that sent a route for the Service to a router, sorted. */
@@ -169,7 +173,13 @@ export function whyDown({ peer, lastError }: Session): Reason {
 /** Counters do not count. */
 function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
   const isSameOutput = a.interfaces.length > 0 === b.interfaces.length > 0;
-  return isSameOutput && a.since === b.since && a.phase === b.phase && a.yieldingTo === b.yieldingTo;
+  return (
+    isSameOutput &&
+    a.since === b.since &&
+    a.phase === b.phase &&
+    a.yieldingTo === b.yieldingTo &&
+    a.standsInFor === b.standsInFor
+  );
 }
 
 function changedKeys<Value>(

@@ -16,6 +16,7 @@ export {
   dampedUntilMs,
   drainAnnotation,
   hasInterface,
+  isDeliveryKnown,
   isDraining,
   isReadinessRanked,
   NodeAddresses,
@@ -42,6 +43,7 @@ export {
   servingNodes,
 } from "./services.ts";
 export type * from "./shapes/mod.ts";
+export { sharedLinks } from "./shared_links.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
 export { ClusterState, graceMs, type ServiceRecord, type ServiceStatus } from "./state.ts";

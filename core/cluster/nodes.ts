@@ -6,10 +6,56 @@ import type { AddressOwner, NodeFacts, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/** What elections and routes know about a node: its object, and what is known of its speaker. */
-export function nodeFacts(node: NodeView, speaker: Pick<NodeFacts, "hasSpeaker" | "facts">): NodeFacts {
-  const { name, labels, networkUnavailable, internalIPs: addresses } = node;
-  return { name, labels, networkUnavailable, addresses, isDraining: isDraining(node), ...speaker };
+/** What elections and routes know about the nodes: their objects, and what is known of their speakers. */
+export function nodeFacts(
+  views: Iterable<NodeView>,
+  speakerOf: (node: string) => Pick<NodeFacts, "hasSpeaker" | "facts">,
+): NodeFacts[] {
+  const nodes = Array.from(views, (node): NodeFacts => {
+    const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
+    return {
+      name,
+      labels,
+      networkUnavailable,
+      isShuttingDown,
+      addresses,
+      isDraining: isDraining(node),
+      ...speakerOf(name),
+    };
+  });
+  return isDeliveryKnown(nodes) ? withDelivery(nodes) : nodes;
+}
+
+/** Whether every live speaker knows the delivery check and stand-ins. Any other would elect another node. */
+export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
+  return nodes.every((node) => !node.hasSpeaker || node.facts?.knowsDelivery === true);
+}
+
+function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
+  const living = nodes.filter(({ hasSpeaker }) => hasSpeaker);
+  const standIns = new Map(living.map(({ name, facts }) => [facts?.standsInFor, name]));
+  const isAnyFailing = living.some(({ facts }) => facts?.failsCheck);
+  return nodes.map((node) => {
+    const { name, hasSpeaker, facts } = node;
+    const standIn = hasSpeaker ? undefined : standIns.get(name);
+    if (standIn !== undefined) return { ...node, hasSpeaker: true, standIn, facts: facts ?? assumedFacts(0) };
+    return hasSpeaker && isAnyFailing
+      ? { ...node, failsCheck: facts?.failsCheck, isRouting: facts?.isRouting }
+      : node;
+  });
+}
+
+/** For one of our speakers whose facts have not arrived: it may have any interface, and turns no rule off. */
+export function assumedFacts(stableSince: number): SpeakerFacts {
+  return {
+    interfaces: [],
+    isTruncated: true,
+    stableSince,
+    flaps: 0,
+    isAnswering: true,
+    ranksReadiness: true,
+    knowsDelivery: true,
+  };
 }
 
 /** The BGPPeers that select the node, with the values of the node's annotations. */
@@ -153,6 +199,9 @@ export function nodeChange(
       previous.hasSpeaker === node.hasSpeaker &&
       previous.networkUnavailable === node.networkUnavailable &&
       (previous.isDraining ?? false) === (node.isDraining ?? false) &&
+      previous.failsCheck === node.failsCheck &&
+      previous.isRouting === node.isRouting &&
+      previous.standIn === node.standIn &&
       sameFacts(previous.facts, node.facts);
     if (!isSame) changed.push(node);
   }
@@ -165,8 +214,8 @@ function sameLabels(a: Readonly<Record<string, string>>, b: Readonly<Record<stri
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
 }
 
-/** Whether both have the same effect on every election; MACs have none. */
-export function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): boolean {
+/** Whether both have the same effect on every election. What `withDelivery` reads has its effect through the node. */
+function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): boolean {
   if (a === b) return true;
   return (
     a !== undefined &&

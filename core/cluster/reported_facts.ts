@@ -1,4 +1,5 @@
-import { sameFacts } from "./nodes.ts";
+import { isEqual } from "./equal.ts";
+import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 /** Time for one of our speakers to send its facts after it was found alive. */
@@ -45,7 +46,7 @@ export class ReportedFacts {
     const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);
     const isAwaited = awaitedSince !== undefined && facts.flaps < flaps && !isCounted;
     this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps, stableSince } : { facts });
-    return awaitedSince !== undefined || !sameFacts(before.facts, facts);
+    return awaitedSince !== undefined || !isEqual(before.facts, facts);
   }
 
   /**
@@ -85,6 +86,11 @@ export class ReportedFacts {
       : this.#assumed(stableSince);
   }
 
+  /** As the node reported them last. */
+  last(node: string): SpeakerFacts | undefined {
+    return this.#reported.get(node)?.facts;
+  }
+
   /** When the time of the next awaited speaker is over, epoch ms. */
   nextDeadline(nowMs: number): number | undefined {
     let next: number | undefined;
@@ -98,6 +104,6 @@ export class ReportedFacts {
   /** If this speaker reports no facts there is no ring, and no other speaker is awaited. */
   #assumed(stableSince: number): SpeakerFacts | undefined {
     if (this.#reported.get(this.#node)?.facts === undefined) return undefined;
-    return { interfaces: [], isTruncated: true, stableSince, flaps: 0, isAnswering: true };
+    return assumedFacts(stableSince);
   }
 }

@@ -75,6 +75,8 @@ describe("ReportedFacts", () => {
     expect(reported.of("node2", alive, 5_000)).toEqual({
       interfaces: [],
       isTruncated: true,
+      ranksReadiness: true,
+      knowsDelivery: true,
       stableSince: 5,
       flaps: 0,
       isAnswering: true,

@@ -15,16 +15,23 @@ import type { SpeakerFacts } from "./types.ts";
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
  *
  *      0       1       2               6       8       9
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - -
- *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count | MACs
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - -
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - -
+ *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - -
  *
- * flags: 1 isTruncated, 2 isAnswering, 4 ranksReadiness. An interface: length and UTF-8 of its name, the count of its
- * prefixes; a prefix: 4 or 6, its length in bits, and as many bytes of the address as these bits need. A MAC: 6 bytes.
- * An older release ends after the interfaces; what a later one adds after the MACs is ignored.
+ * An interface: length and UTF-8 of its name, the count of its prefixes; a prefix: 4 or 6, its length in bits, and as
+ * many bytes of the address as these bits need. A MAC: 6 bytes. `standsInFor`, only with its flag: length and UTF-8.
+ * Older releases end after the interfaces or the MACs; what a later one adds is ignored.
  */
 const version = 1;
-const flag = { isTruncated: 1, isAnswering: 2, ranksReadiness: 4 } as const;
+const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64 } as const;
+/** Fields that are true or absent. */
+const marks = [
+  ["ranksReadiness", 4],
+  ["knowsDelivery", 8],
+  ["failsCheck", 16],
+  ["isRouting", 32],
+] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
@@ -36,14 +43,17 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
 
 /** Data that does not fit is left out: for interfaces and prefixes `isTruncated` is set, MACs are only cut short. */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
-  const interfaces = new Writer(speakerFactsBytesMax - headBytes);
+  const absent = new TextEncoder().encode(facts.standsInFor);
+  const interfaces = new Writer(
+    speakerFactsBytesMax - headBytes - (absent.length > 0 ? absent.length + 2 : 0),
+  );
+  const listed: number[] = [];
   let { isTruncated } = facts;
-  let count = 0;
-  for (const { name, connected } of facts.interfaces) {
+  for (const [index, { name, connected }] of facts.interfaces.entries()) {
     const nameBytes = new TextEncoder().encode(name);
     const prefixes = connected.slice(0, 255).map(prefixBytes);
     const head = 1 + nameBytes.length + 1;
-    if (count === 255 || nameBytes.length > nameBytesMax || interfaces.free < head) {
+    if (listed.length === 255 || nameBytes.length > nameBytesMax || interfaces.free < head) {
       isTruncated = true;
       continue;
     }
@@ -55,23 +65,26 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     if (fitting.length < connected.length) isTruncated = true;
     interfaces.u8(nameBytes.length).bytes(nameBytes).u8(fitting.length);
     for (const bytes of fitting) interfaces.bytes(bytes);
-    count++;
+    listed.push(index);
   }
   const free = interfaces.free - 1;
-  const macs = (facts.macs ?? []).slice(0, Math.min(255, Math.max(0, Math.floor(free / macBytes))));
+  const all = facts.knowsDelivery ? listed.flatMap((index) => facts.macs?.[index] ?? []) : (facts.macs ?? []);
+  const macs = all.slice(0, Math.min(255, Math.max(0, Math.floor(free / macBytes))));
   const writer = new Writer(speakerFactsBytesMax)
     .u8(version)
     .u8(
-      (facts.ranksReadiness ? flag.ranksReadiness : 0) |
+      marks.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0) |
+        (absent.length > 0 ? flag.standsInFor : 0) |
         (isTruncated ? flag.isTruncated : 0) |
         (facts.isAnswering ? flag.isAnswering : 0),
     )
     .u32(clamped(facts.stableSince, 0xffff_ffff))
     .u16(clamped(facts.flaps, 0xffff))
-    .u8(count)
+    .u8(listed.length)
     .bytes(interfaces.finish());
-  if (macs.length > 0) writer.u8(macs.length);
+  if (macs.length + absent.length > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
+  if (absent.length > 0) writer.u8(absent.length).bytes(absent);
   return writer.finish();
 }
 
@@ -111,7 +124,10 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     stableSince,
     flaps,
     isAnswering: (flags & flag.isAnswering) !== 0,
-    ...((flags & flag.ranksReadiness) !== 0 && { ranksReadiness: true }),
+    ...Object.fromEntries(marks.filter(([, bit]) => flags & bit).map(([name]) => [name, true])),
+    ...((flags & flag.standsInFor) !== 0 && {
+      standsInFor: new TextDecoder().decode(reader.bytes(reader.u8())),
+    }),
     ...(macs.length > 0 && { macs }),
   };
 }

@@ -38,6 +38,14 @@ export interface NodeFacts {
   readonly isDraining?: boolean;
   /** Facts that its speaker reports; absent for MetalLB's speakers and for one that the ring does not reach. */
   readonly facts?: SpeakerFacts;
+  /** Kubernetes knows that the machine is going down. */
+  readonly isShuttingDown?: boolean;
+  /** It fails the delivery check, and all speakers know what that means. */
+  readonly failsCheck?: boolean;
+  /** It has a session with a router. Only set while some node has `failsCheck`. */
+  readonly isRouting?: boolean;
+  /** Its speaker restarts, and this node answers for it. It counts as having a speaker. */
+  readonly standIn?: string;
 }
 
 /**
@@ -57,8 +65,16 @@ export interface SpeakerFacts {
   readonly isAnswering: boolean;
   /** Its elections put ready endpoints before terminating ones; absent in older releases. */
   readonly ranksReadiness?: true;
-  /** MACs of the interfaces on which it may announce; absent in older releases. */
+  /** MACs of the interfaces on which it may announce, with `knowsDelivery` one for each; absent in older releases. */
   readonly macs?: readonly Mac[];
+  /** It checks other nodes, and knows the following fields; absent in older releases. */
+  readonly knowsDelivery?: true;
+  /** It fails a delivery check that another node passes, or did a short while ago. */
+  readonly failsCheck?: true;
+  /** One of its BGP sessions is established. */
+  readonly isRouting?: true;
+  /** The node whose speaker restarts, and for which this one answers. */
+  readonly standsInFor?: string;
 }
 
 /**

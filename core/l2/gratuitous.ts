@@ -22,11 +22,12 @@ export function writeGratuitous(
   mac: Uint8Array,
   address: Uint8Array,
   into: Uint8Array,
+  announced: Uint8Array = mac,
 ): Uint8Array {
   into.set(template);
   into[arpOffsets.operation + 1] = operation;
   into.set(mac, arpOffsets.source);
-  into.set(mac, arpOffsets.senderMac);
+  into.set(announced, arpOffsets.senderMac);
   into.set(address, arpOffsets.senderAddress);
   into.set(address, arpOffsets.targetAddress);
   return into;

@@ -65,6 +65,7 @@ export {
   unsolicitedAdvertisement,
 } from "./ndp_responder.ts";
 export {
+  announcedMac,
   isOnInterface,
   type Owned,
   OwnedTable,

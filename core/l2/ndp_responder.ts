@@ -14,7 +14,7 @@ import {
   optionUnitBytes,
   writeNdpChecksum,
 } from "./ndp_frame.ts";
-import { isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
+import { announcedMac, isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
 
 /** Length of every frame that is sent: one option, with the link-layer address. */
 export const ndpFrameBytes = ndpOffsets.options + optionUnitBytes;
@@ -63,7 +63,8 @@ export function respondNdp(
   const entry = owned.ipv6(frame, ndpOffsets.target);
   if (!entry?.isAnswered) return "not-announced";
   if (!isOnInterface(entry, link.name)) return "other-interface";
-  if (isUnspecified(frame, ndpOffsets.sourceAddress)) writeToAll(link, entry.bytes, reply);
+  const announced = announcedMac(entry, link);
+  if (isUnspecified(frame, ndpOffsets.sourceAddress)) writeToAll(link, announced, entry.bytes, reply);
   else {
     const option = findOption(frame, ndpOptionType.sourceLinkLayer);
     // Without the option, answer to the source MAC of the frame.
@@ -72,6 +73,7 @@ export function respondNdp(
     const from = entry.bytes;
     writeAdvertisement(
       mac,
+      announced,
       from,
       from,
       ndpFlag.solicited,
@@ -90,19 +92,21 @@ export function unsolicitedAdvertisement(
   link: NdpLink,
   target: Uint8Array,
   frame: Uint8Array = new Uint8Array(ndpFrameBytes),
+  announced: Uint8Array = link.mac,
 ): Uint8Array {
-  writeToAll(link, target, frame);
+  writeToAll(link, announced, target, frame);
   return frame;
 }
 
-function writeToAll(link: NdpLink, target: Uint8Array, into: Uint8Array): void {
+function writeToAll(link: NdpLink, announced: Uint8Array, target: Uint8Array, into: Uint8Array): void {
   const { mac, linkLocal } = link;
-  writeAdvertisement(mac, linkLocal, target, ndpFlag.override, allNodesMac, 0, allNodes, 0, into);
+  writeAdvertisement(mac, announced, linkLocal, target, ndpFlag.override, allNodesMac, 0, allNodes, 0, into);
 }
 
 /** Writes every byte, as `into` may hold an earlier frame. */
 function writeAdvertisement(
   mac: Uint8Array,
+  announced: Uint8Array,
   from: Uint8Array,
   target: Uint8Array,
   flags: number,
@@ -126,7 +130,7 @@ function writeAdvertisement(
   for (let i = 0; i < macBytes; i++) {
     into[ndpOffsets.destination + i] = toMac[toMacAt + i] as number;
     into[ndpOffsets.source + i] = mac[i] as number;
-    into[ndpOffsets.options + 2 + i] = mac[i] as number;
+    into[ndpOffsets.options + 2 + i] = announced[i] as number;
   }
   for (let i = 0; i < ipv6Bytes; i++) {
     into[ndpOffsets.sourceAddress + i] = from[i] as number;

@@ -1,4 +1,13 @@
-import { addressToBytes, type Family, formatAddress, matchesInterface, parseAddress } from "#core/net/mod.ts";
+import { isEqual } from "#core/cluster/mod.ts";
+import {
+  addressToBytes,
+  type Family,
+  formatAddress,
+  type Mac,
+  macToBytes,
+  matchesInterface,
+  parseAddress,
+} from "#core/net/mod.ts";
 import type { Ipv4Number } from "./arp.ts";
 import { readU32 } from "./ethernet.ts";
 import { ipv6Bytes } from "./ipv6_groups.ts";
@@ -16,6 +25,8 @@ export interface Owned {
   interfaces: ReadonlySet<string>;
   /** If `interfaces` is empty: those that it leaves out, because they have no address. */
   spare: ReadonlySet<string>;
+  /** Standing in: the MAC of the absent node, by the name of the interface that answers with it. */
+  macs: ReadonlyMap<string, Uint8Array> | undefined;
   /** False while it is probed for, and after another node took it over. */
   isAnswered: boolean;
   /** When it was taken over from another node, monotonic ms; -Infinity if it was not. */
@@ -67,20 +78,24 @@ export class OwnedTable {
   }
 
   /**
-   * Adds an address, answered from now on, or updates the interfaces of an existing entry. Undefined if the text is not
+   * Adds an address, answered from now on, or updates the interfaces and MACs of an existing entry. Undefined if the text is not
    * an IP address.
    */
   set(
     address: string,
     interfaces: readonly string[],
+    macTexts?: Readonly<Record<string, Mac>>,
   ): { entry: Owned; what: "new" | "moved" | "same" } | undefined {
     const parsed = parseAddress(address);
     if (!parsed) return undefined;
     const canonical = formatAddress(parsed);
     const known = this.#all.get(canonical);
+    const macs = macTexts && new Map(Object.entries(macTexts).map(([name, mac]) => [name, macToBytes(mac)]));
     if (known) {
-      if (sameNames(known.interfaces, interfaces)) return { entry: known, what: "same" };
+      if (sameNames(known.interfaces, interfaces) && isEqual(known.macs, macs))
+        return { entry: known, what: "same" };
       known.interfaces = namesOf(interfaces);
+      known.macs = macs;
       return { entry: known, what: "moved" };
     }
     const bytes = addressToBytes(parsed);
@@ -91,6 +106,7 @@ export class OwnedTable {
       address,
       interfaces: namesOf(interfaces),
       spare: noInterfaces,
+      macs,
       isAnswered: true,
       takenAt: -Infinity,
       requests: 0,
@@ -132,6 +148,17 @@ export class OwnedTable {
 export function isOnInterface(owned: Owned, name: string): boolean {
   if (owned.interfaces.size === 0) return !owned.spare.has(name);
   return owned.interfaces.has(name) || matchesInterface(owned.interfaces, name);
+}
+
+/**
+ * The MAC that neighbours should send the address's traffic to. The frames that say so always come from the interface's
+ * own MAC: a switch would otherwise learn the absent node's on the wrong port.
+ */
+export function announcedMac(
+  owned: Owned,
+  link: { readonly name: string; readonly mac: Uint8Array },
+): Uint8Array {
+  return owned.macs?.get(link.name) ?? link.mac;
 }
 
 export const noInterfaces: ReadonlySet<string> = new Set();

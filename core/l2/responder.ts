@@ -1,6 +1,6 @@
 import { arpFrameBytes, arpOffsets, arpOperation, isIpv4OverEthernet } from "./arp.ts";
 import { etherTypeArp, isBroadcast, macBytes, readU16, readU32, sameMacBytes } from "./ethernet.ts";
-import { isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
+import { announcedMac, isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
 
 /** Why a frame is not answered. */
 export const dropReasons = {
@@ -43,19 +43,19 @@ export function respond(
   const entry = owned.ipv4(readU32(frame, arpOffsets.targetAddress));
   if (!entry?.isAnswered) return "not-announced";
   if (!isOnInterface(entry, link.name)) return "other-interface";
-  writeReply(frame, link.mac, reply);
+  writeReply(frame, link.mac, announcedMac(entry, link), reply);
   return entry;
 }
 
-/** The request's sender becomes the target; the requested address and our MAC become the sender. */
-function writeReply(request: Uint8Array, mac: Uint8Array, reply: Uint8Array): void {
+/** The request's sender becomes the target; the requested address and its MAC become the sender. */
+function writeReply(request: Uint8Array, source: Uint8Array, mac: Uint8Array, reply: Uint8Array): void {
   for (let at = 0; at < arpFrameBytes; at++) reply[at] = request[at] as number;
   reply[arpOffsets.operation + 1] = arpOperation.reply;
   for (let i = 0; i < macBytes; i++) {
     const asker = request[arpOffsets.senderMac + i] as number;
     reply[arpOffsets.destination + i] = asker;
     reply[arpOffsets.targetMac + i] = asker;
-    reply[arpOffsets.source + i] = mac[i] as number;
+    reply[arpOffsets.source + i] = source[i] as number;
     reply[arpOffsets.senderMac + i] = mac[i] as number;
   }
   for (let i = 0; i < 4; i++) {

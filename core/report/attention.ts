@@ -8,6 +8,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyUnannounced } from "./announcements.ts";
 import { whyRulesFail } from "./connections.ts";
+import { failingNodes, unansweredServices } from "./delivery.ts";
 import { whyConflict } from "./expected.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { fullPools, poolRefusals } from "./pool_refusals.ts";
@@ -59,6 +60,7 @@ const foldedHref: Partial<Record<AttentionItem["kind"], string>> = {
   "address-conflict": "/layer2",
   "ring-blocked": "/speakers",
   nftables: "/speakers",
+  "node-not-delivering": "/speakers",
   "pool-full": "/pools",
   "pool-nearly-full": "/pools",
   "pool-unadvertised": "/pools",
@@ -70,10 +72,12 @@ const sources: readonly ((state: ClusterState) => Problem[])[] = [
   controllerProblems,
   missingRights,
   speakerProblems,
+  deliveryProblems,
   conflicts,
   unannounced,
   sessionsDown,
   failingRules,
+  withoutGracefulRestart,
   poolProblems,
   waitingServices,
   configurationProblems,
@@ -128,6 +132,18 @@ function speakerProblems(state: ClusterState): Problem[] {
   ];
 }
 
+function deliveryProblems(state: ClusterState): Problem[] {
+  return [
+    ...failingNodes(state).map(({ node: subject, why, since }): Problem => {
+      const href = `/speakers/${encodeURIComponent(subject)}`;
+      return { severity: "critical", kind: "node-not-delivering", subject, why, href, since };
+    }),
+    ...unansweredServices(state).map(({ service: subject, why }): Problem => {
+      return { severity: "warning", kind: "service-unanswered", subject, why };
+    }),
+  ];
+}
+
 /** Addresses that several nodes answer for, and those that another host uses. */
 function conflicts(state: ClusterState): Problem[] {
   const { announcers } = state.speakers;
@@ -178,6 +194,22 @@ function failingRules({ speakers }: ClusterState): Problem[] {
     const [why, href] = [whyRulesFail(report), `/speakers/${encodeURIComponent(report.node)}`];
     return why ? [{ severity: "warning", kind: "nftables", subject: report.node, why, href }] : [];
   });
+}
+
+/** One line for each BGPPeer. */
+function withoutGracefulRestart({ speakers }: ClusterState): Problem[] {
+  const lacking = speakers.announcers
+    .states()
+    .flatMap(({ node, sessions }) =>
+      sessions.flatMap(({ peer, lacksGracefulRestart }) => (lacksGracefulRestart ? { node, peer } : [])),
+    );
+  return Array.from(
+    Map.groupBy(lacking, ({ peer }) => peer),
+    ([peer, all]) => {
+      const why = reason("bgp.no-graceful-restart", { peer, nodes: namedNodes(all.map(({ node }) => node)) });
+      return { severity: "warning", kind: "no-graceful-restart", subject: peer, why, href: "/bgp" };
+    },
+  );
 }
 
 /** The oldest first; `since` is the time of its creation. */

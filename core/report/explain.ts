@@ -3,6 +3,7 @@ import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute } from "./announcements.ts";
+import { failingNodes, unansweredServices } from "./delivery.ts";
 import {
   announcedService,
   electionOf,
@@ -22,7 +23,15 @@ import { clusterOf } from "./nodes.ts";
 export function explain(state: ClusterState, service: string): TraceStep[] {
   const decision = state.book.announced(service);
   if (!decision) return [];
-  const stages = [advertisementSteps, layer2Steps, bgpSteps, missingSteps, conflictSteps, findingSteps];
+  const stages = [
+    advertisementSteps,
+    layer2Steps,
+    bgpSteps,
+    missingSteps,
+    deliverySteps,
+    conflictSteps,
+    findingSteps,
+  ];
   return [...decision.trace, ...stages.flatMap((steps) => steps(state, decision))];
 }
 
@@ -53,6 +62,24 @@ function missingSteps(state: ClusterState, { service }: Decision): TraceStep[] {
     .filter(({ why }) => !why.code.startsWith("conflict."))
     .filter(({ node, protocol }) => protocol === "layer2" || routingNodes(state, service).includes(node))
     .map(({ node, why }) => ({ stage: "announcer", subject: node, verdict: "blocked", why }));
+}
+
+/** What the delivery check has found, and a speaker that stands in for the announcer's. */
+function deliverySteps(state: ClusterState, { service, addresses }: Decision): TraceStep[] {
+  const standIns = addresses
+    .slice(0, 1)
+    .flatMap((address) => state.speakers.announcers.layer2Of(address))
+    .flatMap(([node, { standsInFor: absent }]) =>
+      absent === undefined ? [] : { node, why: reason("state.standing-in", { node, absent }) },
+    );
+  return [
+    ...[...failingNodes(state), ...standIns].map(
+      ({ node, why }): TraceStep => ({ stage: "node", subject: node, verdict: "noted", why }),
+    ),
+    ...unansweredServices(state)
+      .filter((each) => each.service === service)
+      .map(({ why }): TraceStep => ({ stage: "service", subject: service, verdict: "noted", why })),
+  ];
 }
 
 /** Other hosts that use an address, and other programs that write the status. */

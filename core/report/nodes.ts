@@ -25,10 +25,10 @@ export const clusterOf: (state: ClusterState) => ReportedCluster = cachedByRevis
     // Every speaker has the same list of members.
     const members = states[0]?.members.filter((member) => member.state === "alive") ?? [];
     const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
-    const nodes = Array.from(views.values(), (view) => {
-      const hasSpeaker = living.has(view.name);
-      const facts = hasSpeaker ? speakers.announcers.stateOf(view.name)?.facts : undefined;
-      return nodeFacts(view, { hasSpeaker, facts: facts && parseFacts(facts) });
+    const nodes = nodeFacts(views.values(), (name) => {
+      const hasSpeaker = living.has(name);
+      const facts = hasSpeaker ? speakers.announcers.stateOf(name)?.facts : undefined;
+      return { hasSpeaker, facts: facts && parseFacts(facts) };
     });
     const ignoreExcludeLabel = speakers
       .all()

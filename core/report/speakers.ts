@@ -33,12 +33,13 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
     facts,
     netAdmin,
     traffic,
+    delivery,
   } = state.speakers.announcers.stateOf(node) ?? {};
   const bytesOf = ({ bytesReceived, bytesSent }: AddressTraffic): number => bytesReceived + bytesSent;
   return (
     speaker && {
       ...speakerRow(state, speaker),
-      ...{ interfaces, fellows: members, conflicts, ring, facts },
+      ...{ interfaces, fellows: members, conflicts, ring, facts, delivery },
       keepConnectionsMs: netAdmin?.keepConnectionsMs,
       traffic: traffic?.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, busiestShown),
     }
@@ -57,7 +58,10 @@ function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): Speaker
     error: silent?.problem ?? (pod.podIP === undefined ? "its Pod has no address yet" : undefined),
     version: last?.build,
     startedAt: last?.startedAt,
-    announcedLayer2: current?.announcements.filter(({ yieldingTo }) => yieldingTo === undefined).length ?? 0,
+    announcedLayer2:
+      current?.announcements.filter(
+        ({ yieldingTo, standsInFor }) => (yieldingTo ?? standsInFor) === undefined,
+      ).length ?? 0,
     announcedBgp: current?.routes.length ?? 0,
     sessionsUp: current?.sessions.filter((session) => session.state === "Established").length ?? 0,
     sessionsTotal: current?.sessions.length ?? 0,
@@ -65,6 +69,7 @@ function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): Speaker
     membersBy: current && membersBy(current),
     isDraining: isDraining(nodes.get(node) ?? {}) || undefined,
     connections: current?.netAdmin?.connections,
+    failsCheck: current?.delivery?.failure && true,
     isRingBlocked: current?.ring?.isBlocked,
     cachedSince: current?.cachedSince,
     recordOnly: last?.recordOnly ?? false,
@@ -79,10 +84,11 @@ function membersBy({ members }: SpeakerState): SpeakerRow["membersBy"] {
   return counts;
 }
 
-/** Speakers that do not answer, and are not just starting. */
+/** Speakers that do not answer, and are not just starting or restarting with a stand-in. */
 export function silentSpeakers(state: ClusterState): { node: string; problem: string; at: number }[] {
   return state.speakers
     .all()
+    .filter(({ node }) => !clusterOf(state).electorate.node(node)?.standIn)
     .flatMap(({ node, silent, state: last }) =>
       silent && (last || state.hasLasted(silent.at, graceMs.speakerStart)) ? { node, ...silent } : [],
     );

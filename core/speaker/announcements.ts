@@ -100,7 +100,7 @@ export class Announcements {
     this.#options = options;
     const services = {
       groups: this.#groups,
-      announced: (key: string) => this.#announced(key),
+      announced: (key: string) => this.announced(key),
       incumbentOf: (key: string) => this.incumbentOf(key),
       isUnproven: (key: string) => this.#isUnproven(key),
     };
@@ -125,7 +125,10 @@ export class Announcements {
     const { ignoreExcludeLabel } = this.#options;
     const isEverything = this.#layer2.setNodes(new Electorate({ nodes, ignoreExcludeLabel }), change);
     for (const service of this.#terminating.keys()) this.#marked.add(service);
-    if (isEverything || change === "any" || change.some(({ name }) => name === this.#options.node))
+    const { node } = this.#options;
+    // The routes of a node that fails the delivery check depend on all other nodes.
+    const isFailing = nodes.some(({ name, failsCheck }) => name === node && failsCheck);
+    if (isEverything || isFailing || change === "any" || change.some(({ name }) => name === node))
       this.#markAll();
   }
 
@@ -224,6 +227,16 @@ export class Announcements {
     return winner === undefined ? blocked && { blocked } : { node: winner };
   }
 
+  /** Whether this node may announce the Service, at layer 2 or over BGP. For single Services only. */
+  isCandidate(key: string): boolean {
+    const { node: name, ignoreExcludeLabel } = this.#options;
+    const [service, node] = [this.announced(key), this.#nodes.find((each) => each.name === name)];
+    if (!service || !node || this.#isUnproven(key)) return false;
+    if (announceBgp(service, this.#bgpAdvertisements, node, ignoreExcludeLabel).routes.length > 0)
+      return true;
+    return (this.#layer2.electionOf(key)?.placeOf(name).place ?? "none") !== "none";
+  }
+
   /** The checks to repeat on this node until {@link setServingCheck} or a limit ends them. */
   servingChecks(): ServingCheck[] {
     return [...this.#proofs.services()].flatMap((service) => {
@@ -281,13 +294,14 @@ export class Announcements {
   #bgp(key: string, node: NodeFacts | undefined, nowMs: number): BgpAnnouncement {
     const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
-    const service = this.#announced(key);
+    const service = this.announced(key);
     if (!service || !node) return { routes: [] };
     if (this.#isUnproven(key))
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
     const ads = this.#bgpAdvertisements;
-    if (!isTerminatingOn(service, node.name)) return announceBgp(service, ads, node, ignoreExcludeLabel);
+    if (!isTerminatingOn(service, node.name))
+      return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes);
     const { successors, nextAtMs } = this.#successionOf(key, service, previous, nowMs);
     const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
     const hasLeft = announcement.blocked?.code === "announce.endpoint-terminating";
@@ -317,7 +331,7 @@ export class Announcements {
   }
 
   /** The Service with its pool; undefined if it has no address. */
-  #announced(key: string): AnnouncedService | undefined {
+  announced(key: string): AnnouncedService | undefined {
     const { view, endpoints } = this.#known.of(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
     const pool = this.#allocated.poolOf(view);

@@ -1,5 +1,7 @@
 /** What the data plane is told, and what it reports. It runs in another thread, so all values survive structured clone. */
+
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
+import type { DeliveryState } from "#core/delivery/mod.ts";
 import type { UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
@@ -13,6 +15,8 @@ export interface OwnedAddress {
   isProbed?: boolean;
   /** Handover: this node answers until the given one claims the address, at most 10 s. */
   yieldingTo?: string;
+  /** Standing in: the MAC to answer with, by the interface's name. */
+  macs?: Readonly<Record<string, Mac>>;
 }
 
 /** An address that this node takes over at once when the ring finds that `behind` failed or left. */
@@ -109,6 +113,8 @@ export type DataPlaneEvent =
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: number }
+  /** After the first sample was checked, and after each change. */
+  | { type: "delivery"; state: DeliveryState }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
   /** Sessions: a new state at once, new counters at most twice a second. */

@@ -1,6 +1,7 @@
 import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
+import type { ServiceCheck } from "#core/delivery/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
@@ -51,7 +52,10 @@ export type SpeakerEvent =
   /** The delivery of these Services' routes may have changed. */
   | { type: "routes-delivered"; services: ReadonlyMap<string, readonly ServiceRoute[]> }
   /** All sessions, by BGPPeer name; the address of an unnumbered peer is found by its session. */
-  | { type: "bgp-sessions"; sessions: readonly { readonly peer: string; readonly address: string }[] }
+  | {
+      type: "bgp-sessions";
+      sessions: readonly { readonly peer: string; readonly address: string; readonly state?: string }[];
+    }
   /** All sessions have ended, after "stop". */
   | { type: "bgp-stopped" };
 
@@ -77,6 +81,10 @@ export type SpeakerAction =
   | { do: "set-backups"; nodes: string[] }
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
+  | { do: "check-delivery"; checks: readonly ServiceCheck[] }
+  | { do: "end-stand-in" }
+  /** Whether a BGP session is established, for this node's facts. */
+  | { do: "set-routing"; isRouting: boolean }
   // nftables
   | { do: "set-rules"; rules: TrafficRules; revision: number }
   // BGP
@@ -100,6 +108,7 @@ export type SpeakerAction =
   | { do: "report-assigned"; service: string; protocol: "layer2" | "bgp" }
   | { do: "report-failure"; services: readonly string[]; why: Reason }
   | { do: "report-takeover"; services: readonly string[]; address: string; from: string; tookMs: number }
+  | { do: "report-not-delivering"; service: string; why: Reason }
   | { do: "report-conflict"; services: readonly string[]; conflict: Conflict }
   // Metrics, the log and readers of the state
   | { do: "count-move"; change: AddressChange }

@@ -130,7 +130,8 @@ export class Layer2Announcer {
   /** Updates the ServiceL2Status and writes MetalLB's event. */
   writeStatus(service: string): void {
     const addresses = this.records.ofService(service);
-    if (!addresses.some(({ state }) => state === "announced")) this.#assigned.delete(service);
+    if (!addresses.some(({ state, standIn }) => state === "announced" && !standIn))
+      this.#assigned.delete(service);
     else if (!this.#assigned.has(service)) {
       this.#assigned.add(service);
       // After a restart the speaker finds that it announced the Service before.
@@ -145,7 +146,8 @@ export class Layer2Announcer {
     const known = this.announcements.addresses.get(address);
     if (known && !after) known.lost = undefined;
     // Most addresses belong to other nodes.
-    if (!known || (!known.local && after?.winner !== this.#node && !after?.blocked)) return [];
+    if (!known || (!known.local && after?.winner !== this.#node && !after?.blocked && !after?.standIn))
+      return [];
     const incumbentOf = (service: string) => this.announcements.incumbentOf(service);
     const event = electionEvent(change, {
       node: this.#node,
@@ -181,7 +183,7 @@ export class Layer2Announcer {
     const addresses: StandbyAddress[] = [];
     const unwanted: string[] = [];
     for (const { address, before, after } of changes) {
-      if (after?.place === "second" && after.winner !== undefined)
+      if (after?.place === "second" && after.winner !== undefined && !after.standIn)
         addresses.push({
           address,
           interfaces: after.interfaces,

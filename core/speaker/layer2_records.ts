@@ -226,10 +226,14 @@ function orderOf({
   isProbed,
   to,
   allowed: interfaces,
+  standIn,
 }: Layer2Address): OwnedAddress | undefined {
   if (state === "withdrawn") return undefined;
-  const order = isProbed ? { address, interfaces, isProbed } : { address, interfaces };
-  return state === "handing-over" ? { ...order, yieldingTo: to } : order;
+  const order: OwnedAddress = { address, interfaces };
+  if (isProbed) order.isProbed = isProbed;
+  if (standIn) order.macs = standIn.macs;
+  if (state === "handing-over") order.yieldingTo = to;
+  return order;
 }
 
 function rowOf(record: Layer2Address): AddressRecord {
@@ -239,7 +243,7 @@ function rowOf(record: Layer2Address): AddressRecord {
 }
 
 function announcementOf({ record, counters }: LocalAddress): Announcement | undefined {
-  const { address, services, state, since, sentOn, sentAt, conflicts, to } = record;
+  const { address, services, state, since, sentOn, sentAt, conflicts, to, standIn } = record;
   const isProbing = state === "probing" || conflicts.some(({ phase }) => phase === "probe");
   if (!isAnswered(record) && !isProbing) return undefined;
   return {
@@ -254,6 +258,7 @@ function announcementOf({ record, counters }: LocalAddress): Announcement | unde
     gratuitousAt: counters?.gratuitousAt ?? sentAt,
     phase: isProbing ? "probing" : undefined,
     yieldingTo: state === "handing-over" ? to : undefined,
+    standsInFor: standIn?.node,
   };
 }
 

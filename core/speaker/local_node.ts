@@ -73,20 +73,10 @@ export class LocalNode {
   }
 }
 
-function factsView({
-  interfaces,
-  isTruncated,
-  stableSince,
-  flaps,
-  isAnswering,
-  ranksReadiness,
-}: SpeakerFacts): SpeakerFactsState {
+function factsView({ interfaces, stableSince, macs: _, ...rest }: SpeakerFacts): SpeakerFactsState {
   return {
+    ...rest,
     interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
-    isTruncated,
     stableSince: stableSince * 1000,
-    flaps,
-    isAnswering,
-    ranksReadiness,
   };
 }

@@ -10,6 +10,7 @@
 
 export { Announcements, type ServingCheck } from "./announcements.ts";
 export type * from "./data_plane.ts";
+export type { DeliverySettings } from "./delivery.ts";
 export type { BfdState, ServiceRoute, SpeakerAction, SpeakerEvent } from "./events.ts";
 export { History } from "./history.ts";
 export type { GossipMember, Members } from "./members.ts";

@@ -1,8 +1,16 @@
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
-import { dampedUntilMs, sameEach, stableAtMs } from "#core/cluster/mod.ts";
+import { dampedUntilMs, isEqual, sameEach, sharedLinks, stableAtMs } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
-import type { Layer2Change, Layer2Election, Layer2Entry, Place, SpreadPlace } from "#core/l2/election/mod.ts";
+import type {
+  Layer2Change,
+  Layer2Election,
+  Layer2Entry,
+  Place,
+  SpreadPlace,
+  StandingIn,
+} from "#core/l2/election/mod.ts";
 import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/mod.ts";
+import { exactInterface, matchesInterface } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
@@ -14,6 +22,7 @@ import type { KnownAddress, KnownAddresses } from "./addresses.ts";
  * - A node that gets worse affects the groups in which it is this node's backup, or one of the two nodes before it.
  * - A node that gets better also affects the groups in which it overtakes this node or its backup.
  * - Bounded spread and Services with several addresses depend on all nodes, and bounded spread on all groups.
+ * - A node that stands in for another needs the winner of every group, so any change of a node affects them all.
  */
 
 const backupsMax = 32;
@@ -49,6 +58,8 @@ export class Layer2Places {
   /** Since the last decision: the nodes that changed, and whether nodes or advertisements were set. */
   readonly #changed = new Set<string>();
   #isRefreshed = false;
+  /** The node that this one stands in for, with the links between them. */
+  #absent: { node: string; links: ReturnType<typeof sharedLinks> } | undefined;
 
   constructor(node: string, services: ServiceSource, addresses: KnownAddresses) {
     this.#node = node;
@@ -68,7 +79,13 @@ export class Layer2Places {
       electorate.isReadinessRanked === this.#electorate.isReadinessRanked;
     this.#electorate = electorate;
     this.#isRefreshed = true;
-    if (change === "any" || !isSameOrder) return true;
+    const wasStandingIn = this.#absent !== undefined;
+    const absent = electorate.nodes.find(({ standIn }) => standIn === this.#node);
+    this.#absent = absent && {
+      node: absent.name,
+      links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
+    };
+    if (change === "any" || !isSameOrder || wasStandingIn || absent) return true;
     for (const { name } of change) this.#changed.add(name);
     return false;
   }
@@ -110,7 +127,7 @@ export class Layer2Places {
     let isEverything = isClockSetBack && this.#deadlines.next !== undefined;
     const touched = new Set<string>();
     for (const name of this.#changed) {
-      if (name === this.#node) isEverything = true;
+      if (name === this.#node || this.#absent) isEverything = true;
       else for (const service of this.#touchedBy(name)) touched.add(service);
     }
     for (const known of this.#givenUp) {
@@ -224,13 +241,25 @@ export class Layer2Places {
   #decideAddress(known: KnownAddress, result: Result): Layer2Change | undefined {
     const { address, entry: before } = known;
     const isFirst = result.place.place === "first";
-    if (isFirst) this.#setGivenUp(known, undefined);
-    else if (before?.place === "first") this.#setGivenUp(known, this.#nowMs);
-    const after = this.#entryOf(known, result);
+    const standIn = this.#standInFor(result.election);
+    if (isFirst || standIn) this.#setGivenUp(known, undefined);
+    else if (before?.place === "first" || before?.standIn) this.#setGivenUp(known, this.#nowMs);
+    const after = this.#entryOf(known, result, standIn);
     if (before && sameEntry(before, after)) return undefined;
     known.entry = after;
-    const wasFarBehind = before && !before.blocked && (before.place === "later" || before.place === "none");
+    const wasFarBehind =
+      before && !before.blocked && !before.standIn && (before.place === "later" || before.place === "none");
     return { address, after, before: isFirst && wasFarBehind ? this.#withWinner(before, result) : before };
+  }
+
+  /** On each link, the first of the absent node's interfaces that the advertisements allow. */
+  #standInFor(election: Layer2Election): StandingIn | undefined {
+    if (!this.#absent || election.winner !== this.#absent.node) return undefined;
+    const { node, links } = this.#absent;
+    const allowed = election.interfacesOf(node);
+    const usable = links.filter(({ to }) => allowed.length === 0 || matchesInterface(allowed, to));
+    if (usable.length === 0) return undefined;
+    return { node, macs: Object.fromEntries(usable.toReversed().map(({ from, mac }) => [from, mac])) };
   }
 
   #setGivenUp(known: KnownAddress, atMs: number | undefined): void {
@@ -239,14 +268,22 @@ export class Layer2Places {
     if (atMs !== undefined) this.#givenUp.add(known);
   }
 
-  #entryOf(known: KnownAddress, { group, election, place, isUnproven }: Result): Layer2Entry {
+  #entryOf(
+    known: KnownAddress,
+    { group, election, place, isUnproven }: Result,
+    standIn?: StandingIn,
+  ): Layer2Entry {
     const { address } = known;
     const services =
       group.services.length === 1 ? group.services : [...this.#services.groups.holdersOf(address)].sort();
+    const isProbed = known.wasAnnounced ? undefined : true;
+    if (standIn) {
+      const interfaces = Object.keys(standIn.macs).map(exactInterface);
+      return { address, services, place: place.place, interfaces, winner: standIn.node, isProbed, standIn };
+    }
     if (place.place === "first" || place.place === "second") {
       const winner = place.place === "second" ? place.winner : this.#node;
       const interfaces = election.interfacesOf(this.#node);
-      const isProbed = known.wasAnnounced ? undefined : true;
       return { address, services, place: place.place, interfaces, winner, isProbed };
     }
     const entry = { address, services, place: place.place, interfaces: noInterfaces };
@@ -303,6 +340,7 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
     a.place === b.place &&
     (b.winner === undefined || a.winner === b.winner) &&
     (b.place !== "second" || a.isProbed === b.isProbed) &&
+    isEqual(a.standIn, b.standIn) &&
     a.blocked?.code === b.blocked?.code &&
     a.whyIneligible?.code === b.whyIneligible?.code &&
     sameEach(a.interfaces, b.interfaces, Object.is) &&

@@ -2,12 +2,14 @@ import { assert } from "#core/bytes/mod.ts";
 import type { NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
 import { decodeSpeakerFacts, isDraining, nodeFacts, peersOf, ReportedFacts } from "#core/cluster/mod.ts";
 import { type Config, serviceAnnotations } from "#core/config/mod.ts";
+import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
 import { Announcements } from "./announcements.ts";
 import { BfdPeers } from "./bfd_peers.ts";
 import { BgpAnnouncer } from "./bgp_announcer.ts";
+import { Delivery, type DeliverySettings } from "./delivery.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import { History } from "./history.ts";
 import { Layer2Announcer } from "./layer2_announcer.ts";
@@ -22,10 +24,11 @@ import { Traffic, type TrafficSettings } from "./traffic.ts";
  *
  * Events only store facts. What to announce is decided in the next tick, so the changes of one turn of the event loop
  * are decided together. Nothing is decided until the caches are complete and the live speakers are known: a node that
- * restarts would otherwise answer at the same time as its backup.
+ * restarts would otherwise answer at the same time as its backup. Then the node is checked once, so that it takes no
+ * address before its proxy works. The previous announcers go on answering meanwhile.
  */
 
-export interface SpeakerSettings extends RingSettings, TrafficSettings {
+export interface SpeakerSettings extends RingSettings, TrafficSettings, DeliverySettings {
   readonly loadBalancerClass: string;
   readonly ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */
@@ -60,6 +63,8 @@ type Outdated = "config" | "nodes" | "peers" | "announcements";
  */
 const servicesPerPauseMs = 40;
 const pauseMaxMs = 250;
+/** How often a speaker that starts looks whether its first check is over. */
+const checkingStepMs = 20;
 /** The latest changes are listed one by one; the history has all of them. */
 const movesMax = 200;
 const memberMessages = { alive: "speaker joined", dead: "speaker failed", left: "speaker left" } as const;
@@ -71,6 +76,7 @@ export class Speaker {
   readonly bgp: BgpAnnouncer;
   readonly bfd: BfdPeers;
   readonly traffic: Traffic;
+  readonly delivery: Delivery;
   readonly history = new History();
   readonly #settings: SpeakerSettings;
   readonly #kernel: KernelTables;
@@ -80,8 +86,9 @@ export class Speaker {
   readonly #nodes = new Map<string, NodeView>();
   #nodeFacts: readonly NodeFacts[] = [];
   #config: Config | undefined;
+  #configInForce: Config | undefined;
   /** "starting" lasts from the first decision to the next tick. */
-  #phase: "waiting" | "starting" | "running" | "stopped" = "waiting";
+  #phase: "waiting" | "checking" | "starting" | "running" | "stopped" = "waiting";
   readonly #awaited: Set<"synced" | "settled">;
   /** They say which addresses were announced, which is known only with the configuration. */
   readonly #earlyStatuses: EventOf<"l2-status">[] = [];
@@ -112,6 +119,7 @@ export class Speaker {
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
     this.bfd = new BfdPeers(kernel.isConnected, actions);
     this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
+    this.delivery = new Delivery(node, settings.hasDataPlane ? settings : {}, this.#announcements, actions);
     this.#kernel = kernel;
   }
 
@@ -124,14 +132,27 @@ export class Speaker {
   nextDeadline({ epochMs, steadyMs }: SpeakerTime): number | undefined {
     if (this.#phase === "waiting" || this.#phase === "stopped") return undefined;
     if (this.#phase === "starting") return steadyMs;
+    if (this.#phase === "checking") return steadyMs + checkingStepMs;
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
-    const at = Math.min(this.#nextDecision(), this.traffic.nextDeadline(), steadyMs + (records - epochMs));
+    const at = Math.min(this.#nextDecision(), this.traffic.nextDeadline(), this.delivery.nextDeadline(), steadyMs + (records - epochMs));
     return at === Infinity ? undefined : Math.max(at, steadyMs);
   }
 
   /** Whether every cache is complete. */
   get isSynced(): boolean {
     return !this.#awaited.has("synced");
+  }
+
+  /** Whether it has not taken its addresses yet. An update must not stop the next speaker, which may be its stand-in. */
+  get isTakingOver(): boolean {
+    if (this.#phase === "waiting" || this.#phase === "checking") return true;
+    const isAway = (node: string) => this.#facts.last(node)?.standsInFor === this.#settings.nodeName;
+    return this.members.list().some(({ node, state }) => state === "alive" && isAway(node));
+  }
+
+  /** The speaker to ask when this one stops. */
+  standIn(): StandInRequest | undefined {
+    return this.delivery.standInFor(this.layer2.records.values());
   }
 
   /** Whether another speaker takes this one's addresses in a handover. */
@@ -155,6 +176,7 @@ export class Speaker {
         .flatMap(({ kind, protocol, ...move }) => (protocol === "layer2" && kind !== "conflict" ? move : [])),
       conflicts: records.conflicts(),
       bfd: this.bfd.list(),
+      delivery: this.delivery.view(),
       ...this.node.state(),
     } satisfies Partial<SpeakerState>;
   }
@@ -181,9 +203,15 @@ export class Speaker {
     service: (event) => this.#setService(event),
     endpoints: ({ service, endpoints }) => {
       this.#announcements.setEndpoints(service, endpoints);
+      this.delivery.serviceChanged(service);
       this.#servicesChanged(true);
     },
-    incumbent: ({ service, node }) => this.#servicesChanged(this.#announcements.setIncumbent(service, node)),
+    incumbent: ({ service, node }) => {
+      // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
+      const last = this.#announcements.incumbentOf(service);
+      if (node === undefined && this.#nodeFacts.some(({ name, standIn }) => standIn && name === last)) return;
+      this.#servicesChanged(this.#announcements.setIncumbent(service, node));
+    },
     "l2-status": (event) => {
       if (this.#phase === "waiting") this.#earlyStatuses.push(event);
       this.#servicesChanged(this.#announcements.setAnnounced(event.service, event.addresses));
@@ -214,6 +242,7 @@ export class Speaker {
       this.node.faults = faults;
       this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
     },
+    delivery: ({ state }, { epochMs }) => this.delivery.setState(state, epochMs),
     taken: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
     announced: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
     released: (event, { epochMs, steadyMs }) => {
@@ -235,6 +264,7 @@ export class Speaker {
       this.bgp.delivered(services, { now: epochMs, isStarting: this.#phase === "starting" }),
     "bgp-sessions": ({ sessions }) => {
       this.bfd.setSessions(sessions);
+      this.#do({ do: "set-routing", isRouting: sessions.some(({ state }) => state === "Established") });
       this.#do({ do: "publish" });
     },
     // Routers may take the end of BFD for a failure, so it ends after BGP.
@@ -254,9 +284,24 @@ export class Speaker {
     }
     this.#awaited.delete(what);
     if (this.#awaited.size > 0 || this.#phase !== "waiting") return;
-    this.#phase = "starting";
-    this.#refresh(now.epochMs);
+    this.#phase = "checking";
+    this.#updateFacts(now.epochMs);
     this.#findAnnounced();
+    this.#startIfChecked(now);
+  }
+
+  #startIfChecked(now: SpeakerTime): void {
+    if (this.#settings.checksDelivery && this.#settings.hasDataPlane) {
+      this.#updateFacts(now.epochMs);
+      // Only their facts tell which speakers can check this node.
+      const awaitsFacts =
+        this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.epochMs) !== undefined;
+      if (awaitsFacts) return;
+      if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
+      if (this.delivery.isAwaited) return;
+    }
+    this.#phase = "starting";
+    this.#outdated.add("nodes").add("peers");
     this.#decide(now);
     this.#pausedUntil = 0;
     this.#do({ do: "publish" });
@@ -277,6 +322,10 @@ export class Speaker {
 
   #tick(now: SpeakerTime): void {
     if (this.#phase === "waiting" || this.#phase === "stopped") return;
+    if (this.#phase === "checking") {
+      this.#startIfChecked(now);
+      return;
+    }
     // Not earlier: the first routes are reported in between.
     if (this.#phase === "starting") this.#do({ do: "delete-old-statuses" });
     this.#phase = "running";
@@ -285,6 +334,7 @@ export class Speaker {
     this.traffic.tick(now.steadyMs);
     if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
     if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
+    else if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
   }
 
   /** Steady ms. */
@@ -317,16 +367,28 @@ export class Speaker {
     this.#decideAgainAt = steadyMs + Math.max(0, at - epochMs) + 1;
   }
 
-  /** Passes on what changed about the configuration and the nodes. */
-  #refresh(epochMs: number): void {
-    const [config, outdated] = [this.#config, this.#outdated];
-    assert(config, "the configuration comes before the first decision");
-    const { nodeName: name, recordOnly } = this.#settings;
-    if (outdated.has("config")) this.#announcements.setConfig(config);
-    if (outdated.has("nodes")) {
-      this.#nodeFacts = Array.from(this.#nodes.values(), (node) => this.#factsOf(node, epochMs));
+  /** Stores what changed about the configuration and the nodes, for elections and routes. */
+  #updateFacts(epochMs: number): void {
+    assert(this.#config, "the configuration comes before the first decision");
+    if (this.#config !== this.#configInForce) this.#announcements.setConfig(this.#config);
+    this.#configInForce = this.#config;
+    if (this.#outdated.has("nodes")) {
+      this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, epochMs));
       this.#announcements.setNodes(this.#nodeFacts);
     }
+    if (this.#outdated.size === 0) return;
+    const macs = this.node.interfaces?.map(({ mac }) => mac).filter((mac) => mac !== "");
+    this.delivery.setNodes(this.#nodeFacts, macs ?? []);
+    const { nodeName } = this.#settings;
+    if (this.#nodeFacts.some(({ standIn, isShuttingDown }) => standIn === nodeName && isShuttingDown))
+      this.#do({ do: "end-stand-in" });
+  }
+
+  /** Passes on what changed about the configuration and the nodes. */
+  #refresh(epochMs: number): void {
+    this.#updateFacts(epochMs);
+    const [config, outdated] = [this.#config as Config, this.#outdated];
+    const { nodeName: name, recordOnly } = this.#settings;
     if (!recordOnly && outdated.size > 0) {
       const { pools, l2Advertisements } = config;
       const own = pools.filter((pool) => electDhcpNode(pool, l2Advertisements, this.#nodeFacts) === name);
@@ -341,8 +403,7 @@ export class Speaker {
     outdated.clear();
   }
 
-  #factsOf(node: NodeView, epochMs: number): NodeFacts {
-    const { name } = node;
+  #speakerOn(name: string, epochMs: number): Pick<NodeFacts, "hasSpeaker" | "facts"> {
     const isAlive = this.members.isAlive(name);
     const { state, by } = this.members.get(name) ?? {};
     const standing = {
@@ -350,7 +411,7 @@ export class Speaker {
       hasFailed: state === "dead" && by !== "pod",
       isCapable: this.members.isCapable(name),
     };
-    return nodeFacts(node, { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, epochMs) });
+    return { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, epochMs) };
   }
 
   /** A member that finds this node dead informs its backups first. */
@@ -368,6 +429,7 @@ export class Speaker {
     const isOurs =
       view?.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === this.#settings.loadBalancerClass;
     this.#announcements.setService(service, isOurs ? view : undefined);
+    this.delivery.serviceChanged(service);
     this.#servicesChanged(true);
     if (!view || !previous) return;
     const { addresses, announcedAgain } = serviceAnnotations;

@@ -180,8 +180,12 @@ speaker:
     mlSecretKeyPath: /etc/ml_secret_key
   # memberlist's profile for wide-area networks
   wanConfig: false
-  # New: time between heartbeats in the ring: 100ms, 150ms or 300ms; empty: 150ms.
+  # New: time between heartbeats in the ring: 50ms, 100ms, 150ms or 300ms; empty: 150ms.
   ringInterval: ""
+  # New: speakers check that each node delivers traffic; one that does not loses its addresses.
+  deliveryCheck: true
+  # New: how long another speaker answers for a node whose speaker restarts ("0s": move its addresses); empty: 60s.
+  standInTime: ""
   # New: how often gratuitous ARP is repeated for the switches (0: never); empty: 60s.
   gratuitousRefresh: ""
   # New: the capability NET_ADMIN. Speakers then keep connections when an address moves, and count traffic.

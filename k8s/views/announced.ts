@@ -29,10 +29,21 @@ const announcedSchema = v.object({
     externalIPs: v.nullish(v.array(v.string())),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     healthCheckNodePort: v.nullish(v.number()),
-    ports: v.nullish(v.array(v.object({ protocol: text, port: v.number() }))),
+    ports: v.nullish(
+      v.array(v.object({ protocol: text, port: v.number(), nodePort: v.nullish(v.number()) })),
+    ),
+    loadBalancerSourceRanges: v.nullish(v.array(v.string())),
+    sessionAffinity: text,
+    trafficDistribution: text,
   }),
   status: serviceStatusSchema,
 });
+
+const sourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+const topologyAnnotations = [
+  "service.kubernetes.io/topology-mode",
+  "service.kubernetes.io/topology-aware-hints",
+];
 
 /** Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity. */
 export function announcedServiceView(object: KubeObject): ServiceView {
@@ -42,6 +53,13 @@ export function announcedServiceView(object: KubeObject): ServiceView {
   const isAnnounced = isLoadBalancer || externalIPs.length > 0;
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
   const ingress = isLoadBalancer ? ingressAddresses(status) : none;
+  const tcp = isAnnounced ? spec.ports?.find(({ protocol }) => (protocol ?? "TCP") === "TCP") : undefined;
+  const hasSourceRanges =
+    Boolean(spec.loadBalancerSourceRanges?.length) || sourceRangesAnnotation in metadata.annotations;
+  const prefersEndpoints =
+    spec.sessionAffinity === "ClientIP" ||
+    Boolean(spec.trafficDistribution) ||
+    topologyAnnotations.some((name) => name in metadata.annotations);
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
@@ -55,16 +73,15 @@ export function announcedServiceView(object: KubeObject): ServiceView {
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
     selector: nothing,
-    // The speaker needs them to check that its node serves.
-    ports:
-      isLocal && spec.ports
-        ? spec.ports.map(({ protocol, port }) => ({ name: "", protocol: protocol ?? "TCP", port }))
-        : none,
+    // Checks use the first TCP port.
+    ports: tcp ? [{ name: "", protocol: "TCP", port: tcp.port, nodePort: tcp.nodePort || undefined }] : none,
     ingress,
     loadBalancerClass: spec.loadBalancerClass ? sharedText(spec.loadBalancerClass) : undefined,
     statusWriter: ingress.length > 0 ? statusWriterOf(object) : undefined,
     externalIPs: externalIPs.length > 0 ? externalIPs : undefined,
     healthCheckNodePort: (isLocal && spec.healthCheckNodePort) || undefined,
+    ...(hasSourceRanges && { hasSourceRanges }),
+    ...(prefersEndpoints && { prefersEndpoints }),
   };
 }
 

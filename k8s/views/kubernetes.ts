@@ -147,22 +147,41 @@ export function endpointSliceView(object: KubeObject): EndpointSliceView {
 
 const nodeSchema = v.object({
   metadata: v.object({ name: v.string(), labels: textMap, annotations: textMap }),
-  spec: v.nullish(v.object({ podCIDR: text, podCIDRs: texts }), {}),
+  spec: v.nullish(
+    v.object({
+      podCIDR: text,
+      podCIDRs: texts,
+      taints: v.nullish(v.array(v.object({ key: v.string() })), []),
+    }),
+    {},
+  ),
   status: v.nullish(
     v.object({
       addresses: v.nullish(v.array(v.object({ type: v.string(), address: v.string() })), []),
-      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string() })), []),
+      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string(), message: text })), []),
     }),
     {},
   ),
 });
+
+/** kubernetes.io "Node Shutdowns". With graceful node shutdown the kubelet puts this text into its condition Ready. */
+const shutdownMessage = "node is shutting down";
+const shutdownTaints = [
+  "node.kubernetes.io/out-of-service",
+  "node.cloudprovider.kubernetes.io/shutdown",
+  "ToBeDeletedByClusterAutoscaler",
+];
 
 export function nodeView(object: KubeObject): NodeView {
   const { metadata, spec, status } = readShape(nodeSchema, object);
   const conditions = status.conditions ?? [];
   const podCIDRs = spec.podCIDRs?.length ? spec.podCIDRs : spec.podCIDR ? [spec.podCIDR] : [];
   const annotations = Object.entries(metadata.annotations).filter(([name]) => name.startsWith("metallb.io/"));
+  const isShuttingDown =
+    conditions.some(({ message }) => message?.includes(shutdownMessage)) ||
+    spec.taints.some(({ key }) => shutdownTaints.includes(key));
   return {
+    ...(isShuttingDown && { isShuttingDown }),
     name: metadata.name,
     labels: metadata.labels,
     networkUnavailable: conditions.some(
@@ -218,7 +237,7 @@ const podSchema = v.object({
   status: v.nullish(
     v.object({
       podIP: text,
-      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string() })), []),
+      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string(), message: text })), []),
     }),
     {},
   ),

@@ -24,5 +24,6 @@ export {
   l2StatusLabels,
   type ServiceL2StatusView,
   serviceL2StatusView,
+  standsInForAnnotation,
 } from "./service_l2_status.ts";
 export { ShapeError } from "./shape.ts";

@@ -14,6 +14,8 @@ export const l2StatusLabels = {
 
 /** On a ServiceL2Status: the addresses of the Service that its node announces, separated by commas. */
 export const announcedAddressesAnnotation = "metallb.io/announced-addresses";
+/** On the object of a stand-in: the node that still gets the traffic. */
+export const standsInForAnnotation = "metallb.io/stands-in-for";
 
 /** Undefined for objects of MetalLB and of older releases, which stand for all addresses of the Service. */
 export function announcedAddresses({ metadata }: StoredObject): string[] | undefined {
@@ -75,19 +77,21 @@ export function serviceL2StatusView(object: KubeObject): ServiceL2StatusView & S
     (status.node && status.node !== owner && labelValue(status.node) !== owner) ||
     (status.serviceName && status.serviceName !== serviceName) ||
     (status.serviceNamespace && status.serviceNamespace !== serviceNamespace);
-  const addresses = metadata.annotations[announcedAddressesAnnotation];
+  const own = Object.entries(metadata.annotations).filter(
+    ([name]) => name === announcedAddressesAnnotation || name === standsInForAnnotation,
+  );
   return {
     name: metadata.name,
     service: sharedKey(`${serviceNamespace}/${serviceName}`),
     owner: sharedText(owner),
-    node: sharedText(status.node || owner),
+    node: sharedText(metadata.annotations[standsInForAnnotation] || status.node || owner),
     isStuck: Boolean(isOther),
     interfaces: sharedValue(status.interfaces?.map(({ name }) => name ?? "").sort() ?? none),
     createdAt: Date.parse(metadata.creationTimestamp ?? "") || 0,
     metadata: {
       name: metadata.name,
       labels: metadata.labels,
-      annotations: addresses === undefined ? undefined : { [announcedAddressesAnnotation]: addresses },
+      annotations: own.length > 0 ? Object.fromEntries(own) : undefined,
       ownerReferences: sharedValue(metadata.ownerReferences ?? none),
       creationTimestamp: sharedText(metadata.creationTimestamp ?? ""),
       deletionTimestamp: metadata.deletionTimestamp || undefined,

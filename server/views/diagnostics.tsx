@@ -155,11 +155,14 @@ function explainSilence(node: string, address: string, announcers: string[], t: 
 
 const checks = [
   { key: "check.cluster", kinds: ["api-away", "forbidden"] },
-  { key: "nav.speakers", kinds: ["speaker-silent", "ring-blocked", "nftables"] },
+  { key: "nav.speakers", kinds: ["speaker-silent", "ring-blocked", "nftables", "node-not-delivering"] },
   { key: "configuration.heading", kinds: ["config-rejected", "config-lint"] },
   { key: "nav.pools", kinds: ["pools-vanished", "pool-full", "pool-nearly-full", "pool-unadvertised"] },
-  { key: "nav.services", kinds: ["address-conflict", "no-announcer", "service-pending"] },
-  { key: "overview.sessions", kinds: ["session-down"] },
+  {
+    key: "nav.services",
+    kinds: ["address-conflict", "no-announcer", "service-pending", "service-unanswered"],
+  },
+  { key: "overview.sessions", kinds: ["session-down", "no-graceful-restart"] },
 ] as const satisfies readonly { key: MessageKey; kinds: readonly AttentionItem["kind"][] }[];
 
 /** The checks of the overview and `metallb status` as a list, and the state of other components. */

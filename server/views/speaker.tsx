@@ -86,9 +86,21 @@ export function SpeakerRegion({
   words,
 }: SpeakerProps) {
   const { t } = words;
+  const failure = speaker.delivery?.failure;
   return (
     <div {...region(regionId, speakerPath(speaker.node), ["speakers", "layer2", "history"])} class="stack">
       <Facts speaker={speaker} now={now} words={words} />
+      {failure === undefined ? null : (
+        <ul class="attention">
+          <li data-severity="critical">
+            <Mark tone="critical" word={t("severity.critical")} />
+            <div class="attention-text">{words.reason(failure.why)}</div>
+            <span class="number muted">
+              <Age at={failure.since} now={now} words={words} />
+            </span>
+          </li>
+        </ul>
+      )}
       {speaker.conflicts.length === 0 ? null : (
         <section aria-labelledby="conflicts-title">
           <h2 id="conflicts-title">{t("speaker.conflicts")}</h2>
@@ -150,6 +162,9 @@ function Facts({ speaker, now, words }: SpeakerProps) {
             </dd>
           </div>
           <Fact name={t("speaker.flaps")} value={t("speaker.flapsCount", { count: facts.flaps })} />
+          {facts.standsInFor === undefined ? null : (
+            <Fact name={t("speaker.standsInFor")} value={facts.standsInFor} />
+          )}
           <div>
             <dt>{t("speaker.answering")}</dt>
             <dd>{facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}</dd>

@@ -160,6 +160,11 @@ export function SpeakerState({ speaker, now, words }: SpeakerProps) {
           </p>
         )}
         {speaker.recordOnly ? <p class="muted">{words.t("speakers.recordOnly")}</p> : null}
+        {speaker.failsCheck ? (
+          <p>
+            <Mark tone="critical" word={words.t("speaker.failsCheck")} />
+          </p>
+        ) : null}
         {speaker.isRingBlocked ? (
           <p>
             <Mark tone="warning" word={words.t("speakers.ringBlocked")} />

@@ -66,6 +66,9 @@ export function sessionRow({
     ...(trouble && { lastError: { at: toInstant(dependencies.clock, trouble.at), text: trouble.text } }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
+    ...(settings.enableGracefulRestart &&
+      session.state === "Established" &&
+      !negotiated?.gracefulRestart && { lacksGracefulRestart: true }),
     bfd,
     vrf: settings.vrf,
     ...(!address && { isWaiting: true }),

@@ -1,4 +1,5 @@
 import {
+  announcedMac,
   arpFrameBytes,
   arpOffsets,
   arpProbe,
@@ -37,9 +38,8 @@ export const arp: PortProtocol = {
   claim: (frame, link, owned, ownMacs) => rival(frame, foreignClaim(frame, link.name, owned, ownMacs)),
   rivalProbe: (frame, link, owned, ownMacs) => rival(frame, foreignProbe(frame, link.name, owned, ownMacs)),
   announcement: gratuitousOperations.map(
-    (operation) =>
-      (link, { bytes }, into) =>
-        writeGratuitous(operation, link.mac, bytes, into),
+    (operation) => (link, owned, into) =>
+      writeGratuitous(operation, link.mac, owned.bytes, into, announcedMac(owned, link)),
   ),
   probe: ({ mac }, { bytes }) => {
     probe.set(mac, arpOffsets.source);

@@ -1,3 +1,4 @@
+import { type StandInRequest, StandInSearch } from "#core/delivery/mod.ts";
 import type {
   BfdSessionSettings,
   DataPlaneEvent,
@@ -66,12 +67,12 @@ export class DataPlane {
 
   /** Adds and removes addresses that this node takes over at once when their announcer fails. */
   standby(addresses: StandbyAddress[], unwanted: string[] = []): void {
-    this.#command({ type: "standby", addresses, unwanted });
+    this.send({ type: "standby", addresses, unwanted });
   }
 
   /** Sets the nodes that take over from this one, those with the most addresses first. */
   backups(nodes: string[]): void {
-    this.#command({ type: "backups", nodes });
+    this.send({ type: "backups", nodes });
   }
 
   /** Sets all BFD sessions of this node; also during {@link stop}, which waits for the last one to end. */
@@ -83,27 +84,31 @@ export class DataPlane {
 
   /** Sets the heartbeat endpoints of all other speakers. */
   peers(peers: HeartbeatPeer[]): void {
-    this.#command({ type: "peers", peers });
+    this.send({ type: "peers", peers });
   }
 
   /** Repeats the gratuitous burst of these addresses, after a partition. */
   announce(addresses: string[]): void {
-    this.#command({ type: "announce", addresses });
+    this.send({ type: "announce", addresses });
   }
 
   /**
    * Says goodbye to the other speakers and keeps answering until they have taken every address, or until `graceMs` have
    * passed. Then closes every socket and ends the worker.
    */
-  async stop(graceMs = 0): Promise<void> {
-    if (!this.#isStopping) this.#command({ type: "stop", graceMs });
+  async stop(graceMs = 0, standIn?: StandInRequest): Promise<void> {
+    this.send({ type: "stop", graceMs, standIn });
     this.#isStopping = true;
-    const limit = setTimeout(() => this.#worker.terminate(), graceMs + stopLimitMs);
+    const limit = setTimeout(
+      () => this.#worker.terminate(),
+      (standIn ? StandInSearch.limitMs : 0) + graceMs + stopLimitMs,
+    );
     await this.#ended;
     clearTimeout(limit);
   }
 
-  #command(command: WireCommand): void {
+  /** Does nothing after {@link stop}. */
+  send(command: WireCommand): void {
     if (this.#isStopping) return;
     this.#port.postMessage(command);
     this.#bell.ring();

@@ -22,6 +22,7 @@ export class Facts {
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       ranksReadiness: true,
+      knowsDelivery: true,
     };
   }
 
@@ -30,21 +31,17 @@ export class Facts {
       name,
       connected: connected.filter((prefix) => !isLinkLocalPrefix(prefix)),
     }));
-    this.#set({ interfaces: useful, macs: [...new Set(interfaces.map(({ mac }) => mac))] }, now);
-  }
-
-  setAnswering(isAnswering: boolean, now: number): void {
-    this.#set({ isAnswering }, now);
+    this.set({ interfaces: useful, macs: interfaces.map(({ mac }) => mac) }, now);
   }
 
   /** How often the ring recently lost this node. A new loss restarts the time for which it has been stable. */
   setFlaps(flaps: number, epochSeconds: number, now: number): void {
     const stableSince = flaps > this.#facts.flaps ? epochSeconds : this.#facts.stableSince;
-    this.#set({ flaps, stableSince }, now);
+    this.set({ flaps, stableSince }, now);
   }
 
-  #set(changes: Partial<SpeakerFacts>, now: number): void {
+  set(changes: Partial<SpeakerFacts>, now: number): void {
     this.#facts = { ...this.#facts, ...changes };
-    this.#send(encodeSpeakerFacts(this.#facts), now);
+    if (this.#facts.macs) this.#send(encodeSpeakerFacts(this.#facts), now);
   }
 }

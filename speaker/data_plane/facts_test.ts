@@ -12,9 +12,15 @@ test("Facts sends all facts after each change, without link-local networks", () 
   const macs = ["02:00:00:00:00:01"];
   facts.setInterfaces([{ name: "eth0", mac: "02:00:00:00:00:01", connected }], 1);
   const interfaces = [{ name: "eth0", connected: ["192.0.2.0/24", "2001:db8::/64"].map(prefix) }];
-  const alone = { ranksReadiness: true, isTruncated: false, stableSince: 1_000, flaps: 0 };
+  const alone = {
+    ranksReadiness: true,
+    knowsDelivery: true,
+    isTruncated: false,
+    stableSince: 1_000,
+    flaps: 0,
+  };
   const first = { ...alone, macs, interfaces, isAnswering: true };
-  facts.setAnswering(false, 2);
+  facts.set({ isAnswering: false }, 2);
   facts.setFlaps(1, 1_500, 3);
   facts.setFlaps(0, 1_900, 4);
   facts.setInterfaces([], 5);

@@ -95,9 +95,10 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   #serving(link: Link): ServingLink {
-    const linkLocal = this.#table.addresses(link.index).find((text) => linkLocalText.test(text));
+    const addresses = this.#table.addresses(link.index);
+    const linkLocal = addresses.find((text) => linkLocalText.test(text));
     const connected = this.#table.connected(link.index);
-    return { ...link, connected, linkLocal };
+    return { ...link, connected, addresses, linkLocal };
   }
 
   /** Undefined for excluded interfaces: those of Pods come and go all the time. */

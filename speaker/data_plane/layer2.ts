@@ -1,5 +1,6 @@
 import type { TimeSource } from "#clock/mod.ts";
 import {
+  announcedMac,
   Disputes,
   type GratuitousTiming,
   Handover,
@@ -10,6 +11,7 @@ import {
   Probing,
   type Rival,
 } from "#core/l2/mod.ts";
+import { macFromBytes } from "#core/net/mod.ts";
 import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 import { Frames } from "./frames.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
@@ -141,12 +143,13 @@ export class Layer2 implements Timed {
     this.#handover.setBackups(nodes);
   }
 
-  /** A speaker failed or left: takes over the addresses for which this node is the backup. */
-  lost(node: string, why: "dead" | "left", now: number): void {
+  /** A speaker failed or left: takes over the addresses for which this node is the backup, unless they stay on its node. */
+  lost(node: string, why: "dead" | "left", now: number, { hasStandIn = false } = {}): void {
     this.#losses++;
     if (this.#isLeaving) return;
     if (why === "left") this.#handover.left(node, now);
     for (const entry of this.#handover.gone(node)) this.#announce(entry, now);
+    if (hasStandIn) return;
     for (const { address, interfaces, behind, isProbed } of this.#standby.values()) {
       if (behind !== node) continue;
       const found = this.#owned.set(address, interfaces);
@@ -229,7 +232,7 @@ export class Layer2 implements Timed {
   }
 
   #want(wanted: OwnedAddress, now: number): void {
-    const found = this.#owned.set(wanted.address, wanted.interfaces);
+    const found = this.#owned.set(wanted.address, wanted.interfaces, wanted.macs);
     if (!found) {
       this.#problems.report(`Cannot announce "${wanted.address}": it is not an IP address`, now);
       return;
@@ -360,6 +363,8 @@ export class Layer2 implements Timed {
 
   #conflict(rival: Rival, port: Port, now: number): void {
     const { entry, mac } = rival;
+    // The absent node's old or new speaker.
+    if (entry.macs && mac === macFromBytes(announcedMac(entry, port))) return;
     if (this.#probing.has(entry)) {
       const conflicts = this.#probing.conflict(entry, now, this.#random());
       // The host may be another speaker whose MACs are not known yet.

@@ -1,4 +1,5 @@
 import {
+  announcedMac,
   encodeNdp,
   etherTypeIpv6,
   foreignAdvertisement,
@@ -37,7 +38,9 @@ export const ndp: PortProtocol = {
   },
   claim: (frame, link, owned, ownMacs) => foreignAdvertisement(frame, link.name, owned, ownMacs),
   rivalProbe: (frame, link, owned, ownMacs) => foreignDetection(frame, link.name, owned, ownMacs, ownNonce),
-  announcement: [(link, { bytes }, into) => unsolicitedAdvertisement(link, bytes, into)],
+  announcement: [
+    (link, owned, into) => unsolicitedAdvertisement(link, owned.bytes, into, announcedMac(owned, link)),
+  ],
   probe: (link, { bytes }) => ndpProbe(link.macText, bytes, ownNonce),
   question: (link, { bytes }) =>
     encodeNdp({

@@ -37,6 +37,7 @@ function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean 
   return (
     before?.address === after.address &&
     before.yieldingTo === after.yieldingTo &&
+    (before.macs === after.macs || Bun.deepEquals(before.macs, after.macs)) &&
     (before.interfaces === after.interfaces || Bun.deepEquals(before.interfaces, after.interfaces))
   );
 }

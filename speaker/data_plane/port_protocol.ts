@@ -5,6 +5,7 @@ import type { Family, Mac, Prefix } from "#core/net/mod.ts";
 export interface ServingLink extends Link {
   /** Networks that are reached on it without a router. */
   readonly connected: readonly Prefix[];
+  readonly addresses: readonly string[];
   /** Its IPv6 link-local address as text, if it has one that duplicate address detection has confirmed. */
   readonly linkLocal?: string;
 }

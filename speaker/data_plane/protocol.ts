@@ -2,7 +2,9 @@
  * The messages between the main thread and the data-plane worker, by MessagePort; the main thread signals the worker's
  * eventfd after each command. All values survive structured clone.
  */
+
 import type { MessagePort } from "node:worker_threads";
+import type { ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { BfdSessionSettings, HeartbeatPeer, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 
 export type Command =
@@ -25,11 +27,15 @@ export type Command =
   | { type: "announce"; addresses: string[] }
   /** All sessions. A session stays up if only its intervals change. */
   | { type: "bfd"; sessions: BfdSessionSettings[] }
+  /** The whole sample of the delivery check. */
+  | { type: "check-delivery"; checks: readonly ServiceCheck[] }
+  | { type: "end-stand-in" }
+  | { type: "routing"; isRouting: boolean }
   /**
-   * Says goodbye to the other speakers, answers until every address is claimed or `graceMs` have passed, then closes
+   * Asks for the stand-in, says goodbye to the other speakers, answers until every address is claimed or `graceMs` have passed, then closes
    * every socket and ends.
    */
-  | { type: "stop"; graceMs: number };
+  | { type: "stop"; graceMs: number; standIn?: StandInRequest };
 
 /**
  * Like {@link Command}, but only with the differences of the owned addresses. They come in pieces, so

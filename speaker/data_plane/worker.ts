@@ -5,10 +5,12 @@
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
+import { deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
+import { DeliveryDriver } from "./delivery/delivery_driver.ts";
 import { Ending } from "./ending.ts";
 import { Facts } from "./facts.ts";
 import { GarbageTimer } from "./garbage.ts";
@@ -29,7 +31,7 @@ const problems = new Problems(report);
 const bell = new EventFd(bellFd);
 const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0, 6) || 1;
 
-const ring = new RingDriver(options, boot, clock, report, problems);
+const ring = new RingDriver(options, boot, clock, reportOfRing, problems);
 const layer2 = new Layer2({
   clock,
   report,
@@ -41,16 +43,26 @@ const layer2 = new Layer2({
   random: Math.random,
 });
 // Addresses are taken over in the same turn as the ring's verdict.
-ring.onVerdict((node, why, now) => layer2.lost(node, why, now));
-ring.onMessage((node, kind, payload, now) => layer2.receive(node, kind, payload, now));
+ring.onVerdict((node, why, now) => layer2.lost(node, why, now, { hasStandIn: delivery.hasStandIn(node) }));
+ring.onMessage((node, topic, payload, now) =>
+  (topic === deliveryTopic ? delivery : layer2).receive(node, topic, payload, now),
+);
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
 ring.onFlaps((count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now));
+const delivery = new DeliveryDriver(options, {
+  messenger: ring,
+  facts,
+  problems,
+  report,
+  socketsChanged: watch,
+  now: () => clock.steady(),
+});
 const selfCheck = new SelfCheck(
   layer2.owned,
   layer2.ports,
   {
     changed(faults, now) {
-      facts.setAnswering(faults.length === 0, now);
+      facts.set({ isAnswering: faults.length === 0 }, now);
       report({ type: "self-check", faults, at: clock.now() });
     },
     uncarried({ address, family, interfaces }, now) {
@@ -74,6 +86,7 @@ const interfaces = new InterfaceWatch(
     // An empty list, without even loopback, means that it is being read again.
     if (all.length > 0) facts.setInterfaces(usable, clock.steady());
     layer2.setLinks(usable, all, clock.steady());
+    delivery.sockets.setLinks(usable);
     bfd.setLinks(all, clock.steady());
     watch();
   },
@@ -86,9 +99,13 @@ const ending = new Ending(
 );
 // A BFD session may have a detection time of 30 ms.
 const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
-const loop = new Loop(clock, [ring, interfaces, layer2, selfCheck, bfd, garbage, outbox, ending], (now) => {
-  if (ring.isOverdue(now)) layer2.probeAgain(now);
-});
+const loop = new Loop(
+  clock,
+  [ring, interfaces, layer2, selfCheck, bfd, delivery, garbage, outbox, ending],
+  (now) => {
+    if (ring.isOverdue(now)) layer2.probeAgain(now);
+  },
+);
 
 preferShortSlices();
 // The garbage of loading the code; nothing waits for this thread yet.
@@ -99,13 +116,26 @@ loop.run();
 ring.close();
 interfaces.close();
 layer2.close();
+delivery.sockets.close();
 bfd.leave(clock.steady());
 bfd.close();
 port.close();
 
 function watch(): void {
   // Requests first: those that arrived before another node's claim, or a command, are still answered.
-  loop.watch([...layer2.ports.all, commands, ring, interfaces, ...bfd.sources()]);
+  loop.watch([
+    ...layer2.ports.all,
+    commands,
+    ring,
+    interfaces,
+    ...bfd.sources(),
+    ...delivery.sockets.sources(),
+  ]);
+}
+
+function reportOfRing(event: DataPlaneEvent): void {
+  delivery.observe(event, clock.steady());
+  report(event);
 }
 
 /** One command per turn, so that requests are answered between the pieces of a large change. */
@@ -126,9 +156,13 @@ function apply(command: WireCommand, now: number): void {
   } else if (command.type === "peers") ring.setPeers(command.peers, now);
   else if (command.type === "announce") layer2.announce(command.addresses, now);
   else if (command.type === "bfd") bfd.set(command.sessions, now);
-  else if (command.type === "stop") {
-    ring.leave(now);
-    layer2.leave(now);
-    ending.begin(now, command.graceMs);
-  }
+  else if (command.type === "check-delivery") delivery.setSample(command.checks, now);
+  else if (command.type === "end-stand-in") delivery.endStandIn(now);
+  else if (command.type === "routing") facts.set({ isRouting: command.isRouting || undefined }, now);
+  else if (command.type === "stop")
+    delivery.leave(command.standIn, now, (at) => {
+      ring.leave(at);
+      layer2.leave(at);
+      ending.begin(at, command.graceMs);
+    });
 }

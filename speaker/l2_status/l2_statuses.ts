@@ -14,6 +14,7 @@ import {
   type ServiceL2StatusView,
   type StoredObject,
   serviceL2StatusView,
+  standsInForAnnotation,
   type WantedObject,
 } from "#k8s/mod.ts";
 import { Incumbents } from "./incumbents.ts";
@@ -110,7 +111,8 @@ export function wantedStatus(
     const names = { node, serviceName, serviceNamespace };
     const status = interfaces.length > 0 ? { ...names, interfaces } : names;
     const own = announced.map(({ address }) => address).sort();
-    const annotations = { [announcedAddressesAnnotation]: own.join() };
+    const absent = announced[0]?.standIn?.node ?? null;
+    const annotations = { [announcedAddressesAnnotation]: own.join(), [standsInForAnnotation]: absent };
     if (!isSplit) return { status, annotations };
     return {
       status,

@@ -5,6 +5,7 @@
  *
  *   --runs N          of each scenario (2)
  *   --only A,B        scenarios by name; "loss" and "keepalived" too
+ *   --ring-interval D the speakers' flag (150ms)
  *   --loss SECONDS    of nothing happening, with 5 % of all packets lost and every core busy (10)
  *   --hog-nice N      of the programs that keep the cores busy (0); more is kinder to others on the machine
  */
@@ -21,6 +22,7 @@ const { values } = parseArgs({
   options: {
     runs: { type: "string", default: "2" },
     only: { type: "string", default: "" },
+    "ring-interval": { type: "string", default: "150ms" },
     loss: { type: "string", default: "10" },
     "hog-nice": { type: "string", default: "0" },
   },
@@ -74,7 +76,7 @@ async function inCluster(
   chosen: readonly Scenario[],
   isFirst: boolean,
 ): Promise<void> {
-  cluster = new FailoverCluster(nodes, { hasSecond });
+  cluster = new FailoverCluster(nodes, { hasSecond, ringInterval: values["ring-interval"] });
   await cluster.start();
   const beside = isFirst && isWanted("keepalived") ? keepalived(cluster) : undefined;
   for (const scenario of chosen) await measure(cluster, scenario);

@@ -10,7 +10,7 @@ import {
 } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { documented } from "./harness/docs.ts";
-import { webImage } from "./harness/images.ts";
+import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { cluster, onCluster, terminal, untilRolledOut } from "./harness/shared.ts";
 
@@ -23,38 +23,8 @@ const services = ["layer2", "bgp"].flatMap((protocol) =>
 const addresses = new Map<string, string[]>();
 const all = () => [...addresses.values()].flat();
 
-const object = (kind: string, name: string, spec: object) => ({
-  apiVersion: kind === "BGPPeer" ? "metallb.io/v1beta2" : "metallb.io/v1beta1",
-  kind,
-  metadata: { name, namespace: "metallb-system" },
-  spec,
-});
-const service = ({ name, protocol, policy }: (typeof services)[number]) => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name, annotations: { "metallb.io/address-pool": protocol } },
-  spec: {
-    type: "LoadBalancer",
-    ipFamilyPolicy: "RequireDualStack",
-    externalTrafficPolicy: policy,
-    selector: { app: "web" },
-    ports: [{ port: 80 }],
-  },
-});
-const web = (node: NodeName) => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name: node },
-  spec: {
-    selector: { matchLabels: { app: "web", node } },
-    template: {
-      metadata: { labels: { app: "web", node } },
-      spec: { nodeName: node, containers: [{ name: "web", image: webImage }] },
-    },
-  },
-});
-const apply = (...items: object[]) =>
-  cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+const service = ({ name, protocol, policy }: (typeof services)[number]) =>
+  dualStackService(name, { "metallb.io/address-pool": protocol }, policy, { app: "web" });
 
 onCluster("traffic on real nodes", () => {
   test("the README's commands install the product, and dual-stack Services get addresses", async () => {
@@ -62,16 +32,16 @@ onCluster("traffic on real nodes", () => {
     await untilRolledOut();
     const peer = { myASN: 64500, peerASN: 64501, bfdProfile: "router" };
     await apply(
-      object("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
-      object("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
-      object("L2Advertisement", "layer2", { ipAddressPools: ["layer2"] }),
-      object("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
+      metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
+      metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
+      metallb("L2Advertisement", "layer2", { ipAddressPools: ["layer2"] }),
+      metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
       // Slow enough for a router that shares its CPU with other tests.
-      object("BFDProfile", "router", { receiveInterval: 1000, transmitInterval: 1000, detectMultiplier: 5 }),
+      metallb("BFDProfile", "router", { receiveInterval: 1000, transmitInterval: 1000, detectMultiplier: 5 }),
       ...families.map((family) =>
-        object("BGPPeer", family, { ...peer, peerAddress: addressesOf("router")[family] }),
+        metallb("BGPPeer", family, { ...peer, peerAddress: addressesOf("router")[family] }),
       ),
-      ...withPods.map(web),
+      ...withPods.map((node) => web(node)),
       ...services.map(service),
     );
     for (const node of withPods) await cluster.kubectl("rollout", "status", `deployment/${node}`);

@@ -1,6 +1,8 @@
 /** Frames from the LAN, and the kernel's messages about interfaces. */
+
 import { expect } from "bun:test";
 import { readRouterMessage, routerAdvertisement, routerSolicitation } from "#core/bgp/unnumbered/mod.ts";
+import { decodeDelivery, decodeSegment, encodeDelivery, encodeSegment, Sender } from "#core/delivery/mod.ts";
 import * as l2 from "#core/l2/mod.ts";
 import { addressToBytes, type IpAddress, macToBytes, parseAddress } from "#core/net/mod.ts";
 import { decodeNetlink, netlink } from "#io/netlink_codec.ts";
@@ -129,6 +131,72 @@ fuzz("handover messages", {
     const addresses = l2.decodeHandover(bytes);
     if (addresses?.length) expect(l2.encodeHandover(addresses)).toEqual([bytes]);
     return addresses !== undefined;
+  },
+});
+
+const checkedMac = "02:00:00:00:00:01";
+
+fuzz("replies to the delivery check", {
+  runs: 1_000,
+  generate(choose) {
+    const length = choose.pick([4, 16]);
+    const segment = {
+      ...{
+        sourceMac: checkedMac,
+        destinationMac: checkedMac,
+        source: choose.bytes(length),
+        destination: choose.bytes(length),
+      },
+      ...{
+        sourcePort: 80,
+        destinationPort: 50_000,
+        sequence: 1,
+        acknowledgment: 2,
+        flags: choose.below(256),
+      },
+    };
+    return damageBytes(choose, encodeSegment(segment));
+  },
+  check(bytes) {
+    const segment = decodeSegment(bytes);
+    if (segment) expect(decodeSegment(encodeSegment(segment))).toEqual(segment);
+    return segment !== undefined;
+  },
+});
+
+fuzz("requests of the delivery check", {
+  runs: 1_000,
+  generate(choose) {
+    const target = () => ({
+      address: choose.pick(["192.0.2.1", "2001:db8::1"]),
+      port: 80,
+      from: "eth0",
+      macs: choose.list(3, () => checkedMac),
+    });
+    const tries = choose.list(5, () => ({
+      target: target(),
+      syns: choose.below(20),
+      acks: choose.below(20),
+    }));
+    const tallies = choose.list(5, () => ({ sent: 4, answered: 1, refused: 1, elsewhere: 1 }));
+    return damageBytes(
+      choose,
+      encodeDelivery({ kind: choose.pick(["check", "stand-in", "result"]), number: 7, tries, tallies }),
+    );
+  },
+  check(bytes) {
+    const message = decodeDelivery(bytes);
+    let sent = 0;
+    const links = {
+      sourceFor: (_, { family }) => ({
+        address: new Uint8Array(family === "ipv4" ? 4 : 16),
+        ports: [50_000],
+      }),
+      send: (segment) => void (encodeSegment(segment) && sent++),
+    };
+    if (message && "tries" in message) new Sender(links, () => 0.5).run(message.tries, 0, () => {});
+    expect(sent).toBeLessThanOrEqual(5 * 16);
+    return message !== undefined;
   },
 });
 

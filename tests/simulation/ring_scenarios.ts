@@ -3,7 +3,7 @@ import { type MemberReport, nodes, RingWorld } from "./ring_world.ts";
 /** Properties that hold for any seed. Each scenario returns its problems: none, if all is well. */
 export type Scenario = (seed: number) => string[];
 
-const intervals = [100, 150, 300] as const;
+const intervals = [50, 100, 150, 300] as const;
 /**
  * The end of the start phase: five heartbeats in a row that list their senders, and reports on members that
  * are not watched directly.

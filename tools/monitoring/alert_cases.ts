@@ -135,6 +135,19 @@ export const alertCases: readonly AlertCase[] = [
     },
   },
   {
+    alert: "MetalLBNodeNotDelivering",
+    at: "5m",
+    firing: {
+      'metallb_speaker_delivery_failing{node="n1",service="default/web",ip="192.0.2.9",port="80",instance="n1"}':
+        "_ _ 1x10",
+    },
+    labels: { node: "n1", service: "default/web", ip: "192.0.2.9", port: "80" },
+    quiet: {
+      'metallb_speaker_delivery_failing{node="n1",service="default/web",ip="192.0.2.9",port="80",instance="n1"}':
+        "1 1 stale",
+    },
+  },
+  {
     alert: "MetalLBAnnouncersUnsteady",
     at: "40m",
     firing: {

@@ -118,6 +118,14 @@ const announcement: readonly Alert[] = [
       "Detected by {{ $labels.node }}. The console and the Service's events show the host's MAC address.",
   },
   {
+    name: "MetalLBNodeNotDelivering",
+    severity: "critical",
+    expr: "max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0",
+    summary: "Node {{ $labels.node }} does not deliver traffic",
+    description:
+      "SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy.",
+  },
+  {
     name: "MetalLBAnnouncersUnsteady",
     severity: "warning",
     expr: 'sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))',

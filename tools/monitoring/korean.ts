@@ -54,6 +54,11 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
     summary: "{{ $labels.ip }}: 다른 호스트가 이 주소를 쓰고 있습니다",
     description: "감지한 노드: {{ $labels.node }}. 상대의 MAC 주소는 콘솔과 서비스의 이벤트에 나옵니다.",
   },
+  MetalLBNodeNotDelivering: {
+    summary: "노드 {{ $labels.node }}: 트래픽을 전달하지 못합니다",
+    description:
+      "{{ $labels.ip }}의 {{ $labels.port }} 포트(서비스 {{ $labels.service }})로 보낸 SYN에 이 노드를 거칠 때만 응답이 없습니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요.",
+  },
   MetalLBAnnouncersUnsteady: {
     summary: "30분 동안 주소가 세 번 넘게 노드를 옮겼습니다",
     description:

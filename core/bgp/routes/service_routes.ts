@@ -17,8 +17,8 @@ import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
 /**
  * The routes that a node announces for a Service: one per address and matching advertisement, or why there are none.
  * Under externalTrafficPolicy Local the node needs an endpoint that can serve. If all of its endpoints are terminating,
- * it leaves the Service to the `others` among its `successors` before its Pod stops accepting connections. The checks
- * are in MetalLB's order, so that the reasons agree.
+ * it leaves the Service to the `others` among its `successors` before its Pod stops accepting connections. A node
+ * that fails the delivery check leaves it to those that pass and have a router. The checks are in MetalLB's order, so that the reasons agree.
  */
 export function announceBgp(
   service: AnnouncedService,
@@ -37,16 +37,20 @@ export function announceBgp(
     whyAddressIsForeign(service.owners, node.name) ??
     whyNoEndpoint(service, node);
   if (blocked) return { routes: [], blocked };
-  if (isTerminatingOn(service, node.name)) {
-    const isReplaced = others.some(
+  const isReplacedBy = (isBetter: (other: NodeFacts) => boolean): boolean =>
+    others.some(
       (other) =>
         other.hasSpeaker &&
-        successors.has(other.name) &&
+        !other.standIn &&
+        isBetter(other) &&
         announceBgp(service, advertisements, other, ignoreExcludeLabel).routes.length > 0,
     );
-    if (isReplaced)
-      return { routes: [], blocked: reason("announce.endpoint-terminating", { node: node.name }) };
-  }
+  if (node.failsCheck && isReplacedBy(({ failsCheck, isRouting }) => !failsCheck && isRouting === true))
+    return { routes: [], blocked: reason("announce.not-delivering", { node: node.name }) };
+  const isSuccessor = ({ name, failsCheck }: NodeFacts): boolean =>
+    successors.has(name) && (!failsCheck || node.failsCheck === true);
+  if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
+    return { routes: [], blocked: reason("announce.endpoint-terminating", { node: node.name }) };
   return { routes: here.flatMap((ad) => routesOf(service, ad)) };
 }
 

@@ -95,6 +95,9 @@ export const sessionSchema = v.object({
   lastError: v.optional(v.object({ at: instant, text })),
   flaps: count,
   capabilities: list(text, 64),
+  lacksGracefulRestart: v.optional(
+    about("The BGPPeer asks for graceful restart, and the router did not agree", flag),
+  ),
   bfd: v.optional(
     about(
       "Absent without a BFDProfile, and until BFD first reports",

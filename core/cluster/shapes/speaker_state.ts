@@ -46,6 +46,7 @@ export const announcementSchema = v.object({
     ),
   ),
   yieldingTo: v.optional(about("The next announcer; this node answers until that one does", text)),
+  standsInFor: v.optional(about("The node whose speaker restarts; the answers have that node's MAC", text)),
 });
 
 /** Another speaker, as this one sees it. */
@@ -85,9 +86,29 @@ export const speakerFactsSchema = about(
     ranksReadiness: v.optional(
       about("It ranks nodes with ready endpoints before those with terminating ones", v.literal(true)),
     ),
+    knowsDelivery: v.optional(about("It knows the delivery check and stand-ins", v.literal(true))),
+    failsCheck: v.optional(about("It fails the delivery check, or did a short while ago", v.literal(true))),
+    isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
+    standsInFor: v.optional(about("The node whose speaker restarts, and for which this one answers", text)),
   }),
 );
 export type SpeakerFactsState = v.InferOutput<typeof speakerFactsSchema>;
+
+export const deliverySchema = about(
+  "What the delivery check has found; absent if nothing",
+  v.object({
+    failure: v.optional(
+      about(
+        "The node fails a check that another node passes",
+        v.object({ why: reasonSchema, since: instant }),
+      ),
+    ),
+    unanswered: about(
+      "Services that do not answer through this node, which is not its fault",
+      list(v.object({ service: text, address: text, port: count })),
+    ),
+  }),
+);
 
 const detectedFailure = v.object({
   at: instant,
@@ -197,6 +218,7 @@ export const speakerStateSchema = v.object({
   interfaces: v.optional(list(interfaceSchema, 4_096)),
   facts: v.optional(speakerFactsSchema),
   ring: v.optional(ringSchema),
+  delivery: v.optional(deliverySchema),
 });
 
 export interface SpeakerState extends v.InferOutput<typeof speakerStateSchema> {

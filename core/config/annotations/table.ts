@@ -102,6 +102,14 @@ export const serviceAnnotations = {
       ko: "값이 바뀔 때마다 광고 노드가 Gratuitous 프레임을 다시 보냄",
     },
   }),
+  deliveryCheck: annotation("delivery-check", {
+    value: flag("annotation.flag"),
+    default: "true",
+    help: {
+      en: "speakers may send it SYNs to [check that a node delivers](delivery.md)",
+      ko: "[노드가 트래픽을 전달하는지 점검](delivery.ko.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있음",
+    },
+  }),
   allocatedFromPool: state(
     "ip-allocated-from-pool",
     { en: "the pool of the Service's addresses", ko: "서비스의 주소가 속한 풀" },

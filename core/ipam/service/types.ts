@@ -19,6 +19,10 @@ export interface ServiceView {
   readonly externalTrafficPolicy: "Cluster" | "Local";
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
+  /** `loadBalancerSourceRanges` or its annotation is set. Only speakers read this field and the next. */
+  readonly hasSourceRanges?: true;
+  /** Session affinity or topology: two nodes may send one client to different endpoints for a long time. */
+  readonly prefersEndpoints?: true;
   readonly selector: Readonly<Record<string, string>>;
   readonly ports: readonly {
     readonly name: string;
@@ -49,6 +53,8 @@ export interface NodeView {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly networkUnavailable: boolean;
+  /** The kubelet or a taint says so. */
+  readonly isShuttingDown?: true;
   readonly internalIPs: readonly string[];
   /** Annotations with the prefix `metallb.io/`; absent if there are none. */
   readonly annotations?: Readonly<Record<string, string>>;

@@ -4,12 +4,14 @@ import {
   type AddressChange,
   type AddressState,
   type Conflict,
+  isEqual,
   sameEach,
   withdrawnMs,
 } from "#core/cluster/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { StandingIn } from "../election/types.ts";
 import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
 
 /*
@@ -26,6 +28,8 @@ import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
  *
  * The data plane takes addresses over from a failed node before the election knows of the failure (`taken`). The
  * election then confirms that (`elected`), names another node (`lost-election`), or passes the address over (`decided`).
+ *
+ * A stand-in goes through the same phases for the addresses of the absent node. That is no move, so it records none.
  *
  * Reports of the data plane can be late, so every event can arrive in every phase. One without a row changes nothing.
  */
@@ -59,6 +63,8 @@ export interface Layer2Address {
   readonly arrival: AddressArrival | undefined;
   /** Number of the loss for which the data plane took the address over, until the election has decided on it. */
   readonly takenFor: number | undefined;
+  /** Set if it is answered with another node's MACs. */
+  readonly standIn: StandingIn | undefined;
 }
 
 export interface SentOn {
@@ -74,6 +80,7 @@ export type Layer2Event =
       readonly allowed: readonly string[];
       readonly isProbed: boolean;
       readonly arrival?: AddressArrival;
+      readonly standIn?: StandingIn;
     }
   /** This node should stop announcing it. */
   | {
@@ -225,10 +232,10 @@ export function isAnswered({ state }: Pick<Layer2Address, "state">): boolean {
 
 function begin(
   { address, family }: Layer2Address,
-  { services, allowed, isProbed, arrival }: EventOf<"elected">,
+  { services, allowed, isProbed, arrival, standIn }: EventOf<"elected">,
   situation: NodeSituation,
 ): Step {
-  const next = { ...fresh(address, family, situation), services, allowed, isProbed, arrival };
+  const next = { ...fresh(address, family, situation), services, allowed, isProbed, arrival, standIn };
   return withDerivedState(next, situation, [{ do: "answer" }]);
 }
 
@@ -243,10 +250,10 @@ function takeOver(
 
 function keep(
   record: Layer2Address,
-  { services, allowed, arrival }: EventOf<"elected">,
+  { services, allowed, arrival, standIn }: EventOf<"elected">,
   situation: NodeSituation,
 ): Step {
-  const isTaken = record.takenFor !== undefined;
+  const isTaken = record.takenFor !== undefined || !isEqual(record.standIn, standIn);
   const next: Layer2Address = {
     ...record,
     services,
@@ -256,6 +263,7 @@ function keep(
     // A node that keeps its address neither takes it over nor reports a move.
     arrival: (isTaken ? arrival : undefined) ?? record.arrival,
     takenFor: undefined,
+    standIn,
   };
   const isOtherOrder =
     isTaken || record.state === "handing-over" || !sameEach(record.allowed, allowed, Object.is);
@@ -312,8 +320,10 @@ function withdraw(
   };
   const kind = to !== undefined ? "moved" : isUnwanted ? "withdrawn" : "lost";
   // An address that this node never announced cannot be lost, and one that is lost already is not lost again.
-  const isReported = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && record.arrival));
-  const change: AddressChange = { kind, protocol: "layer2", at: now, address, from: node, to, why };
+  const isNews = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && record.arrival));
+  const from = record.standIn?.node ?? node;
+  const isReported = isNews && to !== from;
+  const change: AddressChange = { kind, protocol: "layer2", at: now, address, from, to, why };
   return [next, [{ do: "stop" }, ...(isReported ? [{ do: "record", change } as const] : [])]];
 }
 
@@ -442,7 +452,7 @@ interface Reach {
 }
 
 function deriveState(
-  { allowed, conflicts, isProbed, family }: Layer2Address,
+  { allowed, conflicts, isProbed, family, standIn }: Layer2Address,
   { usable, carrying, sentOn }: Reach,
   { node, isRecordOnly }: NodeSituation,
 ): Pick<Layer2Address, "state" | "why"> {
@@ -467,6 +477,8 @@ function deriveState(
   const [fault] = faults;
   if (fault !== undefined && !faults.includes(undefined))
     return { state: "blocked", why: reason("state.self-check", { node, fault }) };
+  if (standIn)
+    return { state: "announced", why: reason("state.standing-in", { node, absent: standIn.node }) };
   return { state: "announced", why: reason("state.announced", { node, interfaces: names(sentOn) }) };
 }
 
@@ -489,6 +501,7 @@ function fresh(address: string, family: Family, { node, now }: NodeSituation): L
     leaving: undefined,
     arrival: undefined,
     takenFor: undefined,
+    standIn: undefined,
   };
 }
 

@@ -30,10 +30,10 @@ export interface ElectionContext {
 export function electionEvent(change: Layer2Change, context: ElectionContext): Layer2Event | undefined {
   const { after } = change;
   const { node, record, canTake } = context;
-  if (after?.winner === node) {
-    const { services, interfaces: allowed, isProbed = false } = after;
-    const arrival = arrivalOf(change, context);
-    return { type: "elected", services, allowed, isProbed, arrival };
+  if (after && (after.winner === node || after.standIn)) {
+    const { services, interfaces: allowed, isProbed = false, standIn } = after;
+    const arrival = standIn ? undefined : arrivalOf(change, context);
+    return { type: "elected", services, allowed, isProbed, arrival, standIn };
   }
   if (!record) return undefined;
   // The election names the next announcer only for a while after this node gave the address up.
@@ -59,7 +59,8 @@ function arrivalOf(
     if (!lost) return { kind: "started", why: reason("move.first"), startedAt: now };
     return { ...back, startedAt: lost.at, from: lost.from };
   }
-  const { state, lastHeardAt: startedAt = now } = member(from) ?? {};
+  const { state, lastHeardAt = now } = member(from) ?? {};
+  const startedAt = before?.standIn ? now : lastHeardAt;
   if (state === "alive" || from === node) return undefined;
   const why = reason(state === "left" ? "move.left" : "move.node-lost", { from });
   return { kind: "moved", from, why, startedAt };

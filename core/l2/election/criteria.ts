@@ -26,6 +26,11 @@ const criteria: readonly Criterion[] = [
   },
   {
     isLastResort: true,
+    isBehind: ({ node }) => node.failsCheck === true,
+    whyLost: ({ node }) => reason("announce.not-delivering", { node: node.name }),
+  },
+  {
+    isLastResort: true,
     isBehind: ({ node }, { group, electorate }) =>
       electorate.isReadinessRanked && group.isTerminatingOn(node.name),
     whyLost: ({ node }) => reason("announce.endpoint-terminating", { node: node.name }),

@@ -15,4 +15,4 @@ export { Electorate } from "./electorate.ts";
 export { ElectionGroup, type GroupMembers } from "./group.ts";
 export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
 export { planSpread } from "./spread.ts";
-export type { Layer2Change, Layer2Entry, Place, SpreadPlace } from "./types.ts";
+export type { Layer2Change, Layer2Entry, Place, SpreadPlace, StandingIn } from "./types.ts";

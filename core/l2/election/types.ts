@@ -1,3 +1,4 @@
+import type { Mac } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
 /** A node in an election: rank 1 announces, 2 is the backup, 0 is no candidate. */
@@ -49,6 +50,15 @@ export interface Layer2Entry {
   readonly blocked?: Reason;
   /** No node is known to have announced it, so this one probes for it first (RFC 5227 §2.1.1, RFC 4862 §5.4). */
   readonly isProbed?: true;
+  /** This node answers for the winner, on `interfaces`. */
+  readonly standIn?: StandingIn;
+}
+
+/** Answering for a node whose speaker restarts. */
+export interface StandingIn {
+  readonly node: string;
+  /** That node's MAC, by the name of this node's interface on the same link. */
+  readonly macs: Readonly<Record<string, Mac>>;
 }
 
 export interface Layer2Change {

@@ -11,7 +11,7 @@ import { type Boot, type Datagram, Post, payloadBytesMax, type RingAction } from
 export interface RingOptions {
   readonly node: string;
   readonly boot: Boot;
-  /** 100, 150 or 300: the profile. */
+  /** 50, 100, 150 or 300: the profile. */
   readonly intervalMs: number;
   /** Epoch ms. */
   readonly startedAt: number;

@@ -38,6 +38,13 @@ export const announcementsTexts = {
   "announce.endpoint-terminating":
     "the Service's Pods on node {node} are terminating; nodes with ready ones come first",
   "announce.serving-unproven": "node {node} takes over once its kube-proxy serves the new endpoint",
+  "announce.not-delivering": "node {node} fails the delivery check; nodes that pass it come first",
+  "delivery.failed":
+    "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}. Check its forwarding, firewall, routes to Pods and kube-proxy",
+  "delivery.unanswered":
+    "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves. Check the application and its network policies",
+  "bgp.no-graceful-restart":
+    "BGPPeer {peer} asks for graceful restart, but the router did not agree with {nodes}. A speaker's restart withdraws its routes and cuts connections. Turn on the router's helper mode",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain)",
   "announce.damped":
     "node {node} failed {flaps} times within a short time; other nodes come first until {until}",

@@ -3,6 +3,7 @@ export const statesTexts = {
   "state.starting": "node {node} should announce it, but has not sent the first gratuitous frame yet",
   "state.probing": "node {node} asks the network whether another host uses the address",
   "state.announced": "node {node} answers on {interfaces}",
+  "state.standing-in": "node {node} answers with the MAC of node {absent}, whose speaker restarts",
   "state.recorded": "node {node} would announce it; its speaker only records",
   "state.handing-over": "node {node} answers until node {to} does",
   "state.no-such-interface":

@@ -5,6 +5,7 @@ import {
   conflictSchema,
   count,
   durationMs,
+  deliverySchema,
   flag,
   instant,
   interfaceSchema,
@@ -40,6 +41,7 @@ export const speakerSchema = v.object({
       count,
     ),
   ),
+  failsCheck: v.optional(about("It fails the delivery check", flag)),
   isRingBlocked: v.optional(about("No other speaker is heard on the ring's port", flag)),
   cachedSince: v.optional(about("Without the API server since then", instant)),
   recordOnly: about("It lacks the privileges to announce, and records what it would do", flag),
@@ -68,6 +70,7 @@ export const speakerDetailSchema = v.object({
     about("With `--net-admin`: for how long after a move it keeps connections", durationMs),
   ),
   traffic: v.optional(about("With `--net-admin`: its 20 busiest addresses", v.array(addressTrafficSchema))),
+  delivery: v.optional(deliverySchema),
 });
 export type SpeakerDetail = v.InferOutput<typeof speakerDetailSchema>;
 

@@ -147,6 +147,16 @@ spec:
             summary: {{ `"Another host uses {{ $labels.ip }}"` }}
             description: {{ `"Detected by {{ $labels.node }}. The console and the Service's events show the host's MAC address."` }}
         {{- end }}
+        {{- if and .moreAlerts.enabled (not (has "MetalLBNodeNotDelivering" .moreAlerts.except)) }}
+        - alert: MetalLBNodeNotDelivering
+          expr: >-
+            max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
+          labels:
+            severity: critical
+          annotations:
+            summary: {{ `"Node {{ $labels.node }} does not deliver traffic"` }}
+            description: {{ `"SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy."` }}
+        {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBAnnouncersUnsteady" .moreAlerts.except)) }}
         - alert: MetalLBAnnouncersUnsteady
           expr: >-

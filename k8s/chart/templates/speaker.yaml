@@ -77,6 +77,12 @@ spec:
             {{- with .Values.speaker.ringInterval }}
             - --ring-interval={{ . }}
             {{- end }}
+            {{- if eq (toString .Values.speaker.deliveryCheck) "false" }}
+            - --delivery-check=false
+            {{- end }}
+            {{- with .Values.speaker.standInTime }}
+            - --stand-in-time={{ . }}
+            {{- end }}
             {{- with .Values.speaker.gratuitousRefresh }}
             - --gratuitous-refresh={{ . }}
             {{- end }}

@@ -2901,6 +2901,16 @@ spec:
       expr: max by (ip, node) (metallb_speaker_address_conflicts) > 0
       labels:
         severity: critical
+    - alert: MetalLBNodeNotDelivering
+      annotations:
+        description: SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{
+          $labels.service }}), get no answer through it, but do through another node.
+          Check its forwarding, firewall, routes to Pods and kube-proxy.
+        summary: Node {{ $labels.node }} does not deliver traffic
+      expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) >
+        0
+      labels:
+        severity: critical
     - alert: MetalLBAnnouncersUnsteady
       annotations:
         description: Nodes fail repeatedly, or the network drops packets between speakers.

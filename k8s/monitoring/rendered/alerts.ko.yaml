@@ -105,6 +105,13 @@ groups:
         annotations:
           summary: "{{ $labels.ip }}: 다른 호스트가 이 주소를 쓰고 있습니다"
           description: "감지한 노드: {{ $labels.node }}. 상대의 MAC 주소는 콘솔과 서비스의 이벤트에 나옵니다."
+      - alert: MetalLBNodeNotDelivering
+        expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "노드 {{ $labels.node }}: 트래픽을 전달하지 못합니다"
+          description: "{{ $labels.ip }}의 {{ $labels.port }} 포트(서비스 {{ $labels.service }})로 보낸 SYN에 이 노드를 거칠 때만 응답이 없습니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요."
       - alert: MetalLBAnnouncersUnsteady
         expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))
         labels:

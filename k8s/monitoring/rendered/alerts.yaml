@@ -105,6 +105,13 @@ groups:
         annotations:
           summary: Another host uses {{ $labels.ip }}
           description: Detected by {{ $labels.node }}. The console and the Service's events show the host's MAC address.
+      - alert: MetalLBNodeNotDelivering
+        expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node }} does not deliver traffic
+          description: SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy.
       - alert: MetalLBAnnouncersUnsteady
         expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))
         labels:

@@ -40,6 +40,13 @@ export const announcementsKo = {
     "{node} 노드에 있는 이 서비스의 파드는 종료 중입니다. 준비된 파드가 있는 노드가 우선합니다",
   "announce.serving-unproven":
     "{node} 노드의 kube-proxy가 새 엔드포인트로 트래픽을 보내기 시작하면 이 노드가 이어받습니다",
+  "announce.not-delivering": "{node} 노드가 전달 점검에 실패했습니다. 점검을 통과한 노드가 우선합니다",
+  "delivery.failed":
+    "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
+  "delivery.unanswered":
+    "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다. 애플리케이션과 네트워크 정책을 확인하세요",
+  "bgp.no-graceful-restart":
+    "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다. 라우터의 헬퍼 모드를 켜세요",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain)",
   "announce.damped":
     "{node} 노드에 짧은 시간 동안 장애가 {flaps}번 났습니다. {until}까지 다른 노드가 우선합니다",

@@ -4,6 +4,8 @@ export const statesKo = {
   "state.starting": "{node} 노드가 광고를 맡았고, 아직 첫 gratuitous 프레임을 보내지 않았습니다",
   "state.probing": "{node} 노드가 다른 호스트가 이 주소를 쓰는지 네트워크에 확인하고 있습니다",
   "state.announced": "{node} 노드가 {interfaces} 인터페이스에서 응답합니다",
+  "state.standing-in":
+    "{absent} 노드의 스피커가 재시작하는 동안 {node} 노드가 그 노드의 MAC으로 대신 응답합니다",
   "state.recorded": "{node} 노드가 광고할 주소이지만, 이 스피커는 기록만 합니다",
   "state.handing-over": "{node} 노드가 {to} 노드의 응답이 시작될 때까지 응답합니다",
   "state.no-such-interface":

@@ -15,13 +15,15 @@ export class FailoverCluster {
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
   readonly directory = temporaryDirectory("failover");
+  readonly #ringInterval: string;
   readonly #speakers = new Map<string, Bun.Subprocess>();
   #api: Bun.Subprocess<"pipe", "pipe", "inherit"> | undefined;
   #answers: AsyncIterator<string> | undefined;
   #witness: Witness | undefined;
 
   /** With a second network the speakers use it for each other and the API, and announce only on the first. */
-  constructor(nodeCount: number, { hasSecond = false } = {}) {
+  constructor(nodeCount: number, { hasSecond = false, ringInterval = "150ms" } = {}) {
+    this.#ringInterval = ringInterval;
     this.nodes = Array.from({ length: nodeCount }, (_, index) => `node${index + 1}`);
     this.addresses = Array.from({ length: 2 * nodeCount }, (_, index) => `10.99.1.${index + 1}`);
     this.lan = new Lan(this.nodes, hasSecond);
@@ -53,6 +55,7 @@ export class FailoverCluster {
     const flags = {
       kubeconfig: this.#file("kubeconfig"),
       namespace: "metallb-system",
+      "ring-interval": this.#ringInterval,
       "pod-name": `speaker-${node}`,
       "node-name": node,
       "ml-bindaddr": address,

@@ -233,7 +233,7 @@ class Author {
     const { dice } = this;
     const common = { node: dice.pick(this.#nodes), forMs: this.#durationMs() };
     if (dice.chance(0.4)) return { fault: dice.pick(["crash", "replace"]), component: "speaker", ...common };
-    return { fault: dice.pick(["unplug", "freeze", "reboot"]), ...common };
+    return { fault: dice.pick(["unplug", "freeze", "reboot", "no-delivery"]), ...common };
   }
 
   #otherFault(): Fault {

@@ -46,6 +46,7 @@ export class SilentDataPlane {
   standby(_addresses: StandbyAddress[]): void {}
   backups(_nodes: string[]): void {}
   bfd(): void {}
+  send(): void {}
   async stop(): Promise<void> {}
 
   #announce(address: string): void {

@@ -1,6 +1,7 @@
 import type { Host } from "../os/lan.ts";
 import type { Fail } from "../os/scheduler.ts";
 import { Client } from "../world/client.ts";
+import type { Fault } from "../world/faults.ts";
 import type { World } from "../world/world.ts";
 import type { Addresses } from "./addresses.ts";
 
@@ -9,6 +10,9 @@ const overlapMaxMs = 2_000;
 /** The longest silence of an address after the failure of one node. */
 const takeoverMaxMs = 2_000;
 
+/** From a fault of a node's forwarding to its last answer. */
+const undeliveredMaxMs = 3_000;
+
 interface History {
   /** The nodes that were the only one to answer, in order, since the last rest. */
   announcers: Host[];
@@ -16,6 +20,8 @@ interface History {
   servedAtMs: number;
   /** The last time at which no two connected nodes answered. */
   aloneAtMs: number;
+  /** The last time at which its announcer delivered, or no other node could take it. */
+  deliveredAtMs: number;
 }
 
 /** Asks for every address after each step that changes what a speaker answers, and at intervals; judges who answers. */
@@ -23,6 +29,7 @@ export class Announcers {
   readonly client: Client;
   /** Set while the failure of this node is all that happens. */
   failingNode: string | undefined;
+  onlyFault: Fault | undefined;
   /** An object changed since the last rest, so a speaker with stale copies cannot know the announcer. */
   areObjectsChanged = true;
   /** Nodes whose speaker started since the last rest. It announces nothing before the API server has answered. */
@@ -39,7 +46,7 @@ export class Announcers {
   }
 
   forgetPast(): void {
-    this.failingNode = undefined;
+    this.failingNode = this.onlyFault = undefined;
     this.areObjectsChanged = false;
     this.restarted.clear();
     for (const history of this.#histories.values())
@@ -64,7 +71,7 @@ export class Announcers {
 
   #newHistory(announcers: Host[]): History {
     const { nowMs } = this.world.scheduler;
-    return { announcers, servedAtMs: nowMs, aloneAtMs: nowMs };
+    return { announcers, servedAtMs: nowMs, aloneAtMs: nowMs, deliveredAtMs: nowMs };
   }
 
   async #run(): Promise<void> {
@@ -99,6 +106,11 @@ export class Announcers {
       history.servedAtMs = nowMs;
     else if (nowMs - history.servedAtMs > takeoverMaxMs)
       scheduler.fail("takeover", `${address} has had no answer for ${takeoverMaxMs} ms`);
+    const isStuck =
+      this.onlyFault && first?.isDelivering === false && this.#hasCandidate(address, first.name);
+    if (!isStuck) history.deliveredAtMs = nowMs;
+    else if (nowMs - history.deliveredAtMs > undeliveredMaxMs)
+      scheduler.fail("delivering", `${first?.name} answers for ${address}, and does not deliver`);
     if (disturbances.isCalm(["objects", "members", "clocks"]) && this.#areCopiesRight(["copies", "leader"]))
       this.#checkAnswer(address, scheduler.fail);
     if (!first && this.addresses.holdersOf(address).length === 0 && disturbances.isCalm())

@@ -109,10 +109,12 @@ export class Invariants {
     checkRoutes(this.world, this.addresses, fail);
   }
 
-  /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. */
+  /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. An update moves nothing. */
   #checkFlaps(): void {
     const isSpread = this.world.operator.wanted.l2.values().some((each) => each.isSpread);
-    if (this.announcers.failingNode && !this.isDamping) this.announcers.checkMoves(isSpread ? 3 : 2);
+    const { failingNode, onlyFault } = this.announcers;
+    if (!failingNode || this.isDamping) return;
+    this.announcers.checkMoves(onlyFault?.fault === "replace" ? 0 : isSpread ? 3 : 2);
   }
 
   #stirred(what: string): void {

@@ -43,7 +43,8 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
   }
 
   readonly #arrive = (frame: Uint8Array): void => {
-    if ((((frame[12] ?? 0) << 8) | (frame[13] ?? 0)) !== this.etherType) return;
+    const etherType = ((frame[12] ?? 0) << 8) | (frame[13] ?? 0);
+    if (etherType !== this.etherType && this.etherType !== real.everyEtherType) return;
     const kind = (frame[0] ?? 0) & 1 ? "broadcast" : "unicast";
     if (real.runBpf(this.filter, frame, ancillary[kind]) > 0) this.push(frame);
   };
@@ -71,6 +72,21 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
     this.process.host.packetSockets.delete(this.#arrive);
     super.close();
   }
+}
+
+/** All nodes share a link, so nothing is routed. */
+export class TcpProbePorts implements Like<real.TcpProbePorts> {
+  readonly ports: number[];
+
+  constructor(family: string, count: number) {
+    this.ports = Array.from({ length: count }, (_, index) => (family === "ipv4" ? 50_000 : 51_000) + index);
+  }
+
+  send(): number {
+    return constants.errno.ENETUNREACH;
+  }
+
+  close(): void {}
 }
 
 function copy(bytes: Uint8Array | undefined, into: real.Region): number {

@@ -1,4 +1,5 @@
-import { type Mac, macFromBytes } from "#core/net/mod.ts";
+import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "#core/delivery/mod.ts";
+import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import { Process, type Thread } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Listener } from "./tcp.ts";
@@ -31,6 +32,8 @@ export class Host {
   ipv6: string;
   hasPower = true;
   hasCarrier = true;
+  /** Its kernel passes SYNs for Services on to a Pod, which answers. */
+  isDelivering = true;
   /** How far its wall clock is ahead. */
   clockErrorMs = 0;
   /** The number of processes that were started here. */
@@ -109,12 +112,34 @@ export class Lan {
 
   sendFrame(from: Host, frame: Uint8Array): void {
     if (!from.hasCarrier) return;
+    const segment = decodeSegment(frame);
+    if (segment) {
+      this.#sendSegment(from, segment);
+      return;
+    }
     for (const tap of this.taps) tap(from, frame);
     const isMulticast = ((frame[0] ?? 0) & 1) === 1;
-    // A host's MAC ends with its IPv4 address.
-    const receivers = isMulticast ? this.hosts.values() : [this.hosts.get(frame.subarray(2, 6).join("."))];
+    const receivers = isMulticast ? this.hosts.values() : [this.hostAt(frame, 0)];
     for (const to of receivers)
       if (to && to !== from && to.packetSockets.size > 0) this.#send(from, to, () => to.receiveFrame(frame));
+  }
+
+  /** By the MAC at an offset. A host's MAC ends with its IPv4 address. */
+  hostAt(bytes: Uint8Array, at: number): Host | undefined {
+    return this.hosts.get(bytes.subarray(at + 2, at + 6).join("."));
+  }
+
+  #sendSegment(from: Host, sent: Segment): void {
+    const to = this.hostAt(macToBytes(sent.destinationMac), 0);
+    if (!to?.isDelivering || sent.flags === tcpFlag.reset) return;
+    const isSyn = sent.flags === tcpFlag.syn;
+    const reply = encodeSegment({
+      ...{ sourceMac: to.mac, source: sent.destination, sourcePort: sent.destinationPort },
+      ...{ destinationMac: from.mac, destination: sent.source, destinationPort: sent.sourcePort },
+      ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
+      flags: isSyn ? tcpFlag.syn | tcpFlag.ack : tcpFlag.reset,
+    });
+    this.#send(from, to, () => this.#send(to, from, () => from.receiveFrame(reply)));
   }
 
   #send(from: Host, to: Host, arrive: () => void): void {

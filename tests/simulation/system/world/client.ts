@@ -22,14 +22,16 @@ export class Client {
     lan: Lan,
     private readonly nodes: readonly Host[],
   ) {
-    lan.taps.push((from, frame) => {
+    lan.taps.push((_, frame) => {
       // No other MAC starts as the client's does.
       if (frame[0] !== 0x06) return;
       const [offset, length] = frame[12] === 0x08 ? [arpOffsets.senderAddress, 4] : [ndpOffsets.target, 16];
       const target = this.#byHex.get(frame.subarray(offset, offset + length).toHex());
       if (!target) return;
       target.answers++;
-      target.answering.add(from);
+      // A stand-in answers with another node's MAC.
+      const node = lan.hostAt(frame, frame[12] === 0x08 ? arpOffsets.senderMac : ndpOffsets.options + 2);
+      if (node) target.answering.add(node);
     });
   }
 

@@ -12,6 +12,8 @@ export const recoveryMs = {
   clocks: 4_000,
   /** BGP sessions may have ended. An attempt to connect and the pause after it take up to 10 s each. */
   sessions: 22_000,
+  /** A node failed the delivery check. It must pass for 5 s, and twice as long after each relapse. */
+  delivery: 24_000,
   /** Copies of objects may be stale, and writes may have failed. The longest backoff is 15 s. */
   copies: 25_000,
   /** The leader may be gone. Its Lease lasts 30 s. */

@@ -24,6 +24,8 @@ interface Parameters {
   unplug: OfNode;
   freeze: OfNode;
   reboot: OfNode;
+  /** The node and its speaker run, but it drops the packets of Services. */
+  "no-delivery": OfNode;
   /** The node gets another IPv6 address, which is the next hop of its IPv6 routes. */
   renumber: OfNode;
   /** The wall clock is wrong until NTP corrects it. */
@@ -84,6 +86,13 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     for (const { host } of pods) host.hasPower = true;
     for (const pod of pods) await pod.start();
   }),
+  async "no-delivery"({ nodes }, { node }, last) {
+    const host = nodes.find(({ name }) => name === node);
+    if (!host) return;
+    host.isDelivering = false;
+    await last("members", "delivery");
+    host.isDelivering = true;
+  },
   async renumber({ nodes, disturbances }, { node }) {
     const host = nodes.find(({ name }) => name === node);
     host?.changeLink({ ipv6: host.ipv6.replace(/::(1:)?/, (_, one) => (one ? "::" : "::1:")) });

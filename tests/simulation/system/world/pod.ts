@@ -98,6 +98,7 @@ export class Pod {
     return runSpeaker({
       ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
       ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
+      ...{ checksDelivery: true, standInMs: 60_000 },
     });
   }
 }

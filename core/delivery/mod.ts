@@ -1,0 +1,16 @@
+/**
+ * Whether a node delivers the traffic of Services. A node cannot check itself, so it asks another speaker to send it a
+ * SYN, as a client would. The same check tells a stand-in that a node still works while its speaker restarts.
+ *
+ * ```ts
+ * const check = new DeliveryCheck();
+ * check.set(sample, now);
+ * for (const { id, by, tries } of check.tick(now)) send(by, id, tries); // later: check.result(id, tallies, now)
+ * ```
+ */
+export { type CheckRequest, DeliveryCheck } from "./delivery_check.ts";
+export { type DeliveryMessage, decodeDelivery, deliveryTopic, encodeDelivery } from "./messages.ts";
+export { decodeSegment, encodeSegment, ethernetBytes, type Segment, tcpFlag } from "./segment.ts";
+export { Sender, type SenderLinks, type Source, sourcePortCount } from "./sender.ts";
+export { StandIn, type StandInRequest, StandInSearch } from "./stand_in.ts";
+export type * from "./types.ts";

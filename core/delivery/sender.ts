@@ -1,0 +1,125 @@
+import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import { type Segment, tcpFlag } from "./segment.ts";
+import type { Tally, Target, Tries } from "./types.ts";
+
+/** Tries for one target that can be under way at once. Each needs its own port, so that the proxy picks a Pod anew. */
+export const sourcePortCount = 16;
+export const replyWithinMs = 250;
+/** Bounds what other speakers can make this one send. */
+const openMax = 512;
+const noMac: Mac = "00:00:00:00:00:00";
+
+/** This node's end of a try. */
+export interface Source {
+  readonly address: Uint8Array;
+  readonly ports: readonly number[];
+  /** Absent if the packet is routed. */
+  readonly link?: { readonly name: string; readonly mac: Mac };
+}
+
+export interface SenderLinks {
+  /** Undefined if this node cannot send there. */
+  sourceFor(target: Target, address: IpAddress): Source | undefined;
+  send(segment: Segment, source: Source): void;
+}
+
+interface Batch {
+  readonly tallies: Tally[];
+  readonly done: (tallies: Tally[], now: number) => void;
+  open: number;
+}
+
+interface Try {
+  readonly segment: Segment;
+  readonly source: Source;
+  readonly target: Target;
+  readonly tally: Tally;
+  readonly batch: Batch;
+  readonly endsAt: number;
+}
+
+/**
+ * Sends tries and counts the replies. Each try ends with a reset, answered or not: the application never sees a
+ * connection, and the node's conntrack forgets which Pod it chose.
+ */
+export class Sender {
+  /** By the number that a reply repeats; the oldest first. */
+  readonly #open = new Map<number, Try>();
+  #portTurn = 0;
+
+  constructor(
+    private readonly links: SenderLinks,
+    private readonly random: () => number,
+  ) {}
+
+  /** Calls back with a tally for each of `all`, once every try has its reply or its time is over. */
+  run(all: readonly Tries[], now: number, done: Batch["done"]): void {
+    const batch: Batch = { tallies: [], done, open: 0 };
+    for (const tries of all) batch.tallies.push(this.#start(tries, batch, now));
+    if (batch.open === 0) done(batch.tallies, now);
+  }
+
+  receive({ flags, sequence, acknowledgment, sourceMac, destinationPort }: Segment, now: number): void {
+    // RFC 9293 §3.10.7.1: a reset for an ACK has that ACK's number as its sequence number.
+    const key = flags & tcpFlag.ack ? acknowledgment : sequence;
+    const found = this.#open.get(key);
+    if (found?.segment.sourcePort !== destinationPort) return;
+    const { target, tally } = found;
+    if (target.macs.length > 0 && !target.macs.includes(sourceMac)) tally.elsewhere++;
+    else if (flags & tcpFlag.reset) tally.refused++;
+    else tally.answered++;
+    this.#end(key, found, now);
+  }
+
+  nextDeadline(): number {
+    for (const { endsAt } of this.#open.values()) return endsAt;
+    return Infinity;
+  }
+
+  tick(now: number): void {
+    for (const [key, open] of this.#open) {
+      if (open.endsAt > now) return;
+      this.#end(key, open, now);
+    }
+  }
+
+  #start({ target, syns, acks }: Tries, batch: Batch, now: number): Tally {
+    const tally = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
+    const address = parseAddress(target.address);
+    const source = address && this.links.sourceFor(target, address);
+    if (!address || !source) return tally;
+    const count = Math.min(syns + acks, sourcePortCount, openMax - this.#open.size);
+    for (; tally.sent < count; tally.sent++) {
+      const key = this.#unusedKey();
+      const isSyn = tally.sent < syns;
+      const segment = {
+        sourceMac: source.link?.mac ?? noMac,
+        destinationMac: target.macs[0] ?? noMac,
+        source: source.address,
+        destination: addressToBytes(address),
+        sourcePort: source.ports[this.#portTurn++ % source.ports.length] ?? 0,
+        destinationPort: target.port,
+        sequence: isSyn ? key - 1 : key,
+        acknowledgment: isSyn ? 0 : key,
+        flags: isSyn ? tcpFlag.syn : tcpFlag.ack,
+      };
+      this.#open.set(key, { segment, source, target, tally, batch, endsAt: now + replyWithinMs });
+      batch.open++;
+      this.links.send(segment, source);
+    }
+    return tally;
+  }
+
+  #end(key: number, { segment, source, batch }: Try, now: number): void {
+    this.#open.delete(key);
+    this.links.send({ ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset }, source);
+    if (--batch.open === 0) batch.done(batch.tallies, now);
+  }
+
+  /** 1 to 2^30 - 1: a small integer for the runtime. */
+  #unusedKey(): number {
+    let key = 1 + Math.floor(this.random() * (2 ** 30 - openMax - 1));
+    while (this.#open.has(key)) key++;
+    return key;
+  }
+}

@@ -1,0 +1,79 @@
+import type { Mac } from "#core/net/mod.ts";
+
+/** Where a SYN goes, so that it passes one node. */
+export interface Target {
+  readonly address: string;
+  readonly port: number;
+  /**
+   * The node's MACs if the address is a Service's: the frame goes to the first, and the reply must come from one of
+   * them. Empty if the address is the node's own, with a node port; the packet is then routed.
+   */
+  readonly macs: readonly Mac[];
+  /** The sender's interface if there are MACs, and its address otherwise. */
+  readonly from: string;
+}
+
+export interface Tries {
+  readonly target: Target;
+  readonly syns: number;
+  /** A bare ACK is answered by the Pod's kernel with a reset, also when the application accepts nothing. */
+  readonly acks: number;
+}
+
+/** What came back. The rest of the tries got no reply. */
+export interface Tally {
+  /** 0: the sender has no such interface or address. */
+  sent: number;
+  /** SYN-ACKs. */
+  answered: number;
+  /** Resets. */
+  refused: number;
+  /** Replies from another MAC: the node passed the packet on unchanged, or its proxy uses direct server return. */
+  elsewhere: number;
+}
+
+/** A way to check one node from another. */
+export interface Path {
+  /** The other node. */
+  readonly node: string;
+  readonly target: Target;
+  /** Tried instead if replies come from elsewhere. */
+  readonly nodePort?: Target;
+}
+
+/** How this node is checked for one address of a Service. */
+export interface ServiceCheck {
+  /** `namespace/name`. */
+  readonly service: string;
+  readonly address: string;
+  readonly port: number;
+  /** externalTrafficPolicy Local. */
+  readonly isLocal: boolean;
+  /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
+  readonly hasOwnPods: boolean;
+  /** Changes with the Service and its endpoints. */
+  readonly revision: number;
+  /** From the nodes that check this one; at least one. */
+  readonly askers: readonly Path[];
+  /** To the nodes that this one is compared with. */
+  readonly references: readonly Path[];
+}
+
+/** A check that this node fails while another node passes it. */
+export interface DeliveryFailure {
+  readonly service: string;
+  /** What was tried: the Service's address, or the node's with a node port. */
+  readonly address: string;
+  readonly port: number;
+  /** The node that sent the SYNs. */
+  readonly by: string;
+  /** The node that passed. */
+  readonly reference: string;
+}
+
+export interface DeliveryState {
+  /** Set until the node has passed for a while. */
+  readonly failure: DeliveryFailure | undefined;
+  /** Services that do not answer through this node, which is not its fault. */
+  readonly unanswered: readonly Pick<ServiceCheck, "service" | "address" | "port">[];
+}

@@ -1,0 +1,255 @@
+import { describe, expect, test } from "bun:test";
+import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
+import { parseConfig } from "#core/config/mod.ts";
+import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
+import { view } from "#core/ipam/testing/services.ts";
+import { parsePrefix } from "#core/net/mod.ts";
+import type { SpeakerAction, SpeakerEvent } from "./events.ts";
+import { testSpeaker } from "./testing/mod.ts";
+
+const names = ["node1", "node2", "node3"];
+const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
+const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
+const passed = { type: "delivery", state: { failure: undefined, unanswered: [] } } as const;
+
+/** node1 among three nodes. The preferred one wins at layer 2, before node1. */
+function cluster({ preferred = "node1", subnets = {} as Record<string, string>, protocol = "layer2" } = {}) {
+  const speaker = testSpeaker({ hasDataPlane: true, checksDelivery: true, standInMs: 60_000 });
+  const actions: SpeakerAction[] = [];
+  let steadyMs = 0;
+  const play = (...events: SpeakerEvent[]) => {
+    for (const event of [...events, ...Array(3).fill({ type: "tick" })]) {
+      steadyMs += event.type === "tick" ? 300 : 0;
+      actions.push(...speaker.apply(event, { epochMs: 1e9 + steadyMs, steadyMs }));
+    }
+  };
+  const subnetOf = (node: string) => subnets[node] ?? "192.168.1";
+  const addressOf = (node: string) => `${subnetOf(node)}.1${node.at(-1)}`;
+  const node = (name: string, more: Partial<NodeView> = {}): SpeakerEvent => ({
+    ...{ type: "node", name },
+    view: { name, labels: { name }, networkUnavailable: false, internalIPs: [addressOf(name)], ...more },
+  });
+  const facts = (name: string, more: Partial<SpeakerFacts> = {}): SpeakerEvent => ({
+    ...{ type: "facts", node: name },
+    facts: encodeSpeakerFacts({
+      interfaces: [{ name: `eth${name.at(-1)}`, connected: [parsePrefix(`${subnetOf(name)}.0/24`)] }],
+      ...{ macs: [macOf(name)], isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true },
+      ...{ ranksReadiness: true, knowsDelivery: true, ...more },
+    }),
+  });
+  const member = (name: string, state: "alive" | "left"): SpeakerEvent => ({
+    type: "member",
+    node: name,
+    state,
+    lastHeardAt: 0,
+    at: 0,
+  });
+  const service = (
+    number: number,
+    more: Partial<ServiceView> = {},
+    on = ["node2", "node3"],
+  ): SpeakerEvent[] => [
+    {
+      type: "service",
+      service: `default/s${number}`,
+      view: view(`s${number}`, { ingress: [`10.0.0.${number}`], ports, ...more }),
+    },
+    {
+      type: "endpoints",
+      service: `default/s${number}`,
+      endpoints: on.map((nodeName) => ({ addresses: ["x"], canServe: true, nodeName })),
+    },
+  ];
+  const preferredNodeSelectors = [
+    [preferred, 50],
+    ["node1", 10],
+  ].map(([name, weight]) => ({ weight, preference: { matchLabels: { name } } }));
+  const advertisements =
+    protocol === "bgp"
+      ? { bgpAdvertisements: [annotated("BGPAdvertisement", {}, {})] }
+      : { l2Advertisements: [annotated("L2Advertisement", {}, { preferredNodeSelectors })] };
+  const start = (...events: SpeakerEvent[]) =>
+    play(
+      ...names.flatMap((name) => [node(name), facts(name)]),
+      {
+        type: "pods",
+        pods: names.map((nodeName) => ({ nodeName, podIP: addressOf(nodeName), ready: true })),
+      },
+      ...names.slice(1).map((name) => member(name, "alive")),
+      { type: "config", config: parseConfig({ ...none, pools, ...advertisements }).config },
+      ...events,
+      ...([{ type: "synced" }, { type: "settled", at: 0 }] as const),
+    );
+  const last = (name: SpeakerAction["do"]) => actions.findLast((each) => each.do === name);
+  const announce = () =>
+    play({
+      type: "announced",
+      address: "10.0.0.1",
+      interfaces: [{ name: "eth1", mac: macOf("node1") }],
+      at: 0,
+    });
+  return { speaker, actions, play, start, last, node, facts, member, service, announce };
+}
+
+describe("the sample", () => {
+  test("goes to the node's MAC, and is compared with the other nodes; nothing is announced before its result", () => {
+    const { speaker, start, play, last, service } = cluster();
+    start(...service(1));
+    const target = (from: string, to: string) => ({ address: "10.0.0.1", port: 80, from, macs: [macOf(to)] });
+    expect(last("check-delivery").checks).toMatchObject([
+      {
+        askers: [
+          { node: "node2", target: target("eth2", "node1"), nodePort: { address: "192.168.1.11" } },
+          { node: "node3" },
+        ],
+        references: [{ target: target("eth1", "node2") }, { target: target("eth1", "node3") }],
+      },
+    ]);
+    expect([last("answer"), last("set-peers"), speaker.isTakingOver]).toEqual([undefined, undefined, true]);
+    play(passed);
+    expect([last("answer").addresses.length, speaker.isTakingOver]).toEqual([1, false]);
+  });
+
+  test("uses the node port between subnets", () => {
+    const { start, last, service } = cluster({ subnets: { node1: "192.168.2" } });
+    start(...service(1));
+    const [{ askers }] = last("check-delivery").checks;
+    expect(askers[0].target).toEqual({
+      address: "192.168.2.11",
+      port: 30_080,
+      from: "192.168.1.12",
+      macs: [],
+    });
+  });
+
+  test.each<[string, Partial<ServiceView>]>([
+    ["UDP only", { ports: [{ name: "", protocol: "UDP", port: 53 }] }],
+    ["source ranges", { hasSourceRanges: true }],
+    ["the annotation", { annotations: { "metallb.io/delivery-check": "false" } }],
+    ["no endpoint on this node under Local", { externalTrafficPolicy: "Local" }],
+  ])("leaves out a Service with %s, and does not wait", (_, more) => {
+    const { speaker, start, last, service } = cluster();
+    start(...service(1, more));
+    expect([last("check-delivery").checks, speaker.isTakingOver]).toEqual([[], false]);
+  });
+
+  test("stays small, keeps its first Service, takes in one that changed, and reaches all in time", () => {
+    const { start, play, last, actions, service } = cluster();
+    const sampled = () => last("check-delivery").checks.map((check) => check.service);
+    start(...Array.from({ length: 40 }, (_, index) => service(index + 1)).flat());
+    const [first] = sampled();
+    play(passed, ...service(30));
+    expect(sampled()).toContain("default/s30");
+    for (let count = 0; count < 130; count++) play();
+    expect([sampled().length, sampled()[0]]).toEqual([16, first]);
+    const all = actions.flatMap((each) => (each.do === "check-delivery" ? each.checks : []));
+    expect(new Set(all.map((check) => check.service)).size).toBe(40);
+  });
+});
+
+describe("a node that fails the check", () => {
+  const failing = { failsCheck: true } as const;
+
+  test("hands its addresses over, unless all fail or a speaker is of an older release", () => {
+    const { start, play, last, facts, service } = cluster();
+    const isYielding = () => last("answer").addresses[0].yieldingTo !== undefined;
+    start(...service(1));
+    play(passed, facts("node3", { knowsDelivery: undefined }), facts("node1", failing));
+    expect(isYielding()).toBe(false);
+    play(facts("node3"));
+    expect(isYielding()).toBe(true);
+    play(facts("node2", failing), facts("node3", failing));
+    expect(isYielding()).toBe(false);
+  });
+
+  test("withdraws its routes only while a node that passes has a router", () => {
+    const { start, play, last, facts, member, service } = cluster({ protocol: "bgp" });
+    const routes = () => last("change-routes").changes[0].after.length;
+    start(...service(1));
+    play(passed, facts("node1", failing));
+    expect(routes()).toBe(1);
+    play(facts("node2", { isRouting: true }));
+    expect(routes()).toBe(0);
+    play(member("node2", "left"));
+    expect(routes()).toBe(1);
+  });
+});
+
+describe("a stand-in", () => {
+  test("is asked by a speaker that stops", () => {
+    const { speaker, start, play, service, announce, facts } = cluster();
+    start(...service(1));
+    play(passed, facts("node2", { standsInFor: "node9" }));
+    announce();
+    expect(speaker.standIn()).toMatchObject({
+      node: "node3",
+      limitMs: 60_000,
+      targets: [{ from: "eth3", macs: [macOf("node1")] }],
+    });
+  });
+
+  test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([
+    ["the node shuts down", ({ node }) => [node("node1", { isShuttingDown: true })]],
+    ["a speaker is of an older release", ({ facts }) => [facts("node3", { knowsDelivery: undefined })]],
+    ["no Service can be checked", ({ service }) => service(1, { hasSourceRanges: true })],
+    [
+      "no other node is on the link",
+      ({ facts }) => ["node2", "node3"].map((name) => facts(name, { interfaces: [] })),
+    ],
+  ])("is not asked if %s", (_, events) => {
+    const given = cluster();
+    given.start(...given.service(1));
+    given.play(passed);
+    given.announce();
+    given.play(...events(given));
+    expect(given.speaker.standIn()).toBeUndefined();
+  });
+
+  function standingIn() {
+    const given = cluster({ preferred: "node2" });
+    given.start(...given.service(1));
+    given.play(passed, given.facts("node1", { standsInFor: "node2" }), given.member("node2", "left"));
+    given.announce();
+    return given;
+  }
+
+  test("answers with the absent node's MAC and gives the address back, without a move or an event", () => {
+    const { speaker, play, last, member, facts } = standingIn();
+    expect(last("answer").addresses).toMatchObject([
+      { interfaces: ["eth1"], macs: { eth1: macOf("node2") } },
+    ]);
+    play(member("node2", "alive"), facts("node2"));
+    expect(last("answer").addresses).toMatchObject([{ yieldingTo: "node2", macs: { eth1: macOf("node2") } }]);
+    play({ type: "released", address: "10.0.0.1", to: "node2", why: "claimed", at: 0 });
+    expect([last("answer").addresses, speaker.state().moves, last("report-assigned")]).toEqual([
+      [],
+      [],
+      undefined,
+    ]);
+  });
+
+  test("that is over takes the address with its own MAC, which is a move", () => {
+    const { speaker, play, last, facts, announce } = standingIn();
+    play(facts("node1"));
+    announce();
+    expect(last("answer").addresses[0].macs).toBeUndefined();
+    expect(speaker.state().moves).toMatchObject([{ from: "node2", to: "node1" }]);
+  });
+
+  test("ends when Kubernetes says that the node shuts down", () => {
+    const { play, last, node } = standingIn();
+    expect(last("end-stand-in")).toBeUndefined();
+    play(node("node2", { isShuttingDown: true }));
+    expect(last("end-stand-in")).toBeDefined();
+  });
+
+  test("keeps the backup from taking the address", () => {
+    const { start, play, last, facts, member, service } = cluster({ preferred: "node2" });
+    start(...service(1));
+    play(passed, facts("node3", { standsInFor: "node2" }), member("node2", "left"));
+    expect(last("answer")?.addresses ?? []).toEqual([]);
+    play(member("node3", "left"));
+    expect(last("answer").addresses).toHaveLength(1);
+  });
+});

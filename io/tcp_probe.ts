@@ -1,0 +1,88 @@
+/** Sockets for TCP segments that are written by hand, without a connection in the kernel. They need CAP_NET_RAW. */
+import { ethernetBytes, tcpFlag } from "#core/delivery/mod.ts";
+import { etherTypeIpv4, etherTypeIpv6 } from "#core/l2/mod.ts";
+import type { Family, IpAddress } from "#core/net/mod.ts";
+import { assemble, type BpfStep } from "./bpf.ts";
+import { ofThisInterface } from "./bpf_parts.ts";
+import { AF_INET, AF_INET6, libc, SOCK_RAW } from "./libc.ts";
+import { MemoryBlock, type Region } from "./memory.ts";
+import { sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
+import { openSocket } from "./socket.ts";
+import { listenTcp, requireTtl } from "./tcp_listen.ts";
+
+/** The caller writes the IP header (raw(7)). */
+const IPPROTO_RAW = 255;
+const tcp = 6;
+/** Ethernet, IPv6 and TCP without options. */
+const headersBytes = 74;
+
+/**
+ * The ports of one family that probes are sent from, and a socket for the probes that are routed.
+ *
+ * The ports listen, but drop every packet. Without a socket the kernel would answer each SYN-ACK with a reset, and send
+ * that to the announcer of the address instead of the node that was probed. They drop by a minimum TTL, because a filter
+ * on a TCP socket needs CAP_NET_ADMIN in newer kernels.
+ */
+export class TcpProbePorts {
+  readonly ports: number[] = [];
+  readonly #fds: number[] = [];
+  readonly #destination = new MemoryBlock(sockaddrBytesMax).carve(sockaddrBytesMax);
+
+  /** Throws a SystemError. */
+  constructor(family: Family, count: number) {
+    try {
+      const domain = family === "ipv4" ? AF_INET : AF_INET6;
+      this.#fds.push(openSocket(domain, SOCK_RAW, IPPROTO_RAW, "open a raw socket"));
+      while (this.ports.length < count) {
+        const { fd, port } = listenTcp({ address: { family, value: 0n }, port: 0 });
+        this.#fds.push(fd);
+        this.ports.push(port);
+        requireTtl(fd, family, 255);
+      }
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Routes the first `length` bytes, an IP packet. Returns 0, or the errno. */
+  send(packet: Region, length: number, address: IpAddress): number {
+    const to = this.#destination;
+    const toLength = writeSockaddr(to.bytes, { address, port: 0 });
+    const result = libc().sendto(this.#fds[0] ?? -1, packet.pointer, length, 0, to.pointer, toLength);
+    return result === -1 ? libc().errno() : 0;
+  }
+
+  close(): void {
+    for (const fd of this.#fds.splice(0)) libc().close(fd);
+  }
+}
+
+/** For a packet socket of every EtherType: passes the headers of SYN-ACKs and resets to the ports, on exactly this interface. */
+export function tcpReplyFilter(interfaceIndex: number, ports: readonly number[]): Uint8Array {
+  const replySteps = (protocolAt: number, tcpAt: number): BpfStep[] => [
+    { load: 1, at: ethernetBytes + protocolAt },
+    { ifEqual: tcp, otherwise: "drop" },
+    { load: 1, at: ethernetBytes + tcpAt + 13 },
+    { and: tcpFlag.syn | tcpFlag.reset },
+    { ifEqual: 0, matched: "drop" },
+    { load: 2, at: ethernetBytes + tcpAt + 2 },
+    { goto: "port" },
+  ];
+  return assemble([
+    { load: 2, at: 12 },
+    { ifEqual: etherTypeIpv6, matched: "IPv6" },
+    { ifEqual: etherTypeIpv4, otherwise: "drop" },
+    ...replySteps(9, 20),
+    { label: "IPv6" },
+    ...replySteps(6, 40),
+    { label: "port" },
+    ...ports.map((port) => ({ ifEqual: port, matched: "ours" })),
+    { goto: "drop" },
+    { label: "ours" },
+    ...ofThisInterface(interfaceIndex, "drop"),
+    { keep: headersBytes },
+    { label: "drop" },
+    { keep: 0 },
+  ]);
+}

@@ -1,0 +1,145 @@
+import {
+  decodeSegment,
+  encodeSegment,
+  ethernetBytes,
+  type Segment,
+  type Source as SegmentSource,
+  type SenderLinks,
+  sourcePortCount,
+  type Target,
+} from "#core/delivery/mod.ts";
+import { isLinkLocalPrefix } from "#core/l2/mod.ts";
+import {
+  addressFromBytes,
+  addressToBytes,
+  type Family,
+  type IpAddress,
+  parseAddress,
+  prefixContains,
+} from "#core/net/mod.ts";
+import {
+  everyEtherType,
+  MemoryBlock,
+  PacketSocket,
+  SystemError,
+  TcpProbePorts,
+  tcpReplyFilter,
+} from "#io/mod.ts";
+import type { Source } from "../loop.ts";
+import type { ServingLink } from "../port_protocol.ts";
+import type { Problems } from "../problems.ts";
+
+const frameBytesMax = 128;
+/** Frames read per interface and turn. */
+const turnBudget = 64;
+
+export interface SocketsUser {
+  receive(segment: Segment, now: number): void;
+  /** The set of file descriptors changed. */
+  changed(): void;
+}
+
+/** The sockets of the delivery check. They are opened at the first try, on every usable interface: a routed reply may come on any. */
+export class DeliverySockets implements SenderLinks {
+  readonly #ports = new Map<Family, TcpProbePorts>();
+  /** By the interface's name. */
+  readonly #sockets = new Map<string, { socket: PacketSocket; index: number }>();
+  readonly #block = new MemoryBlock(2 * frameBytesMax);
+  readonly #received = this.#block.carve(frameBytesMax);
+  readonly #sent = this.#block.carve(frameBytesMax);
+  #links: readonly ServingLink[] = [];
+
+  constructor(
+    private readonly user: SocketsUser,
+    private readonly problems: Problems,
+    private readonly now: () => number,
+  ) {}
+
+  sources(): Source[] {
+    return Array.from(this.#sockets.values(), ({ socket }) => ({
+      fd: socket.fd,
+      serve: (now: number) => this.#serve(socket, now),
+    }));
+  }
+
+  setLinks(usable: readonly ServingLink[]): void {
+    this.#links = usable;
+    for (const [name, { socket, index }] of this.#sockets) {
+      if (usable.some((link) => link.name === name && link.index === index)) continue;
+      socket.close();
+      this.#sockets.delete(name);
+      this.user.changed();
+    }
+  }
+
+  sourceFor({ from, macs }: Target, destination: IpAddress): SegmentSource | undefined {
+    const link = macs.length > 0 ? this.#links.find(({ name }) => name === from) : undefined;
+    const address = link ? sourceOn(link, destination) : parseAddress(from);
+    if (address?.family !== destination.family) return undefined;
+    const ports = this.#open(address.family)?.ports;
+    return ports && { address: addressToBytes(address), ports, link };
+  }
+
+  /** A packet that cannot be sent counts as lost. */
+  send(segment: Segment, { link }: SegmentSource): void {
+    const frame = encodeSegment(segment).subarray(link ? 0 : ethernetBytes);
+    this.#sent.bytes.set(frame);
+    if (link) this.#sockets.get(link.name)?.socket.send(this.#sent, frame.length);
+    else {
+      const destination = addressFromBytes(segment.destination) as IpAddress;
+      this.#ports.get(destination.family)?.send(this.#sent, frame.length, destination);
+    }
+  }
+
+  close(): void {
+    this.setLinks([]);
+    for (const ports of this.#ports.values()) ports.close();
+  }
+
+  #open(family: Family): TcpProbePorts | undefined {
+    try {
+      if (!this.#ports.has(family)) {
+        this.#ports.set(family, new TcpProbePorts(family, sourcePortCount));
+        for (const { socket, index } of this.#sockets.values()) socket.attach(this.#filter(index));
+      }
+      for (const { name, index } of this.#links) {
+        if (this.#sockets.has(name)) continue;
+        this.#sockets.set(name, {
+          socket: new PacketSocket(name, index, everyEtherType, this.#filter(index)),
+          index,
+        });
+        this.user.changed();
+      }
+      return this.#ports.get(family);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      this.problems.report(`Cannot check other nodes: ${error.message}`, this.now());
+      return undefined;
+    }
+  }
+
+  #filter(index: number): Uint8Array {
+    const ports = [...this.#ports.values()].flatMap((each) => each.ports);
+    return tcpReplyFilter(index, ports);
+  }
+
+  #serve(socket: PacketSocket, now: number): void {
+    for (let count = 0; count < turnBudget; count++) {
+      const length = socket.receive(this.#received);
+      if (length <= 0) return;
+      const segment = decodeSegment(this.#received.bytes.subarray(0, length));
+      if (segment) this.user.receive(segment, now);
+    }
+  }
+}
+
+/** An address of the interface in one of its subnets; in that of the destination, if it has one there. */
+function sourceOn({ connected, addresses }: ServingLink, destination: IpAddress): IpAddress | undefined {
+  const subnets = connected.filter(
+    (prefix) => prefix.address.family === destination.family && !isLinkLocalPrefix(prefix),
+  );
+  const subnet = subnets.find((prefix) => prefixContains(prefix, destination)) ?? subnets[0];
+  return addresses
+    .flatMap((text) => parseAddress(text) ?? [])
+    .find((address) => subnet && prefixContains(subnet, address));
+}

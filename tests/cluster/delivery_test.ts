@@ -1,0 +1,306 @@
+/** docs/delivery.md: only a node that delivers announces, and a speaker's restart moves nothing. */
+import { describe, expect, test } from "bun:test";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eventually } from "../e2e/support/eventually.ts";
+import {
+  addressesOfService,
+  ask,
+  during,
+  holding,
+  neighbourFor,
+  nextHopsFor,
+  until,
+} from "./harness/client.ts";
+import { patienceMs } from "./harness/cluster.ts";
+import { proxyModes } from "./harness/configuration.ts";
+import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { addressesOf, macOf, nodes, podCidrsOf } from "./harness/plan.ts";
+import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
+
+/** Every advertisement prefers it. It has no Pod of the Services with the policy Cluster, which no node could reach. */
+const victim = "node3";
+const podNodes = ["node1", "node2"] as const;
+const families = ["ipv4", "ipv6"] as const;
+const services = ["layer2", "bgp"].flatMap((pool) => [
+  { name: `${pool}-cluster`, pool, policy: "Cluster", selector: { cluster: "yes" } },
+  { name: `${pool}-local`, pool, policy: "Local", selector: { local: "yes" } },
+]);
+/** No other node is a candidate for it. */
+const single = { name: "single", pool: "layer2", policy: "Local", selector: { node: "node2" } };
+const addresses = new Map<string, string[]>();
+const ofPool = (wanted: string) =>
+  services.flatMap(({ name, pool }) => (pool === wanted && addresses.get(name)) || []);
+const all = () => [...ofPool("layer2"), ...ofPool("bgp")];
+
+const onVictim = (script: string) => cluster.exec(victim, "bash", "-ec", script);
+const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+const status = async () => (await terminal().tryRun("metallb status")).stdout;
+const moves = async () =>
+  (await system("logs", "-l", "component=speaker", "--tail=-1")).match(/"address moved"/g)?.length ?? 0;
+
+const podRoutes = (command: (subnet: string, via: string) => string) =>
+  podNodes
+    .flatMap((node) => families.map((family) => command(podCidrsOf(node)[family], addressesOf(node)[family])))
+    .join("\n");
+const restoreRoutes = podRoutes((subnet, via) => `ip route replace ${subnet} via ${via} dev eth0`);
+const stopProxy = "kill -STOP $(cat /run/kube-proxy.pid)";
+const restartProxy = "kill -KILL $(cat /run/kube-proxy.pid)";
+
+const faults: { name: string; inject(): Promise<unknown>; mend: string }[] = [
+  ...[
+    ["IPv4", "net.ipv4.ip_forward"],
+    ["IPv6", "net.ipv6.conf.all.forwarding"],
+  ].map(([family, setting]) => ({
+    name: `${family} forwarding is off`,
+    inject: () => onVictim(`sysctl -w ${setting}=0`),
+    mend: `sysctl -w ${setting}=1`,
+  })),
+  {
+    name: "a firewall drops",
+    inject: () =>
+      onVictim(
+        "nft 'table inet wall { chain packets { type filter hook forward priority -1; policy drop; }; }'",
+      ),
+    mend: "nft delete table inet wall",
+  },
+  {
+    name: "the routes to Pods are gone",
+    inject: () => onVictim(podRoutes((subnet) => `ip route delete ${subnet}`)),
+    mend: restoreRoutes,
+  },
+  {
+    name: "the proxy's rules are gone",
+    inject: () => onVictim(`${stopProxy}; nft flush ruleset`),
+    mend: restartProxy,
+  },
+  {
+    name: "the proxy stopped before the endpoints changed",
+    async inject() {
+      await onVictim(stopProxy);
+      await cluster.kubectl("rollout", "restart", "deployment/node1", "deployment/node2");
+      await eventually(
+        "the old Pods are gone",
+        async () => !(await isServed(ofPool("layer2").slice(0, 1))) || (await isAvoided()),
+        patienceMs,
+        20,
+      );
+    },
+    mend: restartProxy,
+  },
+  {
+    name: "strict rp_filter drops the Pods' replies",
+    // Requests leave by another interface than the one on which the replies arrive.
+    inject: () =>
+      onVictim(`ip link add other link eth0 up arp off type macvlan
+        ${podNodes.map((node) => `ip neighbour add ${addressesOf(node).ipv4} lladdr ${macOf(node)} dev other`).join("\n")}
+        ${podRoutes((subnet, via) => (via.includes(":") ? "" : `ip route replace ${subnet} via ${via} dev other onlink`))}
+        sysctl -w net.ipv4.conf.all.rp_filter=1`),
+    mend: `sysctl -w net.ipv4.conf.all.rp_filter=0; ip link delete other\n${restoreRoutes}`,
+  },
+];
+
+/** One request to each address, all at once. */
+function isServed(wanted: readonly string[]): Promise<boolean> {
+  const urls = wanted.map((address) => `http://${address.includes(":") ? `[${address}]` : address}/`);
+  const flags = [
+    "--silent",
+    "--fail",
+    "--fail-early",
+    "--parallel",
+    "--max-time",
+    "0.3",
+    "--noproxy",
+    "*",
+    "--globoff",
+  ];
+  return cluster.exec("client", "curl", ...flags, ...urls).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** The router has all routes, and none over the victim. */
+async function isAvoided(): Promise<boolean> {
+  const routes = await cluster.exec(
+    "router",
+    "sh",
+    "-c",
+    "ip route show proto bird; ip -6 route show proto bird",
+  );
+  const isUsed = families.some((family) => routes.includes(`via ${addressesOf(victim)[family]} `));
+  return !isUsed && ofPool("bgp").every((address) => routes.includes(address));
+}
+
+async function untilOnVictim(): Promise<void> {
+  await cluster.exec("client", "ip", "neighbour", "flush", "all");
+  for (const address of ofPool("layer2"))
+    await until(
+      `${victim} serves ${address}`,
+      async () => (await ask(address)) && (await neighbourFor(address)) === victim,
+    );
+  for (const address of ofPool("bgp"))
+    await until(`${victim} routes ${address}`, async () => (await nextHopsFor(address)).includes(victim));
+  await until("every address is served", () => isServed(all()));
+}
+
+/** A new speaker has no earlier failures, each of which doubles the time until its addresses return. */
+async function replaceSpeaker(): Promise<void> {
+  await system("delete", "pod", "-l", "component=speaker", `--field-selector=spec.nodeName=${victim}`);
+  await until("the new speaker is ready", () =>
+    system("wait", "pod", "-l", "component=speaker", "--for=condition=Ready"),
+  );
+}
+
+onCluster("the delivery check", () => {
+  test("the product is installed without NET_ADMIN, and the preferred node announces", async () => {
+    await provideImage();
+    // A controller on the victim could not publish what `metallb status` reads.
+    await cluster.kubectl("cordon", victim);
+    await terminal().run(step("kubectl", "k8s/manifests"));
+    await untilRolledOut();
+    await cluster.kubectl("uncordon", victim);
+    const peer = { myASN: 64500, peerASN: 64501, enableGracefulRestart: true };
+    const preference = { matchLabels: { "kubernetes.io/hostname": victim } };
+    await apply(
+      metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
+      metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
+      metallb("L2Advertisement", "layer2", {
+        ipAddressPools: ["layer2"],
+        preferredNodeSelectors: [{ weight: 1, preference }],
+      }),
+      metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
+      ...families.map((family) =>
+        metallb("BGPPeer", family, { ...peer, peerAddress: addressesOf("router")[family] }),
+      ),
+      web("node1", { cluster: "yes", local: "yes" }),
+      web("node2", { cluster: "yes" }),
+      web(victim, { local: "yes" }),
+      ...[...services, single].map(({ name, pool, policy, selector }) =>
+        dualStackService(name, { "metallb.io/address-pool": pool }, policy, selector),
+      ),
+    );
+    for (const { name } of [...services, single]) addresses.set(name, await addressesOfService(name));
+    await untilOnVictim();
+    expect(new Set(all()).size).toBe(8);
+  });
+
+  describe.each([...proxyModes])("kube-proxy in %s mode", (mode) => {
+    test("a rolling update of the speakers cuts none of 1,000 busy connections to each address", async () => {
+      await cluster.setProxyMode(mode);
+      // A node is without rules for a moment, and may fail the check for that.
+      await Bun.sleep(3_000);
+      await untilOnVictim();
+      const held = [...all(), ...(addresses.get(single.name) ?? [])];
+      const results = await holding(held, 1_000, async () => {
+        await system("rollout", "restart", "daemonset/speaker");
+        let isOver = false;
+        // So the client has to ask for the addresses while their speaker is away.
+        const forgetting = (async () => {
+          for (; !isOver; await Bun.sleep(1_000))
+            await cluster.exec("client", "ip", "neighbour", "flush", "all");
+        })();
+        await untilRolledOut().finally(() => (isOver = true));
+        await forgetting;
+      });
+      console.log(
+        `${mode}, update: longest stall ${Math.max(...Object.values(results).map(({ longestStallMs }) => longestStallMs))} ms`,
+      );
+      for (const address of held)
+        expect(results[address], address).toMatchObject({ connections: 1_000, cut: 0 });
+    });
+
+    test.each(faults)("other nodes serve every address when $name", async ({ name, inject, mend }) => {
+      await untilOnVictim();
+      try {
+        await inject();
+        const injectedAt = performance.now();
+        await eventually("other nodes serve", async () => (await isAvoided()) && isServed(all()), 30_000, 20);
+        console.log(`${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`);
+        for (const address of ofPool("layer2")) expect(await neighbourFor(address)).not.toBe(victim);
+        await until("status names the node", async () =>
+          (await status()).includes(`node ${victim} does not deliver traffic`),
+        );
+      } finally {
+        await onVictim(mend);
+      }
+      if (name === faults[0]?.name) await untilOnVictim();
+      await replaceSpeaker();
+    });
+  });
+
+  test("an event names the node and what was tried", async () => {
+    const events = await cluster.kubectl("get", "events", "--field-selector=reason=nodeNotDelivering");
+    expect(events).toMatch(/node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/);
+  });
+
+  test("nothing moves with 5 % loss, an overloaded Pod or an application that refuses; a finding names the Service", async () => {
+    await untilOnVictim();
+    const before = await moves();
+    const lossy =
+      "table netdev loss { chain packets { type filter hook ingress device eth0 priority 0; numgen random mod 20 0 drop; }; }";
+    const [local = ""] = addresses.get("layer2-local") ?? [];
+    const refuse = (targetPort: number) =>
+      cluster.kubectl(
+        "patch",
+        "service",
+        "layer2-cluster",
+        "-p",
+        JSON.stringify({ spec: { ports: [{ port: 80, targetPort }] } }),
+      );
+    const signalPod = (signal: string) =>
+      onVictim(`kill -${signal} $(grep -lx nginx /proc/[0-9]*/comm | cut -d/ -f3)`);
+    try {
+      await signalPod("STOP");
+      // Fills the Pod's queue of connections, after which its kernel drops every SYN.
+      await cluster.exec(
+        "client",
+        "sh",
+        "-c",
+        `timeout 5 bash -c 'for _ in $(seq 5000); do : <>/dev/tcp/${local}/80; done' || true`,
+      );
+      await refuse(81);
+      for (const node of nodes) await cluster.exec(node, "nft", lossy);
+      await until("status names both Services", async () => {
+        const text = await status();
+        return ["layer2-local", "layer2-cluster"].every((name) =>
+          new RegExp(`${name}.*does not accept connections`).test(text),
+        );
+      });
+      expect(await moves()).toBe(before);
+      expect(await nextHopsFor(addresses.get("bgp-local")?.[0] ?? "")).toEqual(["node1", victim]);
+    } finally {
+      await signalPod("CONT");
+      await refuse(80);
+      for (const node of nodes)
+        await cluster.exec(node, "nft", "add table netdev loss; delete table netdev loss");
+    }
+  });
+
+  test("a node that goes down after its speaker has stopped loses its addresses, and takes none before its proxy works", async () => {
+    await untilOnVictim();
+    const waits = join(cluster.state, victim, "proxy-waits");
+    const watched = addresses.get("layer2-cluster") ?? [];
+    const absent = () =>
+      system("get", "servicel2statuses", "-o=jsonpath={..annotations.metallb\\.io/stands-in-for}");
+    await onVictim(
+      "kill -STOP $(cat /run/kubelet.pid); kill $(grep -lx metallb /proc/[0-9]*/comm | cut -d/ -f3)",
+    );
+    await until("another speaker stands in", async () => (await absent()).includes(victim));
+    writeFileSync(waits, "");
+    try {
+      await cluster.stop(victim);
+      await until("other nodes serve", () => isServed(ofPool("layer2")));
+      const results = await during(watched, async () => {
+        await cluster.start(victim);
+        await until("status names the node", async () =>
+          (await status()).includes(`node ${victim} does not deliver traffic`),
+        );
+      });
+      for (const address of watched) expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });
+    } finally {
+      rmSync(waits);
+    }
+    await untilOnVictim();
+  });
+});
