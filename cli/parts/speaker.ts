@@ -89,7 +89,9 @@ export function speakerCommand(version: string): Command {
         "--stand-in-time <duration>",
         "how long another speaker answers for this node while its speaker restarts; 0 to move its addresses at once",
         "METALLB_STAND_IN_TIME",
-      ).argParser(standInMs).default(60_000, "60s"),
+      )
+        .argParser(standInMs)
+        .default(60_000, "60s"),
     )
     .addOption(
       boolean(

@@ -3,11 +3,21 @@ import type { ClusterState, Instant } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { namedNodes } from "./speakers.ts";
 
-/** The nodes that fail a check which another node passes. */
-export function failingNodes({ speakers }: ClusterState): { node: string; why: Reason; since: Instant }[] {
-  return speakers.announcers
-    .states()
-    .flatMap(({ node, delivery }) => (delivery?.failure ? { node, ...delivery.failure } : []));
+/**
+ * The nodes that fail a check which another node passes. The same fault often keeps the controller from reaching their
+ * speakers; the other speakers then tell.
+ */
+export function failingNodes({ speakers }: ClusterState): { node: string; why: Reason; since?: Instant }[] {
+  const states = speakers.announcers.states();
+  const own = states.flatMap(({ node, delivery }) =>
+    delivery?.failure ? { node, ...delivery.failure } : [],
+  );
+  const told = new Set(states.flatMap(({ delivery }) => delivery?.failingNodes ?? []));
+  for (const { node } of own) told.delete(node);
+  return [
+    ...own,
+    ...Array.from(told, (node) => ({ node, why: reason("delivery.failed-by-others", { node }) })),
+  ];
 }
 
 /** Services that do not answer although the nodes work, each once. */

@@ -46,6 +46,7 @@ export class Delivery {
   #nodes: CheckingNodes | undefined;
   #sent: readonly ServiceCheck[] | undefined;
   #isKnownToAll = false;
+  #failingNodes: string[] = [];
   #isOutdated = true;
   #updatedAt = -Infinity;
   #rotateAt = Infinity;
@@ -76,6 +77,9 @@ export class Delivery {
       .sort((a, b) => (turn(a) < turn(b) ? -1 : 1))
       .slice(0, searched.nodes);
     this.#isKnownToAll = isDeliveryKnown(nodes);
+    this.#failingNodes = nodes.flatMap(({ name, hasSpeaker, facts }) =>
+      name !== this.node && hasSpeaker && facts?.failsCheck ? name : [],
+    );
     this.#nodes = own && { own, ownMacs, others };
     this.#isOutdated = true;
   }
@@ -105,9 +109,11 @@ export class Delivery {
   /** Its part of the speaker's state. */
   view() {
     const { failure, unanswered = [] } = this.state ?? {};
-    if (!failure && unanswered.length === 0) return undefined;
+    const failingNodes = this.#failingNodes;
+    if (!failure && unanswered.length + failingNodes.length === 0) return undefined;
     return {
       failure: failure && { why: this.#why(), since: this.#failingSince },
+      failingNodes,
       unanswered: [...unanswered],
     };
   }

@@ -134,7 +134,12 @@ export class Speaker {
     if (this.#phase === "starting") return steadyMs;
     if (this.#phase === "checking") return steadyMs + checkingStepMs;
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
-    const at = Math.min(this.#nextDecision(), this.traffic.nextDeadline(), this.delivery.nextDeadline(), steadyMs + (records - epochMs));
+    const at = Math.min(
+      this.#nextDecision(),
+      this.traffic.nextDeadline(),
+      this.delivery.nextDeadline(),
+      steadyMs + (records - epochMs),
+    );
     return at === Infinity ? undefined : Math.max(at, steadyMs);
   }
 

@@ -46,6 +46,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft"),
   },
   {
+    name: "delivery",
+    description: "a speaker's CPU at rest with and without the delivery check",
+    limitSeconds: 360,
+    lacks: () => cannotRun("nft", "kubectl"),
+  },
+  {
     name: "scale",
     description: "10,000 Services on 3 nodes: while they are created, and at rest",
     limitSeconds: 600,

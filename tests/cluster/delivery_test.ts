@@ -13,7 +13,7 @@ import {
   until,
 } from "./harness/client.ts";
 import { patienceMs } from "./harness/cluster.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { configureRouter, proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, macOf, nodes, podCidrsOf } from "./harness/plan.ts";
 import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
@@ -234,6 +234,29 @@ onCluster("the delivery check", () => {
     expect(events).toMatch(/node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/);
   });
 
+  test("a node in another subnet is checked by its node port", async () => {
+    const { ipv4, ipv6 } = addressesOf(victim);
+    const renumber = ([from4, from6]: number[], [to4, to6]: number[]) =>
+      onVictim(`ip address add ${ipv4}/${to4} dev eth0; ip address delete ${ipv4}/${from4} dev eth0
+        ip address delete ${ipv6}/${from6} dev eth0; ip address add ${ipv6}/${to6} dev eth0\n${restoreRoutes}`);
+    const [, , firewall] = faults;
+    await untilOnVictim();
+    const before = await moves();
+    await renumber([24, 64], [23, 63]);
+    try {
+      await Bun.sleep(3_000);
+      expect(await moves()).toBe(before);
+      await firewall?.inject();
+      const tried = /SYNs from node node[12] to (192.168.1.13|fd00:1::13), port 3\d{4} /;
+      await until("status names the node port", async () => tried.test(await status())).finally(() =>
+        onVictim(firewall?.mend ?? ""),
+      );
+    } finally {
+      await renumber([23, 63], [24, 64]);
+    }
+    await replaceSpeaker();
+  });
+
   test("nothing moves with 5 % loss, an overloaded Pod or an application that refuses; a finding names the Service", async () => {
     await untilOnVictim();
     const before = await moves();
@@ -302,5 +325,18 @@ onCluster("the delivery check", () => {
       rmSync(waits);
     }
     await untilOnVictim();
+  });
+
+  test("a finding names a router that does not agree to graceful restart", async () => {
+    const finding =
+      /BGPPeer ipv4 asks for graceful restart, but the router did not agree with node1, node2, node3/;
+    expect(await status()).not.toContain("graceful restart");
+    await cluster.stop("router");
+    try {
+      await cluster.startDaemon("router", "router", configureRouter(cluster.state, "graceful restart off;"));
+      await until("status names the router", async () => finding.test(await status()));
+    } finally {
+      await cluster.stop("router");
+    }
   });
 });

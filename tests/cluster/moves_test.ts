@@ -4,48 +4,20 @@ import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
 import { addressesOfService, ask, holding, neighbourFor, until, untilAnswered } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
-import { webImage } from "./harness/images.ts";
+import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { type NodeName, nodes } from "./harness/plan.ts";
 import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
 
 const connections = 1_000;
 const policies = ["Cluster", "Local"];
 
-const apply = (...items: object[]) =>
-  cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-const metallb = (kind: string, spec: object) => ({
-  apiVersion: "metallb.io/v1beta1",
-  kind,
-  metadata: { name: "lan", namespace: "metallb-system" },
-  spec,
-});
-const web = (node: NodeName) => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name: node },
-  spec: {
-    selector: { matchLabels: { node } },
-    template: {
-      metadata: { labels: { app: "web", node } },
-      spec: { nodeName: node, containers: [{ name: "web", image: webImage }] },
-    },
-  },
-});
-const service = (name: string, policy: string, ipv4: string, selector: object) => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: {
+const service = (name: string, policy: string, ipv4: string, selector: object) =>
+  dualStackService(
     name,
-    annotations: { "metallb.io/loadBalancerIPs": `${ipv4},fd00:1::${ipv4.split(".")[3]}` },
-  },
-  spec: {
-    type: "LoadBalancer",
-    ipFamilyPolicy: "RequireDualStack",
-    externalTrafficPolicy: policy,
+    { "metallb.io/loadBalancerIPs": `${ipv4},fd00:1::${ipv4.split(".")[3]}` },
+    policy,
     selector,
-    ports: [{ port: 80 }],
-  },
-});
+  );
 const drain = (node: NodeName, isDrained: boolean) =>
   cluster.kubectl("annotate", "node", node, isDrained ? "metallb.io/drain=true" : "metallb.io/drain-");
 
@@ -55,9 +27,11 @@ onCluster("planned moves with NET_ADMIN", () => {
     await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
     await untilRolledOut();
     await apply(
-      metallb("IPAddressPool", { addresses: ["192.168.1.200-192.168.1.250", "fd00:1::200-fd00:1::250"] }),
-      metallb("L2Advertisement", {}),
-      ...nodes.map(web),
+      metallb("IPAddressPool", "lan", {
+        addresses: ["192.168.1.200-192.168.1.250", "fd00:1::200-fd00:1::250"],
+      }),
+      metallb("L2Advertisement", "lan", {}),
+      ...nodes.map((node) => web(node)),
     );
     for (const node of nodes) await cluster.kubectl("rollout", "status", `deployment/${node}`);
   });

@@ -103,6 +103,7 @@ export const deliverySchema = about(
         v.object({ why: reasonSchema, since: instant }),
       ),
     ),
+    failingNodes: about("Other nodes that say that they fail it", list(text, nodesMax)),
     unanswered: about(
       "Services that do not answer through this node, which is not its fault",
       list(v.object({ service: text, address: text, port: count })),

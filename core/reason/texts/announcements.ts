@@ -41,6 +41,8 @@ export const announcementsTexts = {
   "announce.not-delivering": "node {node} fails the delivery check; nodes that pass it come first",
   "delivery.failed":
     "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}. Check its forwarding, firewall, routes to Pods and kube-proxy",
+  "delivery.failed-by-others":
+    "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was tried. Check its forwarding, firewall, routes to Pods and kube-proxy",
   "delivery.unanswered":
     "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves. Check the application and its network policies",
   "bgp.no-graceful-restart":

@@ -43,6 +43,8 @@ export const announcementsKo = {
   "announce.not-delivering": "{node} 노드가 전달 점검에 실패했습니다. 점검을 통과한 노드가 우선합니다",
   "delivery.failed":
     "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
+  "delivery.failed-by-others":
+    "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
   "delivery.unanswered":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다. 애플리케이션과 네트워크 정책을 확인하세요",
   "bgp.no-graceful-restart":

@@ -69,11 +69,11 @@ export function configureProxy(state: string, mode: ProxyMode): void {
 }
 
 /** BIRD in AS 64501 accepts sessions from the LAN, with or without BFD. Returns its command. */
-export function configureRouter(state: string): string[] {
+export function configureRouter(state: string, sessionOptions = ""): string[] {
   const family = (name: string, range: string): string => `
 protocol kernel { merge paths; ${name} { export where source = RTS_BGP; }; }
 protocol bgp ${name}_nodes {
-  local as 64501; neighbor range ${range} as 64500; dynamic name "${name}_"; bfd on; error wait time 1, 1;
+  local as 64501; neighbor range ${range} as 64500; dynamic name "${name}_"; bfd on; error wait time 1, 1; ${sessionOptions}
   ${name} { import all; export none; };
 }`;
   const file = join(state, "bird.conf");
