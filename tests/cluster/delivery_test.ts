@@ -316,6 +316,13 @@ onCluster("the delivery check", () => {
       await until("other nodes serve", () => isServed(ofPool("layer2")));
       const results = await during(watched, async () => {
         await cluster.start(victim);
+        // Without this its speaker would not even reach the API server.
+        const api = `ip daddr 10.96.0.1 tcp dport 443 dnat to ${addressesOf("control").ipv4}:6443`;
+        await until("the node has booted", () =>
+          onVictim(`nft 'table ip api { chain out { type nat hook output priority -150; ${api}; }; }'`).then(
+            () => true,
+          ),
+        );
         await until("status names the node", async () =>
           (await status()).includes(`node ${victim} does not deliver traffic`),
         );

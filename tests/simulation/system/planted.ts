@@ -75,6 +75,22 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "if (isProbed) this.#probeFirst(found.entry",
     replace: "if (false) this.#probeFirst(found.entry",
   },
+  /** The election ignores the delivery check. */
+  "unranked-delivery": {
+    breaks: "delivering",
+    seed: 39,
+    file: "core/l2/election/criteria.ts",
+    find: "node.failsCheck === true",
+    replace: "false",
+  },
+  /** A backup takes the addresses of a node that has a stand-in. */
+  "hasty-backup": {
+    breaks: "no-flap",
+    seed: 16,
+    file: "speaker/data_plane/layer2.ts",
+    find: "if (hasStandIn) return;",
+    replace: "",
+  },
   /** A preview forgets that routes need a session. */
   "routes-without-peers": {
     breaks: "true-preview",

@@ -233,7 +233,9 @@ class Author {
     const { dice } = this;
     const common = { node: dice.pick(this.#nodes), forMs: this.#durationMs() };
     if (dice.chance(0.4)) return { fault: dice.pick(["crash", "replace"]), component: "speaker", ...common };
-    return { fault: dice.pick(["unplug", "freeze", "reboot", "no-delivery"]), ...common };
+    const fault = dice.pick(["unplug", "freeze", "reboot"] as const);
+    // In a quarter of the freezes only the packets of Services stop.
+    return { fault: fault === "freeze" && common.forMs % 4 === 2 ? "no-delivery" : fault, ...common };
   }
 
   #otherFault(): Fault {
