@@ -114,14 +114,14 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
   const draft = new Draft(view, allocator, context, claimantOf(view, context));
   const pool = view.annotations[poolAnnotation];
   const isOurs = view.type === "LoadBalancer" && isServed(draft);
-  if (context.phase === "following" && (!isOurs || view.ingress.length === 0)) {
+  if (context.phase === "standby" && (!isOurs || view.ingress.length === 0)) {
     allocator.adopt(draft.claimant, []);
     if (isOurs) return predict(view, allocator, context);
   }
   if (isOurs) {
     const status = view.ingress.map(parseAddress).filter((address) => address !== undefined);
     allocator.adopt(draft.claimant, status, pool);
-    draft.note("noted", reason(`service.${context.phase === "following" ? "following" : "adopting"}`));
+    draft.note("noted", reason(context.phase === "standby" ? "service.following" : "service.adopting"));
   }
   const external = decideExternal(draft);
   return {
@@ -145,8 +145,8 @@ function predict(view: ServiceView, allocator: Allocator, context: ConvergeConte
     begin(view, allocator, { ...context, phase: "allocating", previous: undefined }),
   );
   allocator.release(decision.service, { coolDown: false });
-  const following = reason("service.following");
-  const step = { stage: "service", subject: decision.service, verdict: "noted", why: following } as const;
+  const onStandby = reason("service.following");
+  const step = { stage: "service", subject: decision.service, verdict: "noted", why: onStandby } as const;
   return {
     decision: {
       service: decision.service,
@@ -154,7 +154,7 @@ function predict(view: ServiceView, allocator: Allocator, context: ConvergeConte
       events: [],
       trace: [step, ...(decision.pending ? decision.trace : [])],
       needsWrite: false,
-      pending: decision.pending ?? following,
+      pending: decision.pending ?? onStandby,
     },
     openings: [],
     waitKey: "",

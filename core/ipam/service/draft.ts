@@ -5,10 +5,10 @@ import { poolAnnotation } from "./service_key.ts";
 import type { ServiceDecision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
 
 /**
- * Adopting: registers the addresses of listed Services. Following: another process decides, and this book shows its
+ * Adopting: registers the addresses of listed Services. Standby: another process decides, and this book shows its
  * decisions. Allocating: this book decides.
  */
-export type Phase = "adopting" | "following" | "allocating";
+export type Phase = "adopting" | "standby" | "allocating";
 
 /** What a decision about one Service needs besides the Service itself. */
 export interface ConvergeContext {

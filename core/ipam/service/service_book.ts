@@ -213,7 +213,7 @@ export class ServiceBook {
 
   /** Another process decides from now on: Services hold the addresses of their status, whatever was decided here. */
   becomeStandby(): Decision[] {
-    if (this.#phase !== "following") this.#enter("following");
+    if (this.#phase !== "standby") this.#enter("standby");
     return this.#adopt(this.#inOrder(this.#entries.keys()));
   }
 

@@ -247,7 +247,7 @@ describe("heldPools", () => {
   });
 });
 
-describe("ServiceBook that follows", () => {
+describe("ServiceBook on standby", () => {
   const holds = (name: string, address: string) =>
     view(name, { ingress: [address], annotations: { [poolAnnotation]: "first-pool" } });
 
@@ -256,7 +256,7 @@ describe("ServiceBook that follows", () => {
     book.setPools([tiny]);
     book.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
     book.becomeStandby();
-    expect(book.phase).toBe("following");
+    expect(book.phase).toBe("standby");
     const [waiting] = book.upsert(view("b"));
     expect(waiting).toMatchObject({ addresses: [], needsWrite: false, events: [] });
     expect(waiting?.pending?.code).toBe("pool.exhausted");
