@@ -136,7 +136,7 @@ export class Diagnostics implements DiagnosticsPort {
     );
     const { answers, problems } = v.parse(neighbours, body);
     return {
-      is: "neighbours",
+      kind: "neighbours",
       answers: answers.map((answer) => {
         const node = nodes.get(answer.mac);
         return { ...answer, ...(node !== undefined && { node }) };
@@ -149,7 +149,7 @@ export class Diagnostics implements DiagnosticsPort {
 
 function connected(body: unknown): ProbeResult {
   const { connected: isOpen, ...rest } = v.parse(connection, body);
-  return { is: "connection", isOpen, ...rest };
+  return { kind: "connection", isOpen, ...rest };
 }
 
 function errorIn(body: unknown): string {

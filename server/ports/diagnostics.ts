@@ -8,7 +8,7 @@ export interface ProbeQuestion {
 
 export type ProbeResult =
   | {
-      is: "neighbours";
+      kind: "neighbours";
       /** Answers of other hosts, without the node's own. */
       answers: { mac: string; interface: string; tookMs: number; node?: string }[];
       /** Nodes that announce the address. */
@@ -16,7 +16,7 @@ export type ProbeResult =
       /** Sockets that could not be opened. */
       problems: string[];
     }
-  | { is: "connection"; isOpen: boolean; tookMs: number; why?: string };
+  | { kind: "connection"; isOpen: boolean; tookMs: number; why?: string };
 
 /**
  * - forbidden: the user has no right to ask

@@ -31,10 +31,10 @@ async function openWith(diagnostics: FixtureDiagnostics, headers = {}): Promise<
   return client;
 }
 
-type Answers = Extract<ProbeResult, { is: "neighbours" }>["answers"];
+type Answers = Extract<ProbeResult, { kind: "neighbours" }>["answers"];
 const neighbours = (answers: Answers, announcers = ["node2"]): ProbeOutcome => ({
   ok: true,
-  result: { is: "neighbours", answers, announcers, problems: [] },
+  result: { kind: "neighbours", answers, announcers, problems: [] },
 });
 const mac = "02:42:c0:a8:01:02";
 const reply = { mac, interface: "eth0", tookMs: 1.2 };
@@ -61,12 +61,12 @@ describe("a question to the network", () => {
     ["nobody, as nobody should", neighbours([], []), "no node announces it on layer 2"],
     [
       "a port",
-      { ok: true, result: { is: "connection", isOpen: true, tookMs: 0.8 } },
+      { ok: true, result: { kind: "connection", isOpen: true, tookMs: 0.8 } },
       `${address} port 80 accepts a connection from node1 (0.8 ms)`,
     ],
     [
       "a closed port",
-      { ok: true, result: { is: "connection", isOpen: false, tookMs: 1, why: "<ECONNREFUSED>" } },
+      { ok: true, result: { kind: "connection", isOpen: false, tookMs: 1, why: "<ECONNREFUSED>" } },
       `No connection from node1 to ${address} port 80: <ECONNREFUSED>`,
     ],
     ["a speaker that is busy", { ok: false, why: "busy" }, "is asking something else"],

@@ -117,7 +117,7 @@ function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding
     return [{ tone: "warning", word, quoted: outcome.message }];
   }
   const { result } = outcome;
-  if (result.is === "neighbours") return explainNeighbours(node, address, result, t);
+  if (result.kind === "neighbours") return explainNeighbours(node, address, result, t);
   const { isOpen, tookMs: ms, why: quoted } = result;
   const values = { node, address, port: String(port), ms };
   return isOpen
@@ -128,7 +128,7 @@ function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding
 function explainNeighbours(
   node: string,
   address: string,
-  { answers, announcers, problems }: Extract<ProbeResult, { is: "neighbours" }>,
+  { answers, announcers, problems }: Extract<ProbeResult, { kind: "neighbours" }>,
   t: Words["t"],
 ): Finding[] {
   const found = answers.map(({ mac, node = "", interface: on, tookMs: ms }): Finding => {
