@@ -49,25 +49,14 @@ const {
   announcedExternal,
   recorded,
 } = poolAnnotations;
-const ofPolicy = [
-  exclude,
-  reservations,
-  reuseAfter,
-  quota,
-  onRemoval,
-  externalIps,
-  ignoreLoadBalancerIp,
-  announcedExternal,
-  recorded,
-];
 
-/** Undefined without such annotations. */
+/** Undefined for a pool without any of our annotations. */
 export function parsePoolPolicy(
   metadata: Annotated,
   pool: PoolRanges,
   report: Report,
 ): PoolPolicy | undefined {
-  if (!hasAny(metadata, ofPolicy)) return undefined;
+  if (!hasAny(metadata, Object.values(poolAnnotations))) return undefined;
   const read = <Value>(annotation: Annotation<Value>): Value => annotation.check(metadata, "pool", report);
   const addresses = new AddressReader(metadata, pool, report);
   const settings = {
