@@ -1,6 +1,6 @@
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
 import { type MergedRoute, type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
-import { formatPrefix, type IpAddress, type Prefix, parsePrefix, prefixContains } from "#core/net/mod.ts";
+import { formatPrefix, type Prefix, parsePrefix } from "#core/net/mod.ts";
 import type { ServiceRoute } from "#core/speaker/mod.ts";
 import type { BgpSpeaker, PeerSettings } from "./bgp/mod.ts";
 
@@ -31,11 +31,11 @@ export class Routes {
     for (const peer of this.#peers) if (!before.has(peer)) this.#bgp.setRoutes(peer, this.#allFor(peer));
   }
 
-  /** The delivery of a Service's routes; with an address, only of those that cover it. */
-  of(service: string, address?: IpAddress): ServiceRoute[] {
+  /** The delivery of a Service's routes. */
+  of(service: string): ServiceRoute[] {
     return (this.#prefixes.get(service) ?? []).flatMap((text) => {
       const prefix = parsePrefix(text);
-      if (!prefix || (address && !prefixContains(prefix, address))) return [];
+      if (!prefix) return [];
       const peers = (this.#peers ?? []).flatMap((peer) => this.#bgp.delivery(peer, prefix) ?? []);
       return [{ prefix: text, peers }];
     });

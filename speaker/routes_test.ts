@@ -5,7 +5,7 @@ import { reasonText } from "#core/reason/mod.ts";
 import { BgpAnnouncer } from "#core/speaker/bgp_announcer.ts";
 import { History, type SpeakerAction } from "#core/speaker/mod.ts";
 import { FakeRouter } from "./bgp/testing/fake_router.ts";
-import { address, pass, peer, settle, speakerFor } from "./bgp/testing/virtual_time.ts";
+import { pass, peer, settle, speakerFor } from "./bgp/testing/virtual_time.ts";
 import { Routes } from "./routes.ts";
 
 function route(prefix: string, peers: string[] = [], communities: string[] = []): BgpRoute {
@@ -30,8 +30,8 @@ function open(router = new FakeRouter(64513)) {
 }
 
 /** `tor sent`, or `tor down: why`. */
-function deliveries(routes: Routes, service: string, of?: string): string[] {
-  return routes.of(service, of === undefined ? undefined : address(of)).map(({ prefix, peers }) => {
+function deliveries(routes: Routes, service: string): string[] {
+  return routes.of(service).map(({ prefix, peers }) => {
     const words = peers.map(({ peer, state, why }) => `${peer} ${state}${why ? `: ${reasonText(why)}` : ""}`);
     return `${prefix} -> ${words.join(", ")}`;
   });
@@ -149,16 +149,5 @@ describe("Routes", () => {
     routes.apply([change("shop/mail", [route("10.1.0.0/24", ["a"])])]);
     await settle();
     expect([...servicePeers]).toEqual([["shop/mail", ["a", "b"]]]);
-  });
-
-  test("finds the routes that cover an address", async () => {
-    const { routes } = open();
-    routes.setPeers([peer("tor")]);
-    routes.apply([change("shop/web", [route("10.1.0.1/32"), route("10.1.0.0/24"), route("10.2.0.1/32")])]);
-    await settle();
-    expect(deliveries(routes, "shop/web", "10.1.0.1")).toEqual([
-      "10.1.0.1/32 -> tor sent",
-      "10.1.0.0/24 -> tor sent",
-    ]);
   });
 });
