@@ -58,7 +58,7 @@ export class AnnouncerIndex {
     return { addresses, services: missing.union(routed) };
   }
 
-  /** Returns the addresses whose conflicts have started or ended. */
+  /** Returns the addresses whose conflicts have started, changed or ended. */
   #indexConflicts(): Set<string> {
     const before = this.#conflicts;
     const all = this.states().flatMap(({ node, conflicts = [] }) =>
@@ -68,7 +68,7 @@ export class AnnouncerIndex {
       all.sort((a, b) => a.since - b.since),
       ({ address }) => address,
     );
-    return changedKeys(before, this.#conflicts, (a, b) => a.length === b.length);
+    return changedKeys(before, this.#conflicts, isSameConflicts);
   }
 
   states(): SpeakerState[] {
@@ -180,6 +180,12 @@ function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
     a.yieldingTo === b.yieldingTo &&
     a.standsInFor === b.standsInFor
   );
+}
+
+/** The time of a host's last frame does not count. */
+function isSameConflicts(a: readonly AddressConflict[], b: readonly AddressConflict[]): boolean {
+  const timeless = (conflict: AddressConflict): object => ({ ...conflict, lastAt: undefined });
+  return isEqual(a.map(timeless), b.map(timeless));
 }
 
 function changedKeys<Value>(

@@ -87,16 +87,20 @@ export function whyNoRoute(state: ClusterState, node: string, service: string): 
 
 /** Why no node announces a Service that has addresses: the reason that a speaker reports, or else the expected one. */
 export function whyUnannounced(state: ClusterState, service: string): Reason {
+  const cause = causeOf(state, service);
+  return typeof cause === "string" ? whyNoRoute(state, cause, service) : cause;
+}
+
+/** A reason, or the node that should send a route. Cached, because thousands of Services may be unannounced. */
+const causeOf = cachedByService((state, service): Reason | string => {
   for (const address of state.groups.addressesOf(service)) {
     const why = whyProbing(state, address);
     if (why) return why;
   }
-  const expected = missingOf(state, service)[0]?.why ?? expectedCause(state, service);
-  return typeof expected === "string" ? whyNoRoute(state, expected, service) : expected;
-}
+  return missingOf(state, service)[0]?.why ?? expectedCause(state, service);
+});
 
-/** A reason, or the node that should send a route. Cached, because thousands of Services may be unannounced. */
-const expectedCause = cachedByService((state, key): Reason | string => {
+function expectedCause(state: ClusterState, key: string): Reason | string {
   const service = announcedService(state, key);
   if (!service) return reason("announce.no-candidate");
   if (isAdvertised(state, key, "l2Advertisements")) {
@@ -112,4 +116,4 @@ const expectedCause = cachedByService((state, key): Reason | string => {
     first ??= blocked;
   }
   return first ?? reason("announce.no-candidate");
-});
+}

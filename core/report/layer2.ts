@@ -29,14 +29,12 @@ export function layer2Page(
   query: { search: string; page: number; pageSize: number },
 ): Page<Layer2Row> {
   const text = query.search.trim().toLowerCase();
-  const { announcers } = state.speakers;
-  const found = layer2Addresses(state).filter(
-    (address) =>
-      address.includes(text) ||
-      [...state.groups.holdersOf(address)].some((service) => service.includes(text)) ||
-      announcers.layer2Of(address).some(([node]) => node.includes(text)),
-  );
-  return pageOf(found, query, (address) => layer2Row(state, address));
+  const matches = (address: string): boolean =>
+    address.includes(text) ||
+    [...state.groups.holdersOf(address)].some((service) => service.includes(text)) ||
+    state.speakers.announcers.layer2Of(address).some(([node]) => node.includes(text));
+  const all = layer2Addresses(state);
+  return pageOf(text === "" ? all : all.filter(matches), query, (address) => layer2Row(state, address));
 }
 
 function layer2Row(state: ClusterState, address: string): Layer2Row {
@@ -66,6 +64,7 @@ function layer2Row(state: ClusterState, address: string): Layer2Row {
     }),
     candidates: [...(election?.ranking ?? [])],
     conflicts: conflicts.length > 0 ? [...conflicts] : undefined,
-    note: election?.note,
+    // The note needs the winner, and finding it hashes every node again.
+    note: election?.electorate.whyExtrasAreOff(election.group) && election.note,
   };
 }

@@ -82,6 +82,18 @@ describe("whyUnannounced()", () => {
     const blocked = explain(state, web).filter(({ verdict }) => verdict === "blocked");
     expect(blocked.map((step) => step.why.code)).toEqual(["state.probing", "conflict.probe"]);
   });
+
+  test("the row follows when the address passes to yet another host", () => {
+    const reported = (mac) => {
+      const where = { address: "192.0.2.0", ownMac: "02:00:00:00:00:01", interface: "eth0" };
+      return { conflicts: [{ ...where, mac, phase: "probe", since: 7, lastAt: 9 }] };
+    };
+    const cluster = clusterWith([layer2]).service("web");
+    for (const mac of ["02:00:00:00:00:98", "02:00:00:00:00:99"]) {
+      cluster.speaker("node1", reported(mac));
+      expect(serviceRow(cluster.state, web).pending.params.mac).toBe(mac);
+    }
+  });
 });
 
 describe("explain()", () => {
