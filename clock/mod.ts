@@ -48,16 +48,16 @@ export function backoffMs(failures: number, random: number): number {
 /** The longest delay of setTimeout. For a later deadline the callback comes early, and has to set it again. */
 const delayMaxMs = 2 ** 31 - 1;
 
-/** One timer that can be moved. It ends with the signal. */
+/** One timer that can be moved. It ends with the signal; without one, its owner cancels it. */
 export class Deadline {
   #timer: { at: number; cancel(): void } | undefined;
 
   constructor(
     private readonly clock: Pick<Clock, "steady" | "after">,
-    private readonly signal: AbortSignal,
+    private readonly signal: AbortSignal | undefined,
     private readonly due: () => void,
   ) {
-    signal.addEventListener("abort", () => this.set(undefined), { once: true });
+    signal?.addEventListener("abort", () => this.set(undefined), { once: true });
   }
 
   /** `at` is by the steady clock; undefined or Infinity cancels the timer. */
@@ -65,8 +65,10 @@ export class Deadline {
     if (at === this.#timer?.at) return;
     this.#timer?.cancel();
     this.#timer = undefined;
-    if (at === undefined || at === Number.POSITIVE_INFINITY || this.signal.aborted) return;
-    const cancel = this.clock.after(Math.min(delayMaxMs, Math.max(0, at - this.clock.steady())), () => {
+    if (at === undefined || at === Number.POSITIVE_INFINITY || this.signal?.aborted) return;
+    // setTimeout drops fractions, and would call back too early.
+    const delayMs = Math.max(0, Math.ceil(at - this.clock.steady()));
+    const cancel = this.clock.after(Math.min(delayMaxMs, delayMs), () => {
       this.#timer = undefined;
       this.due();
     });

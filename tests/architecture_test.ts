@@ -81,7 +81,7 @@ const speakerArrows: Readonly<Record<string, readonly string[]>> = {
 /** Top-level folders with subfolders, and what every subfolder may import. */
 const divided = [
   { room: "sandbox", below: sandboxArrows, isShared: /^sandbox\/(error|options)\.ts$/ },
-  { room: "speaker", below: speakerArrows, isShared: /^speaker\/(options|wake_timer)\.ts$/ },
+  { room: "speaker", below: speakerArrows, isShared: /^speaker\/options\.ts$/ },
 ];
 
 /** Identifiers that would bring time, randomness, concurrency or I/O into core. */

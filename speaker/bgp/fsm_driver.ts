@@ -1,4 +1,4 @@
-import type { TimeSource } from "#clock/mod.ts";
+import { type Clock, Deadline } from "#clock/mod.ts";
 import {
   type BgpMessage,
   type CodecContext,
@@ -15,7 +15,6 @@ import {
   type SessionParameters,
   transition,
 } from "#core/bgp/mod.ts";
-import { WakeTimer } from "../wake_timer.ts";
 import type { Connection } from "./connection.ts";
 import type { Dial } from "./dial.ts";
 import type { LocalEnd } from "./next_hops.ts";
@@ -24,7 +23,7 @@ import type { PeerTarget } from "./types.ts";
 
 /** What a state machine needs from its peer. */
 export interface FsmOwner {
-  readonly clock: TimeSource;
+  readonly clock: Clock;
   readonly random: () => number;
   readonly dial: Dial;
   readonly traffic: Traffic;
@@ -54,7 +53,7 @@ const initialContext: CodecContext = { fourOctetAs: true, isExternal: true };
 export class FsmDriver {
   readonly transport: Transport;
   readonly #owner: FsmOwner;
-  readonly #timer: WakeTimer;
+  readonly #timer: Deadline;
   readonly #events: Event[] = [];
   #session: Session;
   #local: LocalEnd | undefined;
@@ -64,7 +63,7 @@ export class FsmDriver {
   constructor(session: Session, owner: FsmOwner) {
     this.#session = session;
     this.#owner = owner;
-    this.#timer = new WakeTimer(owner.clock, () => this.#wake());
+    this.#timer = new Deadline(owner.clock, undefined, () => this.#wake());
     this.transport = new Transport(owner.dial, owner.traffic, {
       connected: (local, warning) => this.#connected("Tcp_CR_Acked", local, warning),
       silent: (message) => owner.silent(this, message),
@@ -144,7 +143,7 @@ export class FsmDriver {
       for (const action of actions) this.#perform(action);
     }
     this.#isBusy = false;
-    this.#timer.arm(nextDeadline(this.#session));
+    this.#timer.set(nextDeadline(this.#session));
     this.#owner.moved(this, before);
   }
 
@@ -166,7 +165,7 @@ export class FsmDriver {
   #wake(): void {
     const [due] = expiredTimers(this.#session, this.#owner.clock.steady());
     if (due) this.dispatch(due);
-    this.#timer.arm(nextDeadline(this.#session));
+    this.#timer.set(nextDeadline(this.#session));
   }
 
   #perform(action: FsmAction): void {

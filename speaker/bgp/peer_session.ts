@@ -1,4 +1,4 @@
-import type { TimeSource } from "#clock/mod.ts";
+import type { Clock } from "#clock/mod.ts";
 import {
   AdjRibIn,
   AdjRibOut,
@@ -406,7 +406,7 @@ export class PeerSession implements PairOwner {
 /** What a session needs from outside. */
 export interface SessionDependencies {
   readonly nodeName: string;
-  readonly clock: TimeSource;
+  readonly clock: Clock;
   readonly random: () => number;
   readonly dial: Dial;
   readonly acceptsPassword: AcceptsPassword;

@@ -1,5 +1,5 @@
-import { systemClock, type TimeSource } from "#clock/mod.ts";
-import type { JournalEntry, Route } from "#core/bgp/mod.ts";
+import { type Clock, systemClock } from "#clock/mod.ts";
+import type { Route } from "#core/bgp/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
@@ -13,11 +13,11 @@ import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./setti
 import { acceptsPassword } from "./silence.ts";
 import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
-import { messageLog, peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
+import { peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
 
 /** Time, randomness and TCP; tests replace them. */
 export interface BgpDependencies {
-  readonly clock?: TimeSource;
+  readonly clock?: Clock;
   readonly random?: () => number;
   readonly dial?: Dial;
   readonly acceptsPassword?: AcceptsPassword;
@@ -151,11 +151,6 @@ export class BgpSpeaker {
 
   metrics(): PeerMetrics[] {
     return [...this.#sessions.values()].map(peerMetrics);
-  }
-
-  /** The last 256 messages to and from a peer as text, oldest first, without KEEPALIVEs. */
-  messages(peerName: string): JournalEntry[] {
-    return messageLog(this.#session(peerName));
   }
 
   /** While the node is drained, routers should prefer other paths (RFC 8326); this one still works. */

@@ -84,7 +84,7 @@ describe("BgpSpeaker", () => {
     });
     expect(log).toEqual(["tor (10.99.0.3): session established with AS 64513, hold time 30 s"]);
     expect(changes).toBeGreaterThan(0);
-    expect(speaker.messages("tor").length).toBe(6);
+    expect(speaker.sessions()[0]?.log).toHaveLength(6);
   });
 
   test("gives IPv6 routes a new next hop when the node's address changes, and keeps one that remains", async () => {

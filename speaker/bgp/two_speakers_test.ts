@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
+import { systemClock } from "#clock/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { Connection, ConnectionEvents } from "./connection.ts";
 import type { Dial } from "./dial.ts";
@@ -160,7 +161,7 @@ function speakers(
     const speaker = new BgpSpeaker(
       { nodeName: `node${side}` },
       {
-        clock: { steady: () => Date.now(), now: () => Date.now() },
+        clock: { ...systemClock, steady: () => Date.now() },
         random: () => network.random(),
         dial: network.dial(side),
         listen: network.listen(side),
@@ -235,7 +236,7 @@ describe("two speakers on virtual time", () => {
           message,
         ).toEqual(before.map((row) => row?.since ?? 0));
         collisions += pair
-          .flatMap((speaker) => speaker.messages("other"))
+          .flatMap((speaker) => speaker.sessions()[0]?.log ?? [])
           .filter(({ text }) => text.includes("Collision")).length;
         for (const speaker of pair) void speaker.stop();
         await pass(2_000);

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
+import { systemClock } from "#clock/mod.ts";
 import { ipv4Unicast, ipv6Unicast, readRouterMessage, routerAdvertisement } from "#core/bgp/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { BgpSpeaker, type PeerSettings } from "./mod.ts";
@@ -50,7 +51,7 @@ function start(change: Partial<PeerSettings> = {}) {
   const speaker = new BgpSpeaker(
     { nodeName: "node1" },
     {
-      clock: { steady: () => performance.now(), now: () => Date.now() },
+      clock: { ...systemClock, steady: () => performance.now() },
       random: () => 0.5,
       dial: (peer, signal) => {
         dialled.push(`${formatAddress(peer.address)}%${peer.interface}`);

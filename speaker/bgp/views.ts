@@ -17,11 +17,6 @@ import { isLinkLocal } from "./next_hops.ts";
 import type { PeerSession } from "./peer_session.ts";
 import type { MessageCounters, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 
-/** Oldest first, in wall-clock time. */
-export function messageLog({ journal, dependencies }: PeerSession): JournalEntry[] {
-  return journal.entries().map((entry) => ({ ...entry, at: toInstant(dependencies.clock, entry.at) }));
-}
-
 /** Sessions use a monotonic clock; users read wall-clock time. */
 function toInstant(clock: TimeSource, at: number): Instant {
   return Math.round(clock.now() - (clock.steady() - at));

@@ -1,4 +1,4 @@
-import type { Clock } from "#clock/mod.ts";
+import { type Clock, Deadline } from "#clock/mod.ts";
 import type { DhcpLease, DhcpRecord, DhcpRecords } from "#core/config/mod.ts";
 import { DhcpClient, type DhcpRequest } from "#core/dhcp/mod.ts";
 import { type DhcpReport, hostNameOf } from "#core/ipam/mod.ts";
@@ -27,16 +27,17 @@ const clockStepMs = 5_000;
 export class PoolClients {
   readonly #options: DhcpOptions;
   readonly #clients = new Map<Mac, DhcpClient>();
+  readonly #nextTurn: Deadline;
   #reports: readonly DhcpReport[] = [];
   #pattern = "";
   #link: DhcpLink | undefined;
   #sendError: string | undefined;
   /** The wall clock minus the steady clock. */
   #offsetMs = 0;
-  #cancel: (() => void) | undefined;
 
   constructor(options: DhcpOptions) {
     this.#options = options;
+    this.#nextTurn = new Deadline(options.clock, undefined, () => this.#turn());
   }
 
   get reports(): readonly DhcpReport[] {
@@ -68,7 +69,7 @@ export class PoolClients {
   }
 
   stop(): void {
-    this.#cancel?.();
+    this.#nextTurn.set(undefined);
     this.#closeLink();
   }
 
@@ -90,10 +91,8 @@ export class PoolClients {
     for (const client of due.slice(0, requestsMax)) this.#send(client.tick(now));
     if (!clients.some(({ awaitsReply }) => awaitsReply)) this.#closeLink();
     this.#report();
-    this.#cancel?.();
-    if (clients.length === 0) return;
-    const idleMs = this.#link ? 0 : Math.min(...clients.map(({ nextDeadline }) => nextDeadline)) - now;
-    this.#cancel = this.#options.clock.after(Math.max(readEveryMs, idleMs), () => this.#turn());
+    const dueAt = this.#link ? now : Math.min(...clients.map(({ nextDeadline }) => nextDeadline));
+    this.#nextTurn.set(Math.max(now + readEveryMs, dueAt));
   }
 
   #send(request: DhcpRequest | undefined): void {

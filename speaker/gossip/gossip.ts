@@ -1,4 +1,4 @@
-import { systemClock, type TimeSource } from "#clock/mod.ts";
+import { type Clock, Deadline, systemClock } from "#clock/mod.ts";
 import {
   capabilityVersion,
   type Endpoint,
@@ -9,7 +9,6 @@ import {
   Wire,
 } from "#core/membership/memberlist/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
-import { WakeTimer } from "../wake_timer.ts";
 import { canonicalAddress } from "./address.ts";
 import { AesGcm } from "./aes_gcm.ts";
 import { type Complaint, Complaints } from "./complaints.ts";
@@ -31,19 +30,18 @@ const leaveLimitMs = 1000;
 export class Gossip {
   readonly #options: GossipOptions;
   readonly #address: string;
-  readonly #clock: TimeSource;
+  readonly #clock: Clock;
   readonly #machine: Memberlist;
   readonly #wire: Wire;
   readonly #streams: Streams;
   readonly #seeds: Seeds;
   readonly #complaints: Complaints;
-  readonly #wake: WakeTimer;
+  readonly #wake: Deadline;
   readonly #listeners = new Set<(change: GossipChange) => void>();
   readonly #left = Promise.withResolvers<void>();
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
-  #deadline = Infinity;
   #joinsAt = Infinity;
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
@@ -87,7 +85,7 @@ export class Gossip {
     this.#complaints = new Complaints(({ peer, code, text }) =>
       log.warn("memberlist", { peer, code, problem: text }),
     );
-    this.#wake = new WakeTimer(this.#clock, () => this.#tick());
+    this.#wake = new Deadline(this.#clock, undefined, () => this.#tick());
   }
 
   /** Resolves when it listens, or when that fails: then it tries again every five seconds. */
@@ -161,7 +159,7 @@ export class Gossip {
   stop(): void {
     this.#phase = "closed";
     clearTimeout(this.#rebind);
-    this.#wake.arm(undefined);
+    this.#wake.set(undefined);
     this.#datagrams?.close();
     this.#streams.close();
   }
@@ -220,11 +218,7 @@ export class Gossip {
 
   #arm(): void {
     if (this.#phase !== "listening") return;
-    const deadline = Math.min(this.#machine.nextDeadline(), this.#joinsAt);
-    // Nearly every probe is answered, so its timeout would wake the process for nothing.
-    if (deadline > this.#deadline) this.#wake.arm(undefined);
-    this.#deadline = deadline;
-    this.#wake.arm(deadline);
+    this.#wake.set(Math.min(this.#machine.nextDeadline(), this.#joinsAt));
   }
 
   #do(actions: readonly MemberlistAction[]): void {

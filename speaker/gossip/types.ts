@@ -1,4 +1,4 @@
-import type { TimeSource } from "#clock/mod.ts";
+import type { Clock } from "#clock/mod.ts";
 import type { MemberlistSettings, NodeState } from "#core/membership/memberlist/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
@@ -17,7 +17,7 @@ export interface GossipOptions {
   /** UDP port of the ring of watchers, sent to our other speakers. */
   readonly fastPort: number;
   readonly log: Logger;
-  readonly clock?: TimeSource;
+  readonly clock?: Clock;
   /** In [0, 1). */
   readonly random?: () => number;
 }

@@ -1,4 +1,5 @@
 import { jest } from "bun:test";
+import { systemClock } from "#clock/mod.ts";
 import { type BgpMessage, describeMessage, type Route } from "#core/bgp/mod.ts";
 import { maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
 import { type BgpDependencies, BgpSpeaker, type PeerSettings } from "../mod.ts";
@@ -51,7 +52,7 @@ export function routes(count: number): Route[] {
 export function speakerFor(router: FakeRouter, onChange = () => {}) {
   const log: string[] = [];
   const dependencies: BgpDependencies = {
-    clock: { steady: () => performance.now(), now: () => Date.now() },
+    clock: { ...systemClock, steady: () => performance.now() },
     random: () => 0.5,
     dial: router.dial,
     listen: router.listen,

@@ -71,7 +71,7 @@ async function obey(command: ChildCommand): Promise<unknown> {
         metrics: speaker.metrics(),
         messages: speaker
           .sessions()
-          .map(({ peer }) => speaker.messages(peer).map(({ direction, text }) => `${direction} ${text}`)),
+          .map(({ log = [] }) => log.map(({ direction, text }) => `${direction} ${text}`)),
         log,
         memoryBytes: process.memoryUsage().rss,
       };
