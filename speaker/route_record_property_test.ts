@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import fc from "fast-check";
+import { systemClock } from "#clock/mod.ts";
 import type { BgpRoute } from "#core/bgp/routes/mod.ts";
 import { formatAddress, parsePrefix } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
@@ -30,7 +31,7 @@ class Node {
     this.#bgp = new BgpSpeaker(
       { nodeName: "node1" },
       {
-        clock: { steady: () => performance.now(), now: () => Date.now() },
+        clock: { ...systemClock, steady: () => performance.now() },
         random: () => 0.5,
         dial: (settings, ...rest) => this.#routerAt(formatAddress(settings.address)).dial(settings, ...rest),
         listen: this.routers.tor.listen,
