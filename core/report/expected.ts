@@ -128,9 +128,10 @@ export function offeredRoutes(
   const { nodes, ignoreExcludeLabel } = clusterOf(state);
   const offered = announceBgp(service, state.config.bgpAdvertisements, node, ignoreExcludeLabel, nodes);
   if (offered.blocked) return offered;
-  const blocked = node.hasSpeaker
-    ? whyOtherClass(state, node.name)
-    : reason("announce.speaker-absent", { node: node.name });
+  const blocked =
+    node.hasSpeaker && !node.standIn
+      ? whyOtherClass(state, node.name)
+      : reason("announce.speaker-absent", { node: node.name });
   return blocked ? { routes: [], blocked } : offered;
 }
 

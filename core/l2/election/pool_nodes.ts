@@ -30,7 +30,7 @@ export function electDhcpNode(
 ): string | undefined {
   if (!dhcp) return undefined;
   const ranked = nodesOfPool(name, advertisements, nodes)
-    .filter(({ hasSpeaker }) => hasSpeaker)
+    .filter(({ hasSpeaker, standIn }) => hasSpeaker && !standIn)
     .map(({ name: node, facts }) => ({
       node,
       // A speaker without facts may be MetalLB's.
