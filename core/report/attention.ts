@@ -4,6 +4,7 @@ import {
   effectOfMissingRight,
   graceMs,
   type MissingRight,
+  type ServiceRecord,
 } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyUnannounced } from "./announcements.ts";
@@ -17,8 +18,8 @@ import type { AttentionItem } from "./shapes/overview.ts";
 import type { PoolCounts, PoolSummary } from "./shapes/pools.ts";
 import { membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 
-/** `href` is left out where the subject is a Service. */
-type Problem = Omit<AttentionItem, "count" | "href"> & { href?: string };
+/** `href` is left out where the subject is a Service. With `count`, its source has folded it already. */
+type Problem = Omit<AttentionItem, "count" | "href"> & { href?: string; count?: number };
 
 /** More lines than this of one kind and reason become one line with a count. */
 const foldAbove = 5;
@@ -35,7 +36,7 @@ export function attention(state: ClusterState): AttentionItem[] {
   return groups
     .flatMap((group) =>
       group.length <= foldAbove
-        ? group.map((problem) => itemOf(state, problem, 1))
+        ? group.map((problem) => itemOf(state, problem, problem.count ?? 1))
         : group.slice(0, 1).map((first) => itemOf(state, first, group.length)),
     )
     .sort((a, b) => ranks[a.severity] - ranks[b.severity]);
@@ -164,16 +165,22 @@ function conflicts(state: ClusterState): Problem[] {
   ];
 }
 
+/** Ten thousand Services may have the same cause, so only those that are shown become problems. */
 function unannounced(state: ClusterState): Problem[] {
-  return [...state.services.values()]
-    .filter(({ status, since }) => status === "unannounced" && state.hasLasted(since, graceMs.unannounced))
-    .sort((a, b) => a.since - b.since)
-    .map(({ key: subject, since }) => {
-      const why = whyUnannounced(state, subject);
-      // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
-      const severity = why.code === "announce.no-endpoints" ? "warning" : "critical";
-      return { severity, kind: "no-announcer", subject, why, since };
+  const all: ServiceRecord[] = [];
+  for (const record of state.services.values())
+    if (record.status === "unannounced" && state.hasLasted(record.since, graceMs.unannounced))
+      all.push(record);
+  all.sort((a, b) => a.since - b.since);
+  const byCause = Map.groupBy(all, ({ key }) => whyUnannounced(state, key).code);
+  return [...byCause].flatMap(([code, group]) => {
+    // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
+    const severity = code === "announce.no-endpoints" ? "warning" : "critical";
+    const [shown, count] = group.length > foldAbove ? [group.slice(0, 1), group.length] : [group, 1];
+    return shown.map(({ key: subject, since }) => {
+      return { severity, kind: "no-announcer", subject, why: whyUnannounced(state, subject), since, count };
     });
+  });
 }
 
 function sessionsDown(state: ClusterState): Problem[] {
