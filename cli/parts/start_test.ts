@@ -28,3 +28,12 @@ test("without a log, a startup error is printed to standard error", async () => 
   expect([code, stdout]).toEqual([1, ""]);
   expect(stderr).toStartWith("metallb: --tls-min-version must be");
 });
+
+test.each(["soon", "500ms", "169h", "-1s"])(
+  "--keep-connections=%s is refused with what is allowed",
+  async (text) => {
+    const { code, stderr } = await run("speaker", "--node-name=node1", `--keep-connections=${text}`);
+    expect(code).not.toBe(0);
+    expect(stderr).toContain(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
+  },
+);

@@ -190,7 +190,7 @@ speaker:
   gratuitousRefresh: ""
   # New: the capability NET_ADMIN. Speakers then keep connections when an address moves, and count traffic.
   netAdmin: false
-  # New, with netAdmin: for how long after a move connections are kept (0: not at all); empty: 1h.
+  # New, with netAdmin: for how long after a move connections are kept (0s: not at all); empty: 1h.
   keepConnections: ""
   # Do not announce on interfaces of Pods and containers (ConfigMap <fullname>-excludel2).
   excludeInterfaces:

@@ -1,14 +1,17 @@
 /** docs/connections.md: with NET_ADMIN no planned move cuts a connection. */
 import { describe, expect, test } from "bun:test";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
 import { addressesOfService, ask, holding, neighbourFor, until, untilAnswered } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
-import { type NodeName, nodes } from "./harness/plan.ts";
+import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
 
 const connections = 1_000;
+const routed = "203.0.113.8";
 const policies = ["Cluster", "Local"];
 
 const service = (name: string, policy: string, ipv4: string, selector: object) =>
@@ -18,8 +21,40 @@ const service = (name: string, policy: string, ipv4: string, selector: object) =
     policy,
     selector,
   );
+const advertisedWithout = (node: string) =>
+  metallb("L2Advertisement", "lan", {
+    ipAddressPools: ["lan"],
+    nodeSelectors: [
+      { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: [node] }] },
+    ],
+  });
 const drain = (node: NodeName, isDrained: boolean) =>
   cluster.kubectl("annotate", "node", node, isDrained ? "metallb.io/drain=true" : "metallb.io/drain-");
+
+/** The sums of all nodes' metrics. */
+async function counters(address: string): Promise<Record<string, number>> {
+  const sums: Record<string, number> = {};
+  for (const node of nodes) {
+    const text = await cluster.exec(node, "curl", "-sf", "http://127.0.0.1:7472/metrics");
+    for (const [, name = "", ip, value] of text.matchAll(
+      /^metallb_traffic_(\w+)_total{ip="(.*?)".*} (\d+)$/gm,
+    ))
+      if (ip === address) sums[name] = (sums[name] ?? 0) + Number(value);
+  }
+  return sums;
+}
+
+/** The same figures from a capture, without the 14 bytes of Ethernet. */
+async function captured(file: string, address: string): Promise<Record<string, number>> {
+  const sums = { received_packets: 0, received_bytes: 0, sent_packets: 0, sent_bytes: 0 };
+  const text = await cluster.exec("client", "tcpdump", "-nqe", "-r", file, "tcp");
+  for (const [, frame, source] of text.matchAll(/length (\d+): (\S+)\.\d+ >/g)) {
+    const direction = source === address ? "sent" : "received";
+    sums[`${direction}_packets`]++;
+    sums[`${direction}_bytes`] += Number(frame) - 14;
+  }
+  return sums;
+}
 
 onCluster("planned moves with NET_ADMIN", () => {
   test("the overlay installs the product", async () => {
@@ -27,10 +62,11 @@ onCluster("planned moves with NET_ADMIN", () => {
     await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
     await untilRolledOut();
     await apply(
-      metallb("IPAddressPool", "lan", {
-        addresses: ["192.168.1.200-192.168.1.250", "fd00:1::200-fd00:1::250"],
-      }),
-      metallb("L2Advertisement", "lan", {}),
+      metallb("IPAddressPool", "lan", { addresses: ["192.168.1.199-192.168.1.250", "fd00:1::200-fd00:1::250"] }),
+      advertisedWithout("none"),
+      metallb("IPAddressPool", "routed", { addresses: [`${routed}/32`], autoAssign: false }),
+      metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
+      metallb("BGPPeer", "router", { myASN: 64500, peerASN: 64501, peerAddress: addressesOf("router").ipv4 }),
       ...nodes.map((node) => web(node)),
     );
     for (const node of nodes) await cluster.kubectl("rollout", "status", `deployment/${node}`);
@@ -75,19 +111,19 @@ onCluster("planned moves with NET_ADMIN", () => {
         await untilOn(first);
       });
 
-      test("drain of two nodes in a row, and back", async () => {
+      test("a drain, then a changed advertisement, and both undone", async () => {
         await using onFirst = await holdConnections(cluster, addresses, connections);
         await drain(first, true);
         await untilOn(second);
         await using onSecond = await holdConnections(cluster, addresses, 50);
-        await drain(second, true);
+        await apply(advertisedWithout(second));
         await untilOn(third);
         await until("status counts the connections of the drained node", async () =>
           (await terminal().tryRun("metallb status")).stdout.includes(
             `drained, connections: ${addresses.length * connections} `,
           ),
         );
-        await drain(second, false);
+        await apply(advertisedWithout("none"));
         await untilOn(second);
         await drain(first, false);
         await untilOn(first);
@@ -107,6 +143,56 @@ onCluster("planned moves with NET_ADMIN", () => {
       });
     },
   );
+
+  test.each([
+    ["at layer 2", "192.168.1.199"],
+    ["over BGP", routed],
+  ])("the nodes' counters %s agree with the client's capture", async (_, address) => {
+    const name = `counted-${address.replaceAll(".", "-")}`;
+    await cluster.kubectl(
+      "expose",
+      "deployment/node1",
+      "--port=80",
+      "--type=LoadBalancer",
+      `--name=${name}`,
+      `--load-balancer-ip=${address}`,
+    );
+    await untilAnswered(address);
+    const requests = 2_000;
+    const capture = join(cluster.state, `${name}.pcap`);
+    const before = await counters(address);
+    await cluster.startDaemon(name, "client", [
+      "tcpdump",
+      "-Zroot",
+      "-ieth0",
+      "-s100",
+      "-B16384",
+      "-U",
+      "-w",
+      capture,
+      "host",
+      address,
+    ]);
+    try {
+      await until("tcpdump listens", async () => existsSync(capture));
+      await ask(address, requests);
+      await until("both agree within 1 %", async () => {
+        const after = await counters(address);
+        const seen = { connections: requests, ...(await captured(capture, address)) };
+        for (const [figure, count] of Object.entries(seen))
+          expect(Math.abs((after[figure] - before[figure]) / count - 1), figure).toBeLessThan(0.01);
+        console.log(
+          address,
+          Object.entries(seen)
+            .map(([figure, count]) => `${figure} ${after[figure] - before[figure]} of ${count}`)
+            .join(", "),
+        );
+        return true;
+      });
+    } finally {
+      await cluster.stop(name);
+    }
+  });
 
   test("an uninstall during a move leaves no table on any node", async () => {
     const tables = async (): Promise<string> =>

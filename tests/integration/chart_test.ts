@@ -133,6 +133,18 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(names((await render({ fullnameOverride: "edge" })).objects)).toContain("DaemonSet/edge-speaker");
   });
 
+  test.each([false, true])(
+    "speaker.netAdmin=%p gives the capability and the flag together",
+    async (netAdmin) => {
+      const { objects } = await render({ speaker: { netAdmin } });
+      const speaker = JSON.stringify(objects.find(({ kind }) => kind === "DaemonSet"));
+      expect([speaker.includes('"NET_ADMIN"'), speaker.includes('"--net-admin"')]).toEqual([
+        netAdmin,
+        netAdmin,
+      ]);
+    },
+  );
+
   test("the chart installs its own version", async () => {
     const { objects } = await render();
     const images = [...JSON.stringify(objects).matchAll(/"image":"([^"]+)"/g)].map(([, image]) => image);

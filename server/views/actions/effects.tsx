@@ -61,7 +61,10 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
         <ul class="calm">
           {connections.map(({ areKept, why }) => (
             <li>
-              <Mark tone={areKept ? "good" : "warning"} word={t(areKept ? "effects.kept" : "effects.cut")} />{" "}
+              <Mark
+                tone={areKept ? "good" : "warning"}
+                word={`${t(areKept ? "effects.kept" : "effects.cut")}:`}
+              />{" "}
               {words.reason(why)}
             </li>
           ))}
