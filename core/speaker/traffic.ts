@@ -2,6 +2,7 @@ import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import { type AddressRule, gatewayTo, noRules, RecentAnnouncers } from "#core/traffic/mod.ts";
 import type { Announcements } from "./announcements.ts";
+import type { OwnedAddress } from "./data_plane.ts";
 import type { SpeakerAction } from "./events.ts";
 import type { Members } from "./members.ts";
 
@@ -13,6 +14,16 @@ export const restartLimitMs = 30_000;
 export const udpLearningMs = 10_000;
 
 type Answer = Extract<SpeakerAction, { do: "answer" }>;
+
+/** An address that waits for its rules. */
+interface HeldAddress {
+  /** The node that still serves it. */
+  readonly from: string;
+  readonly revision: number;
+  readonly untilMs: number;
+  /** If this node stands in for that one, it goes on with that. */
+  readonly order: OwnedAddress | undefined;
+}
 
 export interface TrafficSettings {
   readonly nodeName: string;
@@ -38,8 +49,7 @@ export class Traffic {
   #found: readonly AddressRule[] = [];
   /** Earlier announcers whose speaker has stopped, and since when. */
   #stopped = new Map<string, number>();
-  /** Addresses that wait for rules, with the node that still answers for them. */
-  readonly #held = new Map<string, { from: string; revision: number; untilMs: number }>();
+  readonly #held = new Map<string, HeldAddress>();
   #answer: Answer | undefined;
 
   constructor(
@@ -96,7 +106,7 @@ export class Traffic {
     this.#found = [];
     this.#update(now, isCountedChanged ? [...this.#counted] : this.#rules.counted);
     this.#hold(arrivals, now);
-    this.#release(({ from }) => !this.members.isAlive(from));
+    this.#release(({ from }) => !this.#isUp(from));
   }
 
   /** `nft` has ended, whether it succeeded or not. */
@@ -121,7 +131,10 @@ export class Traffic {
     if (action.do !== "answer" || !this.#isOn) return action;
     this.#answer = action;
     if (this.#held.size === 0) return action;
-    return { ...action, addresses: action.addresses.filter(({ address }) => !this.#held.has(address)) };
+    const addresses = action.addresses.flatMap(
+      (order) => (this.#held.get(order.address) ?? { order }).order ?? [],
+    );
+    return { ...action, addresses };
   }
 
   /** If this node is drained: the addresses whose connections it may still serve. */
@@ -131,6 +144,11 @@ export class Traffic {
       this.#announcers.current(address) === this.#node ||
       (this.#announcers.own(address)?.untilMs ?? now) > now;
     return new Set(this.#counted.values().filter(isServed));
+  }
+
+  /** Its speaker is alive, or another stands in for it. */
+  #isUp(node: string): boolean {
+    return this.#nodes.get(node)?.hasSpeaker ?? false;
   }
 
   #isElected(address: string): boolean {
@@ -148,7 +166,7 @@ export class Traffic {
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
     if (from === this.#node) return undefined;
-    if (this.members.isAlive(from)) return from;
+    if (this.#isUp(from)) return from;
     // A failover. The list is already in order, so the old announcer is its first entry.
     announcers.setEarlier(address, announcers.before(address).slice(1));
     return undefined;
@@ -178,6 +196,7 @@ export class Traffic {
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
       if (this.members.isAlive(node)) return !this.members.isCapable(node);
+      if (this.#nodes.get(node)?.standIn !== undefined) return false;
       const { state, by } = this.members.get(node) ?? {};
       const since = this.#stopped.get(node) ?? now;
       const isGone = (state === "dead" && by !== "pod") || now >= since + restartLimitMs;
@@ -205,7 +224,7 @@ export class Traffic {
       const gateway = this.#gatewayTo(node, address);
       if (gateway === undefined) continue;
       // A UDP flow does not end when its Pod does: it would be passed on to nowhere for as long as it sends.
-      const isServed = this.announcements.isServedBy(address, node);
+      const isServed = this.announcements.isServedBy(address, node) && !this.#nodes.get(node)?.failsCheck;
       const learnsUdpUntilMs = isServed ? Math.min(sinceMs + udpLearningMs, untilMs) : undefined;
       return { gateway, untilMs, learnsUdpUntilMs };
     }
@@ -220,15 +239,16 @@ export class Traffic {
   /** An address that the data plane still answers for, because its handover has not ended, is not taken away. */
   #hold(arrivals: ReadonlyMap<string, string>, now: number): void {
     if (arrivals.size === 0) return;
-    const ordered = new Set(this.#answer?.addresses.map(({ address }) => address));
+    const orders = new Map(this.#answer?.addresses.map((order) => [order.address, order]));
     for (const { address, passOn } of this.#rules.moved) {
-      const from = arrivals.get(address);
-      if (from !== undefined && passOn && !ordered.has(address))
-        this.#held.set(address, { from, revision: this.#revision, untilMs: now + rulesLimitMs });
+      const [from, order] = [arrivals.get(address), orders.get(address)];
+      if (from === undefined || !passOn || order?.yieldingTo !== undefined || this.#held.has(address))
+        continue;
+      this.#held.set(address, { from, order, revision: this.#revision, untilMs: now + rulesLimitMs });
     }
   }
 
-  #release(isOver: (held: { from: string; revision: number; untilMs: number }) => boolean): void {
+  #release(isOver: (held: HeldAddress) => boolean): void {
     const { size } = this.#held;
     for (const [address, held] of this.#held) if (isOver(held)) this.#held.delete(address);
     if (this.#held.size < size && this.#answer) this.actions.push(this.#answer);

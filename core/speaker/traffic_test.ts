@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
+import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
@@ -15,9 +15,14 @@ const hourMs = 3_600_000;
 const names = ["node1", "node2", "node3", "node4"];
 const { config } = parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", {}, {})] });
 const ipOf = (node: string): string => `192.168.1.1${node.slice(4)}`;
-const facts = encodeSpeakerFacts({
-  interfaces: [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24"), parsePrefix("10.0.0.0/8")] }],
-  ...{ isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true },
+const facts = (node: string, more: Partial<SpeakerFacts> = {}): SpeakerEvent => ({
+  type: "facts",
+  node,
+  facts: encodeSpeakerFacts({
+    interfaces: [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24"), parsePrefix("10.0.0.0/8")] }],
+    macs: [`02:00:00:00:00:0${node.slice(4)}`],
+    ...{ isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true, knowsDelivery: true, ...more },
+  }),
 });
 const member = (node: string, state: "alive" | "dead" | "left"): SpeakerEvent => ({
   ...{ type: "member", node, state, lastHeardAt: 0, at: 0 },
@@ -43,6 +48,8 @@ class Node {
   rule: AddressRule | undefined;
   revision = 0;
   isAnswering = false;
+  /** It answers with the MAC of another node. */
+  isStandingIn = false;
 
   constructor(name: string, first: SpeakerEvent[], settings = { keepConnectionsMs: hourMs }) {
     this.speaker = testSpeaker({ nodeName: name, ...settings });
@@ -51,7 +58,7 @@ class Node {
       endpoints(...names),
       { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
       ...names.flatMap((node) => (node === name ? [] : member(node, "alive"))),
-      ...names.map((node): SpeakerEvent => ({ type: "facts", node, facts })),
+      ...names.map((node) => facts(node)),
       { type: "config", config },
       ...first,
       { type: "synced" },
@@ -82,6 +89,7 @@ class Node {
 
   #carryOut(action: SpeakerAction): void {
     if (action.do === "answer") this.isAnswering = action.addresses.length > 0;
+    if (action.do === "answer") this.isStandingIn = action.addresses[0]?.macs !== undefined;
     if (action.do === "set-rules") [this.rule, this.revision] = [action.rules.moved[0], action.revision];
   }
 }
@@ -123,8 +131,18 @@ describe("a planned move", () => {
     expect(node.play(member("node2", "left")).wait(restartLimitMs).next).toBeUndefined();
   });
 
-  test("passes no UDP on to a node that has lost its endpoint", () => {
-    const { passOn } = taking().play(endpoints("node1")).rule ?? {};
+  test("from a node whose speaker restarts: the stand-in answers for it until its own rules are in place", () => {
+    const node = new Node("node1", [...only("node2"), status("node2")]);
+    node.play(facts("node1", { standsInFor: "node2" }), member("node2", "left")).play(...only("node1"));
+    expect([node.next, node.isStandingIn]).toEqual(["node2", true]);
+    expect(node.installed()).toMatchObject({ isAnswering: true, isStandingIn: false });
+  });
+
+  test.each([
+    ["has lost its endpoint", endpoints("node1")],
+    ["fails the delivery check", facts("node2", { failsCheck: true })],
+  ])("passes no UDP on to a node that %s", (_, event) => {
+    const { passOn } = taking().play(event).rule ?? {};
     expect(passOn).toEqual({ gateway: ipOf("node2"), untilMs: 1_000 + hourMs });
   });
 

@@ -117,11 +117,8 @@ export class TrafficTables {
     while (!signal.aborted) {
       const addresses = this.#wanted?.rules.counted.length ?? 0;
       const isDue = clock.steady() - this.#readAt >= Math.max(readEveryMs, addresses * readEveryMsPerAddress);
-      if (isDue) {
-        await this.#read();
-        this.#update({ ebpfProxy: await ebpfProxy() });
-      }
-      this.#update({ connections: await this.#connections() });
+      if (isDue) await this.#read();
+      this.#update({ connections: await this.#connections(), ebpfProxy: await ebpfProxy() });
       await sleep(clock, tickMs, signal);
     }
   }

@@ -62,7 +62,9 @@ onCluster("planned moves with NET_ADMIN", () => {
     await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
     await untilRolledOut();
     await apply(
-      metallb("IPAddressPool", "lan", { addresses: ["192.168.1.199-192.168.1.250", "fd00:1::200-fd00:1::250"] }),
+      metallb("IPAddressPool", "lan", {
+        addresses: ["192.168.1.199-192.168.1.250", "fd00:1::200-fd00:1::250"],
+      }),
       advertisedWithout("none"),
       metallb("IPAddressPool", "routed", { addresses: [`${routed}/32`], autoAssign: false }),
       metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),

@@ -45,6 +45,13 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
       "the new speaker counts them",
       async () => (await metric(announcer, "drained_connections")) === 100,
     );
+    // Both ends of the move have had a restart.
+    await env.cluster.kubectl("delete", ...pods, `--field-selector=spec.nodeName=${next}`);
+    await eventually(
+      "the new speaker passes on",
+      async () => (await metric(next, "passed_on_packets_total")) > 0,
+    );
+    await env.announcer(address, (node) => node === next);
     expect((await held.end())[address]).toMatchObject({ cut: 0 });
     await eventually("none is left", async () => (await metric(announcer, "drained_connections")) === 0);
 
@@ -85,18 +92,12 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
     await eventually("it has recovered", async () => (await metric(announcer, "rules_ok_bool")) === 1);
   }, 120_000);
 
-  test.each([
-    ["bpfin.cali", "Calico"],
-    ["cilium_host", "Cilium"],
-  ])(
-    "status names the proxy in eBPF that has the interface %s",
-    async (name, proxy) => {
-      const node = proxy === "Calico" ? "node1" : "node2";
-      await env.lan.run(node, "ip", "link", "add", name, "type", "bridge");
-      await eventually("status names it", async () =>
-        (await status()).includes(`on node ${node}, ${proxy} takes`),
-      );
-    },
-    60_000,
-  );
+  test("status names a proxy in eBPF by its interface", async () => {
+    await env.lan.run("node1", "ip", "link", "add", "bpfin.cali", "type", "bridge");
+    await env.lan.run("node2", "ip", "link", "add", "cilium_host", "type", "bridge");
+    await eventually("status names both", async () => {
+      const text = await status();
+      return text.includes("on node node1, Calico takes") && text.includes("on node node2, Cilium takes");
+    });
+  }, 60_000);
 });
