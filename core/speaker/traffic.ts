@@ -6,11 +6,11 @@ import type { OwnedAddress } from "./data_plane.ts";
 import type { SpeakerAction } from "./events.ts";
 import type { Members } from "./members.ts";
 
-/** An address waits for its rules no longer than this. Meanwhile the old announcer answers. */
-export const rulesLimitMs = 2_000;
+/** An address waits for its rules no longer than this. The old announcer answers meanwhile, for 10 s at most. */
+export const rulesLimitMs = 5_000;
 /** A node whose speaker has stopped still forwards packets, unless it is shutting down. */
 export const restartLimitMs = 30_000;
-/** A UDP flow counts as older than the move if its first packet comes within this time. */
+/** Only UDP flows that send within this time after a move are passed on, so that later ones depend on no other node. */
 export const udpLearningMs = 10_000;
 
 type Answer = Extract<SpeakerAction, { do: "answer" }>;
@@ -123,7 +123,10 @@ export class Traffic {
   tick(now: number): void {
     if (this.nextDeadline() > now) return;
     this.#update(now, this.#rules.counted);
+    const { size } = this.#held;
     this.#release(({ untilMs }) => untilMs <= now);
+    const message = "nft takes too long; announcing without its rules may cut connections";
+    if (this.#held.size < size) this.actions.push({ do: "log", level: "warn", message });
   }
 
   /** Takes the addresses that wait for rules out of an order for the data plane. */

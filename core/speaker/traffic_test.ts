@@ -198,7 +198,7 @@ test.each([
   expect(node.isAnswering).toBe(announcer === "node1");
 });
 
-describe("in any five moves between four nodes", () => {
+describe("in any four moves between four nodes", () => {
   const histories = (length: number): string[][] =>
     length === 1
       ? [["node1"]]
@@ -208,17 +208,17 @@ describe("in any five moves between four nodes", () => {
 
   /** The nodes that a packet from a client visits if none of them knows it; cut short in a loop. */
   function pathFrom(first: string, nodes: Map<string, Node>): string[] {
+    const announcerFor = (node = "") => names.find((name) => ipOf(name) === nodes.get(node)?.rule?.announcer);
     const path = [first];
-    let next =
-      names.find((name) => ipOf(name) === nodes.get(first)?.rule?.announcer) ?? nodes.get(first)?.next;
+    let next = announcerFor(first) ?? nodes.get(first)?.next;
     for (; next && path.length < 9; next = nodes.get(next)?.next) path.push(next);
-    return path;
+    return path.concat(announcerFor(path.at(-1)) ?? []);
   }
 
-  test.each(["old", "new"])(
-    "no connection is reset if the %s announcer decides first, and no loop stays",
-    (first) => {
-      for (const history of histories(6)) {
+  test.each(["first", "second", "last"])(
+    "no connection is reset if the old announcer decides %s, and no loop stays",
+    (when) => {
+      for (const history of histories(5)) {
         const nodes = new Map(
           names.map((name) => [name, new Node(name, [...only("node1"), status("node1")])]),
         );
@@ -226,21 +226,28 @@ describe("in any five moves between four nodes", () => {
           const from = history[at] ?? "";
           const holders = new Set(history.slice(0, at + 1));
           const entries = new Set([from]);
-          const play = (name: string, ...events: SpeakerEvent[]): void => {
-            nodes
-              .get(name)
-              ?.play(...events)
-              .installed();
-            if (name === to) entries.add(to);
+          const play = (some: string[], ...events: SpeakerEvent[]): void => {
+            for (const name of some)
+              nodes
+                .get(name)
+                ?.play(...only(to), ...events)
+                .installed();
+            if (some.includes(to)) entries.add(to);
             for (const path of entries.values().map((entry) => pathFrom(entry, nodes)))
               if (path.length < 9) expect([...holders.difference(new Set(path))], `${history}`).toEqual([]);
           };
-          for (const name of first === "old" ? [from, to] : [to, from]) play(name, ...only(to));
-          play(from, released(to));
-          for (const name of names) play(name, ...only(to), status(to));
-          const list = [...new Set(history.slice(0, at + 2).reverse())];
-          expect(pathFrom(to, nodes), `${history}`).toEqual(list);
-          for (const name of list.slice(1)) expect(pathFrom(name, nodes)).toEqual([name, ...list]);
+          if (when === "first") play([from]);
+          play([to]);
+          if (when !== "last") play([from], released(to));
+          play(
+            names.filter((name) => name !== from),
+            status(to),
+          );
+          play([from]);
+          play([from], released(to), status(to));
+          const path = [...new Set(history.slice(0, at + 2).reverse())].concat(to);
+          expect(pathFrom(to, nodes), `${history}`).toEqual(path);
+          for (const name of path.slice(1, -1)) expect(pathFrom(name, nodes)).toEqual([name, ...path]);
         }
       }
     },

@@ -42,10 +42,10 @@ export function parseListing(text: string, nowMs: number): FoundRules {
   }));
 
   const moved = new Map<string, AddressRule>();
-  for (const { val: address, expires } of elementsOf("receiving"))
-    moved.set(address, { address, receivesUntilMs: nowMs + expires * 1_000 });
-  const gateways = v.parse(v.array(v.tuple([elementSchema, v.string()])), itemsOf("gateways"));
-  for (const [{ elem }, gateway] of gateways) {
+  const entriesOf = (map: string) => v.parse(v.array(v.tuple([elementSchema, v.string()])), itemsOf(map));
+  for (const [{ elem }] of entriesOf("announcers"))
+    moved.set(elem.val, { address: elem.val, receivesUntilMs: nowMs + elem.expires * 1_000 });
+  for (const [{ elem }, gateway] of entriesOf("gateways")) {
     const passOn = { gateway, untilMs: nowMs + elem.expires * 1_000 };
     moved.set(elem.val, { ...moved.get(elem.val), address: elem.val, passOn });
   }

@@ -10,8 +10,8 @@
  *     A → B → A        A B        A
  *
  * A client may still send to an earlier announcer, which then passes the packet to the first in the list. From there it
- * only moves down, so it cannot loop while the speakers agree. They differ for a moment after a move, and then the
- * packet's TTL ends a loop.
+ * moves down, and the last node returns it to the first for good. So it cannot loop while the speakers agree. They differ
+ * for a moment after a move, and then the packet's TTL ends a loop.
  */
 
 export interface EarlierAnnouncer {

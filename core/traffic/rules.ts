@@ -15,7 +15,7 @@ export interface AddressRule {
   readonly address: string;
   /** Until then other nodes may pass packets on to this one. */
   readonly receivesUntilMs?: number;
-  /** The gateway to the announcer. As long as clients still send here, it gets what this node does not know. */
+  /** The gateway to the announcer. It gets unknown packets that clients still send here, or that have nowhere else to go. */
   readonly announcer?: string;
   /** Until `untilMs`, packets of connections that this node does not know go to the gateway. */
   readonly passOn?: {
@@ -30,14 +30,15 @@ export const noRules: TrafficRules = { counted: [], moved: [] };
 
 /** The sets with a counter for each address. */
 export const counterSets = ["received", "sent", "opened", "passed"] as const;
-const timedSets = ["receiving", "passing", "passing_udp", "learning_udp"] as const;
+const timedSets = ["passing", "passing_udp", "learning_udp"] as const;
 const maps = ["gateways", "announcers"] as const;
 
 /**
- * A packet that is passed on gets this TTL. That tells it from those of clients, which would have to be 48 hops away,
- * and ends a loop soon. It leaves enough hops for the way to a Pod.
+ * The TTL says where a packet comes from. A client's has more than `passedTtl`, unless it is 40 hops away. One that no
+ * earlier announcer knows returns with `returnedTtl`, which leaves enough hops for the way to a Pod.
  */
-const passedTtl = 16;
+const passedTtl = 24;
+const returnedTtl = 8;
 
 const words = {
   ipv4: { ip: "ip", type: "ipv4_addr", ttl: "ttl", icmp: "icmp", tooBig: [] },
@@ -124,7 +125,8 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
   const { ip, ttl, icmp, tooBig } = words[family];
   const flow = `${ip} saddr . udp sport . ${ip} daddr . udp dport`;
   const errors = ["destination-unreachable", "time-exceeded", "parameter-problem", ...tooBig];
-  // The copy is not tracked, and the original is dropped before conntrack stores it. Without an element neither happens.
+  // The copy is not tracked, and the original is dropped before conntrack stores it. Without an element neither
+  // happens. `dup` lowers the TTL by one.
   const sendBy = (map: (typeof maps)[number]): string =>
     `dup to ${ip} daddr map @${map} ${ip} daddr @passed drop`;
   return {
@@ -135,8 +137,7 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
     to_service: {
       rules: [
         "ct status confirmed accept",
-        // `dup` lowers the TTL, but does not check it.
-        `${ip} daddr @passing ${ip} ${ttl} > 1 jump unknown`,
+        `${ip} daddr @passing ${ip} ${ttl} > ${returnedTtl} jump unknown`,
         `ct state new tcp flags & (syn | ack) == syn ${ip} daddr @opened`,
         `ct state new meta l4proto { udp, sctp } ${ip} daddr @opened`,
       ],
@@ -147,6 +148,7 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
         // Other invalid segments are outside the window of a connection that this node knows.
         "ct state invalid tcp flags & (fin | rst) != 0 goto pass_on",
         `ct state invalid ${icmp} type { ${errors.join(", ")} } goto pass_on`,
+        `meta l4proto udp ${ip} ${ttl} <= ${passedTtl} goto pass_on`,
         // The route lookup leaves out the node's own Pods, whose flows were never on another node.
         `${ip} daddr @learning_udp fib daddr . iif oif exists update @udp_flows { ${flow} }`,
         `${flow} @udp_flows update @udp_flows { ${flow} } goto pass_on`,
@@ -154,13 +156,14 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
     },
     pass_on: {
       rules: [
+        // It is in a loop, because the speakers disagree for a moment. A repeated one will find its node.
+        `${ip} ${ttl} ${returnedTtl + 1} drop`,
         `${ip} ${ttl} > ${passedTtl} ${ip} ${ttl} set ${passedTtl} ${sendBy("announcers")}`,
-        `meta l4proto udp ${ip} daddr != @passing_udp return`,
-        sendBy("gateways"),
+        `meta l4proto != udp ${sendBy("gateways")}`,
+        `${ip} daddr @passing_udp ${sendBy("gateways")}`,
+        `${ip} ${ttl} set ${returnedTtl} ${sendBy("announcers")}`,
       ],
     },
-    // A packet that the proxy did not translate would be routed back to the announcer.
-    forward: { hook: "forward priority filter", rules: [`${ip} daddr @receiving drop`] },
     postrouting: { hook: `postrouting priority ${postroutingPriority}`, rules: [`${ip} saddr @sent`] },
   };
 }
@@ -172,7 +175,6 @@ function timedElements(table: string, moved: readonly AddressRule[], nowMs: numb
     return seconds > 0 ? [`${address} timeout ${seconds}s${value && ` : ${value}`}`] : [];
   };
   const elementOf: Record<(typeof timedSets | typeof maps)[number], (rule: AddressRule) => string[]> = {
-    receiving: (rule) => timed(rule, rule.receivesUntilMs),
     // A node stays in the list for longer than those before it.
     passing: (rule) => timed(rule, rule.receivesUntilMs ?? rule.passOn?.untilMs),
     passing_udp: (rule) =>

@@ -4,7 +4,15 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
-import { addressesOfService, ask, holding, neighbourFor, until, untilAnswered } from "./harness/client.ts";
+import {
+  addressesOfService,
+  ask,
+  holding,
+  neighbourFor,
+  nextHopsFor,
+  until,
+  untilAnswered,
+} from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
@@ -159,7 +167,9 @@ onCluster("planned moves with NET_ADMIN", () => {
       `--name=${name}`,
       `--load-balancer-ip=${address}`,
     );
-    await untilAnswered(address);
+    await until("every node's proxy has the Service", () => ask(address, 100));
+    if (address === routed)
+      await until("all routes are there", async () => (await nextHopsFor(address)).length === 3);
     const requests = 2_000;
     const capture = join(cluster.state, `${name}.pcap`);
     const before = await counters(address);

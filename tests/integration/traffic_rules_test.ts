@@ -75,6 +75,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         await nft(node, rulesScript("unknown", { counted: [address], moved: [rule] }, 0));
       }
       const mac = lan.mac(list[0] ?? "");
+      lan.ip(list[0] ?? "", "neighbour", "flush", "to", address, "nud", "all");
       for (const name of [...nodes, "client"].filter((name) => name !== list[0]))
         lan.ip(name, "neighbour", "replace", address, "lladdr", mac, "dev", "eth0");
     }
@@ -130,7 +131,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       await eventually("no connection is left", async () => (await connectionsOn("A")) === 0);
     });
 
-    test("a packet that no node knows visits each node once", async () => {
+    test("a packet that no node knows visits each earlier announcer once, and ends at the current one", async () => {
       for (const flow of ["data", "reset"]) await send("tcp", flow);
       await announcers(["C", "B", "A"]);
       await on("A", "conntrack", "--flush");
@@ -139,7 +140,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       await Bun.sleep(100);
       const counted = await Promise.all(nodes.map(trafficOn));
       expect(counted).toMatchObject(
-        [0, 1, 1].map((passed) => ({ packetsReceived: 1, packetsPassedOn: passed })),
+        [1, 1, 2].map((packetsReceived) => ({ packetsReceived, packetsPassedOn: 1 })),
       );
     });
 
@@ -160,7 +161,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     test("a UDP flow stays on its node with fragments and ICMP errors, and a later one is new", async () => {
       expect(await send("udp", "old")).toBe("A");
       await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
-      expect(await send("udp", "old", 4_000)).toBe("A");
+      expect([await send("udp", "old", 4_000), await send("udp", "early", 4_000)]).toEqual(["A", "B"]);
       await announcers(["B", "A"]);
       expect([await send("udp", "old"), await send("udp", "new", 4_000)]).toEqual(["A", "B"]);
 
@@ -172,6 +173,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     });
 
     test("UDP is not passed on to a node that cannot serve it", async () => {
+      await send("udp", "old");
       await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
       expect(await send("udp", "old")).toBe("A");
       await announcers(["B", "A"], { learnsUdpUntilMs: undefined });
