@@ -81,6 +81,13 @@ export class ClusterState {
   readonly speakers: SpeakerReports;
   readonly groups = new AddressGroups();
   readonly services = new Map<string, ServiceRecord>();
+  /** In the order in which they got their status. Every page counts them, and looks for those with a problem. */
+  readonly byStatus: Readonly<Record<ServiceStatus, Set<ServiceRecord>>> = {
+    pending: new Set(),
+    unannounced: new Set(),
+    partial: new Set(),
+    announced: new Set(),
+  };
   readonly nodes = new Map<string, NodeView>();
   readonly namespaces = new Map<string, Readonly<Record<string, string>>>();
   /** By pool. */
@@ -284,6 +291,8 @@ export class ClusterState {
     if (!status !== !record.status || !isEqual(groups.addressesOf(key), addresses))
       revisions.addresses = revisions.any;
     if (status !== record.status) {
+      if (record.status) this.byStatus[record.status].delete(record);
+      if (status) this.byStatus[status].add(record);
       Object.assign(record, { status, since: this.now.wall });
       if (status === "unannounced") this.#tickAfter(graceMs.unannounced);
     }

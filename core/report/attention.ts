@@ -4,7 +4,6 @@ import {
   effectOfMissingRight,
   graceMs,
   type MissingRight,
-  type ServiceRecord,
 } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyUnannounced } from "./announcements.ts";
@@ -167,11 +166,9 @@ function conflicts(state: ClusterState): Problem[] {
 
 /** Ten thousand Services may have the same cause, so only those that are shown become problems. */
 function unannounced(state: ClusterState): Problem[] {
-  const all: ServiceRecord[] = [];
-  for (const record of state.services.values())
-    if (record.status === "unannounced" && state.hasLasted(record.since, graceMs.unannounced))
-      all.push(record);
-  all.sort((a, b) => a.since - b.since);
+  const all = state.byStatus.unannounced
+    .values()
+    .filter(({ since }) => state.hasLasted(since, graceMs.unannounced));
   const byCause = Map.groupBy(all, ({ key }) => whyUnannounced(state, key).code);
   return [...byCause].flatMap(([code, group]) => {
     // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
@@ -220,9 +217,8 @@ function withoutGracefulRestart({ speakers }: ClusterState): Problem[] {
 }
 
 /** The oldest first; `since` is the time of its creation. */
-export function waitingServices({ services, book }: ClusterState): (Problem & { since: number })[] {
-  return [...services.values()]
-    .filter(({ status }) => status === "pending")
+export function waitingServices({ byStatus, book }: ClusterState): (Problem & { since: number })[] {
+  return [...byStatus.pending]
     .map(({ key: subject }) => {
       const [why, since] = [book.decision(subject)?.pending, book.view(subject)?.creationTimestampMs ?? 0];
       return { severity: "warning", kind: "service-pending", subject, why, since } as const;
@@ -232,8 +228,8 @@ export function waitingServices({ services, book }: ClusterState): (Problem & { 
 
 function poolProblems(state: ClusterState): Problem[] {
   const waiting = new Map<string, number>();
-  for (const { key, status } of state.services.values())
-    for (const pool of status === "pending" ? fullPools(state.book.decision(key)?.trace ?? []) : [])
+  for (const { key } of state.byStatus.pending)
+    for (const pool of fullPools(state.book.decision(key)?.trace ?? []))
       waiting.set(pool, (waiting.get(pool) ?? 0) + 1);
   return poolRows(state).flatMap((pool) => problemsOfPool(pool, waiting.get(pool.name)));
 }

@@ -2,7 +2,6 @@ import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
 import { attention } from "./attention.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { poolRows } from "./pools.ts";
-import { countByStatus } from "./services.ts";
 import type { Contact, Overview } from "./shapes/overview.ts";
 import { sessionRows, speakerRows } from "./speakers.ts";
 
@@ -11,8 +10,8 @@ const movesShown = 20;
 /** The whole cluster at a glance: the console's first page, and `metallb status`. */
 export const overview: (state: ClusterState) => Overview = cachedByRevision((state) => {
   const speakers = speakerRows(state);
-  const { pending, unannounced, partial, announced } = countByStatus(state.services.values());
-  const assigned = unannounced + partial + announced;
+  const { pending, unannounced, partial, announced } = state.byStatus;
+  const assigned = unannounced.size + partial.size + announced.size;
   return {
     attention: attention(state),
     pools: poolRows(state),
@@ -22,7 +21,7 @@ export const overview: (state: ClusterState) => Overview = cachedByRevision((sta
       .filter(({ announcedLayer2 }) => announcedLayer2 > 0)
       .map(({ node, announcedLayer2 }) => ({ node, addresses: announcedLayer2 })),
     moves: state.speakers.moves.list(movesShown),
-    services: { total: assigned + pending, assigned, pending },
+    services: { total: assigned + pending.size, assigned, pending: pending.size },
     issues: issuesOf(state),
     findings: findingsOf(state),
     ...contactOf(state),

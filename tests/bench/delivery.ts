@@ -1,8 +1,8 @@
 /**
- * What the delivery check adds to a speaker at rest. Three speakers of the sandbox announce four Services with real Pods,
- * and the Services' annotation turns the check on and off in turn.
+ * What the delivery check adds to a speaker at rest. Two sandboxes run at the same time, each with three speakers and four
+ * Services with a real Pod. In one of them the Services' annotation turns the check off.
  *
- *   --rounds N    with and without (4)
+ *   --rounds N    (6)
  *   --seconds N   of each (20)
  */
 import { parseArgs } from "node:util";
@@ -10,19 +10,46 @@ import { TestCluster } from "../e2e/support/cluster.ts";
 import { demo, firstPool, l2Advertisement } from "../e2e/support/manifests.ts";
 import { usageOf } from "./cost/usage.ts";
 import { cleanUpOnSignal } from "./ending.ts";
-import { quantile, table } from "./measure.ts";
+import { median, table } from "./measure.ts";
 
 const { values } = parseArgs({
-  options: { rounds: { type: "string", default: "4" }, seconds: { type: "string", default: "20" } },
+  options: { rounds: { type: "string", default: "6" }, seconds: { type: "string", default: "20" } },
 });
 const seconds = Number(values.seconds);
 /** Until the runtime has compiled the code that runs all the time. */
-const warmUpMs = 90_000;
-const settleMs = 5_000;
+const warmUpMs = 120_000;
 
-const cluster = await TestCluster.start();
-cleanUpOnSignal(() => cluster.stop());
+const clusters: TestCluster[] = [];
+const stop = () => Promise.all(clusters.map((cluster) => cluster.stop()));
+cleanUpOnSignal(stop);
 try {
+  const sides = [await start(false), await start(true)];
+  await Bun.sleep(warmUpMs);
+  for (let round = 0; round < Number(values.rounds); round++)
+    await Promise.all(
+      sides.map(async ({ cpuMs, millicores }) => {
+        const before = cpuMs();
+        await Bun.sleep(seconds * 1_000);
+        millicores.push((cpuMs() - before) / seconds);
+      }),
+    );
+  table(
+    `A speaker at rest, in millicores; ${values.rounds} rounds of ${seconds} s`,
+    ["delivery check", "median", "least", "most"],
+    sides.map(({ name, millicores }) => [
+      name,
+      median(millicores),
+      Math.min(...millicores),
+      Math.max(...millicores),
+    ]),
+  );
+} finally {
+  await stop();
+}
+
+async function start(isChecked: boolean) {
+  const cluster = await TestCluster.start();
+  clusters.push(cluster);
   for (const manifest of [firstPool, l2Advertisement, demo]) await cluster.apply(manifest);
   for (const name of ["second", "third", "fourth"])
     await cluster.kubectl(
@@ -32,37 +59,11 @@ try {
       "--type=LoadBalancer",
       "--port=80",
     );
+  await cluster.kubectl("annotate", "services", "--all", `metallb.io/delivery-check=${isChecked}`);
   const speakers = (await cluster.status()).stations.flatMap(({ processes }) =>
     processes.filter(({ name }) => name.startsWith("speaker")),
   );
   const cpuMs = (): number =>
     speakers.reduce((sum, { pid }) => sum + usageOf(pid).cpuMs, 0) / speakers.length;
-  const millicores = { false: [] as number[], true: [] as number[] };
-  await Bun.sleep(warmUpMs);
-  for (let round = 0; round < Number(values.rounds); round++)
-    for (const [isOn, measured] of Object.entries(millicores)) {
-      await cluster.kubectl(
-        "annotate",
-        "services",
-        "--all",
-        "--overwrite",
-        `metallb.io/delivery-check=${isOn}`,
-      );
-      await Bun.sleep(settleMs);
-      const before = cpuMs();
-      await Bun.sleep(seconds * 1_000);
-      measured.push((cpuMs() - before) / seconds);
-    }
-  table(
-    `A speaker at rest, in millicores; ${values.rounds} rounds of ${seconds} s`,
-    ["delivery check", "median", "least", "most"],
-    Object.entries(millicores).map(([isOn, all]) => [
-      isOn === "true" ? "on" : "off",
-      quantile(all, 0.5),
-      Math.min(...all),
-      Math.max(...all),
-    ]),
-  );
-} finally {
-  await cluster.stop();
+  return { name: isChecked ? "on" : "off", cpuMs, millicores: [] as number[] };
 }

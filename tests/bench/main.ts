@@ -48,7 +48,7 @@ const benches: readonly Bench[] = [
   {
     name: "delivery",
     description: "a speaker's CPU at rest with and without the delivery check",
-    limitSeconds: 360,
+    limitSeconds: 420,
     lacks: () => cannotRun("nft", "kubectl"),
   },
   {

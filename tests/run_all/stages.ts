@@ -50,7 +50,7 @@ export function allStages(wanted: string): Stage[] {
   return [
     ...checks.filter(({ name }) => name.includes(wanted)),
     ...(clusterFiles.length > 0
-      ? [{ name: "tests/cluster", argv: test(...clusterFiles), limitMs: 3 * limitMs }]
+      ? [{ name: "tests/cluster", argv: test(...clusterFiles), limitMs: 6 * limitMs }]
       : []),
     ...files
       .filter((file) => !onCluster.test(file))

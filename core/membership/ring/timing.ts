@@ -37,7 +37,7 @@ export function timingOf(intervalMs: number): Timing {
     doubtMs: 2.5 * intervalMs,
     adoptionMs: 2 * intervalMs,
     aloneMs: 2 * intervalMs,
-    verifyMs: 50,
+    verifyMs: Math.min(50, intervalMs / 2),
     lateMs: intervalMs / 2,
     settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
     witnessValidMs: silenceMs,
