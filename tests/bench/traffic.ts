@@ -1,7 +1,8 @@
 /**
  * Throughput through a node with the speaker's nftables table, beside the same node without it. The node translates
  * the address to a Pod behind it, as kube-proxy does. The variants take turns, so that a change of the machine's load
- * concerns all of them. `--rounds N`.
+ * concerns all of them. The kernel forwards a packet in the sender's thread, so a rate is by the sender's CPU time: then
+ * other processes matter less. `--rounds N`.
  */
 import { parseArgs } from "node:util";
 import { formatAddress } from "#core/net/mod.ts";
@@ -17,15 +18,12 @@ const { values } = parseArgs({ options: { rounds: { type: "string", default: "15
 const rounds = wholeNumber(values.rounds);
 const address = "10.88.0.0";
 const loads = {
-  "TCP, Gbit/s": { flags: [], read: ({ bits_per_second }: Sum) => bits_per_second / 1e9 },
+  "TCP, Gbit/s": { flags: [], bitsPerUnit: 1e9 },
   "UDP of 64 bytes, 1,000 packets/s": {
     flags: ["--udp", "--bitrate=0", "--length=64"],
-    read: ({ bits_per_second }: Sum) => bits_per_second / 8 / 64 / 1e3,
+    bitsPerUnit: 64 * 8e3,
   },
 };
-interface Sum {
-  bits_per_second: number;
-}
 
 const lan = new L2Lan(["client", "node", "pod"]);
 const nft = (input: string): Promise<string> => must(lan.command("node", "nft", "-f", "-"), { input });
@@ -64,8 +62,8 @@ async function measure(): Promise<void> {
     const first = round % variants.length;
     for (const { rules, loadMs, rates } of [...variants.slice(first), ...variants.slice(0, first)]) {
       loadMs.push((await cost(() => nft(rulesScript("broken", rules, 0)))).wallMs);
-      for (const [at, { flags, read }] of Object.values(loads).entries())
-        rates[at]?.push(read(await iperf(flags)));
+      for (const [at, { flags, bitsPerUnit }] of Object.values(loads).entries())
+        rates[at]?.push((await iperf(flags)) / bitsPerUnit);
     }
   }
   const [reference] = variants;
@@ -83,10 +81,13 @@ async function measure(): Promise<void> {
   );
 }
 
-/** The server needs a moment between two tests. */
-function iperf(flags: readonly string[]): Promise<Sum> {
+/** Bits for each second of CPU time. The server needs a moment between two tests. */
+function iperf(flags: readonly string[]): Promise<number> {
   const command = lan.command("client", "iperf3", "--client", address, "--time=1", "--json", ...flags);
-  return eventually("iperf3 has a result", async () => JSON.parse(await must(command)).end.sum_received);
+  return eventually("iperf3 has a result", async () => {
+    const { sum_sent: sent, cpu_utilization_percent: cpu } = JSON.parse(await must(command)).end;
+    return sent.bits_per_second / (cpu.host_total / 100);
+  });
 }
 
 async function cleanUp(): Promise<void> {
