@@ -56,6 +56,7 @@ export const faults: readonly Fault[] = [
   },
   {
     name: "speaker Pod deleted",
+    sparesClients: true,
     restartsSpeaker: true,
     begin: ({ cluster, node }) =>
       cluster.kubectl(
