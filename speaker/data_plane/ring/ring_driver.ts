@@ -149,7 +149,7 @@ export class RingDriver implements Source, Timed {
 
   /** Sends a message of at most 1,000 bytes to one node. It may be lost, and arrives at most once. */
   send(node: string, kind: number, payload: Uint8Array, now: number): void {
-    this.#carryOut(this.#ring.send(node, kind, payload, now), now);
+    this.#carryOutRoutine(this.#ring.send(node, kind, payload, now), now);
   }
 
   onMessage(handler: MessageHandler): void {
@@ -228,7 +228,7 @@ export class RingDriver implements Source, Timed {
     for (const action of actions) {
       this.#carryOutOne(action, now);
       if (action.type === "send") this.#reports.exchanged(action.datagram.message, now);
-      else this.#reports.changed(now);
+      else if (action.type !== "data") this.#reports.changed(now);
     }
   }
 

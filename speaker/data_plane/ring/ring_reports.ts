@@ -54,9 +54,10 @@ export class RingReports {
   }
 }
 
+const routineKinds: ReadonlySet<RingMessage["kind"]> = new Set(["probe", "ack", "backups", "data"]);
+
 function isRoutine(message: RingMessage): boolean {
-  const { kind } = message;
-  return kind === "beat" ? message.awareness === 0 : kind === "probe" || kind === "ack" || kind === "backups";
+  return message.kind === "beat" ? message.awareness === 0 : routineKinds.has(message.kind);
 }
 
 function steadyPart({ members, sent: _sent, received: _received, ...rest }: RingState): string {
