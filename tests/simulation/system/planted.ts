@@ -54,7 +54,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** A speaker announces whatever is in the status of a Service that has the pool annotation. */
   "trusted-status": {
     breaks: "only-allocated",
-    seed: 4,
+    seed: 595,
     file: "core/cluster/allocated_addresses.ts",
     find: "const address = parseAddress(text);",
     replace: "if (name !== undefined) return true; $&",
