@@ -115,7 +115,7 @@ export class DeliveryCheck {
     const idle = all.filter(({ trial }) => !trial).sort((a, b) => a.triedAt - b.triedAt);
     const chosen = new Set([
       idle.find(({ status }) => status === "failed"),
-      ...[false, true].map((isIpv6) => bestWitness(all, isIpv6, this.#phase === "first-check")),
+      ...[false, true].map((isIpv6) => bestForFamily(all, isIpv6, this.#phase === "first-check")),
       idle.find(({ changedAt }) => now - changedAt < changedMs),
     ]);
     chosen.add(idle.find((entry) => !chosen.has(entry)));
@@ -171,7 +171,7 @@ function newEntry(check: ServiceCheck, since: number): Entry {
 }
 
 /** The entry of the family that shows a fault of the whole node best: it passed, and other nodes reach the same Pods. */
-function bestWitness(all: readonly Entry[], isIpv6: boolean, isFirstCheck: boolean): Entry | undefined {
+function bestForFamily(all: readonly Entry[], isIpv6: boolean, isFirstCheck: boolean): Entry | undefined {
   const able = all.filter(
     ({ check, status }) =>
       check.address.includes(":") === isIpv6 &&
