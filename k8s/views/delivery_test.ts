@@ -1,0 +1,38 @@
+import { expect, test } from "bun:test";
+import { announcedServiceView } from "./announced.ts";
+import { nodeView } from "./kubernetes.ts";
+
+const service = (spec: object, annotations = {}) =>
+  announcedServiceView({
+    metadata: { namespace: "default", name: "web", uid: "1", annotations },
+    spec: { type: "LoadBalancer", ...spec },
+  });
+
+test("a speaker keeps the first TCP port of a Service, with its node port", () => {
+  const ports = [{ protocol: "UDP", port: 53 }, { port: 80, nodePort: 30_080 }, { port: 443 }];
+  expect(service({ ports }).ports).toMatchObject([{ protocol: "TCP", port: 80, nodePort: 30_080 }]);
+});
+
+test.each([
+  [{ sessionAffinity: "None", loadBalancerSourceRanges: [] }, {}, undefined, undefined],
+  [{ loadBalancerSourceRanges: ["10.0.0.0/8"] }, {}, true, undefined],
+  [{}, { "service.beta.kubernetes.io/load-balancer-source-ranges": "10.0.0.0/8" }, true, undefined],
+  [{ sessionAffinity: "ClientIP" }, {}, undefined, true],
+  [{ trafficDistribution: "PreferClose" }, {}, undefined, true],
+  [{}, { "service.kubernetes.io/topology-mode": "Auto" }, undefined, true],
+])("what the delivery check reads from %j and %j", (spec, annotations, hasRanges, prefers) => {
+  const { hasSourceRanges, prefersEndpoints } = service(spec, annotations);
+  expect([hasSourceRanges, prefersEndpoints]).toEqual([hasRanges, prefers]);
+});
+
+test.each([
+  [{ status: { conditions: [{ type: "Ready", status: "False", message: "node is shutting down" }] } }, true],
+  [{ spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] } }, true],
+  [{ spec: { taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] } }, undefined],
+  [
+    { status: { conditions: [{ type: "Ready", status: "False", message: "PLEG is not healthy" }] } },
+    undefined,
+  ],
+])("whether a node with %j is shutting down", (fields, isShuttingDown) => {
+  expect(nodeView({ metadata: { name: "node1" }, ...fields }).isShuttingDown).toBe(isShuttingDown);
+});
