@@ -244,11 +244,12 @@ describe.skipIf(lacking !== undefined)(title, () => {
 
   test("errors that only speakers can find are listed under needs attention", async () => {
     await patch("bgppeer", "router", { passwordSecret: { name: "nowhere" } });
-    const { stdout } = await eventually("status shows it", async () => {
+    // The speakers report one after the other.
+    const { code, stdout } = await eventually("status shows it for every node", async () => {
       const found = await metallb("status");
-      return found.code === 1 && found.stdout.includes("nowhere") && found;
+      return /BGPPeer "?router"?.*nowhere.*node1, node2, node3/.test(found.stdout) && found;
     });
-    expect(stdout).toMatch(/BGPPeer "?router"?.*nowhere.*node1, node2, node3/);
+    expect(code).toBe(1);
     expect(stdout).not.toContain("Nothing needs attention.");
   });
 });
