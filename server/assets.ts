@@ -1,12 +1,16 @@
 /** The files that the browser loads: styles, scripts and the vendored htmx. Part of the bundle. */
+
 import appJs from "../public/app.js" with { type: "text" };
 import baseCss from "../public/base.css" with { type: "text" };
 import chartsCss from "../public/charts.css" with { type: "text" };
 import componentsCss from "../public/components.css" with { type: "text" };
+import formsCss from "../public/forms.css" with { type: "text" };
 import iconSvg from "../public/icon.svg" with { type: "text" };
 import layoutCss from "../public/layout.css" with { type: "text" };
 import liveJs from "../public/live.js" with { type: "text" };
+import mapCss from "../public/map.css" with { type: "text" };
 import resetCss from "../public/reset.css" with { type: "text" };
+import setupCss from "../public/setup.css" with { type: "text" };
 import streamJs from "../public/stream.js" with { type: "text" };
 import tokensCss from "../public/tokens.css" with { type: "text" };
 import htmxJs from "../public/vendor/htmx.min.js" with { type: "text" };
@@ -23,12 +27,20 @@ const css = "text/css; charset=utf-8";
 const javascript = "text/javascript; charset=utf-8";
 
 const texts: Readonly<Record<string, { body: string; contentType: string }>> = {
-  "reset.css": { body: resetCss, contentType: css },
-  "tokens.css": { body: tokensCss, contentType: css },
-  "base.css": { body: baseCss, contentType: css },
-  "layout.css": { body: layoutCss, contentType: css },
-  "components.css": { body: componentsCss, contentType: css },
-  "charts.css": { body: chartsCss, contentType: css },
+  "console.css": {
+    body: [
+      resetCss,
+      tokensCss,
+      baseCss,
+      layoutCss,
+      componentsCss,
+      chartsCss,
+      mapCss,
+      formsCss,
+      setupCss,
+    ].join("\n"),
+    contentType: css,
+  },
   "icon.svg": { body: iconSvg, contentType: "image/svg+xml" },
   // One file: a deferred htmx starts by its own timer, which can fire before the next script has loaded.
   "console.js": { body: [htmxJs, appJs, streamJs, liveJs].join("\n;\n"), contentType: javascript },

@@ -83,7 +83,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   );
   if (actions) app.route("/", actionRoutes(port, actions));
   if (diagnostics) app.route("/", diagnosticsRoutes(port, diagnostics));
-  app.route("/", pageRoutes(actions, shadow));
+  app.route("/", pageRoutes(options));
   app.notFound((c) => {
     const { t } = c.var.words;
     const sentences = [t("message.notFound", { path: c.req.path })];

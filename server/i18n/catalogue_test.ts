@@ -1,7 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { reasonTexts } from "#core/reason/mod.ts";
-import { messagesEn } from "./en.ts";
-import { messagesKo } from "./ko.ts";
+import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { words } from "./mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
 

@@ -1,9 +1,8 @@
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import { messagesEn } from "./en.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import { formatCount, formatDuration, formatElapsed, formatNumber, formatShare } from "./format.ts";
-import { messagesKo } from "./ko.ts";
 import type { Language } from "./language.ts";
+import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
 import { type Arguments, fill } from "./template.ts";
 

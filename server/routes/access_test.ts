@@ -49,7 +49,7 @@ describe("without a session", () => {
 });
 
 describe("every answer", () => {
-  test.each([...pages, "/login", "/assets/base.css", "/api/v1/pools", "/nothing-there"])(
+  test.each([...pages, "/login", "/assets/console.css", "/api/v1/pools", "/nothing-there"])(
     "of %s carries the strict policy",
     async (path) => {
       const { headers } = await (await loggedIn()).get(path);

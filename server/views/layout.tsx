@@ -36,8 +36,6 @@ export interface LayoutProps extends FrameProps {
   children?: Child;
 }
 
-const styles = ["reset.css", "tokens.css", "base.css", "layout.css", "components.css", "charts.css"];
-
 /** A refresh keeps what htmx marks, and the details that the user has opened. */
 const htmxConfig = JSON.stringify({
   morphIgnore: ["data-htmx-powered", "open"],
@@ -57,9 +55,7 @@ export function Layout(props: LayoutProps) {
         <meta name="htmx-config" content={htmxConfig} />
         <title>{`${title} · metallb`}</title>
         <link rel="icon" href={asset("icon.svg")} type="image/svg+xml" />
-        {styles.map((name) => (
-          <link rel="stylesheet" href={asset(name)} />
-        ))}
+        <link rel="stylesheet" href={asset("console.css")} />
         <script src={asset("console.js")} defer />
         {user === undefined ? null : (
           <noscript>

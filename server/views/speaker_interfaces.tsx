@@ -2,7 +2,7 @@
 
 import type { SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
-import { messagesEn } from "../i18n/en.ts";
+import { messagesEn } from "../i18n/messages/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
 import { Mark } from "./parts/mark.tsx";
 import { Table } from "./parts/table.tsx";

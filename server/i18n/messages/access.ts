@@ -1,0 +1,38 @@
+export const en = {
+  "scope.title": "Your account may not see this page",
+  "scope.only": "This page shows the whole cluster. Your account may see the Services in: {namespaces}.",
+
+  "login.title": "Log in",
+  "login.token": "Kubernetes bearer token",
+  "login.submit": "Log in",
+  "login.hint": "The token of an account that may list Services in all namespaces. To make one:",
+  "login.sandboxHint": "The sandbox prints a link that logs in by itself.",
+  "login.required": "Enter a token.",
+  "login.refused":
+    "The API server does not accept this token. It may have expired, or belong to another cluster.",
+  "login.linkUsed":
+    "This login link was used already, or is too old: each one logs in once. Get a new one with “metallb sandbox login” (in a copy of the source: ./run sandbox login), or log in with a token.",
+  "login.forbidden": "The token is valid, but {username} may not list Services.",
+  "login.limited": "Too many failed attempts. The next one is possible in {seconds} s.",
+  "login.away": "The API server does not answer, so the token cannot be checked. Try again in a moment.",
+} as const;
+
+export const ko: Record<keyof typeof en, string> = {
+  "scope.title": "이 페이지를 볼 권한이 없습니다",
+  "scope.only":
+    "클러스터 전체를 보여 주는 페이지입니다. 이 계정이 볼 수 있는 서비스의 네임스페이스: {namespaces}",
+
+  "login.title": "로그인",
+  "login.token": "Kubernetes 베어러 토큰",
+  "login.submit": "로그인",
+  "login.hint": "모든 네임스페이스의 서비스를 볼 수 있는 계정의 토큰이 필요합니다. 계정 만들기:",
+  "login.sandboxHint": "샌드박스는 바로 로그인되는 링크를 출력합니다.",
+  "login.required": "토큰을 입력하세요.",
+  "login.refused":
+    "API 서버가 이 토큰을 받아들이지 않습니다. 만료되었거나 다른 클러스터의 토큰일 수 있습니다.",
+  "login.linkUsed":
+    "이미 사용했거나 만료된 로그인 링크입니다. 링크는 한 번만 쓸 수 있습니다. “metallb sandbox login”(소스 폴더에서는 ./run sandbox login)으로 새 링크를 받거나 토큰으로 로그인하세요.",
+  "login.forbidden": "유효한 토큰이지만 {username} 계정에는 서비스를 조회할 권한(list services)이 없습니다.",
+  "login.limited": "로그인 실패가 너무 많습니다. {seconds}초 뒤에 다시 시도할 수 있습니다.",
+  "login.away": "API 서버가 응답하지 않아 토큰을 확인할 수 없습니다. 잠시 뒤 다시 시도하세요.",
+};
