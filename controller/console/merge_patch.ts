@@ -9,12 +9,28 @@ export function mergePatch(from: Json, to: Json): Json | undefined {
   if (Bun.deepEquals(from, to)) return undefined;
   if (!isFields(from) || !isFields(to)) return to;
   const patch: Fields = {};
-  for (const name of Object.keys(from)) if (!(name in to)) patch[name] = null;
+  for (const [name, value] of Object.entries(from)) {
+    if (name in to) continue;
+    // Others have entries in these that the user has not seen.
+    const isShared = (name === "annotations" || name === "labels") && isFields(value);
+    patch[name] = isShared ? (mergePatch(value, {}) ?? {}) : null;
+  }
   for (const [name, value] of Object.entries(to)) {
     const change = name in from ? mergePatch(from[name] ?? null, value) : value;
     if (change !== undefined) patch[name] = change;
   }
   return patch;
+}
+
+/** The result of a JSON merge patch. */
+export function patched(value: Json, patch: Json): Json {
+  if (!isFields(patch)) return patch;
+  const fields = new Map(isFields(value) ? Object.entries(value) : []);
+  for (const [name, change] of Object.entries(patch)) {
+    if (change === null) fields.delete(name);
+    else fields.set(name, patched(fields.get(name) ?? null, change));
+  }
+  return Object.fromEntries(fields);
 }
 
 function isFields(value: Json): value is Fields {

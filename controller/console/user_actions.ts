@@ -26,7 +26,7 @@ import type {
 } from "#server/ports.ts";
 import { effectWarnings } from "../webhooks/admission_warnings.ts";
 import { lineDiff } from "./line_diff.ts";
-import { type Json, mergePatch } from "./merge_patch.ts";
+import { type Json, mergePatch, patched } from "./merge_patch.ts";
 import { ownerOf } from "./owner.ts";
 import { invalid, readObject } from "./read_object.ts";
 import { shownText, withPassword, writtenPart } from "./shown_object.ts";
@@ -152,10 +152,11 @@ export class UserActions implements ActionPort {
       };
       return { target, before, send };
     }
-    const patch =
-      change.what === "annotate"
-        ? { metadata: { annotations: change.annotations } }
-        : this.#difference(target, before, change.text);
+    const text =
+      change.what === "patch"
+        ? JSON.stringify(patched(writtenPart(before) as Json, change.patch as Json))
+        : change.text;
+    const patch = this.#difference(target, before, text);
     const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
     const send = (dryRun: boolean) =>
       client.patch(resource, place, "merge", body, { fieldManager, dryRun, timeoutMs: answerMaxMs });

@@ -25,9 +25,14 @@ export interface ObjectName {
 export type Change =
   | { what: "create"; kind: WritableKind; text: string }
   | { what: "replace"; target: ObjectName; text: string }
-  /** Sets annotations, and removes those that are null. */
-  | { what: "annotate"; target: ObjectName; annotations: Record<string, string | null> }
+  /** A JSON merge patch (RFC 7386): null removes a field, and a list is replaced as a whole. */
+  | { what: "patch"; target: ObjectName; patch: Record<string, unknown> }
   | { what: "delete"; target: ObjectName };
+
+/** Sets annotations, and removes those that are null. */
+export function annotate(target: ObjectName, annotations: Record<string, string | null>): Change {
+  return { what: "patch", target, patch: { metadata: { annotations } } };
+}
 
 /** The source of an object outside the cluster, which would undo a change made here. */
 export interface Owner {

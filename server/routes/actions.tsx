@@ -220,11 +220,11 @@ function tokenOf(c: Context<ConsoleEnv>): string {
 }
 
 /** Where to go after the write: the object's page, or the list if the object is gone. */
-function pathAfterWrite(target: ObjectName, what: "create" | "replace" | "annotate" | "delete"): string {
+function pathAfterWrite(target: ObjectName, what: Change["what"]): string {
   const lists: Partial<Record<ObjectName["kind"], string>> = {
     Service: "/services",
     IPAddressPool: "/pools",
   };
   const path = what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
-  return `${path}?done=${what === "annotate" ? "replace" : what}`;
+  return `${path}?done=${what === "patch" ? "replace" : what}`;
 }

@@ -1,27 +1,21 @@
 /** Parses the changes that forms submit. */
 import * as v from "valibot";
 import { poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
+import { parseJson } from "#core/input/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
 import { type EditorKind, type FormKind, isFormKind } from "../editor/fields.ts";
-import { type Change, writableKinds } from "../ports.ts";
+import { annotate, type Change, writableKinds } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
 const podNodesMax = 1_000;
 const text = v.string();
 const target = v.object({ kind: v.picklist(writableKinds), namespace: v.exactOptional(name), name });
-/** The console sets only the product's own annotations. */
-const annotation = v.pipe(v.string(), v.regex(/^metallb\.(io|universe\.tf)\/[\w-]{1,63}$/));
-const annotationValue = v.nullable(v.pipe(v.string(), v.maxLength(4_096)));
 
 const change = v.variant("what", [
   v.object({ what: v.literal("create"), kind: v.picklist(writableKinds), text }),
   v.object({ what: v.literal("replace"), target, text }),
-  v.object({
-    what: v.literal("annotate"),
-    target,
-    annotations: v.record(annotation, annotationValue),
-  }),
+  v.object({ what: v.literal("patch"), target, patch: v.record(text, v.unknown()) }),
   v.object({ what: v.literal("delete"), target }),
 ]);
 
@@ -29,7 +23,7 @@ const change = v.variant("what", [
 export function parseChange(json: unknown): Change | undefined {
   if (typeof json !== "string") return undefined;
   try {
-    const read = v.safeParse(change, JSON.parse(json));
+    const read = v.safeParse(change, parseJson(json));
     return read.success ? read.output : undefined;
   } catch {
     return undefined;
@@ -54,7 +48,7 @@ export function parseServiceAction(form: Record<string, unknown>): Change | unde
       ? loadBalancerIps.patch(value || null)
       : // A requested address belongs to the old pool.
         { ...addressPool.patch(value || null), ...loadBalancerIps.patch(null) };
-  return { what: "annotate", target: { kind: "Service", namespace, name: service }, annotations };
+  return annotate({ kind: "Service", namespace, name: service }, annotations);
 }
 
 const reservation = v.object({
@@ -82,11 +76,7 @@ export function reserveChange(
   );
   byName.set(service, [...new Set([...(byName.get(service) ?? []), address])]);
   const text = Array.from(byName, ([of, addresses]) => `${of}=${addresses.join(",")}`).join(" ");
-  return {
-    what: "annotate",
-    target: { kind: "IPAddressPool", name: pool },
-    annotations: poolAnnotations.reservations.patch(text),
-  };
+  return annotate({ kind: "IPAddressPool", name: pool }, poolAnnotations.reservations.patch(text));
 }
 
 export interface Draft {

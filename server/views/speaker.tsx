@@ -4,6 +4,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
@@ -195,11 +196,10 @@ interface MaintenanceProps {
 function Maintenance(props: MaintenanceProps) {
   const { canAct, hasDiagnostics, words } = props;
   const { node, isDraining } = props.speaker;
-  const change = {
-    what: "annotate",
-    target: { kind: "Node", name: node },
-    annotations: nodeAnnotations.drain.patch(isDraining ? null : "true"),
-  } as const;
+  const change = annotate(
+    { kind: "Node", name: node },
+    nodeAnnotations.drain.patch(isDraining ? null : "true"),
+  );
   const command = isDraining
     ? `kubectl annotate node ${node} metallb.io/drain-`
     : `kubectl annotate node ${node} metallb.io/drain=true`;

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { type Change, type WritableKind, words } from "#server/mod.ts";
+import { annotate } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
 
 const { t } = words("en");
@@ -34,16 +35,10 @@ const creation = (kind: WritableKind, spec: object, version?: string): Change =>
   kind,
   text: text(kind, "new", spec, version),
 });
-const annotation = (name: string, value: string | null): Change => ({
-  what: "annotate",
-  target: web,
-  annotations: { [`metallb.io/${name}`]: value },
-});
-const drain = (value: string | null): Change => ({
-  what: "annotate",
-  target: { kind: "Node", name: "node1" },
-  annotations: { "metallb.io/drain": value },
-});
+const annotation = (name: string, value: string | null): Change =>
+  annotate(web, { [`metallb.io/${name}`]: value });
+const drain = (value: string | null): Change =>
+  annotate({ kind: "Node", name: "node1" }, { "metallb.io/drain": value });
 const service = {
   ...{ apiVersion: "v1", kind: "Service", metadata: { name: "new", namespace: "default" } },
   spec: { type: "LoadBalancer", ports: [{ port: 80 }] },
@@ -61,6 +56,11 @@ const writes: [title: string, change: Change, allowed: Role[]][] = [
   [
     "change an advertisement",
     { what: "replace", target: l2, text: text("L2Advertisement", "all", { interfaces: ["eth0"] }) },
+    ["network"],
+  ],
+  [
+    "patch an advertisement",
+    { what: "patch", target: l2, patch: { spec: { interfaces: ["eth0"] } } },
     ["network"],
   ],
   ["delete an advertisement", { what: "delete", target: l2 }, ["network"]],
@@ -285,8 +285,8 @@ describe("writing in the console", () => {
     expect(found).toBe("none");
   });
 
-  test("refuses annotations that are not the product's", async () => {
-    const change = { what: "annotate", target: web, annotations: { "example.com/x": "1" } };
+  test("a patch cannot rename an object", async () => {
+    const change = { what: "patch", target: web, patch: { metadata: { name: "other" } } };
     expect((await send("/preview", { change: JSON.stringify(change) }, "services")).status).toBe(422);
   });
 });

@@ -133,7 +133,7 @@ function changeForm(choose: Choices): Form {
   const change = choose.pick([
     { what: "create", kind, text },
     { what: "replace", target, text },
-    { what: "annotate", target, annotations: anyAnnotations(choose, target.kind) },
+    { what: "patch", target, patch: { metadata: { annotations: anyAnnotations(choose, target.kind) } } },
     { what: "delete", target },
   ]);
   return { change: JSON.stringify(damageJson(choose, change)) };

@@ -32,7 +32,7 @@ export function PreviewPage({ change, preview, words }: PreviewProps) {
           </a>
         )}
       </nav>
-      <Heading title={t(`preview.${change.what === "annotate" ? "replace" : change.what}`, { kind, name })} />
+      <Heading title={t(`preview.${change.what === "patch" ? "replace" : change.what}`, { kind, name })} />
       <div class="stack">
         {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
         <EffectList effects={effects} hasWarnings={warnings.length > 0} words={words} />

@@ -4,7 +4,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { Change } from "../../ports.ts";
+import { annotate } from "../../ports.ts";
 import { ChangeButton } from "./change_button.tsx";
 
 interface ServiceActionsProps {
@@ -19,11 +19,7 @@ interface ServiceActionsProps {
 export function ServiceActions({ service, pools, now, words }: ServiceActionsProps) {
   const { t } = words;
   const { namespace, name, addresses, asks = {} } = service;
-  const annotate = (annotations: Record<string, string | null>): Change => ({
-    what: "annotate",
-    target: { kind: "Service", namespace, name },
-    annotations,
-  });
+  const target = { kind: "Service", namespace, name } as const;
   const others = pools.filter((pool) => pool !== service.pool);
   // Only the first address of each family can be requested.
   const families = Map.groupBy(addresses, (address) => address.includes(":"));
@@ -59,17 +55,19 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
         </form>
         {asks.addresses === undefined ? null : (
           <ChangeButton
-            change={annotate(serviceAnnotations.loadBalancerIps.patch(null))}
+            change={annotate(target, serviceAnnotations.loadBalancerIps.patch(null))}
             label={t("actions.unpin")}
           />
         )}
         <ChangeButton
-          change={annotate(serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
+          change={annotate(target, serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
           label={t(asks.isReserved ? "actions.unreserve" : "actions.reserve")}
         />
         {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
           <ChangeButton
-            change={annotate({ [serviceAnnotations.announcedAgain.name]: new Date(now).toISOString() })}
+            change={annotate(target, {
+              [serviceAnnotations.announcedAgain.name]: new Date(now).toISOString(),
+            })}
             label={t("actions.announceAgain")}
           />
         ) : null}
