@@ -19,6 +19,8 @@ export interface ControllerOptions {
   unixSocket?: string;
   /** The Pod's name; the host of its events. */
   podName?: string;
+  /** The name of the controller's Deployment. */
+  deployment?: string;
   /** Selects the speakers' Pods. Default: the labels of the manifests. */
   speakerLabels?: string;
   /** `--lb-class`: only Services of this class are served; empty: only Services that name none. */

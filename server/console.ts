@@ -23,6 +23,7 @@ import { InvalidQuery } from "./routes/query.ts";
 import { requireReadableForm } from "./routes/readable_form.ts";
 import { showMessage } from "./routes/show.tsx";
 import { strictHeaders } from "./strict_headers.ts";
+import type { Installation } from "./views/login.tsx";
 
 export interface ConsoleOptions {
   port: ConsolePort;
@@ -35,6 +36,8 @@ export interface ConsoleOptions {
   fault?: Fault;
   /** The address that users type if there is a proxy before the console: `https://metallb.example.net`. */
   baseUrl?: string;
+  /** For the commands on the login page. Default: as in the manifests. */
+  installation?: Installation;
   /** Absent: the console is read-only. */
   actions?: ActionPort;
   /** Absent: there is no diagnostics page. */
@@ -46,6 +49,7 @@ export interface ConsoleOptions {
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
   const { port, auth, version, sessionKey, actions, diagnostics, shadow } = options;
+  const { installation = { namespace: "metallb-system", name: "metallb" } } = options;
   const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
   const features: Features = {
     version,
@@ -73,7 +77,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
   app.post("*", requireReadableForm());
   app.post("/preferences", savePreferences);
-  app.route("/", loginRoutes(logins, tokens));
+  app.route("/", loginRoutes(logins, tokens, installation));
   app.route("/api/v1", apiRoutes(port, tokens, shadow));
   app.use(requireSession);
   app.use(requireClusterWide);

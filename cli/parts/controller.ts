@@ -81,6 +81,7 @@ export function controllerStart(flags: Flags, version: string) {
     ...(certificateDirectory && { consoleTls: { certificateDirectory, policy } }),
     hostname,
     ...given("podName", flags.podName),
+    ...given("deployment", flags.deployment),
     ...given("speakerLabels", flags.mlLabels || undefined),
     ...given("historyFile", flags.historyFile || undefined),
     isShadow: flags.shadow === true,

@@ -8,10 +8,7 @@ import { UserAccess } from "./user_access.ts";
 import { UserActions } from "./user_actions.ts";
 
 /** What the console shows and can do in a running controller. */
-export function consoleOptions(
-  context: ServerContext,
-  history: HistoryRecorder,
-): Pick<ConsoleOptions, "port" | "auth" | "actions" | "diagnostics" | "shadow" | "version" | "fault"> {
+export function consoleOptions(context: ServerContext, history: HistoryRecorder): ConsoleOptions {
   const { connection, loop, options, shadow, clock, log } = context;
   const port = consolePort(context, history);
   return {
@@ -21,6 +18,11 @@ export function consoleOptions(
     // Not cached: a login by a one-time token must reach the API server.
     auth: new UserAccess(new TokenReviewer(connection.client), connection, loop.state),
     shadow: shadow && (() => shadow.report),
+    // The chart names its Deployment and its roles after the release.
+    installation: {
+      namespace: connection.namespace,
+      name: options.deployment?.match(/^(.+)-controller$/)?.[1] ?? "metallb",
+    },
     version: options.version,
     fault: log.error,
   };

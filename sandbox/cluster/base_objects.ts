@@ -31,9 +31,9 @@ export function baseObjects(
   const labels = { "pod-security.kubernetes.io/enforce": "privileged" };
   return [
     made(resources.namespaces, { metadata: { name: metallbNamespace, labels } }),
-    ...[...manifest("rbac.yaml"), ...manifest("webhook.yaml")].map((object) =>
-      made(manifestKind(object.kind), object),
-    ),
+    ...["rbac.yaml", "console_roles.yaml", "webhook.yaml"]
+      .flatMap(manifest)
+      .map((object) => made(manifestKind(object.kind), object)),
     made(resources.secrets, {
       metadata: { name: "memberlist", namespace: metallbNamespace },
       type: "Opaque",

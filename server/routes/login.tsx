@@ -3,13 +3,17 @@ import { type Context, Hono } from "hono";
 import { forgetSession, type Logins } from "../access/logins.ts";
 import type { TokenCheck, TokenResult } from "../access/token_check.ts";
 import { remoteAddress } from "../serve.ts";
-import { LoginPage } from "../views/login.tsx";
+import { type Installation, LoginPage } from "../views/login.tsx";
 import { innerPath } from "../views/paths.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { show } from "./show.tsx";
 
 /** Login by form or by the sandbox's link, and logout. */
-export function loginRoutes(logins: Logins, tokens: TokenCheck): Hono<ConsoleEnv> {
+export function loginRoutes(
+  logins: Logins,
+  tokens: TokenCheck,
+  installation: Installation,
+): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/login", async (c) => {
     const next = innerPath(c.req.query("next") ?? "/");
@@ -53,6 +57,15 @@ export function loginRoutes(logins: Logins, tokens: TokenCheck): Hono<ConsoleEnv
     return c.redirect(next, 303);
   }
 
+  function showLogin(c: Context<ConsoleEnv>, next: string, failed?: Failure) {
+    const { words } = c.var;
+    return show(c, {
+      title: words.t("login.title"),
+      status: failed?.status ?? 200,
+      page: () => <LoginPage words={words} installation={installation} next={next} error={failed?.error} />,
+    });
+  }
+
   return app;
 }
 
@@ -71,13 +84,4 @@ function failure(c: Context<ConsoleEnv>, result: Exclude<TokenResult, { ok: true
   const seconds = Math.ceil(result.retryAfterMs / 1_000);
   c.header("Retry-After", String(seconds));
   return { status: 429, error: words.t("login.limited", { seconds }) };
-}
-
-function showLogin(c: Context<ConsoleEnv>, next: string, failed?: Failure) {
-  const { words } = c.var;
-  return show(c, {
-    title: words.t("login.title"),
-    status: failed?.status ?? 200,
-    page: () => <LoginPage words={words} next={next} error={failed?.error} />,
-  });
 }

@@ -4,20 +4,29 @@ import { Heading } from "./layout.tsx";
 
 interface LoginProps {
   words: Words;
+  installation: Installation;
   /** Path to open after the login. */
   next: string;
   /** Why the last attempt failed. */
   error?: string;
 }
 
-/** Creates a read-only account; the built-in role `view` can list Services everywhere. */
-const commands = `kubectl -n metallb-system create sa metallb-console
-kubectl create clusterrolebinding metallb-console \\
-  --clusterrole=view \\
-  --serviceaccount=metallb-system:metallb-console
-kubectl -n metallb-system create token metallb-console`;
+/** Names that depend on how the product was installed. */
+export interface Installation {
+  namespace: string;
+  /** The start of the ClusterRoles' names: `metallb`, or the full name of a Helm release. */
+  name: string;
+}
 
-export function LoginPage({ words, next, error }: LoginProps) {
+function commands({ namespace, name }: Installation): string {
+  return `kubectl -n ${namespace} create sa ${name}-console
+kubectl create clusterrolebinding ${name}-console \\
+  --clusterrole=${name}-console-admin \\
+  --serviceaccount=${namespace}:${name}-console
+kubectl -n ${namespace} create token ${name}-console`;
+}
+
+export function LoginPage({ words, installation, next, error }: LoginProps) {
   const { t } = words;
   return (
     <div class="login">
@@ -46,9 +55,10 @@ export function LoginPage({ words, next, error }: LoginProps) {
       </form>
       <div id="token-hint" class="hint">
         <p>{t("login.hint")}</p>
-        <pre>
-          <code>{commands}</code>
+        <pre tabindex={0}>
+          <code>{commands(installation)}</code>
         </pre>
+        <p>{t("login.viewerHint", { role: `${installation.name}-console-viewer` })}</p>
         <p>{t("login.sandboxHint")}</p>
       </div>
     </div>

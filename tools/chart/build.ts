@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { alertTemplate } from "./alerts.ts";
 import { definitionTemplate } from "./definitions.ts";
-import { rightsTemplate } from "./rights.ts";
+import { consoleRolesTemplate, rightsTemplate } from "./rights.ts";
 import { webhookTemplate } from "./webhooks.ts";
 
 const k8s = join(import.meta.dir, "..", "..", "k8s");
@@ -22,6 +22,7 @@ export function madeTemplates(): Map<string, string> {
       return [path, definitionTemplate(read(path), `k8s/${path}`)];
     }),
     ["rbac.yaml", rightsTemplate(read("manifests", "base", "rbac.yaml"))],
+    ["console-roles.yaml", consoleRolesTemplate(read("manifests", "base", "console_roles.yaml"))],
     ["prometheus-rule.yaml", alertTemplate()],
     ["webhooks.yaml", webhookTemplate(read("manifests", "base", "webhook.yaml"))],
   ]);

@@ -2,6 +2,8 @@ import { type Document, parseAllDocuments } from "yaml";
 import { field, madeFrom, metadata, refuseTemplates } from "./template.ts";
 
 const path = "k8s/manifests/base/rbac.yaml";
+const consoleRolesPath = "k8s/manifests/base/console_roles.yaml";
+const fullname = '{{ include "metallb.fullname" . }}';
 
 /** Roles and bindings with the manifests' rules; service accounts have a template of their own. */
 export function rightsTemplate(text: string): string {
@@ -20,6 +22,18 @@ export function rightsTemplate(text: string): string {
   ].join("\n");
 }
 
+/** The roles of the console's users, named after the release. */
+export function consoleRolesTemplate(text: string): string {
+  refuseTemplates(text, consoleRolesPath);
+  const roles = parseAllDocuments(text).map((document) => {
+    const name = String(document.getIn(["metadata", "name"])).replace("metallb", fullname);
+    const head = [`apiVersion: ${document.get("apiVersion")}`, "kind: ClusterRole", metadata(name, false)];
+    return [...head, field(document as Document, "rules")].join("\n");
+  });
+  const condition = "{{- if and .Values.rbac.create .Values.controller.enabled }}";
+  return `${madeFrom(consoleRolesPath)}${condition}\n${roles.join("\n---\n")}\n{{- end }}\n`;
+}
+
 /** `metallb-system:speaker` and `speaker` belong to the speaker. */
 function componentOf(document: Pick<Document, "getIn">): string {
   return (
@@ -32,7 +46,6 @@ function componentOf(document: Pick<Document, "getIn">): string {
 function part(document: Document, component: string): string {
   const kind = String(document.get("kind"));
   const isCluster = kind.startsWith("Cluster");
-  const fullname = '{{ include "metallb.fullname" . }}';
   const name = isCluster ? `"${fullname}:${component}"` : `${fullname}-${component}`;
   const head = [
     `apiVersion: ${document.get("apiVersion")}`,

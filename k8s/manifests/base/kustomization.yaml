@@ -4,6 +4,7 @@ resources:
   - namespace.yaml
   - ../../crds
   - rbac.yaml
+  - console_roles.yaml
   - webhook.yaml
   - excludel2.yaml
   - controller.yaml

@@ -2194,6 +2194,116 @@ kind: ClusterRole
 metadata:
   labels:
     app: metallb
+  name: metallb-console-admin
+rules:
+- apiGroups:
+  - metallb.io
+  resources:
+  - ipaddresspools
+  - l2advertisements
+  - bgpadvertisements
+  - bgppeers
+  - bfdprofiles
+  - communities
+  verbs:
+  - get
+  - list
+  - create
+  - patch
+  - delete
+- apiGroups:
+  - ""
+  resources:
+  - services
+  verbs:
+  - get
+  - list
+  - create
+  - patch
+  - delete
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+  - list
+  - patch
+- apiGroups:
+  - metallb.io
+  resources:
+  - configurationstates
+  - servicel2statuses
+  - servicebgpstatuses
+  - bgpsessionstates
+  verbs:
+  - get
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
+  verbs:
+  - list
+- apiGroups:
+  - ""
+  resourceNames:
+  - kube-proxy
+  resources:
+  - configmaps
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app: metallb
+  name: metallb-console-viewer
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - services
+  - nodes
+  verbs:
+  - get
+  - list
+- apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
+  verbs:
+  - list
+- apiGroups:
+  - ""
+  resourceNames:
+  - kube-proxy
+  resources:
+  - configmaps
+  verbs:
+  - get
+- apiGroups:
+  - metallb.io
+  resources:
+  - ipaddresspools
+  - l2advertisements
+  - bgpadvertisements
+  - bfdprofiles
+  - communities
+  - configurationstates
+  - servicel2statuses
+  - servicebgpstatuses
+  - bgpsessionstates
+  verbs:
+  - get
+  - list
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app: metallb
   name: metallb-system:controller
 rules:
 - apiGroups:

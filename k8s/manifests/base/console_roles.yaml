@@ -1,0 +1,60 @@
+# Roles for the console's users. Nothing is bound to them; docs/access.md shows how to do that.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: metallb-console-viewer
+  labels: { app: metallb }
+rules:
+  # The right to list Services opens the console. The others are for the cluster check and the support bundle.
+  - apiGroups: [""]
+    resources: [services, nodes]
+    verbs: [get, list]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [kube-proxy]
+    verbs: [get]
+  # Without BGPPeers, which can hold passwords.
+  - apiGroups: [metallb.io]
+    resources:
+      - ipaddresspools
+      - l2advertisements
+      - bgpadvertisements
+      - bfdprofiles
+      - communities
+      - configurationstates
+      - servicel2statuses
+      - servicebgpstatuses
+      - bgpsessionstates
+    verbs: [get, list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: metallb-console-admin
+  labels: { app: metallb }
+rules:
+  - apiGroups: [metallb.io]
+    resources: [ipaddresspools, l2advertisements, bgpadvertisements, bgppeers, bfdprofiles, communities]
+    verbs: [get, list, create, patch, delete]
+  # To move, pin and test addresses.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get, list, create, patch, delete]
+  # To drain a node.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, patch]
+  # For the cluster check and the support bundle.
+  - apiGroups: [metallb.io]
+    resources: [configurationstates, servicel2statuses, servicebgpstatuses, bgpsessionstates]
+    verbs: [get, list]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [kube-proxy]
+    verbs: [get]
