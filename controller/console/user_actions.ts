@@ -17,10 +17,12 @@ import {
 import type {
   ActionPort,
   Change,
+  Grant,
   ObjectName,
   Outcome,
   Preview,
   Refusal,
+  RightsScope,
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
@@ -31,6 +33,7 @@ import { ownerOf } from "./owner.ts";
 import { invalid, readObject } from "./read_object.ts";
 import { shownText, withPassword, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
+import { grantsOf } from "./user_rights.ts";
 
 const kinds: Readonly<Record<WritableKind, ResourceType>> = {
   IPAddressPool: resources.ipAddressPools,
@@ -81,6 +84,12 @@ export class UserActions implements ActionPort {
 
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<ServiceTrial>> {
     return attempt(async () => tryWrittenService(this.state, text, podNodes, this.clock.now()));
+  }
+
+  grants(token: string, scope: RightsScope): Promise<Outcome<Grant[] | undefined>> {
+    const { namespace } = scope === "cluster" ? {} : scope === "configuration" ? this.connection : scope;
+    const subjects = { ...kinds, "pods/proxy": { group: "", plural: "pods/proxy" } };
+    return attempt(() => grantsOf(this.connection.as(token), namespace, subjects));
   }
 
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>> {

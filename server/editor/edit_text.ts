@@ -4,6 +4,7 @@ import { LimitError } from "#core/input/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
 import { parseYaml } from "#yaml/mod.ts";
+import type { Change, ObjectName } from "../ports.ts";
 import { type EditorKind, type Field, fields } from "./fields.ts";
 
 /** Form values by field path, as texts from the browser. */
@@ -34,10 +35,14 @@ export function parseText(text: string): Parsed {
   }
 }
 
-/** The name of the object in the text. */
-export function nameIn(text: string): string {
-  const parsed = parseText(text);
-  return "fault" in parsed ? "" : valueText(namePath.reduce(child, parsed.value) ?? "");
+/** The object that a change writes. */
+export function targetOf(change: Change): ObjectName {
+  if (change.what !== "create") return change.target;
+  const parsed = parseText(change.text);
+  const metadata = child("value" in parsed ? parsed.value : undefined, "metadata");
+  const { kind } = change;
+  const namespace = kind === "Service" ? valueText(child(metadata, "namespace") ?? "default") : undefined;
+  return { kind, namespace, name: valueText(child(metadata, "name") ?? "") };
 }
 
 /** An object's value for each field of the kind, as the form shows it. */

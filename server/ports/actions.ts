@@ -34,6 +34,26 @@ export function annotate(target: ObjectName, annotations: Record<string, string 
   return { what: "patch", target, patch: { metadata: { annotations } } };
 }
 
+export const writeVerbs = ["create", "patch", "delete"] as const;
+export type WriteVerb = (typeof writeVerbs)[number];
+
+/** What a right is about. `pods/proxy` is that of the speakers, through which the network is asked. */
+export interface Subject {
+  kind: WritableKind | "pods/proxy";
+  namespace?: string;
+  name?: string;
+}
+
+/** Where rights hold: in the whole cluster, in the product's namespace, or in another one. */
+export type RightsScope = "cluster" | "configuration" | { namespace: string };
+
+export interface Grant {
+  kind: Subject["kind"];
+  verbs: WriteVerb[];
+  /** Empty: every object. */
+  names: string[];
+}
+
 /** The source of an object outside the cluster, which would undo a change made here. */
 export interface Owner {
   by: "Argo CD" | "Flux" | "Helm";
@@ -77,6 +97,8 @@ export interface ActionPort {
   nodeFailure(node: string): Promise<NodeFailure>;
   /** Computed from memory; writes nothing. Assumes Pods on `podNodes`, or on every node if that is empty. */
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<ServiceTrial>>;
+  /** What the user may write there; undefined if an authorizer of the cluster cannot list its rules. */
+  grants(token: string, scope: RightsScope): Promise<Outcome<Grant[] | undefined>>;
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
   /** A dry run on the API server, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;

@@ -3,7 +3,7 @@
 import { type Context, Hono } from "hono";
 import { reason } from "#core/reason/mod.ts";
 import type { Effects, ServiceTrial } from "#core/report/mod.ts";
-import { nameIn } from "../editor/edit_text.ts";
+import { targetOf } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
 import type { ActionPort, Change, ConsolePort, ObjectName, Refusal } from "../ports.ts";
 import { Editor, EditorPage } from "../views/actions/editor.tsx";
@@ -24,7 +24,8 @@ import {
   type TrialRequest,
 } from "./change.ts";
 import type { ConsoleEnv } from "./context.ts";
-import { show, showMessage } from "./show.tsx";
+import { RightsCache } from "./rights.ts";
+import { render, show, showMessage } from "./show.tsx";
 
 const statuses = {
   unauthenticated: 401,
@@ -41,6 +42,12 @@ const statuses = {
  */
 export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
+  const rights = new RightsCache(actions, () => port.now());
+  // Also for the pages, whose routes follow.
+  app.use(async (c, next) => {
+    c.set("rights", rights.of(tokenOf(c)));
+    await next();
+  });
 
   app.get("/configuration/new/:kind", (c) => {
     const kind = c.req.param("kind");
@@ -60,7 +67,9 @@ export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<Conso
   app.post("/draft", async (c) => {
     const draft = parseDraft(await c.req.parseBody({ all: true }));
     if (!draft) return await notUnderstood(c);
-    return c.html(<Editor {...draft} objects={actions.objects()} words={c.var.words} />);
+    return c.html(
+      await render(c, () => <Editor {...draft} objects={actions.objects()} words={c.var.words} />),
+    );
   });
 
   app.post("/preview", async (c) => {
@@ -100,9 +109,12 @@ export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<Conso
     const { change: json, version } = await c.req.parseBody();
     const change = parseChange(json);
     if (!change) return await notUnderstood(c);
-    const { kind, name } =
-      change.what === "create" ? { kind: change.kind, name: nameIn(change.text) } : change.target;
-    port.recordWriter?.(kind, name, c.var.session?.identity.username ?? "");
+    const { kind, namespace, name } = targetOf(change);
+    port.recordWriter?.(
+      kind,
+      kind === "Service" ? `${namespace}/${name}` : name,
+      c.var.session?.identity.username ?? "",
+    );
     const done = await actions.apply(tokenOf(c), change, typeof version === "string" ? version : undefined);
     if (!done.ok) return await refuse(c, done.refusal);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);

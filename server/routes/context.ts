@@ -2,6 +2,7 @@ import type { Session } from "../access/sessions.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import type { Theme } from "../views/frame.ts";
+import type { Rights } from "./rights.ts";
 
 /** What this console offers; the same for every request. */
 export interface Features {
@@ -21,5 +22,7 @@ export interface ConsoleEnv {
     session: Session | undefined;
     /** The port, limited to what this user may see. */
     port: ConsolePort;
+    /** Absent: the console cannot write, or nobody is logged in. */
+    rights?: Rights;
   };
 }

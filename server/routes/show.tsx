@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Context } from "hono";
 import type { JSX } from "hono/jsx/jsx-runtime";
+import { RightsContext } from "../views/actions/may.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
 import { type Done, Layout } from "../views/layout.tsx";
 import { MessagePage } from "../views/message.tsx";
@@ -28,6 +29,8 @@ interface View {
   /** The part that refreshes; absent: the whole page. */
   fragment?: () => Element;
   status?: Status;
+  /** A form, which a reload would empty. */
+  hasInput?: boolean;
 }
 
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
@@ -37,8 +40,8 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
   c.header("Vary", "HX-Request-Type");
   const { status = 200 } = view;
   c.status(status);
-  if (isFragment(c)) return c.html((view.fragment ?? view.page)());
-  const document = (
+  if (isFragment(c)) return c.html(render(c, view.fragment ?? view.page));
+  const document = () => (
     <Layout
       words={words}
       theme={theme}
@@ -47,6 +50,7 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
       title={view.title}
       section={view.section}
       apiPath={view.apiPath}
+      hasInput={view.hasInput || c.req.method === "POST"}
       user={session?.identity.username}
       strip={session === undefined || status === 500 ? undefined : { overview: port.overview(), words }}
       done={doneIn(c.req.query("done"))}
@@ -57,7 +61,16 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
       {view.page()}
     </Layout>
   );
-  return c.html(`<!doctype html>${document}`);
+  return c.html(render(c, document).then((html) => `<!doctype html>${html}`));
+}
+
+/** Renders with the user's rights: a second time if a control asked about rights that had to be fetched. */
+export async function render(c: Context<ConsoleEnv>, element: () => Element): Promise<string> {
+  const { rights } = c.var;
+  if (!rights) return `${element()}`;
+  const html = (): string => `${<RightsContext value={rights.may}>{element()}</RightsContext>}`;
+  const first = html();
+  return (await rights.learn()) ? html() : first;
 }
 
 /** A page with only a message. */

@@ -2,6 +2,7 @@
 
 import type { PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { ReserveForm } from "./actions/reserve_form.tsx";
 
 /** At most this many ranges are listed; the map above shows all. */
 const rangesMax = 50;
@@ -36,31 +37,7 @@ export function FreeAddresses({ pool, canAct, words }: FreeProps) {
               <li class="muted">{t("policies.more", { count: free.length - rangesMax })}</li>
             ) : null}
           </ul>
-          {canAct ? (
-            <form class="actions" method="post" action="/reserve">
-              <input type="hidden" name="pool" value={pool.name} />
-              <label for="reserve-address">{t("free.reserve")}</label>
-              <input
-                id="reserve-address"
-                name="address"
-                type="text"
-                value={next.first}
-                size={24}
-                autocomplete="off"
-              />
-              <label for="reserve-for">{t("free.for")}</label>
-              <input
-                id="reserve-for"
-                name="service"
-                type="text"
-                placeholder="shop/web"
-                required
-                pattern="[^\s\/=]+\/[^\s\/=]+"
-                autocomplete="off"
-              />
-              <button type="submit">{t("editor.preview")}</button>
-            </form>
-          ) : null}
+          {canAct ? <ReserveForm pool={pool.name} address={next.first} words={words} /> : null}
         </>
       )}
     </section>

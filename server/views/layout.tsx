@@ -33,6 +33,8 @@ export interface LayoutProps extends FrameProps {
   section?: ConsoleSection;
   /** Path of the same data in the JSON API, linked in the footer. */
   apiPath?: string;
+  /** A reload would lose what the user has entered. */
+  hasInput?: boolean;
   children?: Child;
 }
 
@@ -57,7 +59,7 @@ export function Layout(props: LayoutProps) {
         <link rel="icon" href={asset("icon.svg")} type="image/svg+xml" />
         <link rel="stylesheet" href={asset("console.css")} />
         <script src={asset("console.js")} defer />
-        {user === undefined ? null : (
+        {user === undefined || props.hasInput ? null : (
           <noscript>
             <meta http-equiv="refresh" content="30" />
           </noscript>

@@ -4,6 +4,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { PeerRoute } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
+import { ObjectActions } from "./actions/object_list.tsx";
 import { Bfd } from "./bfd.tsx";
 import { SessionStrip } from "./chart/session_strip.tsx";
 import { largeRegionThrottleMs, region, regionLink } from "./hx.ts";
@@ -42,7 +43,11 @@ export interface PeerProps {
 
 export function PeerPage(props: PeerProps) {
   return (
-    <Frame peer={props.peer} words={props.words}>
+    <Frame
+      peer={props.peer}
+      words={props.words}
+      actions={<ObjectActions target={{ kind: "BGPPeer", name: props.peer }} words={props.words} />}
+    >
       <PeerRegion {...props} />
     </Frame>
   );
@@ -61,13 +66,13 @@ export function PeerGonePage(props: GoneProps) {
   );
 }
 
-function Frame({ peer, words, children }: GoneProps & { children: Child }) {
+function Frame({ peer, words, actions, children }: GoneProps & { actions?: Child; children: Child }) {
   return (
     <>
       <nav class="crumbs" aria-label={words.t("crumbs.label")}>
         <a href="/bgp">{words.t("nav.bgp")}</a>
       </nav>
-      <Heading title={peer} />
+      <Heading title={peer}>{actions}</Heading>
       {children}
     </>
   );

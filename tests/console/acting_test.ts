@@ -96,6 +96,19 @@ const looks: [path: string, allowed: Role[]][] = [
   ["/api/v1/routes.csv", clusterWide],
 ];
 
+/** A page, a control on it, and the roles that see the control. */
+const controls: [path: string, control: string, allowed: Role[]][] = [
+  ["/configuration", ">Edit<", ["network"]],
+  ["/configuration", ">Delete<", ["network"]],
+  ["/configuration", "/configuration/new/BGPPeer", ["network"]],
+  ["/pools", "/configuration/new/IPAddressPool", ["network"]],
+  ["/pools/first", ">Edit<", ["network"]],
+  ["/pools/first", 'action="/reserve"', ["network"]],
+  ["/services/default/web", "Pin address", withServices],
+  ["/services/default/web", "Move to pool", withServices],
+  ["/playground", "Create it", withServices],
+];
+
 describe("writing in the console", () => {
   let cluster: TestCluster;
   let origin: string;
@@ -177,6 +190,15 @@ describe("writing in the console", () => {
       expect([role, isSeen]).toEqual([role, allowed.includes(role)]);
     }
     expect((await fetch(origin + path, { redirect: "manual" })).status).toBeOneOf([303, 401]);
+  });
+
+  test.each(controls)("%s has %s only for those who may use it", async (path, control, allowed) => {
+    const offered: Role[] = [];
+    for (const role of everybody) {
+      const answer = await fetch(origin + path, { headers: { Cookie: cookies.get(role) ?? "" } });
+      if ((await answer.text()).includes(control)) offered.push(role);
+    }
+    expect(offered).toEqual(allowed);
   });
 
   test("users who may change the pool can reserve an address", async () => {

@@ -2,28 +2,34 @@
 import { type FormKind, formKinds } from "../../editor/fields.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
+import { byName } from "../parts/order.ts";
 import { Table } from "../parts/table.tsx";
 import { editPath, objectPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
+import { May, may } from "./may.tsx";
 
 /** All objects of the configuration with their actions, and links to create new ones. */
 export function ObjectList({ objects, words }: { objects: readonly ObjectName[]; words: Words }) {
   const { t } = words;
   const sorted = formKinds.flatMap((kind) =>
-    objects.filter((one) => one.kind === kind).toSorted((a, b) => a.name.localeCompare(b.name)),
+    objects.filter((one) => one.kind === kind).toSorted((a, b) => byName(a.name, b.name)),
   );
+  const creatable = formKinds.filter((kind) => may("create", { kind }));
+  const hasActions = sorted.some((target) => may("patch", target) || may("delete", target));
   return (
     <section aria-labelledby="objects-title">
       <div class="title">
         <h2 id="objects-title">{t("objects.title")}</h2>
-        <nav class="toolbar" aria-label={t("objects.new")}>
-          <span class="muted">{t("objects.new")}</span>
-          {formKinds.map((kind) => (
-            <a class="button" href={`/configuration/new/${kind}`}>
-              {kind}
-            </a>
-          ))}
-        </nav>
+        {creatable.length === 0 ? null : (
+          <nav class="toolbar" aria-label={t("objects.new")}>
+            <span class="muted">{t("objects.new")}</span>
+            {creatable.map((kind) => (
+              <a class="button" href={`/configuration/new/${kind}`}>
+                {kind}
+              </a>
+            ))}
+          </nav>
+        )}
       </div>
       {sorted.length === 0 ? (
         <p class="calm">{t("objects.none")}</p>
@@ -33,7 +39,7 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
           columns={[
             { label: t("objects.kind"), width: 14 },
             { label: t("field.metadata.name") },
-            { label: t("objects.actions"), width: 14 },
+            ...(hasActions ? [{ label: t("objects.actions"), width: 14 } as const] : []),
           ]}
         >
           {sorted.map((target) => (
@@ -46,9 +52,11 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
                   <a href={editPath(target)}>{target.name}</a>
                 )}
               </th>
-              <td data-label={t("objects.actions")}>
-                <ObjectActions target={target} words={words} />
-              </td>
+              {hasActions ? (
+                <td data-label={t("objects.actions")}>
+                  <ObjectActions target={target} words={words} />
+                </td>
+              ) : null}
             </tr>
           ))}
         </Table>
@@ -59,6 +67,7 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
 
 /** A link to create an object, on the page that lists its kind. */
 export function NewObject({ kind, words }: { kind: FormKind; words: Words }) {
+  if (!may("create", { kind })) return null;
   return (
     <a class="button" href={`/configuration/new/${kind}`}>
       {words.t("editor.new", { kind })}
@@ -69,9 +78,11 @@ export function NewObject({ kind, words }: { kind: FormKind; words: Words }) {
 export function ObjectActions({ target, words }: { target: ObjectName; words: Words }) {
   return (
     <span class="actions">
-      <a class="button" href={editPath(target)} aria-label={`${words.t("objects.edit")}: ${target.name}`}>
-        {words.t("objects.edit")}
-      </a>
+      <May verb="patch" {...target}>
+        <a class="button" href={editPath(target)} aria-label={`${words.t("objects.edit")}: ${target.name}`}>
+          {words.t("objects.edit")}
+        </a>
+      </May>
       <ChangeButton
         change={{ what: "delete", target }}
         label={words.t("preview.delete.do")}

@@ -6,6 +6,7 @@ import type { ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
 import { ChangeButton } from "./change_button.tsx";
+import { may } from "./may.tsx";
 
 interface ServiceActionsProps {
   service: ServiceDetail;
@@ -20,6 +21,7 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
   const { t } = words;
   const { namespace, name, addresses, asks = {} } = service;
   const target = { kind: "Service", namespace, name } as const;
+  if (!may("patch", target)) return null;
   const others = pools.filter((pool) => pool !== service.pool);
   // Only the first address of each family can be requested.
   const families = Map.groupBy(addresses, (address) => address.includes(":"));

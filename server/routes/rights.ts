@@ -1,0 +1,78 @@
+import { tokenDigest } from "../access/token_check.ts";
+import type { ActionPort, Grant, RightsScope, Subject, WriteVerb } from "../ports.ts";
+
+/** A changed role shows after this time. */
+const freshMs = 15_000;
+/** With an earlier answer a page waits only this long for a new one: the API server may be away. */
+const refreshMaxMs = 300;
+const answersMax = 5_000;
+/** One page asks about this many namespaces; the controls of others appear with its next refresh. */
+const askedAtOnceMax = 20;
+
+interface Answer {
+  at: number;
+  /** Undefined: the API server cannot say. Controls are shown then, and their previews tell. */
+  grants: Grant[] | undefined;
+}
+
+/** The rights of one user, for one request. */
+export interface Rights {
+  /** From memory. What is not known yet counts as forbidden, until {@link learn} has run. */
+  may(verb: WriteVerb, subject: Subject): boolean;
+  /** Asks for what {@link may} lacked or knew only from an old answer; false if there was nothing. */
+  learn(): Promise<boolean>;
+}
+
+/** What users may write, by token. It decides only which controls are shown: the API server checks each write. */
+export class RightsCache {
+  readonly #answers = new Map<string, Answer>();
+
+  constructor(
+    private readonly actions: Pick<ActionPort, "grants">,
+    private readonly now: () => number,
+  ) {}
+
+  of(token: string): Rights {
+    const user = tokenDigest(token);
+    const wanted = new Map<string, RightsScope>();
+    return {
+      may: (verb, subject) => {
+        const scope = scopeOf(subject);
+        const key = `${user} ${JSON.stringify(scope)}`;
+        const answer = this.#answers.get(key);
+        if (!answer || this.now() - answer.at >= freshMs) wanted.set(key, scope);
+        return answer !== undefined && (answer.grants?.some((grant) => allows(grant, verb, subject)) ?? true);
+      },
+      learn: async () => {
+        const asked = [...wanted].slice(0, askedAtOnceMax);
+        wanted.clear();
+        await Promise.all(asked.map(([key, scope]) => this.#refresh(key, token, scope)));
+        return asked.length > 0;
+      },
+    };
+  }
+
+  async #refresh(key: string, token: string, scope: RightsScope): Promise<void> {
+    const earlier = this.#answers.get(key);
+    if (earlier) earlier.at = this.now();
+    const asking = this.actions.grants(token, scope).then((outcome) => {
+      this.#answers.delete(key);
+      this.#answers.set(key, { at: this.now(), grants: outcome.ok ? outcome.value : earlier?.grants });
+      for (const oldest of this.#answers.keys().take(Math.max(0, this.#answers.size - answersMax))) {
+        this.#answers.delete(oldest);
+      }
+    });
+    await (earlier ? Promise.race([asking, Bun.sleep(refreshMaxMs)]) : asking);
+  }
+}
+
+function scopeOf({ kind, namespace = "default" }: Subject): RightsScope {
+  if (kind === "Service") return { namespace };
+  return kind === "Node" ? "cluster" : "configuration";
+}
+
+/** In RBAC a rule with names never allows `create`, except of a subresource. */
+function allows({ kind, verbs, names }: Grant, verb: WriteVerb, subject: Subject): boolean {
+  if (kind !== subject.kind || !verbs.includes(verb)) return false;
+  return names.length === 0 || (verb !== "create" && names.includes(subject.name ?? ""));
+}
