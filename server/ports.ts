@@ -7,3 +7,4 @@ export * from "./ports/actions.ts";
 export type * from "./ports/admission.ts";
 export type * from "./ports/console.ts";
 export type * from "./ports/diagnostics.ts";
+export type * from "./ports/setup.ts";

@@ -18,9 +18,10 @@ import {
   type IpAddress,
   type Mac,
   macFromBytes,
+  type Prefix,
   parseAddress,
+  prefixContains,
   rangeContains,
-  sameAddress,
 } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
 import { arpFilter, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
@@ -30,11 +31,16 @@ const requestEveryMs = 400;
 /** Time after the first answer for other hosts with the same address. */
 const othersMs = 200;
 const limitMs = 2_000;
+const scannedMax = 64;
 const lookEveryMs = 5;
 const frameBytesMax = 2_048;
 
 const requestSchema = v.variant("kind", [
   v.object({ kind: v.picklist(["arp", "ndp"]), address: v.string(), interface: v.exactOptional(v.string()) }),
+  v.object({
+    kind: v.literal("scan"),
+    addresses: v.pipe(v.array(v.string()), v.minLength(1), v.maxLength(scannedMax)),
+  }),
   v.object({
     kind: v.literal("tcp"),
     address: v.string(),
@@ -52,6 +58,8 @@ export interface ProberOptions {
   interfaces(): readonly InterfaceState[];
   /** Only addresses in these ranges can be probed. */
   pools(): readonly AddressRange[];
+  /** The subnets of each usable interface. Only addresses in one of them can be scanned. */
+  subnets(): readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
 }
 
 interface Answered {
@@ -59,14 +67,14 @@ interface Answered {
   readonly body: object;
 }
 
-const requestForm =
-  '{"kind": "arp" or "ndp", "address": "192.0.2.1", "interface": "eth0" (optional)} or {"kind": "tcp", "address": "192.0.2.1", "port": 80}';
+const requestForm = `{"kind": "arp" or "ndp", "address": "192.0.2.1", "interface": "eth0" (optional)}, {"kind": "tcp", "address": "192.0.2.1", "port": 80} or {"kind": "scan", "addresses": [1 to ${scannedMax} addresses]}`;
 const familyNames = { ipv4: "IPv4", ipv6: "IPv6" } as const;
 const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
 
 /**
  * Finds out which host has an address of a pool (ARP or NDP), or whether one of its TCP ports accepts connections, as
- * seen from this node. One probe at a time, with at most three requests within two seconds.
+ * seen from this node. A scan finds out which of a few addresses of the node's own subnet are in use. One probe at a
+ * time, with at most three requests for an address within two seconds.
  */
 export class Prober {
   readonly #options: ProberOptions;
@@ -81,21 +89,46 @@ export class Prober {
     const parsed = v.safeParse(requestSchema, request);
     if (!parsed.success) return refused(`the request must be ${requestForm}`);
     const { output: asked } = parsed;
+    if (asked.kind === "scan") return await this.#scan(asked.addresses, signal);
     const address = parseAddress(asked.address);
     const family = familyOf[asked.kind];
     if (!address || (family && address.family !== family))
       return refused(`"${asked.address}" is no ${family ? familyNames[family] : "IP"} address`);
     if (!this.#options.pools().some((range) => rangeContains(range, address)))
       return refused(`${formatAddress(address)} is in no IPAddressPool`);
+    return await this.#alone(async () =>
+      asked.kind === "tcp"
+        ? { status: 200, body: await tryTcp(address, asked.port, signal) }
+        : await this.#askNeighbours(address, asked.interface, signal),
+    );
+  }
+
+  async #alone(probe: () => Promise<Answered>): Promise<Answered> {
     if (this.#isBusy) return { status: 409, body: { error: "this speaker is running another probe" } };
     this.#isBusy = true;
     try {
-      return asked.kind === "tcp"
-        ? { status: 200, body: await tryTcp(address, asked.port, signal) }
-        : await this.#askNeighbours(address, asked.interface, signal);
+      return await probe();
     } finally {
       this.#isBusy = false;
     }
+  }
+
+  async #scan(texts: readonly string[], signal: AbortSignal): Promise<Answered> {
+    const malformed = texts.find((text) => !parseAddress(text));
+    if (malformed !== undefined) return refused(`"${malformed}" is no IP address`);
+    const addresses = [...new Set(texts)].flatMap((text) => parseAddress(text) ?? []);
+    const hasAll = (subnet: Prefix) => addresses.every((address) => prefixContains(subnet, address));
+    const link = this.#options.subnets().find(({ connected }) => connected.some(hasAll));
+    const on = this.#options.interfaces().find(({ name, isUsable }) => isUsable && name === link?.name);
+    if (!on) return refused("the addresses must be in one subnet of this node");
+    return await this.#alone(async () => {
+      try {
+        return { status: 200, body: { used: await scan(addresses, on, signal) } };
+      } catch (error) {
+        if (!(error instanceof SystemError)) throw error;
+        return refused(`${on.name}: ${error.message}`);
+      }
+    });
   }
 
   async #askNeighbours(address: IpAddress, on: string | undefined, signal: AbortSignal): Promise<Answered> {
@@ -124,7 +157,7 @@ async function askNeighbours(
   const problems: string[] = [];
   const queries = interfaces.flatMap((each) => {
     try {
-      return new NeighbourQuery(address, each);
+      return new NeighbourQuery([address], each);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       problems.push(`${each.name}: ${error.message}`);
@@ -145,7 +178,7 @@ async function askNeighbours(
         sent++;
       }
       for (const each of queries) {
-        for (const mac of each.takeAnswers()) {
+        for (const { mac } of each.takeAnswers()) {
           if (answers.has(mac)) continue;
           answers.set(mac, { mac, interface: each.name, tookMs: rounded(performance.now() - startedAt) });
           endsAt = Math.min(endsAt, now + othersMs);
@@ -159,47 +192,74 @@ async function askNeighbours(
   return { answers: [...answers.values()], sent, ...(problems.length > 0 && { problems }) };
 }
 
-/** Requests one address on one interface. */
+/** Returns the addresses for which another host answers. */
+async function scan(
+  addresses: readonly IpAddress[],
+  on: InterfaceState,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const query = new NeighbourQuery(addresses, on);
+  const used = new Set<string>();
+  try {
+    for (let sent = 0; sent < requestsMax && !signal.aborted; sent++) {
+      query.send(used);
+      await Bun.sleep(requestEveryMs);
+      for (const { address } of query.takeAnswers()) used.add(address);
+    }
+  } finally {
+    query.close();
+  }
+  return [...used];
+}
+
+/** Requests addresses of one family on one interface. */
 class NeighbourQuery {
   readonly name: string;
   readonly #own: Mac;
-  readonly #address: IpAddress;
+  readonly #isIpv4: boolean;
   readonly #socket: PacketSocket;
-  readonly #frame: Uint8Array;
+  /** The request for each address. */
+  readonly #frames = new Map<string, Uint8Array>();
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(frameBytesMax);
 
   /** Throws a SystemError if the socket cannot be opened. */
-  constructor(address: IpAddress, { name, index, mac, addresses }: InterfaceState) {
+  constructor(wanted: readonly IpAddress[], { name, index, mac, addresses }: InterfaceState) {
     this.name = name;
     this.#own = mac;
-    this.#address = address;
-    const bytes = addressToBytes(address);
-    if (address.family === "ipv4") {
-      const key = Number(address.value);
-      this.#frame = arpProbe(mac, key);
-      this.#socket = new PacketSocket(name, index, etherTypeArp, arpFilter(index, [key]));
-    } else {
-      const own = addresses.map((text) => parseAddress(text)).find((each) => each?.family === "ipv6");
-      this.#frame = ndpSolicitation(mac, own ?? { family: "ipv6", value: 0n }, bytes);
-      this.#socket = new PacketSocket(name, index, etherTypeIpv6, ndpFilter(index, [bytes]));
+    this.#isIpv4 = wanted[0]?.family === "ipv4";
+    const own = addresses.map((text) => parseAddress(text)).find((each) => each?.family === "ipv6");
+    for (const address of wanted) {
+      const frame = this.#isIpv4
+        ? arpProbe(mac, Number(address.value))
+        : ndpSolicitation(mac, own ?? { family: "ipv6", value: 0n }, addressToBytes(address));
+      this.#frames.set(formatAddress(address), frame);
+    }
+    const keys = wanted.map(({ value }) => Number(value));
+    this.#socket = this.#isIpv4
+      ? new PacketSocket(name, index, etherTypeArp, arpFilter(index, keys))
+      : new PacketSocket(name, index, etherTypeIpv6, ndpFilter(index, wanted.map(addressToBytes)));
+  }
+
+  send(except?: ReadonlySet<string>): void {
+    for (const [address, frame] of this.#frames) {
+      if (except?.has(address)) continue;
+      this.#sent.bytes.set(frame);
+      this.#socket.send(this.#sent, frame.length);
     }
   }
 
-  send(): void {
-    this.#sent.bytes.set(this.#frame);
-    this.#socket.send(this.#sent, this.#frame.length);
-  }
-
-  /** Returns the MACs of hosts that answered since the last call. */
-  takeAnswers(): Mac[] {
-    const macs: Mac[] = [];
+  /** Returns what other hosts answered since the last call. */
+  takeAnswers(): { address: string; mac: Mac }[] {
+    const answers: { address: string; mac: Mac }[] = [];
     for (let length = this.#next(); length > 0; length = this.#next()) {
-      const mac = this.#answerIn(this.#received.bytes.subarray(0, length));
-      if (mac !== undefined && mac !== this.#own) macs.push(mac);
+      const answer = this.#answerIn(this.#received.bytes.subarray(0, length));
+      if (!answer || answer.mac === this.#own) continue;
+      const address = formatAddress(answer.address);
+      if (this.#frames.has(address)) answers.push({ address, mac: answer.mac });
     }
-    return macs;
+    return answers;
   }
 
   close(): void {
@@ -210,20 +270,16 @@ class NeighbourQuery {
     return this.#socket.receive(this.#received);
   }
 
-  #answerIn(frame: Uint8Array): Mac | undefined {
-    if (this.#address.family === "ipv4") {
+  #answerIn(frame: Uint8Array): { address: IpAddress; mac: Mac } | undefined {
+    if (this.#isIpv4) {
       const arp = decodeArp(frame);
-      const isAnswer =
-        typeof arp !== "string" &&
-        arp.operation === arpOperation.reply &&
-        arp.senderAddress === Number(this.#address.value);
-      return isAnswer ? arp.senderMac : undefined;
+      if (typeof arp === "string" || arp.operation !== arpOperation.reply) return undefined;
+      return { address: { family: "ipv4", value: BigInt(arp.senderAddress) }, mac: arp.senderMac };
     }
     const ndp = decodeNdp(frame);
     if (typeof ndp === "string" || ndp.type !== ndpType.advertisement) return undefined;
-    if (!sameAddress(ndp.target, this.#address)) return undefined;
     const option = ndp.options.find(({ type }) => type === ndpOptionType.targetLinkLayer);
-    return option ? macFromBytes(option.value.subarray(0, 6)) : ndp.source;
+    return { address: ndp.target, mac: option ? macFromBytes(option.value.subarray(0, 6)) : ndp.source };
   }
 }
 

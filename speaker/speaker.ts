@@ -75,7 +75,11 @@ export async function runSpeaker(
     },
     prober: recordOnly
       ? undefined
-      : new Prober({ interfaces: () => speaker.node.interfaces ?? [], pools: () => configuration.ranges }),
+      : new Prober({
+          interfaces: () => speaker.node.interfaces ?? [],
+          pools: () => configuration.ranges,
+          subnets: () => speaker.node.facts?.interfaces ?? [],
+        }),
   });
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });
   return {

@@ -48,6 +48,8 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "reason",
   ],
   report: ["l2", "bgp", "traffic", "cluster", "ipam", "config", "net", "bytes", "reason"],
+  setup: ["report", "cluster", "config", "net", "reason"],
+  history: ["report", "cluster", "config"],
   bfd: ["net", "bytes"],
   delivery: ["net", "bytes"],
   dhcp: ["net", "bytes"],

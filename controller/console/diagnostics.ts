@@ -1,7 +1,5 @@
-import * as v from "valibot";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import { speakerRows } from "#core/report/mod.ts";
 import { type Connection, configMaps, type KubeClient, KubeError } from "#k8s/mod.ts";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type {
@@ -10,25 +8,12 @@ import type {
   OtherComponents,
   ProbeOutcome,
   ProbeQuestion,
-  ProbeResult,
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
-import { speakerPort } from "../options.ts";
+import { SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
-/** A speaker answers after 2 s at the latest. */
-const answerMaxMs = 4_000;
 const historyMax = 1_000;
-
-const neighbours = v.object({
-  answers: v.array(v.object({ mac: v.string(), interface: v.string(), tookMs: v.number() })),
-  problems: v.exactOptional(v.array(v.string()), []),
-});
-const connection = v.object({
-  connected: v.boolean(),
-  tookMs: v.number(),
-  why: v.exactOptional(v.string()),
-});
 
 /**
  * {@link DiagnosticsPort} on a running controller: its speakers send the requests, and the user's token decides who may
@@ -50,20 +35,7 @@ export class Diagnostics implements DiagnosticsPort {
     // The right to send a request to the speaker's Pod, as `kubectl proxy` needs it.
     const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
     if (!(await hasRight(as(token), proxying))) return { ok: false, why: "forbidden" };
-    const speaker = speakerRows(this.state).find((row) => row.node === node);
-    if (!speaker?.answers) return { ok: false, why: "silent" };
-    const target = formatAddress(address);
-    const question =
-      port === undefined
-        ? { kind: address.family === "ipv4" ? "arp" : "ndp", address: target }
-        : { kind: "tcp", address: target, port };
-    const answer = await this.#ask(speaker.address, question).catch(() => undefined);
-    if (!answer) return { ok: false, why: "silent" };
-    const body: unknown = await answer.json().catch(() => undefined);
-    if (answer.status === 409) return { ok: false, why: "busy" };
-    if (!answer.ok) return { ok: false, why: "refused", message: errorIn(body) };
-    const result = port === undefined ? this.#neighbours(body, target) : connected(body);
-    return { ok: true, result };
+    return await new SpeakerProbes(this.connection, this.state).probe(node, address, port);
   }
 
   async otherComponents(token: string): Promise<OtherComponents> {
@@ -113,48 +85,6 @@ export class Diagnostics implements DiagnosticsPort {
       this.state.groups.holdersOf(formatAddress(address)).size > 0
     );
   }
-
-  async #ask(podIP: string, question: object): Promise<Response> {
-    const host = podIP.includes(":") ? `[${podIP}]` : podIP;
-    const token = await this.connection.bearerToken();
-    return await fetch(`http://${host}:${speakerPort}/api/v1/probe`, {
-      method: "POST",
-      headers: { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) },
-      body: JSON.stringify(question),
-      signal: AbortSignal.timeout(answerMaxMs),
-      // A proxy would see the token.
-      proxy: false,
-    });
-  }
-
-  #neighbours(body: unknown, address: string): ProbeResult {
-    const { announcers } = this.state.speakers;
-    const nodes = new Map(
-      [...announcers.states()].flatMap(({ node, interfaces = [] }) =>
-        interfaces.map(({ mac }) => [mac, node] as const),
-      ),
-    );
-    const { answers, problems } = v.parse(neighbours, body);
-    return {
-      kind: "neighbours",
-      answers: answers.map((answer) => {
-        const node = nodes.get(answer.mac);
-        return { ...answer, ...(node !== undefined && { node }) };
-      }),
-      announcers: announcers.answeringFor(address),
-      problems,
-    };
-  }
-}
-
-function connected(body: unknown): ProbeResult {
-  const { connected: isOpen, ...rest } = v.parse(connection, body);
-  return { kind: "connection", isOpen, ...rest };
-}
-
-function errorIn(body: unknown): string {
-  const { error } = (body ?? {}) as { error?: unknown };
-  return typeof error === "string" ? error : "";
 }
 
 /** The ConfigMap's data; `absent` and `unread` if it does not exist or cannot be read. */

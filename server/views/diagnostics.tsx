@@ -75,7 +75,7 @@ function Probe({ overview, question, outcome, words }: DiagnosticsProps) {
   );
 }
 
-interface Finding {
+export interface Finding {
   tone: Tone;
   word: string;
   /** Original text of the speaker or the kernel. */
@@ -110,7 +110,7 @@ function ProbeAnswer(props: ProbeAnswerProps) {
 }
 
 /** Explains the answer in sentences. */
-function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding[] {
+export function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding[] {
   const { node = "", address = "", port = 0 } = question;
   if (!outcome.ok) {
     const word = t(`probe.${outcome.why}`, { node, address });

@@ -1,5 +1,6 @@
 import { Hono } from "hono";
 import type { ConsoleOptions } from "../../console.ts";
+import type { SetupPort } from "../../ports.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { bgpPages } from "./bgp.tsx";
 import { configurationPage } from "./configuration.tsx";
@@ -8,11 +9,16 @@ import { overviewPages } from "./overview.tsx";
 import { poolPages } from "./pools.tsx";
 import { searchPages } from "./search.tsx";
 import { servicePages } from "./services.tsx";
+import { setupPages } from "./setup.tsx";
 import { shadowPage } from "./shadow.tsx";
 import { speakerPages } from "./speakers.tsx";
 
 /** The pages: each route parses the query, reads from the port, and renders the page or a fragment. */
-export function pageRoutes({ actions, shadow }: ConsoleOptions): Hono<ConsoleEnv> {
+export function pageRoutes({
+  actions,
+  shadow,
+  setup,
+}: ConsoleOptions & { setup?: SetupPort }): Hono<ConsoleEnv> {
   return new Hono<ConsoleEnv>()
     .route("/", overviewPages())
     .route("/", poolPages())
@@ -21,6 +27,7 @@ export function pageRoutes({ actions, shadow }: ConsoleOptions): Hono<ConsoleEnv
     .route("/", bgpPages())
     .route("/", speakerPages())
     .route("/", configurationPage(actions))
+    .route("/", setupPages(setup))
     .route("/", searchPages())
     .route("/", shadowPage(shadow));
 }

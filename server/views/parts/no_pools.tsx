@@ -1,12 +1,30 @@
 /** @jsxImportSource hono/jsx */
 import type { Words } from "../../i18n/mod.ts";
-import { Empty } from "./empty.tsx";
+import { may } from "../actions/may.tsx";
 
-export function NoPools({ words }: { words: Words }) {
+/** The way into an empty cluster. */
+export function NoPools({ words: { t } }: { words: Words }) {
   return (
-    <Empty title={words.t("pools.none")} command={command}>
-      <p>{words.t("pools.noneHint")}</p>
-    </Empty>
+    <div class="welcome">
+      <h2>{t("setup.welcome")}</h2>
+      <p>{t("setup.welcomeHint")}</p>
+      {may("create", { kind: "IPAddressPool" }) ? (
+        <p class="actions">
+          <a class="button primary" href="/setup">
+            {t("setup.start")}
+          </a>
+          <a href="/setup?protocol=bgp">{t("setup.startBgp")}</a>
+        </p>
+      ) : (
+        <p class="muted">{t("setup.forbidden")}</p>
+      )}
+      <details>
+        <summary class="muted">{t("setup.kubectl")}</summary>
+        <pre>
+          <code>{command}</code>
+        </pre>
+      </details>
+    </div>
   );
 }
 

@@ -16,6 +16,7 @@ const prober = new Prober({
       addresses: eth0.map(({ address }) => address),
     },
   ],
+  subnets: () => [{ name: "eth0", connected: ["10.77.0.0/24", "fd77::/64"].map(parsePrefix) }],
   pools: () =>
     ["10.77.0.0/24", "fd77::/64"].flatMap((text) => {
       const prefix = parsePrefix(text);

@@ -1,0 +1,108 @@
+import {
+  freePoolName,
+  freeRange,
+  type NodeSubnet,
+  nodeSubnet,
+  planSetup,
+  type RouterSide,
+  routerSide,
+  type SetupObject,
+  type SetupPlan,
+  type SetupRequest,
+} from "#core/setup/mod.ts";
+import type {
+  ActionPort,
+  AddressTest,
+  Change,
+  ConsolePort,
+  SetupFailure,
+  SetupPort,
+  Suggestion,
+} from "#server/ports.ts";
+import type { ServerContext } from "../servers.ts";
+import { AddressTester } from "./address_tester.ts";
+import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
+
+/** The network is asked once in this time, however often the page is opened. */
+const scanKeptMs = 10_000;
+/** If a speaker is busy or of an older release, the next one is asked. */
+const scannersMax = 3;
+
+type Scan = { used: string[]; checkedBy?: string };
+
+/** {@link SetupPort} on a running controller. It writes with the user's token. */
+export class Setup implements SetupPort {
+  readonly #probes: SpeakerProbes;
+  readonly #tester: AddressTester;
+  #scan: { at: number; key: string; result: Promise<Scan> } | undefined;
+
+  constructor(
+    private readonly context: ServerContext,
+    private readonly port: Pick<ConsolePort, "recordWriter">,
+    private readonly actions: ActionPort,
+  ) {
+    this.#probes = new SpeakerProbes(context.connection, context.loop.state);
+    this.#tester = new AddressTester(context, actions, this.#probes);
+  }
+
+  mayCreate(token: string): Promise<boolean> {
+    return mayCreatePools(this.context.connection, token);
+  }
+
+  async suggest({ mayAsk }: { mayAsk: boolean }): Promise<Suggestion> {
+    const { state } = this.context.loop;
+    const pool = freePoolName(state);
+    const subnet = nodeSubnet(state);
+    if (!subnet) return { pool };
+    const { used, checkedBy }: Scan = mayAsk ? await this.#recentScan(subnet) : { used: [] };
+    return { pool, subnet: subnet.prefix, range: freeRange(subnet.candidates, used), checkedBy };
+  }
+
+  #recentScan(subnet: NodeSubnet): Promise<Scan> {
+    const [at, key] = [this.context.clock.steady(), subnet.candidates.join()];
+    if (this.#scan?.key !== key || at - this.#scan.at > scanKeptMs)
+      this.#scan = { at, key, result: this.#askNetwork(subnet) };
+    return this.#scan.result;
+  }
+
+  async #askNetwork({ nodes, candidates }: NodeSubnet): Promise<Scan> {
+    for (const node of nodes.slice(0, scannersMax)) {
+      const used = await this.#probes.scan(node, candidates);
+      if (used) return { used, checkedBy: node };
+    }
+    return { used: [] };
+  }
+
+  plan(request: SetupRequest): SetupPlan {
+    return planSetup(this.context.loop.state, request);
+  }
+
+  async create(
+    token: string,
+    username: string,
+    objects: readonly SetupObject[],
+  ): Promise<SetupFailure | undefined> {
+    for (const object of objects) {
+      const tried = await this.actions.preview(token, creationOf(object));
+      if (!tried.ok) return { made: [], refused: object, refusal: tried.refusal };
+    }
+    for (const [index, object] of objects.entries()) {
+      this.port.recordWriter?.(object.kind, object.metadata.name, username);
+      const done = await this.actions.apply(token, creationOf(object), undefined);
+      if (!done.ok) return { made: objects.slice(0, index), refused: object, refusal: done.refusal };
+    }
+    return undefined;
+  }
+
+  test(token: string, pool: string): Promise<AddressTest | undefined> {
+    return this.#tester.test(token, pool);
+  }
+
+  routerSide(peer: string): RouterSide | undefined {
+    return routerSide(this.context.loop.state, peer);
+  }
+}
+
+function creationOf(object: SetupObject): Change {
+  return { what: "create", kind: object.kind, text: JSON.stringify(object) };
+}

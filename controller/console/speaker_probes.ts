@@ -1,0 +1,111 @@
+import * as v from "valibot";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import { formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { speakerRows } from "#core/report/mod.ts";
+import type { Connection } from "#k8s/mod.ts";
+import type { ProbeOutcome, ProbeResult } from "#server/ports.ts";
+import { speakerPort } from "../options.ts";
+import { hasRight } from "./user_access.ts";
+
+/** A speaker answers after 2 s at the latest. */
+const answerMaxMs = 4_000;
+
+const scanned = v.object({ used: v.array(v.string()) });
+const neighbours = v.object({
+  answers: v.array(v.object({ mac: v.string(), interface: v.string(), tookMs: v.number() })),
+  problems: v.exactOptional(v.array(v.string()), []),
+});
+const connection = v.object({
+  connected: v.boolean(),
+  tookMs: v.number(),
+  why: v.exactOptional(v.string()),
+});
+
+/** Such a user can make the speakers answer for any address, and so may also make them ask for one. */
+export function mayCreatePools(
+  { as, namespace }: Pick<Connection, "as" | "namespace">,
+  token: string,
+): Promise<boolean> {
+  return hasRight(as(token), { group: "metallb.io", resource: "ipaddresspools", verb: "create", namespace });
+}
+
+/** Lets a node's speaker ask the network. The caller checks the user's right. */
+export class SpeakerProbes {
+  constructor(
+    private readonly connection: Pick<Connection, "bearerToken">,
+    private readonly state: ClusterState,
+  ) {}
+
+  /** With a port it opens a TCP connection; otherwise it asks by ARP or NDP. */
+  async probe(node: string, address: IpAddress, port?: number): Promise<ProbeOutcome> {
+    const target = formatAddress(address);
+    const question =
+      port === undefined
+        ? { kind: address.family === "ipv4" ? "arp" : "ndp", address: target }
+        : { kind: "tcp", address: target, port };
+    const answer = await this.#ask(node, question);
+    if (!answer.ok) return answer;
+    const { body } = answer;
+    return { ok: true, result: port === undefined ? this.#neighbours(body, target) : connected(body) };
+  }
+
+  /** Those of the addresses for which a host answers. Undefined: not checked, as with an older speaker. */
+  async scan(node: string, addresses: readonly string[]): Promise<string[] | undefined> {
+    const answer = await this.#ask(node, { kind: "scan", addresses });
+    return answer.ok && v.is(scanned, answer.body) ? answer.body.used : undefined;
+  }
+
+  async #ask(
+    node: string,
+    question: object,
+  ): Promise<{ ok: true; body: unknown } | Extract<ProbeOutcome, { ok: false }>> {
+    const speaker = speakerRows(this.state).find((row) => row.node === node);
+    const answer = speaker?.answers && (await this.#post(speaker.address, question).catch(() => undefined));
+    if (!answer) return { ok: false, why: "silent" };
+    const body: unknown = await answer.json().catch(() => undefined);
+    if (answer.status === 409) return { ok: false, why: "busy" };
+    return answer.ok ? { ok: true, body } : { ok: false, why: "refused", message: errorIn(body) };
+  }
+
+  async #post(podIP: string, question: object): Promise<Response> {
+    const host = podIP.includes(":") ? `[${podIP}]` : podIP;
+    const token = await this.connection.bearerToken();
+    return await fetch(`http://${host}:${speakerPort}/api/v1/probe`, {
+      method: "POST",
+      headers: { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) },
+      body: JSON.stringify(question),
+      signal: AbortSignal.timeout(answerMaxMs),
+      // A proxy would see the token.
+      proxy: false,
+    });
+  }
+
+  #neighbours(body: unknown, address: string): ProbeResult {
+    const { announcers } = this.state.speakers;
+    const nodes = new Map(
+      [...announcers.states()].flatMap(({ node, interfaces = [] }) =>
+        interfaces.map(({ mac }) => [mac, node] as const),
+      ),
+    );
+    const { answers, problems } = v.parse(neighbours, body);
+    return {
+      kind: "neighbours",
+      answers: answers.map((answer) => {
+        const node = nodes.get(answer.mac);
+        return { ...answer, ...(node !== undefined && { node }) };
+      }),
+      announcers: announcers.answeringFor(address),
+      problems,
+    };
+  }
+}
+
+function connected(body: unknown): ProbeResult {
+  const { connected: isOpen, ...rest } = v.parse(connection, body);
+  return { kind: "connection", isOpen, ...rest };
+}
+
+function errorIn(body: unknown): string {
+  const { error } = (body ?? {}) as { error?: unknown };
+  return typeof error === "string" ? error : "";
+}

@@ -1,0 +1,21 @@
+/**
+ * From an empty cluster to a working address: a free range, the objects to make, the router's side, and the test.
+ *
+ * ```ts
+ * const subnet = nodeSubnet(state); // a speaker asks for subnet.candidates
+ * freeRange(subnet.candidates, used); // "192.168.1.240-192.168.1.250"
+ * planSetup(state, { protocol: "layer2", pool: "first-pool", addresses }).objects;
+ * routerSide(state, "router")?.frr;
+ * ```
+ */
+export { freeRange, type NodeSubnet, nodeSubnet } from "./free_range.ts";
+export {
+  freePoolName,
+  planSetup,
+  type SetupField,
+  type SetupObject,
+  type SetupPlan,
+  type SetupRequest,
+} from "./plan.ts";
+export { type RouterSide, routerSide } from "./router_side.ts";
+export { peersOfPool, serviceToTest, type TestStep, type TestTarget, testTarget } from "./test_target.ts";

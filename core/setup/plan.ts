@@ -1,0 +1,101 @@
+import { type ClusterState, configurationAfter, isEqual } from "#core/cluster/mod.ts";
+import { type ConfigIssue, listOfKind, type Resource } from "#core/config/mod.ts";
+import { formatAddress } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import { lintFindings } from "#core/report/mod.ts";
+
+/** What the user has typed. */
+export interface SetupRequest {
+  readonly protocol: "layer2" | "bgp";
+  /** Also the name of the advertisement. */
+  readonly pool: string;
+  /** Ranges or prefixes, separated by commas. */
+  readonly addresses: string;
+  /** These three are for BGP. */
+  readonly peerAddress: string;
+  readonly peerASN: string;
+  readonly myASN: string;
+}
+export type SetupField = Exclude<keyof SetupRequest, "protocol">;
+
+export interface SetupObject extends Resource {
+  readonly apiVersion: string;
+  readonly kind: "IPAddressPool" | "L2Advertisement" | "BGPAdvertisement" | "BGPPeer";
+  readonly spec: Readonly<Record<string, unknown>>;
+}
+
+export interface SetupPlan {
+  /** Those that do not exist yet. The pool is last, so that no Service gets an address unless all are made. */
+  readonly objects: readonly SetupObject[];
+  /** Objects of these names exist with other values. */
+  readonly taken: readonly SetupObject[];
+  readonly issues: readonly (ConfigIssue & { readonly field: SetupField })[];
+  /** Allowed, but probably not meant, such as a node's address in the pool. */
+  readonly warnings: readonly Reason[];
+}
+
+/** An object that exists with the same values is not made again, so a request can be repeated after a failure. */
+export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan {
+  const wanted = objectsOf(state, request);
+  const objects = wanted.filter((object) => !stored(state, object));
+  const taken = wanted.filter((object) => {
+    const spec = stored(state, object)?.spec as Record<string, unknown> | undefined;
+    const isDifferent = ([name, value]: [string, unknown]) => !isEqual(spec?.[name], value);
+    return !objects.includes(object) && Object.entries(object.spec).some(isDifferent);
+  });
+  if (!state.configuration) return { objects, taken, issues: [], warnings: [] };
+  const nodes = [...state.nodes.values()];
+  const configuration = objects.reduce(
+    (before, object) => configurationAfter(before, nodes, { ...object, name: object.metadata.name, object }),
+    state.configuration,
+  );
+  const isOurs = ({ kind, name }: { kind: string; name: string }) =>
+    objects.some((object) => object.kind === kind && object.metadata.name === name);
+  return {
+    objects,
+    taken,
+    issues: configuration.issues.filter(isOurs).map((issue) => ({ ...issue, field: fieldOf(issue) })),
+    warnings: lintFindings(state.after({ type: "configuration", configuration }))
+      .filter(isOurs)
+      .map(({ why }) => why),
+  };
+}
+
+function objectsOf(state: ClusterState, request: SetupRequest): SetupObject[] {
+  const named = { apiVersion: "metallb.io/v1beta1", metadata: { name: request.pool } };
+  const addresses = request.addresses.split(",").map((range) => range.trim());
+  const pool: SetupObject = { ...named, kind: "IPAddressPool", spec: { addresses } };
+  const spec = { ipAddressPools: [request.pool] };
+  if (request.protocol === "layer2") return [{ ...named, kind: "L2Advertisement", spec }, pool];
+  const { peerAddress } = request;
+  const known = state.config.peers.find(
+    (one) => one.peerAddress && formatAddress(one.peerAddress) === peerAddress,
+  );
+  const peer: SetupObject = {
+    apiVersion: "metallb.io/v1beta2",
+    kind: "BGPPeer",
+    metadata: { name: known?.name ?? freeName(state, "BGPPeer", "router", "router") },
+    spec: { myASN: Number(request.myASN), peerASN: Number(request.peerASN), peerAddress },
+  };
+  return [peer, { ...named, kind: "BGPAdvertisement", spec }, pool];
+}
+
+function fieldOf({ kind, path }: ConfigIssue): SetupField {
+  if (kind !== "BGPPeer") return path.startsWith("metadata") ? "pool" : "addresses";
+  return (["myASN", "peerASN"] as const).find((field) => path === `spec.${field}`) ?? "peerAddress";
+}
+
+export function freePoolName(state: ClusterState): string {
+  return freeName(state, "IPAddressPool", "first-pool", "pool");
+}
+
+function freeName(state: ClusterState, kind: string, first: string, stem: string): string {
+  let name = first;
+  for (let number = 2; stored(state, { kind, metadata: { name } }); number++) name = `${stem}-${number}`;
+  return name;
+}
+
+function stored({ configuration }: ClusterState, { kind, metadata }: Resource): Resource | undefined {
+  const list = listOfKind[kind];
+  return list && configuration?.resources[list].find((one) => one.metadata.name === metadata.name);
+}

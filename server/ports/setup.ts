@@ -1,0 +1,53 @@
+import type { RouterSide, SetupObject, SetupPlan, SetupRequest, TestStep } from "#core/setup/mod.ts";
+import type { Refusal } from "./actions.ts";
+import type { ProbeOutcome } from "./diagnostics.ts";
+
+export interface Suggestion {
+  /** A name that no pool has. */
+  pool: string;
+  /** The nodes' subnet; absent until a speaker has reported it. */
+  subnet?: string;
+  /** Absent if nothing is free. */
+  range?: string;
+  /** The node that asked the network; absent: the range is not checked. */
+  checkedBy?: string;
+}
+
+/** What exists after a refusal. */
+export interface SetupFailure {
+  made: SetupObject[];
+  refused: SetupObject;
+  refusal: Refusal;
+}
+
+export interface AddressTest {
+  /** `partly`: nothing failed, but no connection was tried. */
+  verdict: "works" | "partly" | "fails";
+  /** `namespace/name`; absent if there is none to test. */
+  service?: string;
+  /** The Service was made for the test; `left`: and could not be deleted. */
+  temporary?: "removed" | "left";
+  /** Why no Service could be made. */
+  refusal?: Refusal;
+  steps: readonly TestStep[];
+  address?: string;
+  port?: number;
+  /** The node that asked and connected. */
+  from?: string;
+  neighbours?: ProbeOutcome;
+  connection?: ProbeOutcome;
+  /** The BGPPeers that get the pool's routes. */
+  peers: string[];
+}
+
+/** The way to a first address. Only users who may create pools can make the speakers ask the network. */
+export interface SetupPort {
+  mayCreate(token: string): Promise<boolean>;
+  suggest(options: { mayAsk: boolean }): Promise<Suggestion>;
+  plan(request: SetupRequest): SetupPlan;
+  /** Writes nothing unless the API server accepts every object in a dry run. */
+  create(token: string, username: string, objects: readonly SetupObject[]): Promise<SetupFailure | undefined>;
+  /** Takes up to half a minute. Undefined: there is no such pool. */
+  test(token: string, pool: string): Promise<AddressTest | undefined>;
+  routerSide(peer: string): RouterSide | undefined;
+}

@@ -1,0 +1,118 @@
+/** @jsxImportSource hono/jsx */
+import { type Context, Hono } from "hono";
+import * as v from "valibot";
+import type { SetupRequest } from "#core/setup/mod.ts";
+import { RateLimit } from "../../access/rate_limit.ts";
+import type { SetupPort } from "../../ports.ts";
+import { keepOpen } from "../../serve.ts";
+import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
+import { RouterPage } from "../../views/setup/router.tsx";
+import { TestPage } from "../../views/setup/test_result.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { show, showMessage } from "../show.tsx";
+
+const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
+const protocol = v.fallback(v.picklist(["layer2", "bgp"]), "layer2");
+const form = v.object({
+  ...{ protocol, pool: text, addresses: text, peerAddress: text, peerASN: text, myASN: text },
+  /** The addresses about which the user has been warned. */
+  warned: text,
+});
+
+/** From the range for private use (RFC 6996). */
+const suggestedAsns = { myASN: "64512", peerASN: "64513" };
+
+/** From an empty cluster to a tested address in one step. */
+export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  if (!setup) return app;
+  const tests = new RateLimit({ capacity: 10, refillMs: 5_000, keysMax: 1_000 });
+
+  app.get("/setup", async (c) => {
+    const chosen = v.parse(protocol, c.req.query("protocol"));
+    const mayCreate = await setup.mayCreate(tokenOf(c));
+    const isLayer2 = chosen === "layer2";
+    const suggestion = await setup.suggest({ mayAsk: mayCreate && isLayer2 });
+    const addresses = isLayer2 ? (suggestion.range ?? "") : "";
+    const request = { protocol: chosen, pool: suggestion.pool, addresses, peerAddress: "", ...suggestedAsns };
+    return await showForm(c, { request, suggestion, mayCreate }, 200);
+  });
+
+  app.post("/setup", async (c) => {
+    const read = v.safeParse(form, await c.req.parseBody());
+    if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
+    const { warned, ...request } = read.output satisfies SetupRequest;
+    const plan = setup.plan(request);
+    const isWarningNew = plan.warnings.length > 0 && warned !== request.addresses;
+    if (plan.issues.length > 0 || plan.taken.length > 0 || isWarningNew)
+      return await showForm(c, { request, plan, mayCreate: true }, 422);
+    keepOpen(c);
+    const failure = await setup.create(tokenOf(c), userOf(c), plan.objects);
+    if (failure) return await showForm(c, { request, plan, failure, mayCreate: true }, 422);
+    // The browser posts the same form there, so a reload repeats only the test.
+    return c.redirect("/setup/test", 307);
+  });
+
+  app.post("/setup/test", async (c) => {
+    const { words, port } = c.var;
+    const read = v.safeParse(form, await c.req.parseBody());
+    if (!read.success) return await refuse(c, 422, words.t("refused.form"));
+    if (!(await setup.mayCreate(tokenOf(c)))) return await refuse(c, 403, words.t("setup.forbidden"));
+    const seconds = Math.ceil(tests.take(userOf(c), port.now()) / 1_000);
+    if (seconds > 0) return await refuse(c, 429, words.t("probe.limited", { seconds }));
+    keepOpen(c);
+    const { pool } = read.output;
+    const test = await setup.test(tokenOf(c), pool);
+    if (!test) return await refuse(c, 404, words.t("setup.noPool", { pool }));
+    const routers = test.peers.flatMap((peer) => setup.routerSide(peer) ?? []);
+    return await show(c, {
+      title: words.t("setup.testTitle", { pool }),
+      section: "pools",
+      page: () => <TestPage {...{ pool, test, routers, words }} />,
+    });
+  });
+  app.get("/setup/test", (c) => c.redirect("/pools", 303));
+
+  app.get("/setup/routers/:peer", (c) => {
+    const { words } = c.var;
+    const peer = c.req.param("peer");
+    const side = setup.routerSide(peer);
+    const title = words.t("router.title", { peer });
+    if (!side)
+      return showMessage(c, { status: 404, title, sentences: [words.t("router.none")], section: "bgp" });
+    return show(c, { title, section: "bgp", page: () => <RouterPage side={side} words={words} /> });
+  });
+  return app;
+}
+
+async function showForm(
+  c: Context<ConsoleEnv>,
+  props: Omit<SetupProps, "words">,
+  status: 200 | 422,
+): Promise<Response> {
+  const { words } = c.var;
+  return await show(c, {
+    title: words.t("setup.title"),
+    section: "pools",
+    status,
+    hasInput: true,
+    page: () => <SetupPage {...props} words={words} />,
+  });
+}
+
+async function refuse(
+  c: Context<ConsoleEnv>,
+  status: 403 | 404 | 422 | 429,
+  sentence: string,
+): Promise<Response> {
+  const title = c.var.words.t("setup.title");
+  return await showMessage(c, { status, title, sentences: [sentence], section: "pools" });
+}
+
+function tokenOf(c: Context<ConsoleEnv>): string {
+  return c.var.session?.token ?? "";
+}
+
+function userOf(c: Context<ConsoleEnv>): string {
+  return c.var.session?.identity.username ?? "";
+}

@@ -1,0 +1,182 @@
+/** @jsxImportSource hono/jsx */
+import type { Child } from "hono/jsx";
+import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import type { SetupFailure, Suggestion } from "../../ports.ts";
+import { Heading } from "../layout.tsx";
+import { Mark } from "../parts/mark.tsx";
+import { Quoted } from "../parts/quoted.tsx";
+
+export interface SetupProps {
+  request: SetupRequest;
+  mayCreate: boolean;
+  /** Before the form is submitted. */
+  suggestion?: Suggestion;
+  /** After it. */
+  plan?: SetupPlan;
+  failure?: SetupFailure;
+  words: Words;
+}
+
+/** One form for a pool with its advertisement, and for BGP its peer. */
+export function SetupPage(props: SetupProps) {
+  const { request, mayCreate, plan, failure, words } = props;
+  const { t } = words;
+  const { protocol } = request;
+  const warnings = plan?.issues.length === 0 ? plan.warnings : [];
+  return (
+    <div class="setup">
+      <Heading title={t("setup.title")} />
+      <nav class="choices" aria-label={t("setup.protocol")}>
+        {(["layer2", "bgp"] as const).map((one) => (
+          <a
+            href={one === "bgp" ? "/setup?protocol=bgp" : "/setup"}
+            aria-current={one === protocol ? "page" : undefined}
+          >
+            <strong>{t(`setup.${one}`)}</strong> <span class="muted">{t(`setup.${one}Hint`)}</span>
+          </a>
+        ))}
+      </nav>
+      {/* The test may take longer than htmx waits. */}
+      <form class="sheet" method="post" action="/setup" hx-boost="false">
+        {failure === undefined ? null : <Failure failure={failure} words={words} />}
+        <input type="hidden" name="protocol" value={protocol} />
+        <Field
+          {...props}
+          name="addresses"
+          example={protocol === "bgp" ? "203.0.113.0/28" : "192.168.1.240-192.168.1.250"}
+        >
+          {protocol === "bgp" ? t("setup.addressesBgp") : <RangeHint {...props} />}
+        </Field>
+        {protocol === "bgp" ? (
+          <>
+            <Field {...props} name="peerAddress" example="192.168.1.1">
+              {t("setup.peerAddressHint")}
+            </Field>
+            <div class="pair">
+              <Field {...props} name="peerASN">
+                {t("setup.peerASNHint")}
+              </Field>
+              <Field {...props} name="myASN">
+                {t("setup.myASNHint")}
+              </Field>
+            </div>
+          </>
+        ) : null}
+        <Field {...props} name="pool">
+          {t(`setup.${protocol}Makes`)}
+        </Field>
+        {warnings.length === 0 ? null : (
+          <div role="alert">
+            <input type="hidden" name="warned" value={request.addresses} />
+            {warnings.map((why) => (
+              <p>
+                <Mark tone="warning" word={t("severity.warning")} /> {words.reason(why)}
+              </p>
+            ))}
+          </div>
+        )}
+        {mayCreate ? (
+          <p class="actions">
+            <button type="submit" class="primary">
+              {t(warnings.length > 0 ? "setup.anyway" : "setup.create")}
+            </button>
+            <span class="muted">{t("setup.takes")}</span>
+          </p>
+        ) : (
+          <p>{t("setup.forbidden")}</p>
+        )}
+      </form>
+    </div>
+  );
+}
+
+const patterns: Partial<Record<SetupField, string>> = {
+  pool: "[a-z0-9]([a-z0-9.\\-]*[a-z0-9])?",
+  peerASN: "[0-9]{1,10}",
+  myASN: "[0-9]{1,10}",
+};
+
+function Field(props: SetupProps & { name: SetupField; example?: string; children: Child }) {
+  const { name, example, request, plan, children, words } = props;
+  const errors = [
+    ...(plan?.issues ?? [])
+      .filter(({ field }) => field === name)
+      .map(({ why, message }) => (why ? words.reason(why) : message)),
+    ...(plan?.taken ?? [])
+      .filter(({ kind }) => name === (kind === "BGPPeer" ? "peerAddress" : "pool"))
+      .map((object) => words.t("setup.taken", { object: nameOf(object) })),
+  ];
+  const id = `setup-${name}`;
+  return (
+    <div class="field">
+      <label for={id}>{words.t(`setup.${name}`)}</label>
+      <input
+        {...{ id, name, value: request[name], placeholder: example, pattern: patterns[name] }}
+        type="text"
+        required
+        autocomplete="off"
+        spellcheck={false}
+        aria-describedby={`${id}-help`}
+        aria-invalid={errors.length > 0 ? "true" : undefined}
+      />
+      <div id={`${id}-help`}>
+        {errors.map((error) => (
+          <p class="error" role="alert">
+            {error}
+          </p>
+        ))}
+        <div class="muted">{children}</div>
+      </div>
+    </div>
+  );
+}
+
+function RangeHint({ suggestion, words: { t } }: SetupProps) {
+  const { subnet, range, checkedBy: node } = suggestion ?? {};
+  return (
+    <>
+      {subnet === undefined ? (
+        <p>{t("setup.addressesLayer2")}</p>
+      ) : range === undefined ? (
+        <p>{t("setup.noneFree", { subnet })}</p>
+      ) : node === undefined ? (
+        <p>
+          <Mark tone="warning" word={t("setup.unchecked")} /> {t("setup.uncheckedHint", { subnet })}
+        </p>
+      ) : (
+        <p>
+          <Mark tone="good" word={t("setup.checked")} /> {t("setup.checkedHint", { subnet, node })}
+        </p>
+      )}
+      <p>{t("setup.dhcp")}</p>
+    </>
+  );
+}
+
+function Failure({
+  failure: { made, refused, refusal },
+  words: { t },
+}: {
+  failure: SetupFailure;
+  words: Words;
+}) {
+  return (
+    <div class="failure" role="alert">
+      <p>
+        <strong>{t("setup.refused", { object: nameOf(refused) })}</strong>{" "}
+        {refusal.code === "conflict" ? null : t(`refused.${refusal.code}`)}
+      </p>
+      {refusal.message === "" ? null : <Quoted text={refusal.message} />}
+      <p>
+        {made.length === 0
+          ? t("setup.madeNothing")
+          : t("setup.made", { objects: made.map(nameOf).join(", ") })}
+      </p>
+    </div>
+  );
+}
+
+function nameOf({ kind, metadata }: SetupObject): string {
+  return `${kind} ${metadata.name}`;
+}

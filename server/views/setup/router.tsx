@@ -1,0 +1,45 @@
+/** @jsxImportSource hono/jsx */
+import type { RouterSide } from "#core/setup/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import { Heading } from "../layout.tsx";
+import { peerPath } from "../paths.ts";
+
+interface RouterProps {
+  side: RouterSide;
+  words: Words;
+}
+
+export function RouterPage({ side, words }: RouterProps) {
+  return (
+    <>
+      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
+        <a href={peerPath(side.peer)}>{side.peer}</a>
+      </nav>
+      <Heading title={words.t("router.title", { peer: side.peer })} />
+      <RouterTexts side={side} words={words} />
+    </>
+  );
+}
+
+/** The router's configuration, to copy. */
+export function RouterTexts({ side, words: { t } }: RouterProps) {
+  return (
+    <>
+      <p class="muted lead">
+        {t("router.hint")} {side.hasPassword ? t("router.password") : null}
+      </p>
+      <div class="routers">
+        {(["frr", "bird"] as const).map((program) => (
+          <figure>
+            <figcaption>
+              <strong>{program.toUpperCase()}</strong> <span class="muted">{t(`router.${program}`)}</span>
+            </figcaption>
+            <pre>
+              <code data-router={program}>{side[program]}</code>
+            </pre>
+          </figure>
+        ))}
+      </div>
+    </>
+  );
+}
