@@ -158,14 +158,14 @@ class Store<T> implements Informer<T>, ReflectorSink {
     this.#waiting = this.#waiting.filter((one) => !isFresh(one));
   }
 
-  changed(object: KubeObject): void {
+  changed(object: KubeObject, managedFields?: unknown): void {
     const version = object.metadata.resourceVersion;
     if (version === undefined || this.#entries.get(keyOf(object))?.resourceVersion !== version)
-      this.#take(object);
+      this.#take(object, managedFields);
   }
 
   /** Does not compare versions: after a restore of etcd, a list may have another content under a known one. */
-  #take(object: KubeObject): void {
+  #take(object: KubeObject, managedFields?: unknown): void {
     const key = keyOf(object);
     const { uid, resourceVersion } = object.metadata;
     let before = this.#entries.get(key);
@@ -190,7 +190,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
     if (before && Bun.deepEquals(previous, value)) return;
     entry.value = value;
-    for (const handler of this.#handlers) this.#notify(handler, value, previous, entry.key);
+    for (const handler of this.#handlers) this.#notify(handler, value, previous, entry.key, managedFields);
   }
 
   #add(entry: Entry<T>): Entry<T> {
@@ -226,9 +226,9 @@ class Store<T> implements Informer<T>, ReflectorSink {
     if (this.#hasServices) forgetKey(key);
   }
 
-  #notify(handler: InformerHandler<T>, after: T, before: T | undefined, key: string): void {
+  #notify(handler: InformerHandler<T>, ...change: Parameters<InformerHandler<T>["changed"]>): void {
     try {
-      handler.changed(after, before, key);
+      handler.changed(...change);
     } catch (error) {
       this.#handlerFailed(error);
     }

@@ -9,7 +9,7 @@ export interface ReflectorSink {
   listBegan(): void;
   listed(object: KubeObject): void;
   listEnded(): void;
-  changed(object: KubeObject): void;
+  changed(object: KubeObject, managedFields?: unknown): void;
   deleted(object: KubeObject): void;
   /** The watch is open (undefined), or the reason why it is not. */
   connection(problem: string | undefined, isRefused: boolean): void;
@@ -142,10 +142,10 @@ async function watchOn(options: ReflectorOptions, from: string, cursor: Cursor):
       sink.connection(undefined, false);
     },
   });
-  for await (const { type, object } of watch) {
+  for await (const { type, object, managedFields } of watch) {
     if (signal.aborted) return;
     if (type === "DELETED") sink.deleted(object);
-    else if (type !== "BOOKMARK") sink.changed(object);
+    else if (type !== "BOOKMARK") sink.changed(object, managedFields);
     const version = object.metadata.resourceVersion;
     if (version === undefined)
       throw new Error(`A ${type} event of ${resource.plural} has no resourceVersion`);

@@ -263,7 +263,8 @@ export interface KubeClient {
 
 /** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
 export interface InformerHandler<T> {
-  changed(after: T, before: T | undefined, key: string): void;
+  /** `managedFields`: those of the watch event, if there was one. */
+  changed(after: T, before: T | undefined, key: string, managedFields?: unknown): void;
   removed(before: T): void;
 }
 

@@ -4,6 +4,8 @@ import { KubeError, type KubeObject, withoutManagedFields } from "./types.ts";
 export interface WatchEvent {
   type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
   object: KubeObject;
+  /** Taken out of the object. They tell who made this change. */
+  managedFields?: unknown;
 }
 
 /** The server sent something that is not an event. The stream cannot be trusted any more, so a new list is needed. */
@@ -77,7 +79,8 @@ function parseLine(line: Buffer): WatchEvent {
       `A line of the watch is not an event of a known type with an object: "${excerpt(line)}"`,
     );
   }
-  return { type, object: withoutManagedFields(object as KubeObject) };
+  const { managedFields } = (object as KubeObject).metadata;
+  return { type, object: withoutManagedFields(object as KubeObject), managedFields };
 }
 
 /** An ERROR event contains a Status object. */

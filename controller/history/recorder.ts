@@ -1,11 +1,10 @@
 import { Deadline, sleep } from "#clock/mod.ts";
 import type { ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import type { ConfigResources, Resource } from "#core/config/mod.ts";
-import { poolStateAnnotations } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
-import type { HistoryKind, HistorySubject } from "#core/report/mod.ts";
+import type { HistorySubject } from "#core/report/mod.ts";
 import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
 import type { Context, Runtime } from "../context.ts";
+import { EditRecorder } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
 import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 
@@ -20,8 +19,6 @@ const statusesFirstMs = 10_000;
 const sampleMs = 30 * 60_000;
 /** Moves with one cause on several nodes become one entry if they are no further apart than this. */
 const togetherMs = 5_000;
-/** The longest time between a write and its arrival in the local copy. */
-const writeMs = 30_000;
 
 /** Smaller than its entry, because thousands may wait to be written. */
 interface AllocationChange {
@@ -51,8 +48,7 @@ export class HistoryRecorder {
   /** By `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
-  #objects: Map<string, Resource> | undefined;
-  readonly #writers = new Map<string, { username: string; at: number }>();
+  readonly #edits: EditRecorder;
   #burst: AllocationChange[] = [];
   #fullAt: ReadonlyMap<string, number | undefined> = new Map();
 
@@ -60,7 +56,7 @@ export class HistoryRecorder {
 
   /** Records what the loop's events change, and the use of the pools at intervals. Closes the store at the end. */
   constructor(
-    private readonly context: Runtime & Pick<Context, "loop">,
+    private readonly context: Runtime & Pick<Context, "loop" | "caches">,
     readonly store: HistoryStore,
   ) {
     const { loop, clock, signal } = context;
@@ -73,9 +69,9 @@ export class HistoryRecorder {
     loop.subscribe(({ event, services }) => {
       if (loop.state.book.phase !== "adopting")
         for (const service of services) this.#compareAddresses(service);
-      if (event.type === "configuration") this.#compareObjects(event.configuration.resources);
       if ("pod" in event) collecting.within(collectMs);
     }, signal);
+    this.#edits = new EditRecorder(context, (entry) => this.#add(entry));
     void this.#samplePools();
   }
 
@@ -108,9 +104,9 @@ export class HistoryRecorder {
     return this.#fullAt.get(pool);
   }
 
-  /** The user is about to write the object; whether that succeeds is known when the change arrives. */
+  /** The user is about to write the object. A Service's name is `namespace/name`. */
   recordWriter(kind: string, name: string, username: string): void {
-    this.#writers.set(`${kind}/${name}`, { username, at: this.context.clock.now() });
+    this.#edits.recordWriter(kind, name, username);
   }
 
   #compareAddresses(service: string): void {
@@ -140,36 +136,6 @@ export class HistoryRecorder {
       if (waiting.length > promptMax) this.context.clock.after(statusesFirstMs, add);
       else if (waiting.length > 0) add();
     });
-  }
-
-  #compareObjects(stored: ConfigResources): void {
-    const { nodes: _nodes, secrets: _secrets, ...lists } = stored;
-    const objects = new Map<string, Resource>(
-      Object.values(lists).flatMap((list: readonly Resource[]) =>
-        list.map((one) => [`${one.kind}/${one.metadata.name}`, one] as const),
-      ),
-    );
-    const before = this.#objects;
-    this.#objects = objects;
-    if (!before) return;
-    const at = this.context.clock.now();
-    for (const name of new Set([...before.keys(), ...objects.keys()])) {
-      const [previous, current] = [before.get(name), objects.get(name)];
-      if (previous === current || (previous && current && isSame(previous, current))) continue;
-      const kind: HistoryKind = !previous ? "created" : !current ? "deleted" : "changed";
-      const writer = this.#writers.get(name);
-      const isRecent = writer !== undefined && at - writer.at < writeMs;
-      const pool = name.startsWith("IPAddressPool/") ? name.slice("IPAddressPool/".length) : undefined;
-      this.#add({
-        ...{ key: `${at} ${kind} ${name}`, kind, at, startedAt: at, count: 1 },
-        subjects: [
-          { is: "object", name },
-          ...(pool === undefined ? [] : [{ is: "pool", name: pool } as const]),
-        ],
-        ...(isRecent && { user: writer.username }),
-      });
-    }
-    this.#writers.clear();
   }
 
   #readHistory({ node, startedAt, history = [] }: SpeakerState): void {
@@ -328,18 +294,6 @@ function allocationEntry({ kind, at, service, addresses, pool, why }: Allocation
 
 function addressIn({ subjects }: Recorded): string | undefined {
   return subjects.find(({ is }) => is === "address")?.name;
-}
-
-function isSame(a: Resource, b: Resource): boolean {
-  const contentOf = ({ metadata: { labels, annotations }, spec }: Resource) => ({
-    labels,
-    // A renewed lease is no change of the configuration.
-    annotations: Object.entries(annotations ?? {})
-      .filter(([name]) => !poolStateAnnotations.includes(name))
-      .sort(),
-    spec,
-  });
-  return Bun.deepEquals(contentOf(a), contentOf(b));
 }
 
 function unique(subjects: readonly HistorySubject[]): HistorySubject[] {

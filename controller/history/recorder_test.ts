@@ -2,7 +2,8 @@ import { beforeEach, describe, expect, test } from "bun:test";
 import type { HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import { configOf, session, speakerState, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
+import { watchForController } from "#k8s/mod.ts";
+import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { HistoryRecorder } from "./recorder.ts";
 import { HistoryStore } from "./store.ts";
@@ -19,7 +20,9 @@ describe("HistoryRecorder", () => {
     ended = new AbortController();
     const runtime = { clock, log: keptLog(), signal: ended.signal };
     const loop = new EventLoop(runtime, { loadBalancerClass: "" });
-    recorder = new HistoryRecorder({ ...runtime, loop }, store);
+    // Changes of objects are tested in edits_test.ts.
+    const caches = watchForController({ ...runtime, client: new MemoryApi(), after: new Promise(() => {}) });
+    recorder = new HistoryRecorder({ ...runtime, loop, caches }, store);
     cluster = new TestCluster(loop)
       .configure(pool, configOf("IPAddressPool", "wide", { addresses: ["10.0.0.0/16"] }), ...objects)
       .lead();
@@ -184,24 +187,6 @@ describe("HistoryRecorder", () => {
     expect(rows()).toMatchObject([
       { kind: "speaker-back", tookMs: 5_500 },
       { kind: "speaker-silent", text: "connection refused" },
-    ]);
-  });
-
-  test("changes of the configuration, with the user if known", () => {
-    const others = cluster.state.configuration.resources.pools;
-    const configure = (range: string) =>
-      cluster.configure(...others, configOf("IPAddressPool", "new", { addresses: [range] }));
-    recorder.recordWriter("IPAddressPool", "new", "anna");
-    configure("203.0.113.0/24");
-    clock.advance(60_000);
-    configure("203.0.113.0/25");
-    configure("203.0.113.0/25");
-    clock.advance(1);
-    cluster.configure(...others);
-    expect(rows().map(({ kind, user, about }) => [kind, user, about[0]])).toEqual([
-      ["deleted", undefined, "IPAddressPool/new"],
-      ["changed", undefined, "IPAddressPool/new"],
-      ["created", "anna", "IPAddressPool/new"],
     ]);
   });
 });

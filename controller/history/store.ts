@@ -8,7 +8,9 @@ import {
   kindsIn,
 } from "#core/report/mod.ts";
 
+import { isChangedAgain, outagesAfter } from "./aftermath.ts";
 import type { UseSample } from "./forecast.ts";
+import { groupedPage, joined, plainPage } from "./pages.ts";
 
 /** An entry to record. If its key exists already, it replaces the earlier entry. */
 export interface Recorded extends HistoryRow {
@@ -153,20 +155,35 @@ export class HistoryStore {
       values.push(wanted);
     }
     const where = conditions.join(" AND ");
-    const counted = this.#database.query(`SELECT count(*) AS total FROM entry WHERE ${where}`).get(...values);
-    const { total } = counted as { total: number };
-    const found = this.#database
-      .query(`SELECT id, body FROM entry WHERE ${where} ORDER BY at DESC, id DESC LIMIT ? OFFSET ?`)
-      .all(...values, pageSize, (page - 1) * pageSize) as { id: number; body: string }[];
-    const rows = found.map(({ id, body }) => {
-      const row = JSON.parse(body) as HistoryRow;
-      return namespaces ? this.#own(id, row, namespaces) : row;
-    });
+    const { total, found } = (query.isGrouped ? groupedPage : plainPage)(
+      this.#database,
+      { where, values },
+      query,
+    );
+    const rows = found.map(({ entries, ...group }) =>
+      joined(
+        entries.map(({ id, body }) => {
+          const row = JSON.parse(body) as HistoryRow;
+          return namespaces ? this.#own(id, row, namespaces) : this.#withAftermath(id, row);
+        }),
+        group,
+      ),
+    );
     return { rows, total, page, pageSize, kept: { ...this.#limits, isLasting: this.#isLasting } };
   }
 
+  #withAftermath(id: number, row: HistoryRow): HistoryRow {
+    const {
+      edit,
+      subjects: [subject],
+    } = row;
+    if (!edit || !subject) return row;
+    const isChanged = isChangedAgain(this.#database, id, subjectText(subject), edit);
+    return { ...row, outages: outagesAfter(this.#database, row.at), isChangedAgain: isChanged || undefined };
+  }
+
   /** The entry reduced to the Services of those namespaces. */
-  #own(id: number, { user: _, ...row }: HistoryRow, namespaces: readonly string[]): HistoryRow {
+  #own(id: number, { user: _, manager: __, ...row }: HistoryRow, namespaces: readonly string[]): HistoryRow {
     const own = this.#database
       .query(`SELECT name FROM subject WHERE entry = ? AND ${ownServices(namespaces)}`)
       .all(id, ...namespaces.flatMap(servicesOf)) as { name: string }[];

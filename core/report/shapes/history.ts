@@ -21,6 +21,7 @@ export const historyKinds = {
   sessions: ["session-up", "session-down"],
   speakers: ["speaker-silent", "speaker-back"],
   configuration: ["created", "changed", "deleted"],
+  actions: ["drained", "undrained", "pinned", "unpinned", "pool-changed"],
 } as const;
 
 export type HistoryGroup = keyof typeof historyKinds;
@@ -39,6 +40,48 @@ const subjectSchema = v.object({
 });
 export type HistorySubject = v.InferOutput<typeof subjectSchema>;
 
+const editSchema = about(
+  "The difference between two versions of an object",
+  v.object({
+    object: v.object({
+      apiVersion: text,
+      kind: v.picklist([
+        "IPAddressPool",
+        "L2Advertisement",
+        "BGPAdvertisement",
+        "BGPPeer",
+        "BFDProfile",
+        "Community",
+        "Service",
+        "Node",
+      ]),
+      namespace: v.optional(about("Of a Service", text)),
+      name: text,
+    }),
+    fields: v.array(
+      v.object({
+        path: texts,
+        before: v.optional(about("Absent: the field was not set", v.unknown())),
+        after: v.optional(about("Absent: the field was removed", v.unknown())),
+        withheld: v.optional(about("Why the values are not stored", v.picklist(["password", "size"]))),
+      }),
+    ),
+    more: v.optional(about("Further fields, for which there was no room", count)),
+  }),
+);
+
+const outageSchema = about(
+  "All entries of one kind; the details are those of the first",
+  v.object({
+    kind: v.picklist(kindsIn("all")),
+    at: instant,
+    count: about("Addresses or sessions", count),
+    subjects: v.array(subjectSchema),
+    why: v.optional(reasonSchema),
+    text: v.optional(text),
+  }),
+);
+
 export const historyRowSchema = about(
   "One change, or many with the same cause",
   v.object({
@@ -53,6 +96,12 @@ export const historyRowSchema = about(
     why: v.optional(reasonSchema),
     text: v.optional(about("In the words of the component that reported it", text)),
     user: v.optional(about("Who changed the object", text)),
+    manager: v.optional(about("The field manager that changed it, such as `kubectl-edit`", text)),
+    edit: v.optional(editSchema),
+    isChangedAgain: v.optional(about("A later entry changed one of the same fields", flag)),
+    outages: v.optional(
+      about("Within two minutes after the edit, and before the next", v.array(outageSchema)),
+    ),
     tookMs: v.optional(durationMs),
     upSince: v.optional(about("Of a session that ended: since when it was up", instant)),
   }),
@@ -69,6 +118,7 @@ export const historyColumns: readonly Column<HistoryRow>[] = [
   ["why", (row) => row.why ?? row.text],
   "user",
   "tookMs",
+  "manager",
 ];
 
 export interface HistoryQuery {
@@ -82,6 +132,8 @@ export interface HistoryQuery {
   node?: string;
   /** Only Services of these namespaces, and nothing about others; absent: everything. */
   namespaces?: readonly string[];
+  /** The allocations of one minute are one row, and so are the releases. Its `count` is that of the entries. */
+  isGrouped?: boolean;
   /** Inclusive. */
   since?: Instant;
   /** Exclusive. */

@@ -4,6 +4,7 @@ import type { SetupPort } from "../../ports.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { bgpPages } from "./bgp.tsx";
 import { configurationPage } from "./configuration.tsx";
+import { historyPage } from "./history.tsx";
 import { layer2Page } from "./layer2.tsx";
 import { overviewPages } from "./overview.tsx";
 import { poolPages } from "./pools.tsx";
@@ -28,6 +29,7 @@ export function pageRoutes({
     .route("/", speakerPages())
     .route("/", configurationPage(actions))
     .route("/", setupPages(setup))
+    .route("/", historyPage())
     .route("/", searchPages())
     .route("/", shadowPage(shadow));
 }

@@ -4,6 +4,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
+import { EditDetails } from "./history_edit.tsx";
 import { Mark, type Tone } from "./mark.tsx";
 import { Quoted } from "./quoted.tsx";
 import { ServiceLink } from "./service_link.tsx";
@@ -22,6 +23,7 @@ const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
   moved: "info",
   withdrawn: "warning",
   released: "warning",
+  drained: "info",
 };
 
 interface HistoryListProps {
@@ -47,6 +49,8 @@ export function HistoryList({ rows, now, words }: HistoryListProps) {
           <div>
             <Subjects row={row} words={words} />
             <Cause row={row} words={words} />
+            {row.edit === undefined ? null : <EditDetails row={row} edit={row.edit} words={words} />}
+            <Outages row={row} words={words} />
           </div>
           <span class="number muted">
             {row.tookMs === undefined ? null : (
@@ -97,14 +101,20 @@ function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
       </>
     );
   }
-  const hidden = count - shown.filter(({ is }) => is === "address").length;
+  const isOfServices = row.kind === "allocated" || row.kind === "released";
+  const hidden = count - shown.filter(({ is }) => is === (isOfServices ? "service" : "address")).length;
   return (
     <details>
       <summary>
-        <strong>{words.t("leaders.addresses", { count })}</strong> {move}
+        <strong>{words.t(isOfServices ? "history.services" : "history.addresses", { count })}</strong> {move}
       </summary>
       <SubjectLinks subjects={shown} />{" "}
-      {hidden > 0 ? <span class="muted">{words.t("policies.more", { count: hidden })}</span> : null}
+      {hidden > 0 ? <span class="muted">{words.t("policies.more", { count: hidden })}</span> : null}{" "}
+      {isOfServices ? (
+        <a href={historyPath({ group: row.kind, day: new Date(row.at).toISOString().slice(0, 10) })}>
+          {words.t("history.each")}
+        </a>
+      ) : null}
     </details>
   );
 }
@@ -147,13 +157,40 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
   return <a href="/configuration">{name}</a>;
 }
 
-function Cause({ row: { why, text, user }, words }: { row: HistoryRow; words: Words }) {
-  if (why === undefined && text === undefined && user === undefined) return null;
+function Cause({ row: { why, text, user, manager }, words }: { row: HistoryRow; words: Words }) {
+  if ((why ?? text ?? user ?? manager) === undefined) return null;
   return (
     <p class="muted">
       {why === undefined ? null : words.reason(why)}
       {text === undefined ? null : <Quoted text={text} />}
       {user === undefined ? null : words.t("history.by", { user })}
+      {manager === undefined || (user !== undefined && manager === "metallb-console")
+        ? null
+        : ` ${words.t("history.with", { manager })}`}
     </p>
+  );
+}
+
+function Outages({ row: { outages }, words }: { row: HistoryRow; words: Words }) {
+  if (outages === undefined) return null;
+  return (
+    <div class="outages">
+      <strong>{words.t("history.followed")}</strong>
+      <ul>
+        {outages.map(({ kind, at, count, subjects, why, text }) => (
+          <li>
+            <Clock at={at} /> <Mark tone="critical" word={words.t(`history.kind.${kind}`)} />{" "}
+            {words.t(kind === "session-down" ? "history.sessions" : "history.addresses", { count })}{" "}
+            <SubjectLinks subjects={subjects} />
+            {why === undefined ? null : <p class="muted">{words.reason(why)}</p>}
+            {text === undefined ? null : (
+              <p class="muted">
+                <Quoted text={text} />
+              </p>
+            )}
+          </li>
+        ))}
+      </ul>
+    </div>
   );
 }

@@ -1,0 +1,116 @@
+import { type Edit, editKind, editOf, type Written } from "#core/history/mod.ts";
+import type { HistorySubject } from "#core/report/mod.ts";
+import { type ConfigObject, configKinds, type Informer } from "#k8s/mod.ts";
+import type { Context } from "../context.ts";
+import { managerOf } from "./field_manager.ts";
+import type { Recorded } from "./store.ts";
+
+/** The longest time between a write and its arrival in the local copy. */
+const writeMs = 30_000;
+const consoleManager = "metallb-console";
+
+/** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
+export class EditRecorder {
+  /** By `Kind/name`. */
+  readonly #writers = new Map<string, { username: string; at: number }>();
+  #count = 0;
+
+  constructor(
+    private readonly context: Pick<Context, "caches" | "clock">,
+    private readonly add: (entry: Recorded) => void,
+  ) {
+    const { caches } = context;
+    for (const kind of configKinds) this.#watchConfiguration(caches[kind]);
+    this.#watchAnnotations(caches.nodes, ({ name }) => ({ apiVersion: "v1", kind: "Node", name }));
+    this.#watchAnnotations(caches.services, ({ namespace, name }) => ({
+      apiVersion: "v1",
+      kind: "Service",
+      namespace,
+      name,
+    }));
+  }
+
+  /** The user is about to write the object; whether that succeeds is known when the change arrives. */
+  recordWriter(kind: string, name: string, username: string): void {
+    const at = this.context.clock.now();
+    for (const [key, writer] of this.#writers) if (at - writer.at >= writeMs) this.#writers.delete(key);
+    this.#writers.set(`${kind}/${name}`, { username, at });
+  }
+
+  /** The objects of the first list are no changes. */
+  #watchConfiguration(cache: Informer<ConfigObject>): void {
+    let isSubscribed = false;
+    const compare = (
+      known: ConfigObject,
+      before?: ConfigObject,
+      after?: ConfigObject,
+      managedFields?: unknown,
+    ) => {
+      if (!isSubscribed || !cache.synced) return;
+      const { apiVersion, kind, metadata } = known;
+      const [from, to] = [before, after].map((one) => one && { ...one.metadata, spec: one.spec });
+      // A write of the status passes no webhook, so the writer that is known belongs to a later change.
+      if (Bun.deepEquals(from, to)) return;
+      const object = { apiVersion, kind: kind as Edit["object"]["kind"], name: metadata.name };
+      this.#record(object, from, to, managedFields);
+      this.#writers.delete(`${kind}/${metadata.name}`);
+    };
+    cache.subscribe({
+      changed: (after, before, _, managedFields) => compare(after, before, after, managedFields),
+      removed: (before) => compare(before, before),
+    });
+    isSubscribed = true;
+  }
+
+  #watchAnnotations<View extends Written>(
+    cache: Informer<View>,
+    objectOf: (view: View) => Edit["object"],
+  ): void {
+    cache.subscribe({
+      changed: (after, before, _, managedFields) => {
+        if (before && before.annotations !== after.annotations)
+          this.#record(objectOf(after), before, after, managedFields);
+      },
+      removed: () => {},
+    });
+  }
+
+  #record(
+    object: Edit["object"],
+    before: Written | undefined,
+    after: Written | undefined,
+    managedFields: unknown,
+  ): void {
+    const edit = editOf(object, before, after);
+    if (!edit) return;
+    const at = this.context.clock.now();
+    const name = object.namespace === undefined ? object.name : `${object.namespace}/${object.name}`;
+    const key = `${object.kind}/${name}`;
+    const writer = this.#writers.get(key);
+    this.#writers.delete(key);
+    const manager = managerOf(managedFields, edit, at);
+    // No webhook sees Services and Nodes: there the writer is the console's user, whose write may have been refused.
+    const isOthers =
+      object.apiVersion === "v1" &&
+      manager !== consoleManager &&
+      edit.fields.some(({ after }) => after !== undefined) &&
+      manager !== undefined;
+    const user = writer && at - writer.at < writeMs && !isOthers ? writer.username : undefined;
+    this.add({
+      ...{
+        key: `${at} ${++this.#count} ${key}`,
+        kind: editKind(edit, before, after),
+        at,
+        startedAt: at,
+        count: 1,
+      },
+      ...{ subjects: subjectsOf(object.kind, name), edit, user, manager },
+    });
+  }
+}
+
+function subjectsOf(kind: string, name: string): HistorySubject[] {
+  if (kind === "Service" || kind === "Node") return [{ is: kind === "Node" ? "node" : "service", name }];
+  const object = { is: "object", name: `${kind}/${name}` } as const;
+  return kind === "IPAddressPool" ? [object, { is: "pool", name }] : [object];
+}

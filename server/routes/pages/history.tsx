@@ -1,0 +1,34 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import { HistoryPage, HistoryRegion } from "../../views/history.tsx";
+import { byName } from "../../views/parts/order.ts";
+import { historyPath } from "../../views/paths.ts";
+import type { ConsoleEnv } from "../context.ts";
+import { clampPage, parseHistoryQuery } from "../query.ts";
+import { setCanonicalUrl, show } from "../show.tsx";
+
+export function historyPage(): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+  app.get("/history", (c) => {
+    const { words, port } = c.var;
+    const requested = parseHistoryQuery(c.req.query(), port.now());
+    const ask = port.history?.bind(port);
+    if (!ask) return c.notFound();
+    // Who asks for allocations alone wants to see each.
+    const isGrouped = requested.group === "all";
+    const history = clampPage(requested.page, (page) => ask({ ...requested, isGrouped, page }));
+    const query = { ...requested, page: history.page };
+    const url = historyPath(query);
+    setCanonicalUrl(c, url);
+    const nodes = port.speakers().map(({ node }) => node);
+    const props = { history, query, nodes: nodes.sort(byName), now: port.now(), words };
+    return show(c, {
+      title: words.t("nav.history"),
+      section: "history",
+      apiPath: `/api/v1${url}`,
+      page: () => <HistoryPage {...props} />,
+      fragment: () => <HistoryRegion {...props} />,
+    });
+  });
+  return app;
+}
