@@ -256,7 +256,11 @@ export interface KubeClient {
       /** Called when the server has answered and the stream is open. */
       onOpen?: () => void;
     },
-  ): AsyncIterable<{ type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK"; object: KubeObject }>;
+  ): AsyncIterable<{
+    type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
+    object: KubeObject;
+    managedFields?: unknown;
+  }>;
   /** POST to a resource that stores nothing, such as TokenReview. */
   review(resource: ResourceType, object: Omit<KubeObject, "metadata">): Promise<KubeObject>;
 }

@@ -72,7 +72,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
     issues: () => report.issuesOf(state),
     findings: () => report.findingsOf(state),
     history: (query) => history.store.query(query),
-    recordWriter: (kind, name, username) => history.recordWriter(kind, name, username),
+    recordWriter: (kind, name, username) => history.recordWriter(kind, name, username, "console"),
     watched(isWatched) {
       apiWatch.watched(isWatched);
       polls?.watched(isWatched);

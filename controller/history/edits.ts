@@ -2,17 +2,19 @@ import { type Edit, editKind, editOf, type Written } from "#core/history/mod.ts"
 import type { HistorySubject } from "#core/report/mod.ts";
 import { type ConfigObject, configKinds, type Informer } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
-import { managerOf } from "./field_manager.ts";
+import { managersOf } from "./field_manager.ts";
 import type { Recorded } from "./store.ts";
 
 /** The longest time between a write and its arrival in the local copy. */
 const writeMs = 30_000;
 const consoleManager = "metallb-console";
 
+export type SeenBy = "console" | "webhook";
+
 /** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
 export class EditRecorder {
   /** By `Kind/name`. */
-  readonly #writers = new Map<string, { username: string; at: number }>();
+  readonly #writers = new Map<string, { username: string; at: number; seenBy: SeenBy }>();
   #count = 0;
 
   constructor(
@@ -31,10 +33,10 @@ export class EditRecorder {
   }
 
   /** The user is about to write the object; whether that succeeds is known when the change arrives. */
-  recordWriter(kind: string, name: string, username: string): void {
+  recordWriter(kind: string, name: string, username: string, seenBy: SeenBy): void {
     const at = this.context.clock.now();
     for (const [key, writer] of this.#writers) if (at - writer.at >= writeMs) this.#writers.delete(key);
-    this.#writers.set(`${kind}/${name}`, { username, at });
+    this.#writers.set(`${kind}/${name}`, { username, at, seenBy });
   }
 
   /** The objects of the first list are no changes. */
@@ -88,14 +90,11 @@ export class EditRecorder {
     const key = `${object.kind}/${name}`;
     const writer = this.#writers.get(key);
     this.#writers.delete(key);
-    const manager = managerOf(managedFields, edit, at);
-    // No webhook sees Services and Nodes: there the writer is the console's user, whose write may have been refused.
-    const isOthers =
-      object.apiVersion === "v1" &&
-      manager !== consoleManager &&
-      edit.fields.some(({ after }) => after !== undefined) &&
-      manager !== undefined;
+    const { owner, latest } = managersOf(managedFields, edit, at);
+    // The console's write may have been refused. The webhook, which sees no Services and Nodes, knows every writer.
+    const isOthers = writer?.seenBy === "console" && (owner ?? consoleManager) !== consoleManager;
     const user = writer && at - writer.at < writeMs && !isOthers ? writer.username : undefined;
+    const manager = owner ?? (user !== undefined && writer?.seenBy === "console" ? consoleManager : latest);
     this.add({
       ...{
         key: `${at} ${++this.#count} ${key}`,

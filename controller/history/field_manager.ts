@@ -10,14 +10,17 @@ const entrySchema = v.object({
 
 /** `time` has whole seconds, and is from the API server's clock. */
 const justNowMs = 2_000;
-const managerLengthMax = 128;
 
 /**
- * The field manager that made the change, from the `managedFields` of its watch event: the one that owns a field that
- * got a value. A removed field has no owner; then it is the only manager that has written just now, if there is one.
+ * Who made a change, by the `managedFields` of its watch event. `owner` has a field that got a value. A removed field
+ * has no owner, so there is also `latest`: the manager that has written just now, if there is only one.
  */
-export function managerOf(managedFields: unknown, { fields }: Edit, now: number): string | undefined {
-  if (!Array.isArray(managedFields)) return undefined;
+export function managersOf(
+  managedFields: unknown,
+  { fields }: Edit,
+  now: number,
+): { owner?: string; latest?: string } {
+  if (!Array.isArray(managedFields)) return {};
   const entries = managedFields
     .filter((entry) => v.is(entrySchema, entry))
     .filter(({ subresource }) => !subresource)
@@ -25,7 +28,7 @@ export function managerOf(managedFields: unknown, { fields }: Edit, now: number)
   const paths = fields.filter(({ after }) => after !== undefined).map(({ path }) => path);
   const owner = entries.find(({ fieldsV1 }) => paths.some((path) => owns(fieldsV1, path)));
   const recent = entries.filter(({ time = "" }) => Math.abs(now - Date.parse(time)) <= justNowMs);
-  return (owner ?? (recent.length === 1 ? recent[0] : undefined))?.manager.slice(0, managerLengthMax);
+  return { owner: owner?.manager, latest: recent.length === 1 ? recent[0]?.manager : undefined };
 }
 
 function owns(fieldSet: unknown, [name, ...rest]: readonly string[]): boolean {

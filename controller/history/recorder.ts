@@ -4,7 +4,7 @@ import type { Decision } from "#core/ipam/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
 import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
 import type { Context, Runtime } from "../context.ts";
-import { EditRecorder } from "./edits.ts";
+import { EditRecorder, type SeenBy } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
 import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 
@@ -105,8 +105,8 @@ export class HistoryRecorder {
   }
 
   /** The user is about to write the object. A Service's name is `namespace/name`. */
-  recordWriter(kind: string, name: string, username: string): void {
-    this.#edits.recordWriter(kind, name, username);
+  recordWriter(kind: string, name: string, username: string, seenBy: SeenBy = "webhook"): void {
+    this.#edits.recordWriter(kind, name, username, seenBy);
   }
 
   #compareAddresses(service: string): void {

@@ -151,8 +151,13 @@ export class HistoryStore {
     }
     const wanted = search.trim().toLowerCase();
     if (wanted !== "") {
-      conditions.push("id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0)");
-      values.push(wanted);
+      // Otherwise the result would tell a tenant the names that `#own` removes.
+      const isShown = namespaces
+        ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
+           (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
+        : "TRUE";
+      conditions.push(`id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))`);
+      values.push(wanted, ...(namespaces ?? []).flatMap(servicesOf));
     }
     const where = conditions.join(" AND ");
     const { total, found } = (query.isGrouped ? groupedPage : plainPage)(
