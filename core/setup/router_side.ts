@@ -102,9 +102,11 @@ function birdText(neighbors: readonly Neighbor[], { routerAsn, asn, families, pe
     "# Leave out the protocols that your bird.conf has already.",
     "protocol device {}",
     peer.bfdProfile === undefined ? [] : "protocol bfd {}",
+    // Over several hops BIRD looks for a route to the node in its own table.
+    peer.ebgpMultiHop ? `protocol direct { ${families.join("; ")}; }` : [],
     families.flatMap((family) => [
       "protocol kernel {",
-      "  merge paths on;",
+      peer.ebgpMultiHop ? "  learn; merge paths on;" : "  merge paths on;",
       `  ${family} { export where source = RTS_BGP; };`,
       "}",
     ]),

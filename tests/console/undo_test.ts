@@ -206,7 +206,7 @@ describe("the history of changes", () => {
 
   test("a tenant sees the changes of its Services, without who made them, and no other change", async () => {
     const text = await get("/history", "tenant");
-    expect(seen(text)).toContain("Pinned default/ web");
+    expect(seen(text)).toMatch(/Pinned default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
     const all =
       text + (await get("/api/v1/history", "tenant")) + (await get("/api/v1/history.csv", "tenant"));
     for (const name of [
