@@ -15,6 +15,12 @@ export interface ControllerOptions {
   port: number | undefined;
   /** The console serves TLS on its port; undefined: plain HTTP, perhaps behind a proxy with TLS. */
   consoleTls?: ConsoleTls;
+  /** A port with the console and the JSON API alone, for a proxy; undefined: none. */
+  consolePort?: number;
+  /** The console's address behind a proxy, perhaps with a path. */
+  consoleUrl?: string;
+  /** Where users log out if a proxy has logged them in. */
+  consoleLogoutUrl?: string;
   /** A Unix socket that serves the same pages. */
   unixSocket?: string;
   /** The Pod's name; the host of its events. */

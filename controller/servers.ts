@@ -53,7 +53,7 @@ export async function openServers(context: ServerContext): Promise<Servers> {
   ];
   const secretName = options.webhooks?.secretName || secretNameDefault;
   const sessionKey = sharedSessionKey(context, { secretName, isReadOnly: shadow !== undefined });
-  const app = createControllerServer({
+  const apps = createControllerServer({
     waitingFor,
     metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
     fault: log.error,
@@ -66,10 +66,10 @@ export async function openServers(context: ServerContext): Promise<Servers> {
     },
   });
   const place = { hostname: options.hostname, port: options.port, unixSocket: options.unixSocket };
-  const served = await serveConsole(app, place, options.consoleTls, {
-    log,
-    shown: metrics.certificate("console"),
-  });
+  const callbacks = { log, shown: metrics.certificate("console") };
+  const served = await serveConsole(apps.everything, place, options.consoleTls, callbacks);
+  const consolePlace = { hostname: options.hostname, port: options.consolePort };
+  const consoleOnly = await serveConsole(apps.consoleOnly, consolePlace, options.consoleTls, callbacks);
   const health = await serveHealth(options.hostname, options.healthPort ?? 0, waitingFor);
   const secureMetrics = await serveSecureMetrics(options.secureMetrics, {
     hostname: options.hostname,
@@ -84,7 +84,7 @@ export async function openServers(context: ServerContext): Promise<Servers> {
     port: served.port,
     secureMetricsPort: secureMetrics?.port,
     async stop() {
-      await Promise.all([served.stop(), secureMetrics?.stop(), health?.stop()]);
+      await Promise.all([served.stop(), consoleOnly.stop(), secureMetrics?.stop(), health?.stop()]);
     },
   };
 }

@@ -75,7 +75,13 @@ document.addEventListener("htmx:before:request", ({ detail: { ctx } }) => {
     setTimeout(() => notice("slow"), slowMs),
   );
 });
-document.addEventListener("htmx:after:request", ({ detail: { ctx } }) => {
+document.addEventListener("htmx:after:request", (event) => {
+  const { ctx } = event.detail;
+  // A proxy answers with its own login page, which does not belong into a region.
+  if (ctx.response.status === 403 && isRegion(ctx.sourceElement)) {
+    event.preventDefault();
+    return location.reload();
+  }
   const isGood = ctx.response.status < 500;
   if (!isRegion(ctx.sourceElement)) notice(undefined);
   else if (isGood) refreshed();
@@ -89,9 +95,10 @@ document.addEventListener("htmx:error", ({ detail: { ctx } }) => {
 });
 
 function connect() {
-  if (!document.getElementById("live")) return;
-  const worker = sharedWorker();
-  const own = worker ? undefined : new EventStream(notifyRegions, setStreamState);
+  const workerUrl = document.getElementById("live")?.dataset.worker;
+  if (!workerUrl) return;
+  const worker = sharedWorker(workerUrl);
+  const own = worker ? undefined : new EventStream(workerUrl, notifyRegions, setStreamState);
   const setVisibility = (word) => {
     if (worker) worker.port.postMessage(word);
     else if (word === "visible") void own.open();
@@ -114,9 +121,9 @@ function connect() {
 }
 
 /** Undefined where the browser has no shared workers (Chrome on Android): each tab then opens its own stream. */
-function sharedWorker() {
+function sharedWorker(url) {
   try {
-    return new SharedWorker(document.getElementById("live").dataset.worker);
+    return new SharedWorker(url);
   } catch {
     return undefined;
   }

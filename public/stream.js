@@ -9,9 +9,12 @@ const retryMaxMs = 15_000;
 globalThis.EventStream = class EventStream {
   #lastId = "";
   #abort;
+  #wasLive = false;
 
   /** `onEvent` gets each topic; `onState` gets "live", "lost", or "ended" when the session is over. */
-  constructor(onEvent, onState) {
+  constructor(workerUrl, onEvent, onState) {
+    // The console may be under a sub-path.
+    this.url = new URL("../events", new URL(workerUrl, location.href));
     this.onEvent = onEvent;
     this.onState = onState;
   }
@@ -52,13 +55,20 @@ globalThis.EventStream = class EventStream {
     };
     restartTimer();
     try {
-      const answer = await fetch("/events", {
+      const answer = await fetch(this.url, {
         headers: { "HX-Request-Type": "partial", ...(this.#lastId && { "Last-Event-ID": this.#lastId }) },
         cache: "no-store",
+        redirect: "manual",
         signal: AbortSignal.any([closed, silence.signal]),
       });
-      if (answer.status === 401) return "ended";
+      // A proxy's login has ended. If the proxy never lets the stream through, a reload would not help.
+      const isTurnedAway = this.#wasLive && (answer.status === 403 || answer.type === "opaqueredirect");
+      if (answer.status === 401 || isTurnedAway) {
+        this.#wasLive = false;
+        return "ended";
+      }
       if (!answer.ok) return "lost";
+      this.#wasLive = true;
       this.onState("live");
       let rest = "";
       for await (const text of chunks(answer.body.pipeThrough(new TextDecoderStream()))) {

@@ -9,6 +9,7 @@ const ports = new Set();
 let state = "lost";
 
 const stream = new EventStream(
+  location.href,
   (name) => postToAll({ name }),
   (now) => {
     state = now;

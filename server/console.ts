@@ -4,11 +4,12 @@ import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
 import type { ShadowReport } from "#core/report/mod.ts";
 import { Logins } from "./access/logins.ts";
+import { isOwnOrigin } from "./access/own_origin.ts";
 import { TokenCheck } from "./access/token_check.ts";
 import { type Fault, faultFields, toStandardError } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
-import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort } from "./ports.ts";
+import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, SetupPort } from "./ports.ts";
 import { actionRoutes } from "./routes/actions.tsx";
 import { apiRoutes } from "./routes/api.ts";
 import { serveAsset } from "./routes/assets.ts";
@@ -23,6 +24,7 @@ import { InvalidQuery } from "./routes/query.ts";
 import { requireReadableForm } from "./routes/readable_form.ts";
 import { showMessage } from "./routes/show.tsx";
 import { strictHeaders } from "./strict_headers.ts";
+import { addSubPath, subPathOf, withoutSubPath } from "./sub_path.ts";
 import type { Installation } from "./views/login.tsx";
 
 export interface ConsoleOptions {
@@ -34,14 +36,18 @@ export interface ConsoleOptions {
   version: string;
   /** Logs our own errors. */
   fault?: Fault;
-  /** The address that users type if there is a proxy before the console: `https://metallb.example.net`. */
+  /** The address that users type if there is a proxy before the console: `https://metallb.example.net`. It may have a path. */
   baseUrl?: string;
+  /** Where users go to log out if a proxy has logged them in. */
+  logoutUrl?: string;
   /** For the commands on the login page. Default: as in the manifests. */
   installation?: Installation;
   /** Absent: the console is read-only. */
   actions?: ActionPort;
   /** Absent: there is no diagnostics page. */
   diagnostics?: DiagnosticsPort;
+  /** Absent: there is no page for a first address. */
+  setup?: SetupPort;
   /** With `--shadow`: what this controller would do differently. */
   shadow?: (() => ShadowReport) | undefined;
 }
@@ -51,6 +57,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   const { port, auth, version, sessionKey, actions, diagnostics, shadow } = options;
   const { installation = { namespace: "metallb-system", name: "metallb" } } = options;
   const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
+  const subPath = subPathOf(baseUrl);
   const features: Features = {
     version,
     canAct: actions !== undefined,
@@ -60,6 +67,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   const tokens = new TokenCheck(auth);
   const logins = new Logins({
     auth,
+    tokens,
     sessionKey,
     now: () => port.now(),
     isBehindTls: baseUrl?.protocol === "https:",
@@ -72,13 +80,14 @@ export function createConsole(options: ConsoleOptions): Hono {
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());
+  if (subPath !== "") app.use(addSubPath(subPath));
   app.get("/assets/:name", serveAsset);
   app.use(identifyRequest(port, logins, features));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
   app.post("*", requireReadableForm());
   app.post("/preferences", savePreferences);
-  app.route("/", loginRoutes(logins, tokens, installation));
-  app.route("/api/v1", apiRoutes(port, tokens, shadow));
+  app.route("/", loginRoutes(logins, tokens, { ...options, installation }));
+  app.route("/api/v1", apiRoutes(port, tokens, { shadow, subPath }));
   app.use(requireSession);
   app.use(requireClusterWide);
   app.get(
@@ -95,15 +104,9 @@ export function createConsole(options: ConsoleOptions): Hono {
   });
   const fault = options.fault ?? toStandardError;
   app.onError((error, c) => showError(c, error, fault));
+  if (subPath !== "") return withoutSubPath(subPath, app);
   // Callers do not need the types of our middleware's variables.
   return app as unknown as Hono;
-}
-
-/** Compares hosts, not schemes, because a proxy may end TLS. */
-function isOwnOrigin(origin: string, c: Context, baseUrl: URL | undefined): boolean {
-  const host = URL.parse(origin)?.host;
-  if (host === undefined) return false;
-  return host === new URL(c.req.url).host || host === baseUrl?.host;
 }
 
 function showError(c: Context<ConsoleEnv>, error: Error, fault: Fault): Response | Promise<Response> {

@@ -28,7 +28,7 @@ export const requestBytesMax = 64 * 1024;
 export async function serve(app: Hono, options: ServeOptions): Promise<Served> {
   const common = {
     maxRequestBodySize: options.requestBytesMax ?? requestBytesMax,
-    fetch: (request: Request, server: unknown) => app.fetch(request, { server }),
+    fetch: (request: Request, server: unknown) => app.fetch(request, { server, received: request }),
   };
   const { hostname, port } = options;
   const tcp =
@@ -69,18 +69,21 @@ interface BunServer {
   requestIP(request: Request): { address: string } | null;
 }
 
-function bunServer(c: Context): BunServer | undefined {
-  return (c.env as { server?: BunServer } | undefined)?.server;
+/** Bun knows a connection by the request that it received; middleware may have replaced that one. */
+function connectionOf(c: Context): { server?: BunServer; received: Request } {
+  return { received: c.req.raw, ...(c.env as object | undefined) };
 }
 
 /** Exempts a stream or a long poll from Bun's idle timeout. */
 export function keepOpen(c: Context): void {
-  bunServer(c)?.timeout(c.req.raw, 0);
+  const { server, received } = connectionOf(c);
+  server?.timeout(received, 0);
 }
 
 /** The client's address, for rate limits; `local` for a Unix socket. */
 export function remoteAddress(c: Context): string {
-  const address = bunServer(c)?.requestIP(c.req.raw)?.address ?? "local";
+  const { server, received } = connectionOf(c);
+  const address = server?.requestIP(received)?.address ?? "local";
   // A listener on `::` sees IPv4 clients as IPv4-mapped addresses (RFC 4291 §2.5.5.2).
   return address.replace(/^::ffff:(?=\d+\.)/, "");
 }

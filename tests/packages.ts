@@ -40,7 +40,7 @@ const packages = [
   },
   { name: "iptables", program: "iptables", use: "kube-proxy" },
   { name: "conntrack", program: "conntrack", use: "kube-proxy, the connections of a drained node" },
-  { name: "nginx", program: "nginx", use: "the real cluster's workload" },
+  { name: "nginx", program: "nginx", use: "a proxy before the console, the real cluster's workload" },
   { name: "socat", program: "socat", use: "kubectl from this machine to the real cluster" },
   { name: "docker-registry", program: "docker-registry", use: "tests of a release" },
   { name: "skopeo", program: "skopeo", use: "./run release" },

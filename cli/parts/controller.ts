@@ -1,7 +1,17 @@
 import { type Command, Option } from "commander";
 import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
 import { electionOptions, electionSettings } from "./election.ts";
-import { boolean, common, everyAddress, flag, given, PartCommand, port, shared } from "./flags.ts";
+import {
+  boolean,
+  common,
+  everyAddress,
+  flag,
+  given,
+  PartCommand,
+  port,
+  shared,
+  webAddress,
+} from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
@@ -31,6 +41,13 @@ export function controllerCommand(version: string): Command {
       "folder with tls.crt and tls.key: serve the console over HTTPS",
       "",
     )
+    .addOption(
+      port("--console-port <port>", "port of the console without /metrics, for a proxy; 0 for none", 0).env(
+        "METALLB_CONSOLE_PORT",
+      ),
+    )
+    .addOption(webAddress("--console-url <url>", "the console's address behind a proxy; it may have a path"))
+    .addOption(webAddress("--console-logout-url <url>", "where users log out if a proxy has logged them in"))
     .addOption(port("--webhook-port <port>", "HTTPS port of the webhooks; 0 for none", 9443))
     .option("--webhook-unix-socket <path>", "serve the webhooks there, too")
     .option("--webhook-secret <name>", "Secret with the webhooks' certificate", "metallb-webhook-cert")
@@ -68,7 +85,7 @@ export function controllerCommand(version: string): Command {
 
 type Flags = Parameters<typeof shared>[0] &
   Parameters<typeof secureSettings>[0] &
-  Parameters<typeof electionSettings>[0] & { webhookPort: unknown; shadow?: unknown };
+  Parameters<typeof electionSettings>[0] & { webhookPort: unknown; consolePort?: unknown; shadow?: unknown };
 
 /** The controller's options from its flags. Throws on invalid values. */
 export function controllerStart(flags: Flags, version: string) {
@@ -80,6 +97,9 @@ export function controllerStart(flags: Flags, version: string) {
     ...secure,
     ...(certificateDirectory && { consoleTls: { certificateDirectory, policy } }),
     hostname,
+    consolePort: (flags.consolePort as number) || undefined,
+    ...given("consoleUrl", flags.consoleUrl),
+    ...given("consoleLogoutUrl", flags.consoleLogoutUrl),
     ...given("podName", flags.podName),
     ...given("deployment", flags.deployment),
     ...given("speakerLabels", flags.mlLabels || undefined),

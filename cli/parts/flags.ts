@@ -60,6 +60,17 @@ export function port(
   });
 }
 
+export function webAddress(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((text) => {
+    const url = URL.parse(text);
+    // The path goes into cookies and attributes as it is.
+    if (url && /^https?:$/.test(url.protocol) && /^(\/[\w.~%:@-]+)*\/?$/.test(url.pathname)) return url.href;
+    throw new InvalidArgumentError(
+      `Allowed is a URL with http or https and a plain path, such as https://example.net/metallb, not "${text}".`,
+    );
+  });
+}
+
 /** The default listen address: `::` accepts IPv4, too, but a kernel without IPv6 does not know it. */
 export function everyAddress(): string {
   try {

@@ -4,6 +4,7 @@ import type { HistoryRecorder } from "../history/mod.ts";
 import type { ServerContext } from "../servers.ts";
 import { consolePort } from "./console_port.ts";
 import { Diagnostics } from "./diagnostics.ts";
+import { Setup } from "./setup.ts";
 import { UserAccess } from "./user_access.ts";
 import { UserActions } from "./user_actions.ts";
 
@@ -11,9 +12,11 @@ import { UserActions } from "./user_actions.ts";
 export function consoleOptions(context: ServerContext, history: HistoryRecorder): ConsoleOptions {
   const { connection, loop, options, shadow, clock, log } = context;
   const port = consolePort(context, history);
+  const actions = new UserActions(connection, loop.state, clock);
   return {
     port,
-    actions: new UserActions(connection, loop.state, clock),
+    actions,
+    setup: new Setup(context, port, actions),
     diagnostics: new Diagnostics(connection, loop.state, port, options.version),
     // Not cached: a login by a one-time token must reach the API server.
     auth: new UserAccess(new TokenReviewer(connection.client), connection, loop.state),
@@ -23,6 +26,8 @@ export function consoleOptions(context: ServerContext, history: HistoryRecorder)
       namespace: connection.namespace,
       name: options.deployment?.match(/^(.+)-controller$/)?.[1] ?? "metallb",
     },
+    baseUrl: options.consoleUrl,
+    logoutUrl: options.consoleLogoutUrl,
     version: options.version,
     fault: log.error,
   };

@@ -239,6 +239,28 @@ speaker:
     periodSeconds: 5
   extraContainers: []
 
+# New: the console behind a proxy; see docs/access.md. None of this exposes /metrics.
+console:
+  # The address that users type, perhaps with a path: https://example.net/metallb. Ingress and HTTPRoute take host and path from it.
+  url: ""
+  # Where "Log out" leads if a proxy logs users in: https://example.net/oauth2/sign_out.
+  logoutUrl: ""
+  service:
+    enabled: true
+    type: ClusterIP
+    annotations: {}
+  ingress:
+    enabled: false
+    className: ""
+    annotations: {}
+    # Secret with the certificate of an https URL; empty: the ingress controller's default.
+    tlsSecret: ""
+  httpRoute:
+    enabled: false
+    parentRefs: []
+    annotations: {}
+    filters: []
+
 # Definitions and their objects stay in the cluster when this is turned off or the release is uninstalled.
 crds:
   enabled: true

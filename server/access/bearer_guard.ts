@@ -1,5 +1,5 @@
 import type { Context } from "hono";
-import { remoteAddress } from "../serve.ts";
+import { clientOf } from "./client.ts";
 import { bearerToken, type TokenCheck, type TokenResult } from "./token_check.ts";
 
 /** Checks the request's bearer token; undefined if it has none. */
@@ -9,7 +9,7 @@ export async function checkBearer(
   now: number,
 ): Promise<TokenResult | undefined> {
   const token = bearerToken(c.req.header("Authorization"));
-  return token === undefined ? undefined : await tokens.check(token, remoteAddress(c), now);
+  return token === undefined ? undefined : await tokens.check(token, clientOf(c), now);
 }
 
 /** The JSON answer to a request without access: 401, 403, 429 or 503, with the reason. */

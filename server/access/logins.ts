@@ -1,7 +1,9 @@
 import type { Context } from "hono";
 import { deleteCookie, getCookie, setCookie } from "hono/cookie";
 import type { AuthPort, Identity } from "../ports.ts";
-import { cookieLengthMax, type Session, Sessions } from "./sessions.ts";
+import { clientOf } from "./client.ts";
+import { type Session, Sessions, tokenPartsMax } from "./sessions.ts";
+import { bearerToken, type TokenCheck, type TokenResult, tokenDigest } from "./token_check.ts";
 import { withTimeout } from "./with_timeout.ts";
 
 /** After a restart the shared key is known as soon as the API server answers. */
@@ -11,19 +13,16 @@ const recheckWaitMs = 1_000;
 /** A session ends at most this long after its token was revoked or its holder lost the right. */
 const recheckMs = 5 * 60_000;
 
-/** Browsers limit a cookie to 4,096 bytes with its name and attributes, so a long one is split. */
-const partLength = 3_600;
-const partsMax = Math.ceil(cookieLengthMax / partLength);
-
 export interface LoginOptions {
   auth: AuthPort;
+  tokens: TokenCheck;
   now(): number;
   sessionKey: Promise<Uint8Array> | undefined;
   /** The console's configured address has TLS. */
   isBehindTls: boolean;
 }
 
-/** The sessions of browsers, kept in their cookies. */
+/** The sessions of browsers: kept in their cookies, or by a proxy that sends a token with each request. */
 export class Logins {
   readonly #options: LoginOptions;
   readonly #sessions: Sessions;
@@ -35,36 +34,78 @@ export class Logins {
 
   /** Undefined if the browser has no session, or its token is no longer good. */
   async sessionOf(c: Context): Promise<Session | undefined> {
-    const cookie = readCookie(c);
+    const [cookie, ...tokenParts] = readCookies(c);
     if (cookie === undefined) return undefined;
-    await withTimeout(this.#sessions.ready, keyWaitMs).catch(() => {});
+    await this.#untilKeyIsKnown();
     const now = this.#options.now();
-    const session = this.#sessions.open(cookie, now);
-    if (!session) return undefined;
-    if (!session.isOneTime && now - session.checkedAt >= recheckMs) {
-      session.checkedAt = now;
-      // Users stay logged in while the API server is away, because this is when they need the console.
-      const isGood = this.#recheck(session).catch(() => true);
-      if (!(await withTimeout(isGood, recheckWaitMs).catch(() => true))) return undefined;
-    }
-    if (this.#sessions.isStale(session, now)) this.#remember(c, session);
+    const session = this.#sessions.open(cookie, now, tokenParts);
+    if (!session || !(await this.#isStillGood(session, now))) return undefined;
+    if (this.#sessions.isStale(session, now)) this.#setCookie(c, 0, this.#sessions.seal(session, now));
     return session;
+  }
+
+  /** The session of the request's bearer token; undefined if it has none, or none that is good. */
+  async proxiedSessionOf(c: Context): Promise<Session | undefined> {
+    const token = bearerToken(c.req.header("Authorization"));
+    if (token === undefined) return undefined;
+    const now = this.#options.now();
+    const id = tokenDigest(token);
+    const known = this.#sessions.use(id, now);
+    if (known) return (await this.#isStillGood(known, now)) ? known : undefined;
+    const result = await this.checkProxied(c);
+    return result?.ok
+      ? this.#sessions.start(result.identity, token, now, { id, isProxied: true })
+      : undefined;
+  }
+
+  /** A bad token that comes with every request has a limit of its own, so that its user can still log in by the form. */
+  async checkProxied(c: Context): Promise<TokenResult | undefined> {
+    const token = bearerToken(c.req.header("Authorization"));
+    if (token === undefined) return undefined;
+    const client = { ...clientOf(c), browser: tokenDigest(token) };
+    return await this.#options.tokens.check(token, client, this.#options.now());
+  }
+
+  /** Sets one of the cookies that hold a long token; false if the token has no such part. */
+  async sendTokenPart(c: Context, token: string, index: number): Promise<boolean> {
+    await this.#untilKeyIsKnown();
+    const part = this.#sessions.sealToken(token)[index];
+    if (part !== undefined) this.#setCookie(c, index + 1, part);
+    return part !== undefined;
   }
 
   /** For a token that was just accepted. If it is refused the second time, it was good for one login only. */
   async start(c: Context, token: string, identity: Identity): Promise<void> {
     const now = this.#options.now();
     const again = await withTimeout(this.#options.auth.authenticate(token)).catch(() => identity);
-    this.#remember(c, this.#sessions.start(identity, token, now, again === undefined));
+    const more = { isOneTime: again === undefined, origin: c.req.header("Origin") };
+    this.#setCookie(c, 0, this.#sessions.seal(this.#sessions.start(identity, token, now, more), now));
+    forgetSession(c, 1 + this.#sessions.sealToken(token).length);
   }
 
   end(session: Session | undefined): void {
     if (session) this.#sessions.end(session.id, this.#options.now());
   }
 
-  /** Counts as a use of the session. */
+  /**
+   * Counts as a use of the session. A page refreshes at least once a minute, which checks its token again. If that
+   * stops, a proxy has replaced the token or logged the user out.
+   */
   isActive(session: Session | undefined): boolean {
-    return session !== undefined && this.#sessions.use(session.id, this.#options.now()) !== undefined;
+    const now = this.#options.now();
+    const used = session && this.#sessions.use(session.id, now);
+    return used !== undefined && !(used.isProxied && now - used.checkedAt > 2 * recheckMs);
+  }
+
+  async #untilKeyIsKnown(): Promise<void> {
+    await withTimeout(this.#sessions.ready, keyWaitMs).catch(() => {});
+  }
+
+  async #isStillGood(session: Session, now: number): Promise<boolean> {
+    if (session.isOneTime || now - session.checkedAt < recheckMs) return true;
+    session.checkedAt = now;
+    // Users stay logged in while the API server is away, because this is when they need the console.
+    return await withTimeout(this.#recheck(session), recheckWaitMs).catch(() => true);
   }
 
   async #recheck(session: Session): Promise<boolean> {
@@ -77,14 +118,14 @@ export class Logins {
     return false;
   }
 
-  #remember(c: Context, session: Session): void {
-    const sealed = this.#sessions.seal(session, this.#options.now());
+  #setCookie(c: Context, index: number, value: string): void {
     const secure = isOverTls(c) || this.#options.isBehindTls;
-    for (let index = 0; index < partsMax; index++) {
-      const part = sealed.slice(index * partLength, (index + 1) * partLength);
-      if (part === "") forgetPart(c, index);
-      else setCookie(c, partName(c, index), part, { path: "/", httpOnly: true, sameSite: "Strict", secure });
-    }
+    setCookie(c, cookieNames(c)[index] ?? "", value, {
+      path: "/",
+      httpOnly: true,
+      sameSite: "Strict",
+      secure,
+    });
   }
 }
 
@@ -93,28 +134,23 @@ function isOverTls(c: Context): boolean {
   return new URL(c.req.url).protocol === "https:" || c.req.header("X-Forwarded-Proto") === "https";
 }
 
-/** Browsers share cookies among the ports of a host, but two forwarded consoles can belong to two clusters. */
-function partName(c: Context, index: number): string {
+/**
+ * The session's cookie, then those of a long token. Browsers share cookies among the ports of a host, but two forwarded
+ * consoles can belong to two clusters.
+ */
+function cookieNames(c: Context): string[] {
   const { port } = new URL(c.req.url);
   const name = port === "" ? "metallb_session" : `metallb_session_${port}`;
-  return index === 0 ? name : `${name}.${index}`;
+  return [name, ...Array.from({ length: tokenPartsMax }, (_, index) => `${name}.${index + 1}`)];
 }
 
-function readCookie(c: Context): string | undefined {
-  let text = getCookie(c, partName(c, 0));
-  for (let index = 1; text !== undefined && index < partsMax; index++) {
-    const part = getCookie(c, partName(c, index));
-    if (part === undefined) break;
-    text += part;
+function readCookies(c: Context): string[] {
+  return cookieNames(c).flatMap((name) => getCookie(c, name) ?? []);
+}
+
+/** Deletes the session's cookies, except the first `kept`. */
+export function forgetSession(c: Context, kept = 0): void {
+  for (const name of cookieNames(c).slice(kept)) {
+    if (getCookie(c, name) !== undefined) deleteCookie(c, name, { path: "/" });
   }
-  return text;
-}
-
-export function forgetSession(c: Context): void {
-  for (let index = 0; index < partsMax; index++) forgetPart(c, index);
-}
-
-function forgetPart(c: Context, index: number): void {
-  const name = partName(c, index);
-  if (getCookie(c, name) !== undefined) deleteCookie(c, name, { path: "/" });
 }

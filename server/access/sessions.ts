@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import * as v from "valibot";
 import type { Identity } from "../ports.ts";
 import { seal, sealingKeyBytes, unseal } from "./sealed.ts";
+import { tokenDigest } from "./token_check.ts";
 
 /** A logged-in user with the token of the login, which all reads and writes use. */
 export interface Session {
@@ -12,6 +13,10 @@ export interface Session {
   usedAt: number;
   /** The token was valid once only (the sandbox's link), so it cannot be checked again. */
   readonly isOneTime: boolean;
+  /** The page that the login came from, as the browser names it. */
+  readonly origin?: string;
+  /** A proxy sends the token with every request, and there is no cookie. */
+  readonly isProxied?: true;
   /** When the token was last found valid. */
   checkedAt: number;
   /** When the browser last got a cookie with this state. */
@@ -35,15 +40,31 @@ const defaultLimits: SessionLimits = {
 
 /** An older cookie is renewed, so that it holds the time when the session was last used. */
 const resealMs = 10 * 60_000;
-/** Browsers and servers accept this much for all cookies of a request, with room for others. */
-export const cookieLengthMax = 10_000;
+/**
+ * By default nginx allows 4 KiB for all headers of an answer, and 8 KiB for the cookies of a request. So a long token
+ * goes into cookies of its own, one with each answer.
+ */
+export const cookieLengthMax = 2_800;
+const tokenPartLength = 2_300;
+export const tokenPartsMax = 3;
+
+/** Empty if the token fits into the session's cookie, or is too long for any. */
+function partsOf(token: string): string[] {
+  const count = Math.ceil(token.length / tokenPartLength);
+  if (count < 2 || count > tokenPartsMax) return [];
+  return Array.from({ length: count }, (_, at) =>
+    token.slice(at * tokenPartLength, (at + 1) * tokenPartLength),
+  );
+}
 
 const carried = v.object({
   id: v.string(),
   createdAt: v.number(),
   usedAt: v.number(),
-  // The fields below are missing if the token is too long for a cookie: such a session is in memory only.
   token: v.exactOptional(v.string()),
+  // Of a long token. Without its other cookies, the session is in memory only.
+  digest: v.exactOptional(v.string()),
+  origin: v.exactOptional(v.string()),
   isOneTime: v.exactOptional(v.boolean()),
   checkedAt: v.exactOptional(v.number()),
   username: v.exactOptional(v.string()),
@@ -76,10 +97,10 @@ export class Sessions {
     );
   }
 
-  start(identity: Identity, token: string, now: number, isOneTime = false): Session {
+  start(identity: Identity, token: string, now: number, more: Partial<Session> = {}): Session {
     const id = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64url");
     const times = { createdAt: now, usedAt: now, checkedAt: now, sealedAt: now };
-    const session = { id, identity, token, isOneTime, ...times };
+    const session = { id, identity, token, isOneTime: false, ...times, ...more };
     this.#remember(session, now);
     return session;
   }
@@ -87,29 +108,37 @@ export class Sessions {
   /** The value of the session's cookie. */
   seal(session: Session, now: number): string {
     session.sealedAt = now;
-    const { id, createdAt, usedAt, token, isOneTime, checkedAt, identity } = session;
+    const { id, createdAt, usedAt, token, isOneTime, checkedAt, origin, identity } = session;
     const { username, namespaces } = identity;
-    const place = { id, createdAt, usedAt };
-    const all = { ...place, token, isOneTime, checkedAt, username, namespaces };
-    const [key = new Uint8Array()] = this.#keys;
-    const sealed = seal(all, key);
-    return sealed.length <= cookieLengthMax ? sealed : seal(place, key);
+    const held = token.length <= tokenPartLength ? { token } : { digest: tokenDigest(token) };
+    const all = { id, createdAt, usedAt, ...held, isOneTime, checkedAt, origin, username, namespaces };
+    const sealed = this.#seal(all);
+    if (sealed.length <= cookieLengthMax || !namespaces) return sealed;
+    // Too many namespaces: a replica that does not know the session asks for them again.
+    return this.#seal({ ...all, namespaces: [], checkedAt: 0 });
+  }
+
+  /** The values of the cookies that hold a long token. */
+  sealToken(token: string): string[] {
+    return partsOf(token).map((part) => this.#seal(part));
   }
 
   /** The session of a cookie, marked as used; undefined if there is none or it has ended. */
-  open(sealed: string, now: number): Session | undefined {
-    const read = this.#keys
-      .map((key) => v.safeParse(carried, unseal(sealed, key)))
-      .find((one) => one.success);
-    if (!read) return undefined;
-    const { id, token, isOneTime = false, username = "", namespaces, checkedAt = 0, ...times } = read.output;
+  open(sealed: string, now: number, tokenParts: readonly string[] = []): Session | undefined {
+    const read = v.safeParse(carried, this.#unseal(sealed));
+    if (!read.success) return undefined;
+    const { id, digest, isOneTime = false, username = "", namespaces, checkedAt = 0, ...rest } = read.output;
     if (this.#ended.has(id)) return undefined;
     const known = this.#byId.get(id);
-    // Another replica may have used it meanwhile.
-    if (known) known.usedAt = Math.max(known.usedAt, times.usedAt);
-    if (known || token === undefined) return this.use(id, now);
+    if (known) {
+      // Another replica may have used it meanwhile.
+      known.usedAt = Math.max(known.usedAt, rest.usedAt);
+      return this.use(id, now);
+    }
+    const token = rest.token ?? tokenParts.map((part) => this.#unseal(part)).join("");
+    if (rest.token === undefined && tokenDigest(token) !== digest) return undefined;
     const identity = { username, groups: [], namespaces };
-    const session = { id, identity, token, isOneTime, checkedAt, ...times, sealedAt: times.usedAt };
+    const session = { ...rest, id, identity, token, isOneTime, checkedAt, sealedAt: rest.usedAt };
     if (this.#isExpired(session, now)) return undefined;
     session.usedAt = now;
     this.#remember(session, now);
@@ -136,6 +165,15 @@ export class Sessions {
     this.#byId.delete(id);
     for (const [ended, until] of this.#ended) if (until < now) this.#ended.delete(ended);
     this.#ended.set(id, now + this.#limits.lifetimeMs);
+  }
+
+  #seal(value: unknown): string {
+    const [key = new Uint8Array()] = this.#keys;
+    return seal(value, key);
+  }
+
+  #unseal(sealed: string): unknown {
+    return this.#keys.map((key) => unseal(sealed, key)).find((value) => value !== undefined);
   }
 
   #remember(session: Session, now: number): void {

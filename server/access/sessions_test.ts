@@ -89,6 +89,26 @@ describe("Sessions", () => {
     expect(sessions.use(id, 1)).toBeUndefined();
   });
 
+  test("a long token comes from its own cookies, and from no others", async () => {
+    const sessions = await replica();
+    const [token = "", other = ""] = [1, 2].map(() => randomBytes(5_175).toString("base64url"));
+    const { cookie } = logIn(sessions, token);
+    const parts = sessions.sealToken(token);
+    for (const part of parts) expect(part.length).toBeLessThan(cookieLengthMax);
+    expect([cookie, ...parts].join().length).toBeLessThan(7_700);
+    expect((await replica()).open(cookie, 1, parts)?.token).toBe(token);
+    expect((await replica()).open(cookie, 1, parts.slice(1))).toBeUndefined();
+    expect((await replica()).open(cookie, 1, sessions.sealToken(other))).toBeUndefined();
+  });
+
+  test("namespaces that do not fit into the cookie are asked for again", async () => {
+    const sessions = await replica();
+    const namespaces = Array.from({ length: 500 }, () => randomBytes(8).toString("hex"));
+    const cookie = sessions.seal(sessions.start({ ...anna, namespaces }, "token", 5), 5);
+    expect(cookie.length).toBeLessThan(cookieLengthMax);
+    expect((await replica()).open(cookie, 6)).toMatchObject({ identity: { namespaces: [] }, checkedAt: 0 });
+  });
+
   test("a token that is too long for a cookie is kept in memory only", async () => {
     const sessions = await replica();
     const { cookie } = logIn(sessions, randomBytes(8_000).toString("hex"));

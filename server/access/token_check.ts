@@ -1,4 +1,5 @@
 import type { AuthPort, Identity } from "../ports.ts";
+import type { Client } from "./client.ts";
 import { RateLimit } from "./rate_limit.ts";
 import { withTimeout } from "./with_timeout.ts";
 
@@ -16,13 +17,25 @@ export type TokenResult =
 /** A script that polls must not cause one TokenReview per request. */
 const cacheMs = 10_000;
 const cacheMax = 1_000;
+const keysMax = 10_000;
 /** Longer than any service account token in use; refused without a TokenReview. */
 const tokenLengthMax = 16_384;
 
 /** Asks the AuthPort, caches good answers for some seconds, and slows down clients that keep failing. */
 export class TokenCheck {
   readonly #auth: AuthPort;
-  readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
+  /**
+   * Users behind one proxy have a limit each. A client can make up the names that tell them apart, so wider limits hold
+   * for each forwarded address and for the peer.
+   */
+  readonly #failures: readonly [RateLimit, (client: Client) => string][] = [
+    [
+      new RateLimit({ capacity: 10, refillMs: 6_000, keysMax }),
+      (one) => `${one.peer} ${one.forwardedFor} ${one.browser}`,
+    ],
+    [new RateLimit({ capacity: 100, refillMs: 600, keysMax }), (one) => `${one.peer} ${one.forwardedFor}`],
+    [new RateLimit({ capacity: 200, refillMs: 300, keysMax }), (one) => one.peer],
+  ];
   readonly #accepted = new Map<string, { identity: Identity; at: number }>();
   /** Requests under way: simultaneous requests with the same token share one. */
   readonly #asking = new Map<string, Promise<TokenResult>>();
@@ -32,13 +45,13 @@ export class TokenCheck {
   }
 
   /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
-  async checkOnce(token: string, from: string, now: number): Promise<TokenResult> {
+  async checkOnce(token: string, from: Client, now: number): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     return await this.#ask(token, from, now);
   }
 
   /** For a request to the API, which can come many times a second. */
-  async check(token: string, from: string, now: number): Promise<TokenResult> {
+  async check(token: string, from: Client, now: number): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     const digest = tokenDigest(token);
     const known = this.#accepted.get(digest);
@@ -51,14 +64,16 @@ export class TokenCheck {
     return result;
   }
 
-  async #ask(token: string, from: string, now: number): Promise<TokenResult> {
-    const retryAfterMs = this.#failures.take(from, now);
-    if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };
+  async #ask(token: string, from: Client, now: number): Promise<TokenResult> {
+    for (const [limit, keyOf] of this.#failures) {
+      const retryAfterMs = limit.take(keyOf(from), now);
+      if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };
+    }
     const identity = await withTimeout(this.#auth.authenticate(token)).catch(() => "away" as const);
     if (identity === "away") return { ok: false, why: "away" };
     if (!identity) return { ok: false, why: "refused" };
     if (identity.isForbidden) return { ok: false, why: "forbidden", username: identity.username };
-    this.#failures.refund(from);
+    for (const [limit, keyOf] of this.#failures) limit.refund(keyOf(from));
     return { ok: true, identity };
   }
 

@@ -50,7 +50,7 @@ const conversion: ConversionConfig = {
 };
 
 /** `/api/v1` as OpenAPI 3.1, generated from the server's own schemas. */
-export function openApiDocument(version: string) {
+export function openApiDocument(version: string, subPath = "") {
   const described = operations.map((one) => [one.path, { get: describe(one) }] as const);
   const lists = downloadLists.flatMap((list) =>
     (["csv", "json"] as const).map(
@@ -65,7 +65,7 @@ export function openApiDocument(version: string) {
       description:
         "What the console shows, as JSON. Times are milliseconds since 1970, and fields that end in Ms are milliseconds. A later release may add fields and values; none is removed.",
     },
-    servers: [{ url: "/api/v1" }],
+    servers: [{ url: `${subPath}/api/v1` }],
     security: [{ token: [] }, { session: [] }],
     paths: Object.fromEntries([...described, ...lists]),
     components: {

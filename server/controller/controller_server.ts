@@ -16,25 +16,33 @@ export interface ControllerServerOptions {
   fault: Fault;
 }
 
-/** Probes and `/metrics`, and the console for all other requests. */
+export interface ControllerApps {
+  /** Probes and `/metrics`, and the console for all other requests. */
+  everything: Hono;
+  /** For a port that a proxy exposes: `/metrics` names every Service, and needs no login. */
+  consoleOnly: Hono;
+}
+
 export function createControllerServer({
   waitingFor,
   metrics,
   openConsole,
   fault,
-}: ControllerServerOptions): Hono {
-  const app = new Hono();
+}: ControllerServerOptions): ControllerApps {
   let opened: ReturnType<typeof openConsole> | undefined;
+  const withConsole = (app: Hono): Hono =>
+    app
+      .all("*", async (c) => {
+        opened ??= openConsole();
+        return (await opened).fetch(c.req.raw, c.env);
+      })
+      .onError((error, c) => {
+        fault(`${c.req.method} ${c.req.path} failed`, faultFields(error));
+        return c.text("The request failed; the controller's log has the cause.\n", 500);
+      });
+  const app = new Hono();
   app.use(strictHeaders);
   app.route("/", createHealth(waitingFor));
   app.get("/metrics", compress(), serveMetrics(metrics));
-  app.all("*", async (c) => {
-    opened ??= openConsole();
-    return (await opened).fetch(c.req.raw, c.env);
-  });
-  app.onError((error, c) => {
-    fault(`${c.req.method} ${c.req.path} failed`, faultFields(error));
-    return c.text("The request failed; the controller's log has the cause.\n", 500);
-  });
-  return app;
+  return { everything: withConsole(app), consoleOnly: withConsole(new Hono()) };
 }

@@ -7,7 +7,7 @@ import { createControllerServer } from "./controller_server.ts";
 
 function open(metrics: MetricsPort = registryMetrics(new Registry())) {
   const seen = { consoles: 0, faults: [] as string[] };
-  const app = createControllerServer({
+  const { everything: app } = createControllerServer({
     metrics,
     waitingFor: () => [],
     fault: (what) => seen.faults.push(what),

@@ -237,15 +237,21 @@ describe("a session", () => {
     expect((await openConsole(undefined, { jar }).get("/pools")).status).toBe(303);
   });
 
-  test("with a long token takes several cookies, each small enough for a browser", async () => {
+  test("with a long token takes several cookies, one with each answer", async () => {
     const token = Buffer.from(crypto.getRandomValues(new Uint8Array(5_000))).toString("base64url");
     const sessionKey = Promise.resolve(new Uint8Array(32).fill(7));
     const client = openConsole(undefined, { sessionKey });
     client.auth.valid.add(token);
-    const answer = await client.post("/login", { token });
-    const cookies = answer.headers.getSetCookie();
-    expect(cookies.length).toBe(2);
-    for (const cookie of cookies) expect(cookie.length).toBeLessThan(4_096);
+    const statuses: number[] = [];
+    for (let path = "/login"; path.startsWith("/login"); ) {
+      // Each step may reach another replica.
+      const replica = openConsole(undefined, { sessionKey, auth: client.auth, jar: client.jar });
+      const { status, headers } = await replica.post(path, { token });
+      expect([...headers].join().length).toBeLessThan(4_000);
+      statuses.push(status);
+      path = headers.get("Location") ?? "";
+    }
+    expect(statuses).toEqual([307, 307, 307, 303]);
     const next = openConsole(undefined, { sessionKey, jar: client.jar });
     expect((await next.get("/pools")).status).toBe(200);
     await next.post("/logout", {});
@@ -308,6 +314,101 @@ describe("a POST from another site is refused", () => {
       { Origin: "https://console.example" },
     );
     expect(answer.status).toBe(303);
+  });
+});
+
+describe("behind a proxy that replaces Host, without TLS", () => {
+  const [own, sibling] = [{ Origin: "http://lb.example" }, { Origin: "http://other.lb.example" }];
+
+  test("a login needs the cookie of the login page", async () => {
+    const client = openConsole();
+    expect((await client.post("/login", { token: goodToken }, own)).status).toBe(403);
+    await client.get("/login");
+    const sameSite = { ...sibling, "Sec-Fetch-Site": "same-site" };
+    expect((await client.post("/login", { token: goodToken }, sameSite)).status).toBe(403);
+    expect((await client.post("/login", { token: goodToken }, own)).status).toBe(303);
+  });
+
+  test("later forms must come from the login's origin", async () => {
+    const client = openConsole();
+    await client.get("/login");
+    await client.post("/login", { token: goodToken }, own);
+    expect((await client.post("/logout", {}, sibling)).status).toBe(403);
+    expect((await client.post("/logout", {}, own)).status).toBe(303);
+  });
+});
+
+describe("a bearer token from a proxy", () => {
+  const bearer = { Authorization: `Bearer ${goodToken}` };
+
+  test("opens the pages without a cookie, and is checked once", async () => {
+    const client = openConsole();
+    for (const path of pages) expect((await client.get(path, bearer)).status).toBe(200);
+    expect([client.jar.size, client.auth.calls]).toEqual([0, 1]);
+    expect((await client.get("/")).status).toBe(303);
+  });
+
+  test("counts until it is revoked, also while the API server is away", async () => {
+    const client = openConsole();
+    await client.get("/", bearer);
+    client.auth.isAway = true;
+    client.port.world.now += 6 * 60_000;
+    expect((await client.get("/", bearer)).status).toBe(200);
+    client.auth.isAway = false;
+    client.auth.valid.clear();
+    client.port.world.now += 6 * 60_000;
+    expect((await client.get("/events", bearer)).status).toBe(401);
+  });
+
+  test("does not let another site post", async () => {
+    const client = openConsole();
+    await client.get("/login");
+    expect((await client.post("/logout", {}, { ...bearer, Origin: "http://elsewhere.example" })).status).toBe(
+      403,
+    );
+  });
+
+  test("is not ended by Log out, which says so", async () => {
+    const answer = await openConsole().post("/logout", {}, bearer);
+    expect(await answer.text()).toContain("Log out there");
+  });
+
+  test("that the cluster refuses is explained, and the form still works", async () => {
+    const client = openConsole();
+    const foreign = { Authorization: "Bearer of-another-issuer" };
+    expect(await (await client.get("/login", foreign)).text()).toContain("the token that the proxy sent");
+    for (let count = 0; count < 20; count++) await client.get("/", foreign);
+    expect((await client.post("/login", { token: goodToken }, foreign)).status).toBe(303);
+    expect((await client.get("/", foreign)).status).toBe(200);
+  });
+});
+
+describe("under a sub-path", () => {
+  const baseUrl = "http://lb.example/tools/metallb/";
+
+  test.each(pages)("%s has no path outside of it", async (path) => {
+    const client = openConsole(undefined, { baseUrl });
+    await client.logIn();
+    for (const asked of [`/tools/metallb${path}`, path]) {
+      const html = await (await client.get(asked)).text();
+      expect(html).toContain('href="/tools/metallb/services"');
+      expect(html.match(/[\w-]+="\/(?!tools\/metallb\/(?!tools))[^"]*"/g)).toBeNull();
+    }
+  });
+
+  test("redirects, cookies and the API's description have it", async () => {
+    const client = openConsole(undefined, { baseUrl });
+    const location = async (path: string) => (await client.get(path)).headers.get("Location");
+    expect(await location("/tools/metallb")).toBe("/tools/metallb/login");
+    expect(await location("/tools/metallb/pools")).toBe("/tools/metallb/login?next=%2Fpools");
+    expect((await client.get("/tools/metallb/events")).headers.get("HX-Redirect")).toBe(
+      "/tools/metallb/login",
+    );
+    const { headers } = await client.post("/tools/metallb/login", { token: goodToken, next: "/pools" });
+    expect(headers.get("Location")).toBe("/tools/metallb/pools");
+    expect(headers.getSetCookie()).toEqual([expect.stringContaining("; Path=/tools/metallb;")]);
+    const { servers } = await (await client.get("/tools/metallb/api/v1/openapi.json")).json();
+    expect(servers).toEqual([{ url: "/tools/metallb/api/v1" }]);
   });
 });
 

@@ -14,7 +14,7 @@ import { InvalidQuery } from "./query.ts";
 export function apiRoutes(
   port: ConsolePort,
   tokens: TokenCheck,
-  shadow: ApiRequest["shadow"],
+  { shadow, subPath }: { shadow: ApiRequest["shadow"]; subPath: string },
 ): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.use(async (c, next) => {
@@ -34,7 +34,7 @@ export function apiRoutes(
   app.get("/:file{[a-z0-9]+\\.(csv|json)}", async (c, next) => {
     return sendList(c, c.req.param("file"), c.var.port) ?? (await next());
   });
-  app.get("/openapi.json", (c) => c.json(openApiDocument(c.var.features.version)));
+  app.get("/openapi.json", (c) => c.json(openApiDocument(c.var.features.version, subPath)));
   for (const one of operations) {
     app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();

@@ -14,6 +14,8 @@ export function serveEvents(hub: Hub, isStillAllowed: (c: Context) => boolean) {
   return (c: Context): Response => {
     if (hub.isFull) return c.text("too many open streams", 503, { "Retry-After": "30" });
     keepOpen(c);
+    // Otherwise nginx holds the events back until its buffer is full.
+    c.header("X-Accel-Buffering", "no");
     const lastEventId = c.req.header("Last-Event-ID");
     return streamSSE(c, async (stream) => {
       /** One entry per topic at most: a slow reader gets the latest event, never a backlog. */

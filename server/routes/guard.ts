@@ -1,4 +1,4 @@
-import type { MiddlewareHandler } from "hono";
+import type { Context, MiddlewareHandler } from "hono";
 import { getCookie } from "hono/cookie";
 import type { Logins } from "../access/logins.ts";
 import { portFor } from "../access/scoped_port.ts";
@@ -24,11 +24,16 @@ export function identifyRequest(
     c.set("theme", isTheme(theme) ? theme : "system");
     // For the error page, in case the next line fails.
     c.set("port", port);
-    const session = await logins.sessionOf(c);
+    const session = (await logins.sessionOf(c)) ?? (isApi(c) ? undefined : await logins.proxiedSessionOf(c));
     c.set("session", session);
     c.set("port", portFor(session?.identity, port));
     await next();
   };
+}
+
+/** The API checks bearer tokens itself, and more often. */
+function isApi(c: Context): boolean {
+  return c.req.path.startsWith("/api/");
 }
 
 /** Redirects users without a session to the login page, which leads back. */

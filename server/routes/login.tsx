@@ -1,9 +1,9 @@
 /** @jsxImportSource hono/jsx */
 import { type Context, Hono } from "hono";
+import { clientOf, nameBrowser } from "../access/client.ts";
 import { forgetSession, type Logins } from "../access/logins.ts";
 import type { TokenCheck, TokenResult } from "../access/token_check.ts";
-import { remoteAddress } from "../serve.ts";
-import { type Installation, LoginPage } from "../views/login.tsx";
+import { type Installation, LoginPage, ProxyLogoutPage } from "../views/login.tsx";
 import { innerPath } from "../views/paths.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { show } from "./show.tsx";
@@ -12,7 +12,7 @@ import { show } from "./show.tsx";
 export function loginRoutes(
   logins: Logins,
   tokens: TokenCheck,
-  installation: Installation,
+  { installation, logoutUrl }: { installation: Installation; logoutUrl?: string },
 ): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/login", async (c) => {
@@ -21,7 +21,13 @@ export function loginRoutes(
     // The redirect removes the token from the address bar.
     if (token !== undefined) return await logIn(c, token, next, "link");
     if (c.var.session) return c.redirect(next, 303);
-    return await showLogin(c, next);
+    nameBrowser(c);
+    const proxied = await logins.checkProxied(c);
+    if (proxied?.ok !== false) return await showLogin(c, next);
+    const failed = failure(c, proxied);
+    const error = proxied.why === "refused" ? c.var.words.t("login.proxyRefused") : failed.error;
+    // Not 401, which makes some proxies start their own login again.
+    return await showLogin(c, next, { status: failed.status === 401 ? 403 : failed.status, error });
   });
   app.post("/login", async (c) => {
     const form = await c.req.parseBody();
@@ -32,6 +38,7 @@ export function loginRoutes(
     return await logIn(c, token, next, "form");
   });
   app.post("/logout", (c) => {
+    if (c.var.session?.isProxied) return showProxyLogout(c, logoutUrl);
     logins.end(c.var.session);
     forgetSession(c);
     return c.redirect("/login", 303);
@@ -44,16 +51,21 @@ export function loginRoutes(
     next: string,
     by: "link" | "form",
   ): Promise<Response> {
-    const result = await tokens.checkOnce(token, remoteAddress(c), c.var.port.now());
+    const result = await tokens.checkOnce(token, clientOf(c), c.var.port.now());
     if (!result.ok && result.why === "refused" && by === "link") {
       // The link was opened again in a browser that is already logged in: no error needed.
       if (c.var.session) return c.redirect(next, 303);
       return await showLogin(c, next, { status: 401, error: c.var.words.t("login.linkUsed") });
     }
     if (!result.ok) return await showLogin(c, next, failure(c, result));
+    c.header("Cache-Control", "no-store");
+    // A long token takes several answers. After 307 the browser sends the form again, to any replica.
+    const part = Number(c.req.query("part") ?? 0);
+    if (by === "form" && (await logins.sendTokenPart(c, token, part))) {
+      return c.redirect(`/login?part=${part + 1}`, 307);
+    }
     logins.end(c.var.session);
     await logins.start(c, token, result.identity);
-    c.header("Cache-Control", "no-store");
     return c.redirect(next, 303);
   }
 
@@ -67,6 +79,16 @@ export function loginRoutes(
   }
 
   return app;
+}
+
+/** Only the proxy can end its login. A redirect would not do: the policy lets forms lead to this site only. */
+function showProxyLogout(c: Context<ConsoleEnv>, logoutUrl: string | undefined) {
+  const { words } = c.var;
+  if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
+  return show(c, {
+    title: words.t("logout"),
+    page: () => <ProxyLogoutPage words={words} logoutUrl={logoutUrl} />,
+  });
 }
 
 interface Failure {

@@ -31,7 +31,8 @@ const checkStandardMs = 10_000;
  */
 export async function serveTls(options: ServeTlsOptions): Promise<Served> {
   const { what, certificate, log, checkMs = checkStandardMs } = options;
-  const fetch = (request: Request, server: unknown) => options.app.fetch(request, { server });
+  const fetch = (request: Request, server: unknown) =>
+    options.app.fetch(request, { server, received: request });
   const listener = new TlsListener({ ...options, fetch });
   let shown: ServingCertificate | undefined;
   let trouble: string | undefined;

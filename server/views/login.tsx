@@ -64,3 +64,19 @@ export function LoginPage({ words, installation, next, error }: LoginProps) {
     </div>
   );
 }
+
+export function ProxyLogoutPage({ words: { t }, logoutUrl }: { words: Words; logoutUrl?: string }) {
+  return (
+    <div class="message">
+      <Heading title={t("logout")} />
+      <p>{t("logout.proxy")}</p>
+      {logoutUrl === undefined ? null : (
+        <p>
+          <a href={logoutUrl} hx-boost="false">
+            {t("logout.atProxy")}
+          </a>
+        </p>
+      )}
+    </div>
+  );
+}

@@ -2,13 +2,15 @@
 import { expect, test } from "bun:test";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
+import { nginxCommand } from "../console/nginx.ts";
 import { addressesOfService, ask, until, untilAnswered } from "./harness/client.ts";
-import type { NodeName } from "./harness/plan.ts";
+import { addressesOf, type NodeName } from "./harness/plan.ts";
 import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
 const firstService = () => step("First Service", "kubectl apply") + step("First Service", "curl");
 const answerOfDemo = /metallb-demo-\S+ [\d.]+$/;
+const consoleUrl = "http://console.test:8080/metallb";
 const address = "192.168.1.240";
 
 /** Runs the script while the docs' `port-forward` does. */
@@ -149,7 +151,7 @@ onCluster("Helm 3", () => {
   });
 });
 
-onCluster("Helm 4, with the history on a volume", () => {
+onCluster("Helm 4, with the history on a volume and the console behind nginx", () => {
   test("installs the checkout's chart, and the first Service answers", async () => {
     await provideImage();
     const path = mkdtempSync(join(cluster.state, "volume-"));
@@ -163,15 +165,43 @@ spec:
   local: { path: ${path} }
   nodeAffinity:
     required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [node2] }] }] }`);
-    const install = `${step("Helm", "k8s/chart").trim()} --set controller.history.persistence.enabled=true\n`;
+    const install = `${step("Helm", "k8s/chart").trim()} --set controller.history.persistence.enabled=true \\
+      --set console.url=${consoleUrl},console.ingress.enabled=true,console.service.type=NodePort\n`;
     expect(await terminal().run(step("Helm", "create namespace") + install + firstService())).toMatch(
       answerOfDemo,
     );
   });
 
+  test("the docs' account logs in through nginx and the console's Service, which has no /metrics", async () => {
+    const admin = terminal();
+    const get = (...args: string[]) => cluster.kubectl("-n", "metallb-system", "get", ...args);
+    expect(await get("ingress", "metallb-console", "-o=jsonpath={.spec.rules[0].host}")).toBe("console.test");
+    const nodePort = await get("service", "metallb-console", "-o=jsonpath={.spec.ports[0].nodePort}");
+    const upstream = `http://${addressesOf("node1").ipv4}:${nodePort}`;
+    const site = `listen 127.0.0.1:8080; location /metallb/ { proxy_pass ${upstream}; }`;
+    await cluster.stop("nginx");
+    await cluster.startDaemon("nginx", "client", nginxCommand(admin.directory, [site]));
+    const curl = "curl -sS -m 10 -b cookies -c cookies --resolve console.test:8080:127.0.0.1";
+    const post = `${curl} -fL -H "Origin: ${new URL(consoleUrl).origin}"`;
+    await until("the login page answers", () => admin.run(`${curl} -fL ${consoleUrl}/`));
+    // Audiences make a real token as long as those of large directories.
+    const audiences = `--audience=https://kubernetes.default.svc --audience=$(openssl rand -hex 1450)`;
+    const token = (await admin.run(`${step("Console", "create token").trim()} ${audiences} | tail -n 1`))
+      .split("\n")
+      .at(-1);
+    expect(token?.length).toBeGreaterThan(4_700);
+    const page = await admin.run(`${post} -d token=${token} -d next=/services ${consoleUrl}/login`);
+    expect(page).toContain('href="/metallb/services/default/metallb-demo"');
+    const edit = await admin.run(`${curl} -f ${consoleUrl}/configuration/edit/IPAddressPool/first-pool`);
+    expect(edit).toContain('action="/metallb/preview"');
+    expect(await admin.run(`{ ${curl} -N -m 3 ${consoleUrl}/events || true; } | head -n 1`)).toBe(": open\n");
+    expect(await admin.run(`curl -sSL ${upstream}/metrics`)).toContain("Kubernetes bearer token");
+    await cluster.stop("nginx");
+  });
+
   test("a new controller Pod shows the history of the old one", async () => {
     const admin = terminal();
-    const request = `curl -sSf -H "Authorization: Bearer ${await consoleToken(admin)}" http://127.0.0.1:7472/api/v1/history`;
+    const request = `curl -sSf -H "Authorization: Bearer $(kubectl -n metallb-system create token metallb-console)" http://127.0.0.1:7472/api/v1/history`;
     const history = async () => JSON.parse(await withConsole(admin, "metallb-controller", request)).rows;
     // A controller without the file would not know this Service at all.
     await admin.run("kubectl expose deployment metallb-demo --name=brief --type=LoadBalancer --port=80");

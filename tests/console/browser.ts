@@ -31,6 +31,9 @@ export async function openBrowser(options: { javaScriptEnabled?: boolean } = {})
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
+      // Unlike localhost, these names are no secure context.
+      "--host-resolver-rules=MAP *.test 127.0.0.1",
+      "--no-proxy-server",
     ],
   });
   return {

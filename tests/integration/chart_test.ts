@@ -107,6 +107,13 @@ const everything: Values = {
     memberlist: { mlBindPort: 7947, mlBindAddrOverride: "10.0.0.1" },
     runtimeClassName: "kata",
   },
+  console: {
+    url: "https://example.net:8443/metallb/",
+    logoutUrl: "https://example.net/oauth2/sign_out?rd=%2F",
+    service: { annotations: { e: "f" } },
+    ingress: { enabled: true, className: "nginx", tlsSecret: "site", annotations: { g: "h" } },
+    httpRoute: { enabled: true, parentRefs: [{ name: "internal", namespace: "gateways" }] },
+  },
   networkpolicies: { enabled: true, defaultDeny: true, apiPort: 16443 },
 };
 
@@ -221,6 +228,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
       "values that contradict each other",
       {
         tls: { cipherSuites: "A" },
+        console: { ingress: { enabled: true }, httpRoute: { enabled: true } },
         prometheus: { podMonitor: { enabled: true }, serviceMonitor: { enabled: true } },
         controller: { replicas: 2, history: { persistence: { enabled: true } } },
         speaker: { memberlist: { enabled: false }, nodeSelector: { a: "b" }, livenessProbe: { port: 1 } },
@@ -230,6 +238,8 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         "scrape everything twice",
         "prometheus.serviceAccount",
         "one replica",
+        "console.ingress.enabled needs",
+        "console.httpRoute.parentRefs",
         "speaker.nodeSelector",
         "the same number",
       ],
@@ -265,6 +275,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     const { objects } = await render({
       controller: { logLevel: null, webhookMode: null, history: null },
       speaker: { logLevel: null },
+      console: null,
     });
     expect(objects).toEqual((await render()).objects);
   });
@@ -401,6 +412,26 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(JSON.stringify(own.objects)).toContain('"claimName":"mine"');
   });
 
+  test("Ingress and HTTPRoute lead from the console's URL to the port without /metrics", async () => {
+    const { objects } = await render(everything);
+    const spec = (wanted: string) =>
+      objects.find(({ kind, metadata }) => kind === wanted && metadata.name === "metallb-console")?.spec;
+    const service = { name: "metallb-console", port: { number: 443 } };
+    expect(spec("Ingress")).toMatchObject({
+      tls: [{ hosts: ["example.net"], secretName: "site" }],
+      rules: [{ host: "example.net", http: { paths: [{ path: "/metallb", backend: { service } }] } }],
+    });
+    expect(spec("HTTPRoute")).toMatchObject({
+      hostnames: ["example.net"],
+      rules: [{ matches: [{ path: { value: "/metallb" } }], backendRefs: [{ ...service, port: 443 }] }],
+    });
+    expect(spec("Service")).toMatchObject({ ports: [{ port: 443, targetPort: "console" }] });
+    const controller = containerOf(objects, "Deployment");
+    expect(controller?.env).toContainEqual({ name: "METALLB_CONSOLE_PORT", value: "7480" });
+    expect(controller?.ports).toContainEqual({ name: "console", containerPort: 7480 });
+    expect(controller?.args).toContain("--console-url=https://example.net:8443/metallb/");
+  });
+
   test("HTTPS metrics get their port, their rights and a token", async () => {
     const { objects } = await render(everything);
     expect(names(objects)).toEqual(
@@ -493,10 +524,11 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
 
   test("the API server accepts every object, and applying them again changes nothing", async () => {
     await cluster.run("create namespace metallb-system");
-    // Kinds of the Prometheus operator are not served here.
+    // Kinds of the Prometheus operator, Ingresses and HTTPRoutes are not served here.
     const { objects } = await render(everything);
     const served = objects.filter(
-      ({ apiVersion }) => !String(apiVersion).startsWith("monitoring.coreos.com"),
+      ({ apiVersion, kind }) =>
+        !String(apiVersion).startsWith("monitoring.coreos.com") && !/Ingress|HTTPRoute/.test(kind),
     );
     const text = served.map((object) => stringify(object)).join("---\n");
     const applied = await cluster.run("apply --server-side -f -", text);

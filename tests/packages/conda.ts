@@ -26,6 +26,7 @@ const sources = {
   etcdctl: { pin: "etcd=3.4.16" },
   helm3: helm("3.19.0"),
   helm4: helm("4.2.0"),
+  "oauth2-proxy": { pin: "oauth2-proxy=7.15.1" },
   actionlint: { pin: "actionlint=1.7.12" },
 } satisfies Record<string, Source>;
 

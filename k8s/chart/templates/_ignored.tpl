@@ -31,7 +31,7 @@
   psp: removed in Kubernetes 1.25
 {{- end }}
 {{- /* A parent chart may set these three. */ -}}
-{{- $known := list "imagePullSecrets" "nameOverride" "fullnameOverride" "loadBalancerClass" "rbac" "tls" "prometheus" "controller" "speaker" "crds" "networkpolicies" -}}
+{{- $known := list "imagePullSecrets" "nameOverride" "fullnameOverride" "loadBalancerClass" "rbac" "tls" "prometheus" "controller" "console" "speaker" "crds" "networkpolicies" -}}
 {{- range $key, $_ := .Values }}
 {{- if not (or (has $key $known) (has $key (list "frrk8s" "frr-k8s" "psp")) (has $key (list "global" "enabled" "tags"))) }}
   {{ $key }}: no such key

@@ -1,6 +1,8 @@
 {{- if .Values.controller.enabled }}
 {{- /* After --reuse-values, keys that an earlier release lacks are missing. */}}
 {{- $history := dig "history" "persistence" (dict) .Values.controller }}
+{{- $console := .Values.console | default (dict) }}
+{{- $hasConsoleService := dig "service" "enabled" true $console }}
 {{- $metricsSecret := include "metallb.metricsSecret" (dict "root" . "component" "controller") }}
 apiVersion: apps/v1
 kind: Deployment
@@ -75,6 +77,12 @@ spec:
             {{- if .Values.tls.consoleTLSSecret }}
             - --console-cert-dir=/etc/console
             {{- end }}
+            {{- with $console.url }}
+            - {{ printf "--console-url=%s" . | quote }}
+            {{- end }}
+            {{- with $console.logoutUrl }}
+            - {{ printf "--console-logout-url=%s" . | quote }}
+            {{- end }}
             {{- if $history.enabled }}
             - --history-file=/var/lib/metallb/history.db
             {{- end }}
@@ -90,8 +98,15 @@ spec:
               value: {{ include "metallb.fullname" . }}-controller
             - name: METALLB_ML_LABELS
               value: {{ include "metallb.speakerSelector" . }}
+            {{- if $hasConsoleService }}
+            - name: METALLB_CONSOLE_PORT
+              value: "7480"
+            {{- end }}
           ports:
             - { name: monitoring, containerPort: 7472 }
+            {{- if $hasConsoleService }}
+            - { name: console, containerPort: 7480 }
+            {{- end }}
             {{- if include "metallb.hasWebhooks" . }}
             - { name: webhook-server, containerPort: 9443 }
             {{- end }}

@@ -31,6 +31,7 @@ spec:
   ingress:
     - ports:
         - { port: 7472, protocol: TCP }
+        - { port: 7480, protocol: TCP }
         {{- with include "metallb.httpsPort" . }}
         - { port: {{ . }}, protocol: TCP }
         {{- end }}

@@ -44,8 +44,11 @@ spec:
               value: controller
             - name: METALLB_ML_LABELS
               value: app=metallb,component=speaker
+            - name: METALLB_CONSOLE_PORT
+              value: "7480"
           ports:
             - { name: monitoring, containerPort: 7472 }
+            - { name: console, containerPort: 7480 }
             - { name: webhook-server, containerPort: 9443 }
             - { name: probes, containerPort: 17472 }
           livenessProbe:

@@ -8,5 +8,6 @@ resources:
   - webhook.yaml
   - excludel2.yaml
   - controller.yaml
+  - console.yaml
   - speaker.yaml
   - disruption.yaml

@@ -7,7 +7,7 @@ spec:
   podSelector: {}
   policyTypes: [Ingress, Egress]
 ---
-# Incoming: browsers and Prometheus (7472, 9120), the API server (9443), kubelets (17472). Outgoing: the API server, speakers
+# Incoming: browsers and Prometheus (7472, 7480, 9120), the API server (9443), kubelets (17472). Outgoing: the API server, speakers
 # (7472).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -21,6 +21,7 @@ spec:
   ingress:
     - ports:
         - { port: 7472, protocol: TCP }
+        - { port: 7480, protocol: TCP }
         - { port: 9120, protocol: TCP }
         - { port: 9443, protocol: TCP }
         - { port: 17472, protocol: TCP }

@@ -2506,6 +2506,26 @@ kind: Service
 metadata:
   labels:
     app: metallb
+    component: console
+  name: metallb-console
+  namespace: metallb-system
+spec:
+  ports:
+  - appProtocol: http
+    name: http
+    port: 80
+    targetPort: console
+  selector:
+    app: metallb
+    component: controller
+  sessionAffinity: ClientIP
+  type: ClusterIP
+---
+apiVersion: v1
+kind: Service
+metadata:
+  labels:
+    app: metallb
   name: metallb-webhook-service
   namespace: metallb-system
 spec:
@@ -2562,6 +2582,8 @@ spec:
           value: controller
         - name: METALLB_ML_LABELS
           value: app=metallb,component=speaker
+        - name: METALLB_CONSOLE_PORT
+          value: "7480"
         image: localhost/metallb-ts:0.2.0
         livenessProbe:
           failureThreshold: 3
@@ -2574,6 +2596,8 @@ spec:
         ports:
         - containerPort: 7472
           name: monitoring
+        - containerPort: 7480
+          name: console
         - containerPort: 9443
           name: webhook-server
         - containerPort: 17472

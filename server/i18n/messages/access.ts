@@ -16,6 +16,11 @@ export const en = {
   "login.forbidden": "The token is valid, but {username} may not list Services.",
   "login.limited": "Too many failed attempts. The next one is possible in {seconds} s.",
   "login.away": "The API server does not answer, so the token cannot be checked. Try again in a moment.",
+  "login.proxyRefused":
+    "The API server does not accept the token that the proxy sent. It may have expired, or the cluster does not trust its issuer.",
+
+  "logout.proxy": "You are logged in through a proxy. Log out there to end your session.",
+  "logout.atProxy": "Log out at the proxy",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -37,4 +42,9 @@ export const ko: Record<keyof typeof en, string> = {
   "login.forbidden": "유효한 토큰이지만 {username} 계정에는 서비스를 조회할 권한(list services)이 없습니다.",
   "login.limited": "로그인 실패가 너무 많습니다. {seconds}초 뒤에 다시 시도할 수 있습니다.",
   "login.away": "API 서버가 응답하지 않아 토큰을 확인할 수 없습니다. 잠시 뒤 다시 시도하세요.",
+  "login.proxyRefused":
+    "프록시가 보낸 토큰을 API 서버가 받아들이지 않습니다. 만료되었거나 클러스터가 발급자를 신뢰하지 않을 수 있습니다.",
+
+  "logout.proxy": "프록시를 통해 로그인되어 있습니다. 세션을 끝내려면 프록시에서 로그아웃하세요.",
+  "logout.atProxy": "프록시에서 로그아웃",
 };

@@ -29,6 +29,15 @@ controller.history.persistence.enabled takes one replica: the volume can be moun
 {{- if (.Values.frrk8s | default (dict)).external }}
 frrk8s.external: frr-k8s would keep its sessions with your routers beside those of the speakers. Remove this value, and follow "From frr-k8s mode" in docs/migration.md.
 {{- end }}
+{{- $console := .Values.console | default (dict) }}
+{{- range $key := list "ingress" "httpRoute" }}
+{{- if and (dig $key "enabled" false $console) (not (and $console.url (dig "service" "enabled" true $console))) }}
+console.{{ $key }}.enabled needs console.service.enabled, and console.url for its host and path, such as https://metallb.example.net.
+{{- end }}
+{{- end }}
+{{- if and (dig "httpRoute" "enabled" false $console) (not $console.httpRoute.parentRefs) }}
+console.httpRoute.enabled needs console.httpRoute.parentRefs: the Gateways, such as [{name: internal, namespace: gateways}].
+{{- end }}
 {{- $minVersion := .Values.tls.minVersion | default .Values.controller.tlsMinVersion }}
 {{- if and $minVersion (not (has $minVersion (list "VersionTLS12" "VersionTLS13"))) }}
 controller.tlsMinVersion is {{ quote $minVersion }}. Allowed are VersionTLS12 and VersionTLS13.

@@ -1,0 +1,32 @@
+import type { Context } from "hono";
+import { getCookie, setCookie } from "hono/cookie";
+import { remoteAddress } from "../serve.ts";
+
+/** Who sends a request, as far as that can be told. Only `peer` cannot be forged. */
+export interface Client {
+  /** The other end of the connection, which may be a proxy. */
+  peer: string;
+  /** The address that the nearest proxy saw. */
+  forwardedFor?: string;
+  /** Tells apart the browsers behind one address. */
+  browser?: string;
+}
+
+const browserCookie = "metallb_browser";
+/** Fits an IPv6 address with a port, and limits the memory that made-up values take. */
+const valueLengthMax = 64;
+
+export function clientOf(c: Context): Client {
+  const forwardedFor = c.req.header("X-Forwarded-For")?.split(",").at(-1)?.trim();
+  return {
+    peer: remoteAddress(c),
+    forwardedFor: forwardedFor?.slice(0, valueLengthMax),
+    browser: getCookie(c, browserCookie)?.slice(0, valueLengthMax),
+  };
+}
+
+/** Gives the browser a random name, which it sends only with requests from this site. */
+export function nameBrowser(c: Context): void {
+  if (clientOf(c).browser !== undefined) return;
+  setCookie(c, browserCookie, crypto.randomUUID(), { path: "/", httpOnly: true, sameSite: "Strict" });
+}
