@@ -1,15 +1,18 @@
 import { type Context, Hono } from "hono";
 import { compress } from "hono/compress";
+import { contextStorage, getContext } from "hono/context-storage";
 import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
-import type { ShadowReport } from "#core/report/mod.ts";
+import type { ShadowReport, Tenant } from "#core/report/mod.ts";
 import { Logins } from "./access/logins.ts";
 import { isOwnOrigin } from "./access/own_origin.ts";
+import { actionsFor } from "./access/scoped_actions.ts";
+import { portFor } from "./access/scoped_port.ts";
 import { TokenCheck } from "./access/token_check.ts";
 import { type Fault, faultFields, toStandardError } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
-import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, SetupPort } from "./ports.ts";
+import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, Identity, SetupPort } from "./ports.ts";
 import { actionRoutes } from "./routes/actions.tsx";
 import { apiRoutes } from "./routes/api.ts";
 import { serveAsset } from "./routes/assets.ts";
@@ -30,6 +33,8 @@ import type { Installation } from "./views/login.tsx";
 export interface ConsoleOptions {
   port: ConsolePort;
   auth: AuthPort;
+  /** What a user of these namespaces may see. Default: no pool. */
+  tenantOf?: (namespaces: readonly string[]) => Tenant;
   /** 32 bytes, shared by all replicas and runs, so that logins survive a restart and a change of the leader. */
   sessionKey?: Promise<Uint8Array>;
   /** Shown in the footer. */
@@ -54,10 +59,16 @@ export interface ConsoleOptions {
 
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
-  const { port, auth, version, sessionKey, actions, diagnostics, shadow } = options;
+  const { port, auth, version, sessionKey, diagnostics, shadow } = options;
   const { installation = { namespace: "metallb-system", name: "metallb" } } = options;
   const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
   const subPath = subPathOf(baseUrl);
+  const { tenantOf = (namespaces) => ({ namespaces, pools: new Set(), otherNamespaces: new Set() }) } =
+    options;
+  const tenantFor = (identity: Identity | undefined) => identity?.namespaces && tenantOf(identity.namespaces);
+  const portOf = (identity: Identity | undefined) => portFor(tenantFor(identity), port);
+  const currentTenant = () => tenantFor(getContext<ConsoleEnv>().var.session?.identity);
+  const actions = options.actions && actionsFor(currentTenant, options.actions);
   const features: Features = {
     version,
     canAct: actions !== undefined,
@@ -82,12 +93,13 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(compress());
   if (subPath !== "") app.use(addSubPath(subPath));
   app.get("/assets/:name", serveAsset);
-  app.use(identifyRequest(port, logins, features));
+  app.use(contextStorage());
+  app.use(identifyRequest(portOf, logins, features));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
   app.post("*", requireReadableForm());
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(logins, tokens, { ...options, installation }));
-  app.route("/api/v1", apiRoutes(port, tokens, { shadow, subPath }));
+  app.route("/api/v1", apiRoutes(portOf, tokens, { shadow, subPath }));
   app.use(requireSession);
   app.use(requireClusterWide);
   app.get(
@@ -96,7 +108,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   );
   if (actions) app.route("/", actionRoutes(port, actions));
   if (diagnostics) app.route("/", diagnosticsRoutes(port, diagnostics));
-  app.route("/", pageRoutes(options));
+  app.route("/", pageRoutes({ ...options, actions }));
   app.notFound((c) => {
     const { t } = c.var.words;
     const sentences = [t("message.notFound", { path: c.req.path })];

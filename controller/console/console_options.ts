@@ -1,3 +1,4 @@
+import { tenantOf } from "#core/report/mod.ts";
 import { TokenReviewer } from "#k8s/mod.ts";
 import type { ConsoleOptions } from "#server/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
@@ -16,6 +17,7 @@ export function consoleOptions(context: ServerContext, history: HistoryRecorder)
   return {
     port,
     actions,
+    tenantOf: (namespaces) => tenantOf(loop.state, namespaces),
     setup: new Setup(context, port, actions),
     diagnostics: new Diagnostics(connection, loop.state, port, options.version),
     // Not cached: a login by a one-time token must reach the API server.

@@ -18,6 +18,7 @@
  * ```
  */
 export { Allocator } from "./allocator.ts";
+export { servesNamespace } from "./pool_state.ts";
 export { choosePrefix, restorePrefix } from "./prefix_choice.ts";
 export { hostNameOf } from "./service/dhcp_identity.ts";
 export { type DhcpReport, dhcpRecordsOf, dhcpSeedOf } from "./service/dhcp_records.ts";

@@ -216,16 +216,11 @@ export class PoolState {
   refusal(claimant: Claimant): PoolStep | undefined {
     const allocation = this.pool.serviceAllocation;
     if (!allocation) return undefined;
-    const { namespaces, namespaceSelectors, serviceSelectors } = allocation;
-    const isForAll = namespaces.length === 0 && namespaceSelectors.length === 0;
     const { namespace, namespaceLabels } = claimant;
-    const isForNamespace =
-      isForAll ||
-      namespaces.includes(namespace) ||
-      (namespaceLabels !== undefined &&
-        namespaceSelectors.some((selector) => matchesSelector(selector, namespaceLabels)));
-    if (!isForNamespace) return this.step("skipped", "pool.namespace-not-allowed", { namespace });
-    if (!matchesAnySelector(serviceSelectors, claimant.labels)) {
+    if (!servesNamespace(this.pool, namespace, namespaceLabels)) {
+      return this.step("skipped", "pool.namespace-not-allowed", { namespace });
+    }
+    if (!matchesAnySelector(allocation.serviceSelectors, claimant.labels)) {
       return this.step("skipped", "pool.service-not-selected");
     }
     return undefined;
@@ -300,4 +295,18 @@ export class PoolState {
   *#held(): IterableIterator<AddressUse> {
     for (const block of this.#blocks) yield* block.held();
   }
+}
+
+/** Whether `serviceAllocation` admits the namespace. Without labels, as for an unknown namespace, no selector matches. */
+export function servesNamespace(
+  { serviceAllocation }: Pool,
+  name: string,
+  labels: Claimant["namespaceLabels"],
+): boolean {
+  const { namespaces = [], namespaceSelectors = [] } = serviceAllocation ?? {};
+  return (
+    (namespaces.length === 0 && namespaceSelectors.length === 0) ||
+    namespaces.includes(name) ||
+    (labels !== undefined && namespaceSelectors.some((selector) => matchesSelector(selector, labels)))
+  );
 }

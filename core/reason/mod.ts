@@ -6,6 +6,7 @@
  * reasonText({ code: "pool.exhausted", params: { pool: "first-pool" } });
  * ```
  */
+export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
 export type { Reason, ReasonCode, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";
 export { reasonTexts } from "./texts/mod.ts";

@@ -83,4 +83,5 @@ export type {
 } from "./shapes/shadow.ts";
 export type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 export { membership, sessionRows, silentSpeakers, speakerDetail, speakerRows } from "./speakers.ts";
+export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";
 export { tryService } from "./trial.ts";

@@ -1,13 +1,36 @@
-import type { AttentionItem, HistoryPage, Overview } from "#core/report/mod.ts";
-import type { ConsolePort, Identity } from "../ports.ts";
+import {
+  type AttentionItem,
+  type HistoryPage,
+  type Overview,
+  type Tenant,
+  visibleTo,
+} from "#core/report/mod.ts";
+import type { ConsolePort } from "../ports.ts";
+
+/** Without a tenant the user sees everything. */
+export function portFor(tenant: Tenant | undefined, port: ConsolePort): ConsolePort {
+  return tenant ? filtered(tenant, ownPort(tenant, port)) : port;
+}
+
+/** The same methods, with nothing in their results that the tenant may not see. */
+export function filtered<Port extends object>(tenant: Tenant, port: Port): Port {
+  const visible = (value: unknown): unknown =>
+    value instanceof Promise ? value.then(visible) : visibleTo(tenant, value);
+  return new Proxy(port, {
+    get(_, name) {
+      const method = Reflect.get(port, name);
+      return typeof method === "function"
+        ? (...request: unknown[]) => visible(method.apply(port, request))
+        : method;
+    },
+  });
+}
 
 /**
  * The port for a user who may list Services in some namespaces only: these Services, their history, and whether the
  * controller is in contact with the cluster. Pools, sessions and nodes belong to the whole cluster and are empty.
  */
-export function portFor(identity: Pick<Identity, "namespaces"> | undefined, port: ConsolePort): ConsolePort {
-  const namespaces = identity?.namespaces;
-  if (namespaces === undefined) return port;
+function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
   const services: ConsolePort["services"] = (query) => port.services({ ...query, namespaces });
   return {
     now: () => port.now(),

@@ -1,4 +1,4 @@
-import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { hiddenValue, type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import { formatCount, formatDuration, formatElapsed, formatNumber, formatShare } from "./format.ts";
 import type { Language } from "./language.ts";
@@ -38,7 +38,10 @@ function wordsOf(language: Language): Words {
       const params = shown(reason(why.code, why.params).params);
       if (template === undefined) return reasonText({ ...why, params });
       const protocol = protocolsKo[String(params.protocol)];
-      return fill(template, protocol === undefined ? params : { ...params, protocol });
+      return fill(template, protocol === undefined ? params : { ...params, protocol }).replaceAll(
+        hiddenValue,
+        "(비공개)",
+      );
     },
     number: (value) => formatNumber(language, value),
     count: (decimal) => formatCount(language, decimal),

@@ -1,18 +1,17 @@
 import { Hono } from "hono";
 import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
-import { portFor } from "../access/scoped_port.ts";
 import type { TokenCheck } from "../access/token_check.ts";
 import { openApiDocument } from "../api/openapi.ts";
 import { type ApiRequest, operations } from "../api/operations.ts";
 import { shaped } from "../api/shape.ts";
-import type { ConsolePort } from "../ports.ts";
+import type { ConsolePort, Identity } from "../ports.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { sendList } from "./downloads.ts";
 import { InvalidQuery } from "./query.ts";
 
 /** The data of the pages as JSON, for a session or a bearer token. */
 export function apiRoutes(
-  port: ConsolePort,
+  portOf: (identity: Identity) => ConsolePort,
   tokens: TokenCheck,
   { shadow, subPath }: { shadow: ApiRequest["shadow"]; subPath: string },
 ): Hono<ConsoleEnv> {
@@ -21,14 +20,14 @@ export function apiRoutes(
     c.header("Cache-Control", "no-store");
     const result = c.var.session
       ? ({ ok: true, identity: c.var.session.identity } as const)
-      : await checkBearer(c, tokens, port.now());
+      : await checkBearer(c, tokens, c.var.port.now());
     if (!result?.ok) return refuseJson(c, result);
     const { namespaces } = result.identity;
     if (namespaces && !/^\/api\/v1\/((services|history)([./]|$)|openapi\.json$)/.test(c.req.path)) {
       const error = `this shows the whole cluster; the account may list Services in: ${namespaces.join(", ")}`;
       return c.json({ error }, 403);
     }
-    c.set("port", portFor(result.identity, port));
+    c.set("port", portOf(result.identity));
     return await next();
   });
   app.get("/:file{[a-z0-9]+\\.(csv|json)}", async (c, next) => {

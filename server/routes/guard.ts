@@ -1,9 +1,8 @@
 import type { Context, MiddlewareHandler } from "hono";
 import { getCookie } from "hono/cookie";
 import type { Logins } from "../access/logins.ts";
-import { portFor } from "../access/scoped_port.ts";
 import { chooseLanguage, words } from "../i18n/mod.ts";
-import type { ConsolePort } from "../ports.ts";
+import type { ConsolePort, Identity } from "../ports.ts";
 import { isTheme } from "../views/frame.ts";
 import type { ConsoleEnv, Features } from "./context.ts";
 import { isFragment, showMessage } from "./show.tsx";
@@ -12,7 +11,7 @@ export const cookies = { language: "metallb_language", theme: "metallb_theme" };
 
 /** Sets the language and theme of the request, and its session if it has one. */
 export function identifyRequest(
-  port: ConsolePort,
+  portOf: (identity: Identity | undefined) => ConsolePort,
   logins: Logins,
   features: Features,
 ): MiddlewareHandler<ConsoleEnv> {
@@ -23,10 +22,10 @@ export function identifyRequest(
     c.set("words", words(language));
     c.set("theme", isTheme(theme) ? theme : "system");
     // For the error page, in case the next line fails.
-    c.set("port", port);
+    c.set("port", portOf(undefined));
     const session = (await logins.sessionOf(c)) ?? (isApi(c) ? undefined : await logins.proxiedSessionOf(c));
     c.set("session", session);
-    c.set("port", portFor(session?.identity, port));
+    c.set("port", portOf(session?.identity));
     await next();
   };
 }

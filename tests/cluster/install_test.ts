@@ -185,7 +185,7 @@ spec:
     const post = `${curl} -fL -H "Origin: ${new URL(consoleUrl).origin}"`;
     await until("the login page answers", () => admin.run(`${curl} -fL ${consoleUrl}/`));
     // Audiences make a real token as long as those of large directories.
-    const audiences = `--audience=https://kubernetes.default.svc --audience=$(openssl rand -hex 1450)`;
+    const audiences = `--audience=https://kubernetes.default.svc --audience=$(openssl rand -hex 1600)`;
     const token = (await admin.run(`${step("Console", "create token").trim()} ${audiences} | tail -n 1`))
       .split("\n")
       .at(-1);
