@@ -135,7 +135,13 @@ export class AddressTester {
     }
     const answers = [neighbours, connection].filter((one) => one !== undefined);
     const isWrong = answers.some((one) => one.ok && !isGood(one));
-    const verdict = isWrong ? "fails" : connection && answers.every(isGood) ? "works" : "partly";
+    // A node reaches the address even if nobody announces it, so a connection alone proves too little.
+    const isAnnounced = neighbours !== undefined || steps.some(({ step }) => step === "bgp");
+    const verdict = isWrong
+      ? "fails"
+      : connection && isAnnounced && answers.every(isGood)
+        ? "works"
+        : "partly";
     return { verdict, service, steps, address: formatAddress(address), port, from, neighbours, connection };
   }
 

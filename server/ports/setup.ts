@@ -21,7 +21,7 @@ export interface SetupFailure {
 }
 
 export interface AddressTest {
-  /** `partly`: nothing failed, but no connection was tried. */
+  /** `partly`: nothing failed, but something could not be tried. */
   verdict: "works" | "partly" | "fails";
   /** `namespace/name`; absent if there is none to test. */
   service?: string;
