@@ -116,7 +116,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.goto(`${origin}/setup`);
     await click("Create and test");
     await heading("192.168.1.234 works");
-    const steps = await page.locator(".steps").innerText();
+    const steps = await page.locator(".steps").textContent();
     expect(steps).toMatch(/which is the announcer node\d/);
     expect(steps).toMatch(/port 80 accepts a connection from node\d/);
     expect(await names("services")).toEqual(services);
@@ -151,7 +151,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await heading("Now configure the router");
     await page.screenshot({ path: join(artifacts, "router-waits.png"), fullPage: true });
     const file = join(cluster.stateDirectory, "printed.conf");
-    writeFileSync(file, await page.locator("[data-router=bird]").innerText());
+    writeFileSync(file, await page.locator("[data-router=bird]").textContent());
     const socket = join(cluster.stateDirectory, "sockets", "bird.sock");
     expect((await cluster.exec("router", ["birdc", "-s", socket, `configure "${file}"`])).stdout).toContain(
       "Reconfig",
@@ -160,7 +160,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
       "the test passes",
       async () => {
         await Promise.all([page.waitForEvent("load"), click("Test again")]);
-        return (await page.locator("#verdict").innerText()) === "198.51.100.0 works";
+        return (await page.locator("#verdict").textContent()) === "198.51.100.0 works";
       },
       60_000,
     );
@@ -182,7 +182,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     const entry = page.locator(".history > li", { hasText: "with kubectl-patch" });
     await entry.getByText("3 sessions").waitFor();
     await entry.getByText("Not announced").waitFor();
-    expect([await entry.locator("del").innerText(), await entry.locator("ins").innerText()]).toEqual([
+    expect([await entry.locator("del").textContent(), await entry.locator("ins").textContent()]).toEqual([
       expect.stringContaining("64513"),
       expect.stringContaining("64777"),
     ]);

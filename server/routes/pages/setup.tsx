@@ -26,7 +26,7 @@ const suggestedAsns = { myASN: "64512", peerASN: "64513" };
 export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   if (!setup) return app;
-  const tests = new RateLimit({ capacity: 10, refillMs: 5_000, keysMax: 1_000 });
+  const tests = new RateLimit({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
 
   app.get("/setup", async (c) => {
     const chosen = v.parse(protocol, c.req.query("protocol"));
