@@ -107,6 +107,6 @@ export const ko: Record<keyof typeof en, string> = {
   "history.undo": "되돌리기",
   "history.changedAgain": "이후에 다시 변경되었습니다. 되돌리면 그 변경도 취소됩니다.",
   "history.lacks.password":
-    "되돌릴 수 없습니다. 이전 비밀번호가 필요하지만 기록에는 비밀번호를 저장하지 않습니다.",
-  "history.lacks.size": "되돌릴 수 없습니다. 변경 내용이 너무 커서 기록에 다 저장하지 못했습니다.",
+    "되돌릴 수 없습니다. 이전 비밀번호가 필요하지만 이력에는 비밀번호를 저장하지 않습니다.",
+  "history.lacks.size": "되돌릴 수 없습니다. 변경 내용이 너무 커서 이력에 다 저장하지 못했습니다.",
 };
