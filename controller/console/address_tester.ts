@@ -19,7 +19,7 @@ const connectMs = 8_000;
 const lookEveryMs = 100;
 const connectEveryMs = 500;
 
-type Findings = Omit<AddressTest, "peers">;
+type Findings = Omit<AddressTest, "at">;
 
 /** Shows whether a pool's addresses work, on one of its Services, or else on a Service that exists only for the test. */
 export class AddressTester {
@@ -32,13 +32,13 @@ export class AddressTester {
     private readonly probes: SpeakerProbes,
   ) {}
 
-  test(token: string, pool: string): Promise<AddressTest | undefined> {
+  test(token: string, pool: string): Promise<Findings | undefined> {
     const result = this.#last.then(() => this.#test(token, pool));
     this.#last = result.catch(() => {});
     return result;
   }
 
-  async #test(token: string, pool: string): Promise<AddressTest | undefined> {
+  async #test(token: string, pool: string): Promise<Findings | undefined> {
     const {
       loop: { state },
       clock,
@@ -48,19 +48,15 @@ export class AddressTester {
     const isOnLayer2 = () => state.config.l2Advertisements.some(({ pools }) => pools.has(pool));
     await this.#until(arrivalMs, () => exists() && (isOnLayer2() || peersOfPool(state, pool).length > 0));
     if (!exists()) return undefined;
-    const peers = peersOfPool(state, pool);
     // The next attempt to connect decides: the router may have been configured since the last one.
     const isDecided = (one: TestStep) =>
       one.hasPassed || ("error" in one && (one.error?.at ?? 0) >= startedAt);
     await this.#until(stepsMs, () => testTarget(state, pool, undefined).steps.every(isDecided));
     const { steps } = testTarget(state, pool, undefined);
-    if (steps.some(({ hasPassed }) => !hasPassed)) return { verdict: "fails", steps, peers };
+    if (steps.some(({ hasPassed }) => !hasPassed)) return { verdict: "fails", steps };
     const service = serviceToTest(state, pool);
     const isUsers = service !== undefined && service !== this.#temporary;
-    const findings = isUsers
-      ? await this.#check(pool, service, false)
-      : await this.#withTemporary(token, pool);
-    return { ...findings, peers };
+    return isUsers ? await this.#check(pool, service, false) : await this.#withTemporary(token, pool);
   }
 
   get #temporary(): string {

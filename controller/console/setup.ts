@@ -3,6 +3,7 @@ import {
   freeRange,
   type NodeSubnet,
   nodeSubnet,
+  peersOfPool,
   planSetup,
   type RouterSide,
   routerSide,
@@ -34,6 +35,7 @@ type Scan = { used: string[]; checkedBy?: string };
 export class Setup implements SetupPort {
   readonly #probes: SpeakerProbes;
   readonly #tester: AddressTester;
+  readonly #tests = new Map<string, AddressTest>();
   #scan: { at: number; key: string; result: Promise<Scan> } | undefined;
 
   constructor(
@@ -94,8 +96,20 @@ export class Setup implements SetupPort {
     return undefined;
   }
 
-  test(token: string, pool: string): Promise<AddressTest | undefined> {
-    return this.#tester.test(token, pool);
+  async test(token: string, pool: string): Promise<void> {
+    const { loop, clock } = this.context;
+    const result = await this.#tester.test(token, pool);
+    if (result) this.#tests.set(pool, { ...result, at: clock.now() });
+    for (const name of this.#tests.keys())
+      if (!loop.state.config.pools.some((one) => one.name === name)) this.#tests.delete(name);
+  }
+
+  lastTest(pool: string): AddressTest | undefined {
+    return this.#tests.get(pool);
+  }
+
+  routerSides(pool: string): RouterSide[] {
+    return peersOfPool(this.context.loop.state, pool).flatMap((peer) => this.routerSide(peer) ?? []);
   }
 
   routerSide(peer: string): RouterSide | undefined {

@@ -115,6 +115,8 @@ function birdText(neighbors: readonly Neighbor[], { routerAsn, asn, families, pe
     `  local ${peer.peerPort === bgpPort ? "" : `port ${peer.peerPort} `}as ${routerAsn};`,
     // BIRD takes an iBGP neighbor for a distant one, and would look for a route to its next hop.
     asn === routerAsn && !peer.ebgpMultiHop ? "  direct;" : [],
+    // After a mistake BIRD would refuse the node for one to five minutes.
+    "  error wait time 1, 10;",
     options.filter(({ isSet }) => isSet(peer)).map(({ bird }) => `  ${bird}`),
     families.map((family) => `  ${family} { import all; export none; };`),
     "}",

@@ -1,3 +1,4 @@
+import type { Instant } from "#core/cluster/mod.ts";
 import type { RouterSide, SetupObject, SetupPlan, SetupRequest, TestStep } from "#core/setup/mod.ts";
 import type { Refusal } from "./actions.ts";
 import type { ProbeOutcome } from "./diagnostics.ts";
@@ -36,8 +37,7 @@ export interface AddressTest {
   from?: string;
   neighbours?: ProbeOutcome;
   connection?: ProbeOutcome;
-  /** The BGPPeers that get the pool's routes. */
-  peers: string[];
+  at: Instant;
 }
 
 /** The way to a first address. Only users who may create pools can make the speakers ask the network. */
@@ -47,7 +47,11 @@ export interface SetupPort {
   plan(request: SetupRequest): SetupPlan;
   /** Writes nothing unless the API server accepts every object in a dry run. */
   create(token: string, username: string, objects: readonly SetupObject[]): Promise<SetupFailure | undefined>;
-  /** Takes up to half a minute. Undefined: there is no such pool. */
-  test(token: string, pool: string): Promise<AddressTest | undefined>;
+  /** Takes up to a minute. Does nothing if there is no such pool. */
+  test(token: string, pool: string): Promise<void>;
+  /** The result of this controller's last test of the pool. */
+  lastTest(pool: string): AddressTest | undefined;
+  /** Of the BGPPeers that get the pool's routes. */
+  routerSides(pool: string): RouterSide[];
   routerSide(peer: string): RouterSide | undefined;
 }

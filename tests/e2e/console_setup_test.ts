@@ -104,7 +104,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await click("Create and test");
     await page.locator("#setup-addresses[aria-invalid]").waitFor();
     expect(await field.inputValue()).toBe("192.168.1.250-192.168.1.240");
-    await look("wrong");
+    await page.screenshot({ path: join(artifacts, "wrong.png") });
     await field.fill("192.168.1.10-192.168.1.20");
     await click("Create and test");
     await page.getByRole("button", { name: "Create anyway" }).waitFor();
@@ -149,7 +149,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.getByLabel("Name").fill("bgp-pool");
     await click("Create and test");
     await heading("Now configure the router");
-    await page.screenshot({ path: join(artifacts, "router-waits.png"), fullPage: true });
+    await look("router");
     const file = join(cluster.stateDirectory, "printed.conf");
     writeFileSync(file, await page.locator("[data-router=bird]").textContent());
     const socket = join(cluster.stateDirectory, "sockets", "bird.sock");
@@ -164,7 +164,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
       },
       60_000,
     );
-    await look("works-bgp");
+    await page.screenshot({ path: join(artifacts, "works-bgp.png") });
     await cluster.apply(bgpService);
     await curl("198.51.100.0");
   });

@@ -1,6 +1,5 @@
 import { Hono } from "hono";
 import type { ConsoleOptions } from "../../console.ts";
-import type { SetupPort } from "../../ports.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { bgpPages } from "./bgp.tsx";
 import { configurationPage } from "./configuration.tsx";
@@ -15,11 +14,7 @@ import { shadowPage } from "./shadow.tsx";
 import { speakerPages } from "./speakers.tsx";
 
 /** The pages: each route parses the query, reads from the port, and renders the page or a fragment. */
-export function pageRoutes({
-  actions,
-  shadow,
-  setup,
-}: ConsoleOptions & { setup?: SetupPort }): Hono<ConsoleEnv> {
+export function pageRoutes({ actions, shadow, setup }: ConsoleOptions): Hono<ConsoleEnv> {
   return new Hono<ConsoleEnv>()
     .route("/", overviewPages())
     .route("/", poolPages())

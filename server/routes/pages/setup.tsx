@@ -49,29 +49,36 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
     keepOpen(c);
     const failure = await setup.create(tokenOf(c), userOf(c), plan.objects);
     if (failure) return await showForm(c, { request, plan, failure, mayCreate: true }, 422);
-    // The browser posts the same form there, so a reload repeats only the test.
-    return c.redirect("/setup/test", 307);
+    return await runTest(c, setup, request.pool);
   });
 
   app.post("/setup/test", async (c) => {
-    const { words, port } = c.var;
     const read = v.safeParse(form, await c.req.parseBody());
-    if (!read.success) return await refuse(c, 422, words.t("refused.form"));
+    if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
+    return await runTest(c, setup, read.output.pool);
+  });
+
+  async function runTest(c: Context<ConsoleEnv>, setup: SetupPort, pool: string): Promise<Response> {
+    const { words, port } = c.var;
     if (!(await setup.mayCreate(tokenOf(c)))) return await refuse(c, 403, words.t("setup.forbidden"));
     const seconds = Math.ceil(tests.take(userOf(c), port.now()) / 1_000);
     if (seconds > 0) return await refuse(c, 429, words.t("probe.limited", { seconds }));
     keepOpen(c);
-    const { pool } = read.output;
-    const test = await setup.test(tokenOf(c), pool);
-    if (!test) return await refuse(c, 404, words.t("setup.noPool", { pool }));
-    const routers = test.peers.flatMap((peer) => setup.routerSide(peer) ?? []);
+    await setup.test(tokenOf(c), pool);
+    return c.redirect(`/setup/test?pool=${encodeURIComponent(pool)}`, 303);
+  }
+
+  app.get("/setup/test", async (c) => {
+    const { words, port } = c.var;
+    const pool = c.req.query("pool") ?? "";
+    if (!port.pool(pool)) return await refuse(c, 404, words.t("setup.noPool", { pool }));
+    const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool), words };
     return await show(c, {
       title: words.t("setup.testTitle", { pool }),
       section: "pools",
-      page: () => <TestPage {...{ pool, test, routers, words }} />,
+      page: () => <TestPage {...props} />,
     });
   });
-  app.get("/setup/test", (c) => c.redirect("/pools", 303));
 
   app.get("/setup/routers/:peer", (c) => {
     const { words } = c.var;

@@ -88,7 +88,7 @@ export function SubjectHistory({ subject, ...list }: SubjectHistoryProps) {
 const subjectsShownMax = 4;
 
 function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
-  const { count, from, to, subjects } = row;
+  const { kind, count, from, to, subjects } = row;
   const isMove = from !== undefined || to !== undefined;
   // A session's name and a move already contain the node.
   const isNodeShown = isMove || subjects.some(({ is }) => is === "peer");
@@ -101,12 +101,12 @@ function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
       </>
     );
   }
-  const isOfServices = row.kind === "allocated" || row.kind === "released";
+  const isOfServices = kind === "allocated" || kind === "released";
   const hidden = count - shown.filter(({ is }) => is === (isOfServices ? "service" : "address")).length;
   return (
     <details>
       <summary>
-        <strong>{words.t(isOfServices ? "history.services" : "history.addresses", { count })}</strong> {move}
+        <strong>{words.t(isOfServices ? `history.${kind}` : "history.addresses", { count })}</strong> {move}
       </summary>
       <SubjectLinks subjects={shown} />{" "}
       {hidden > 0 ? <span class="muted">{words.t("policies.more", { count: hidden })}</span> : null}{" "}

@@ -2,16 +2,18 @@
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { AddressTest } from "../../ports.ts";
+import { May } from "../actions/may.tsx";
 import { explain, type Finding } from "../diagnostics.tsx";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
+import { Clock } from "../parts/time.tsx";
 import { poolPath } from "../paths.ts";
 import { RouterTexts } from "./router.tsx";
 
 interface TestProps {
   pool: string;
-  test: AddressTest;
+  test: AddressTest | undefined;
   routers: readonly RouterSide[];
   words: Words;
 }
@@ -19,46 +21,23 @@ interface TestProps {
 const tones = { works: "good", partly: "warning", fails: "critical" } as const;
 const exposeCommand = "kubectl expose deployment NAME --type=LoadBalancer --port=80";
 
-/** Each step from the pool to a connection, and what to do next. */
+/** The last test of a pool, and the configuration of its routers. */
 export function TestPage({ pool, test, routers, words }: TestProps) {
   const { t } = words;
-  const { verdict, address = "", port, temporary, service = "" } = test;
-  const waitsForRouter = test.steps.some(({ step, hasPassed }) => step === "sessions" && !hasPassed);
   return (
     <>
       <Heading title={t("setup.testTitle", { pool })} />
       <div class="stack">
-        <section class="setup sheet" aria-labelledby="verdict">
-          <h2 id="verdict" class="verdict">
-            {waitsForRouter ? (
-              <Mark tone="warning" word={t("setup.waits")} />
-            ) : (
-              <Mark tone={tones[verdict]} word={t(`setup.${verdict}`, { address })} />
-            )}
-          </h2>
-          <ol class="steps">
-            {findingsOf(pool, test, words).map(({ tone, word, quoted }) => (
-              <li>
-                <Mark tone={tone} word={t(`setup.step.${tone}`)} />
-                <div>
-                  {word} {quoted === undefined ? null : <Quoted text={quoted} />}
-                </div>
-              </li>
-            ))}
-          </ol>
-          {temporary === undefined ? null : <p class="muted">{t(`setup.${temporary}`, { service })}</p>}
-          {verdict === "fails" ? null : (
-            <div>
-              <p class="lead">
-                {temporary || !port ? t("setup.next") : t("setup.outside", { port: String(port) })}
-              </p>
-              <pre>
-                <code>{temporary || !port ? exposeCommand : `nc -vz ${address} ${port}`}</code>
-              </pre>
-            </div>
-          )}
+        <div class="setup sheet">
+          {test ? <Result pool={pool} test={test} words={words} /> : <p>{t("setup.untested")}</p>}
           <div class="actions">
-            <TestButton pool={pool} label={t("setup.again")} isPrimary={verdict === "fails"} />
+            <May verb="create" kind="IPAddressPool">
+              <TestButton
+                pool={pool}
+                label={t(test ? "setup.again" : "setup.test")}
+                isPrimary={test?.verdict !== "works"}
+              />
+            </May>
             <a class="button" href={poolPath(pool)}>
               {t("setup.toPool")}
             </a>
@@ -66,7 +45,7 @@ export function TestPage({ pool, test, routers, words }: TestProps) {
               {t("nav.overview")}
             </a>
           </div>
-        </section>
+        </div>
         {routers.map((side) => (
           <section>
             <h2>{t("router.title", { peer: side.peer })}</h2>
@@ -74,6 +53,52 @@ export function TestPage({ pool, test, routers, words }: TestProps) {
           </section>
         ))}
       </div>
+    </>
+  );
+}
+
+/** Each step from the pool to a connection, and what to do next. */
+function Result({ pool, test, words }: { pool: string; test: AddressTest; words: Words }) {
+  const { t } = words;
+  const { verdict, address = "", port, temporary, service = "" } = test;
+  const waitsForRouter = test.steps.some(({ step, hasPassed }) => step === "sessions" && !hasPassed);
+  const isOpen = port !== undefined && temporary === undefined;
+  return (
+    <>
+      <h2 id="verdict" class="verdict">
+        {waitsForRouter ? (
+          <Mark tone="warning" word={t("setup.waits")} />
+        ) : (
+          <Mark tone={tones[verdict]} word={t(`setup.${verdict}`, { address })} />
+        )}
+      </h2>
+      <ol class="steps">
+        {findingsOf(pool, test, words).map(({ tone, word, quoted }) => (
+          <li>
+            <Mark tone={tone} word={t(`setup.step.${tone}`)} />
+            <div>
+              {word}
+              {quoted === undefined ? null : (
+                <p class="muted">
+                  <Quoted text={quoted} />
+                </p>
+              )}
+            </div>
+          </li>
+        ))}
+      </ol>
+      <p class="muted">
+        {t("setup.at")} <Clock at={test.at} />.{" "}
+        {temporary === undefined ? null : t(`setup.${temporary}`, { service })}
+      </p>
+      {verdict === "fails" ? null : (
+        <div>
+          <p class="lead">{isOpen ? t("setup.outside", { port: String(port) }) : t("setup.next")}</p>
+          <pre>
+            <code>{isOpen ? `nc -vz ${address} ${port}` : exposeCommand}</code>
+          </pre>
+        </div>
+      )}
     </>
   );
 }
@@ -98,13 +123,14 @@ function findingsOf(pool: string, test: AddressTest, words: Words): Finding[] {
   if (refusal)
     found.push({ tone: "warning", word: t("setup.noService"), quoted: refusal.message || undefined });
   if (node === undefined) return found;
+  const isBgp = test.steps.some(({ step }) => step === "bgp");
   if (neighbours) {
     for (const finding of explain({ question: { node, address }, outcome: neighbours, words }))
       found.push({ ...finding, word: `${t("setup.asks", { node })} ${finding.word}` });
-  } else if (test.peers.length === 0) found.push({ tone: "info", word: t("setup.alone") });
+  } else if (!isBgp) found.push({ tone: "info", word: t("setup.alone") });
   if (connection) found.push(...explain({ question: { node, address, port }, outcome: connection, words }));
   else found.push({ tone: "warning", word: t("setup.noPort", { service }) });
-  if (test.peers.length > 0) found.push({ tone: "info", word: t("setup.routerDecides") });
+  if (isBgp) found.push({ tone: "info", word: t("setup.routerDecides") });
   return found;
 }
 
