@@ -159,12 +159,20 @@ export class RestClient implements KubeClient {
     resource: ResourceType,
     name: string,
     namespace?: string,
-    options: WriteOptions = {},
+    options: WriteOptions & { resourceVersion?: string } = {},
   ): Promise<void> {
+    const { resourceVersion, dryRun, gracePeriodSeconds } = options;
+    // With a body the API server ignores the options in the query.
+    const body = {
+      preconditions: { resourceVersion },
+      dryRun: dryRun ? ["All"] : undefined,
+      gracePeriodSeconds,
+    };
     await this.#transport.json<unknown>({
       verb: "DELETE",
       resource: resource.plural,
       path: resourcePath(resource, namespace, name) + writeQuery(options),
+      ...(resourceVersion !== undefined && { body: JSON.stringify(body) }),
       timeoutMs: options.timeoutMs ?? callTimeoutMs,
       signal: options.signal,
       mayGo: options.mayGo,

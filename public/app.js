@@ -116,5 +116,60 @@ for (const type of ["click", "keydown"]) {
   });
 }
 
+// Back fetches a page again, so the input of the form that was sent from it is put in again. It is kept in memory only.
+let sent;
+let isGoingBack = false;
+document.addEventListener("submit", ({ target: form }) => {
+  if (!form.id || form.method !== "post") return;
+  sent = { path: location.pathname, id: form.id, input: new FormData(form), source: form.dataset.edited };
+}, true);
+document.addEventListener("htmx:before:history:restore", () => {
+  isGoingBack = true;
+});
+
+function restoreInput() {
+  const form = sent?.path === location.pathname && document.getElementById(sent.id);
+  if (!form) return;
+  for (const control of form.querySelectorAll("input, select, textarea")) {
+    const values = sent.input.getAll(control.name);
+    if (control.type === "checkbox") control.checked = values.includes(control.value);
+    else if (values.length > 0) control.value = values[0];
+  }
+  form.querySelector(`[data-source="${sent.source}"]`)?.dispatchEvent(new Event("change"));
+  if (sent.source) markEdited(form, sent.source);
+}
+
+/** Both buttons of the editor send the half that was edited last, even before the other half has followed. */
+function markEdited(form, source) {
+  form.dataset.edited = source;
+  for (const button of form.querySelectorAll("button[name=source]")) button.value = source;
+}
+document.addEventListener("input", ({ target }) => {
+  const half = target.closest("[data-source]");
+  if (half) markEdited(target.form, half.dataset.source);
+});
+
+/** A morph leaves what the user has typed, but this half must show what the other one says. */
+function showAsRendered(half) {
+  for (const control of half.querySelectorAll("input, textarea, option")) {
+    if ((control.closest("select") ?? control) === document.activeElement) continue;
+    if (control.matches("option")) control.selected = control.defaultSelected;
+    else if (control.type === "checkbox") control.checked = control.defaultChecked;
+    else control.value = control.defaultValue;
+  }
+}
+
+document.addEventListener("htmx:after:swap", ({ detail: { ctx } }) => {
+  const source = ctx?.sourceElement?.dataset?.source;
+  if (source) showAsRendered(document.querySelector(`[data-source]:not([data-source="${source}"])`));
+  else if (ctx?.target !== document.body) return;
+  else if (isGoingBack) {
+    isGoingBack = false;
+    restoreInput();
+  } else document.getElementById("refusal")?.focus();
+  // A morph does not open details.
+  document.querySelector("details[data-open]")?.setAttribute("open", "");
+});
+
 setInterval(showTimes, 1000);
 showTimes();

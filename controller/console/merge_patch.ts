@@ -33,6 +33,6 @@ export function patched(value: Json, patch: Json): Json {
   return Object.fromEntries(fields);
 }
 
-function isFields(value: Json): value is Fields {
+export function isFields(value: Json): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

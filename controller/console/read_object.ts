@@ -1,31 +1,46 @@
-import { KubeError, type KubeObject, type ResourceType } from "#k8s/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 import { readDocuments } from "#k8s/yaml/mod.ts";
+import type { Refusal } from "#server/ports.ts";
 
 /** One object of the kind; whatever else the text holds is refused in words. */
 export function readObject(text: string, { kind, group, version }: ResourceType): KubeObject {
   const documents = readDocuments(text, { isOneObject: true });
   const [document] = documents;
-  if (!document) throw invalid("the text is empty");
-  if (documents.length > 1) throw invalid("the text holds several objects; write one at a time");
+  if (!document) throw faulty("", reason("text.no-object"));
+  if (documents.length > 1) throw faulty("", reason("text.several-objects"));
   const { fault, value } = document;
-  if (fault) throw invalid(`line ${fault.line}: ${fault.message}`);
+  if (fault) throw faulty("", reason("text.syntax", { line: fault.line, details: fault.message }));
   const object = value as Partial<KubeObject> | null;
   if (typeof object !== "object" || object === null || Array.isArray(object)) {
-    throw invalid("the text is no object: apiVersion, kind, metadata and spec are wanted");
+    throw faulty("", reason("text.no-object"));
   }
-  if (object.kind !== kind)
-    throw invalid(`kind is ${JSON.stringify(object.kind ?? "")}; here it is "${kind}"`);
   const apiVersion = group === "" ? version : `${group}/${version}`;
-  if (object.apiVersion !== apiVersion) {
-    throw invalid(`apiVersion is ${JSON.stringify(object.apiVersion ?? "")}; here it is "${apiVersion}"`);
+  for (const [field, wanted] of [
+    ["kind", kind],
+    ["apiVersion", apiVersion],
+  ] as const) {
+    const found = JSON.stringify(object[field] ?? "");
+    if (object[field] !== wanted) throw faulty("", reason("text.other-kind", { field, found, wanted }));
   }
   if (typeof object.metadata?.name !== "string" || object.metadata.name === "") {
-    throw invalid("metadata.name is missing");
+    throw faulty("metadata.name", reason("metadata.no-name"));
   }
   return object as KubeObject;
 }
 
-/** As the API server refuses what is wrong in an object. */
-export function invalid(message: string): KubeError {
-  return new KubeError(422, "Invalid", message);
+/** The console's own refusal of a change. */
+export class Refused extends Error {
+  constructor(readonly refusal: Refusal) {
+    super(refusal.message);
+  }
+}
+
+export function faulty(path: string, why: Reason): Refused {
+  return new Refused({ code: "invalid", message: reasonText(why), faults: [{ path, why }] });
+}
+
+/** With a text that has no translation. */
+export function invalid(message: string): Refused {
+  return new Refused({ code: "invalid", message });
 }

@@ -1,5 +1,6 @@
 import { type ClusterEvent, type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
 import { listOfKind } from "#core/config/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
 import type { NodeFailure, ServiceTrial } from "#core/report/mod.ts";
 import { Prediction } from "#core/report/mod.ts";
 import type { Clock } from "#k8s/mod.ts";
@@ -26,12 +27,14 @@ import type {
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
-import { effectWarnings } from "../webhooks/admission_warnings.ts";
+import { editedObject, versionOf } from "./edited_object.ts";
 import { lineDiff } from "./line_diff.ts";
-import { type Json, mergePatch, patched } from "./merge_patch.ts";
+import { type Json, mergePatch } from "./merge_patch.ts";
+import { faultsOf } from "./object_faults.ts";
 import { ownerOf } from "./owner.ts";
-import { invalid, readObject } from "./read_object.ts";
-import { shownText, withPassword, writtenPart } from "./shown_object.ts";
+import { warningsOf } from "./preview_warnings.ts";
+import { faulty, Refused, readObject } from "./read_object.ts";
+import { shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
 import { grantsOf } from "./user_rights.ts";
 
@@ -49,6 +52,8 @@ const kinds: Readonly<Record<WritableKind, ResourceType>> = {
 /** Shown in the objects' managedFields. */
 const fieldManager = "metallb-console";
 const answerMaxMs = 5_000;
+/** Of a write, while others write other fields of the object between our read and our write. */
+const attemptsMax = 5;
 /** The rest of the controller waits at most this long at a time for a prediction. */
 const sliceMs = 20;
 /** After this time in total a prediction stops, and its result says that it is incomplete. */
@@ -58,6 +63,8 @@ const budgetMs = 3_000;
 interface Prepared {
   target: ObjectName;
   before: KubeObject | undefined;
+  /** As the user wants it; undefined: deleted. */
+  after: KubeObject | undefined;
   /** Sends it; returns the object as it is stored afterwards, or would be in a dry run. */
   send(dryRun: boolean): Promise<KubeObject | undefined>;
 }
@@ -78,6 +85,10 @@ export class UserActions implements ActionPort {
     );
   }
 
+  poolsFor(namespace: string, name: string): string[] {
+    return this.state.book.poolsFor(`${namespace}/${name}`);
+  }
+
   async nodeFailure(node: string): Promise<NodeFailure> {
     return (await this.#predict({ type: "nodeFailure", node })).nodeFailure(node);
   }
@@ -95,7 +106,13 @@ export class UserActions implements ActionPort {
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>> {
     return attempt(async () => {
       const object = await this.#get(this.connection.as(token), target);
-      return { target, text: shownText(object), owner: ownerOf(object) };
+      return {
+        target,
+        text: shownText(object),
+        annotations: writtenPart(object).metadata.annotations,
+        opened: versionOf(object),
+        owner: ownerOf(object),
+      };
     });
   }
 
@@ -103,36 +120,62 @@ export class UserActions implements ActionPort {
     return attempt(async () => {
       const warnings: string[] = [];
       const client = this.connection.as(token, (text) => warnings.push(text));
-      const { target, before, send } = await this.#prepare(client, change, undefined);
-      const after = await send(true);
+      const { target, before, after } = await this.#write(client, change, { dryRun: true });
       const text = after ? shownText(after) : "";
       const prediction = await this.#predict(this.#eventOf(target, after));
-      // The webhook would refuse these, but it may not be installed.
-      const issues = (prediction.after.configuration?.issues ?? [])
-        .filter(({ kind, name }) => kind === target.kind && name === target.name)
-        .map(({ message }) => message);
       return {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
-        // The webhook sums up effects that the preview lists anyway.
-        warnings: [
-          ...new Set([...issues, ...warnings]).difference(new Set(effectWarnings(prediction, undefined))),
-        ],
+        warnings: warningsOf(prediction, target, warnings),
         effects: prediction.effects(),
         owner: before && ownerOf(before),
-        resourceVersion: before?.metadata.resourceVersion,
+        change:
+          before && change.what !== "create"
+            ? { ...change, opened: change.opened ?? versionOf(before) }
+            : change,
       };
     });
   }
 
-  apply(token: string, change: Change, resourceVersion: string | undefined): Promise<Outcome<ObjectName>> {
-    return attempt(async () => {
-      const client = this.connection.as(token);
-      const { target, send } = await this.#prepare(client, change, resourceVersion);
-      await send(false);
-      return target;
-    });
+  apply(token: string, change: Change): Promise<Outcome<ObjectName>> {
+    return attempt(
+      async () => (await this.#write(this.connection.as(token), change, { dryRun: false })).target,
+    );
+  }
+
+  async #write(
+    client: KubeClient,
+    change: Change,
+    { dryRun }: { dryRun: boolean },
+  ): Promise<Omit<Prepared, "send">> {
+    for (let attempts = 1; ; attempts++) {
+      const prepared = await this.#prepare(client, change);
+      const { target, before, send } = prepared;
+      try {
+        const after = await send(dryRun);
+        // The webhook may not be installed.
+        if (dryRun) this.#refuseFaults(prepared);
+        return { target, before, after };
+      } catch (error) {
+        if (!(error instanceof KubeError)) throw error;
+        if (error.reason === "Conflict" && attempts < attemptsMax) continue;
+        if (error.reason === "AlreadyExists") {
+          throw faulty(
+            "metadata.name",
+            reason("metadata.name-taken", { kind: target.kind, name: target.name }),
+          );
+        }
+        if (refusalOf(error).code === "invalid") this.#refuseFaults(prepared);
+        throw error;
+      }
+    }
+  }
+
+  #refuseFaults(prepared: Prepared): void {
+    const faults = faultsOf(prepared.target.kind, prepared, this.state.configuration);
+    const message = faults.map(({ path, why }) => `${path}: ${reasonText(why)}`).join("; ");
+    if (faults.length > 0) throw new Refused({ code: "invalid", message, faults });
   }
 
   #get(client: KubeClient, target: ObjectName): Promise<KubeObject> {
@@ -144,57 +187,37 @@ export class UserActions implements ActionPort {
     return kind === "Service" ? namespace : this.connection.namespace;
   }
 
-  async #prepare(client: KubeClient, change: Change, expectedVersion: string | undefined): Promise<Prepared> {
+  async #prepare(client: KubeClient, change: Change): Promise<Prepared> {
     if (change.what === "create") return this.#creation(client, change);
     const { target } = change;
     const resource = kinds[target.kind];
     const place = { name: target.name, ...namespaced(this.#namespaceOf(target)) };
     const before = await this.#get(client, target);
     const { resourceVersion } = before.metadata;
-    if (expectedVersion !== undefined && expectedVersion !== resourceVersion) {
-      throw new KubeError(409, "Conflict", `${target.kind} "${target.name}" has changed since the preview`);
-    }
-    if (change.what === "delete") {
-      const send = async (dryRun: boolean) => {
-        await client.remove(resource, target.name, place.namespace, { dryRun, timeoutMs: answerMaxMs });
-        return undefined;
-      };
-      return { target, before, send };
-    }
-    const text =
-      change.what === "patch"
-        ? JSON.stringify(patched(writtenPart(before) as Json, change.patch as Json))
-        : change.text;
-    const patch = this.#difference(target, before, text);
-    const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
-    const send = (dryRun: boolean) =>
-      client.patch(resource, place, "merge", body, { fieldManager, dryRun, timeoutMs: answerMaxMs });
-    return { target, before, send };
+    const after = editedObject(change, before, resource);
+    const send = async (dryRun: boolean): Promise<KubeObject | undefined> => {
+      const options = { dryRun, timeoutMs: answerMaxMs };
+      if (!after)
+        return void (await client.remove(resource, place.name, place.namespace, {
+          ...options,
+          resourceVersion,
+        }));
+      const patch = (mergePatch(writtenPart(before) as Json, after as Json) ?? {}) as { metadata?: object };
+      const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
+      return await client.patch(resource, place, "merge", body, { ...options, fieldManager });
+    };
+    return { target, before, after, send };
   }
 
   #creation(client: KubeClient, { kind, text }: Extract<Change, { what: "create" }>): Prepared {
     const object = readObject(text, kinds[kind]);
     const { name } = object.metadata;
-    const { namespace } = kind === "Service" ? object.metadata : this.connection;
+    const { namespace = "default" } = kind === "Service" ? object.metadata : this.connection;
     const target = { kind, name, ...(kind === "Service" && namespaced(namespace)) };
     const created = { ...object, metadata: { ...object.metadata, ...namespaced(namespace) } };
     const send = (dryRun: boolean) =>
       client.create(kinds[kind], created, { fieldManager, dryRun, timeoutMs: answerMaxMs });
-    return { target, before: undefined, send };
-  }
-
-  /** The merge patch from the stored object to the edited one. */
-  #difference(target: ObjectName, before: KubeObject, text: string): { metadata?: object } {
-    const edited = withPassword(readObject(text, kinds[target.kind]), before);
-    if (edited.metadata.name !== target.name) {
-      throw invalid(`metadata.name is "${edited.metadata.name}"; an object keeps its name: "${target.name}"`);
-    }
-    const from = writtenPart(before);
-    const to = writtenPart({
-      ...edited,
-      metadata: { ...edited.metadata, ...namespaced(this.#namespaceOf(target)) },
-    });
-    return (mergePatch(from as Json, to as Json) ?? {}) as { metadata?: object };
+    return { target, before: undefined, after: created, send };
   }
 
   /** The change, as the event that the controller would get. */
@@ -241,6 +264,7 @@ async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
   try {
     return { ok: true, value: await work() };
   } catch (error) {
+    if (error instanceof Refused) return { ok: false, refusal: error.refusal };
     if (error instanceof KubeError) return { ok: false, refusal: refusalOf(error) };
     // A bug of ours must reach the log with its stack.
     if (error instanceof TypeError && !("code" in error)) throw error;

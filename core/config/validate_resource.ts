@@ -1,3 +1,4 @@
+import { reason, reasonText } from "#core/reason/mod.ts";
 import { keyOf, youngest } from "./accept.ts";
 import { listOfKind } from "./kinds.ts";
 import { parseConfig } from "./parse_config.ts";
@@ -58,10 +59,13 @@ export function validateResource(
     if (mayBecomeValid.has(issue.code)) return [];
     if (key === subject) return [issue];
     if (known.has(key)) return [];
-    const message = `spec: it would take ${issue.kind} "${issue.name}" out of force: ${issue.message}`;
-    return [
-      { kind: resource.kind, name: metadata.name, path: "spec", code: "object.takes-out-of-force", message },
-    ];
+    const why = reason("object.takes-out-of-force", {
+      kind: issue.kind,
+      name: issue.name,
+      details: issue.message,
+    });
+    const message = `spec: ${reasonText(why)}`;
+    return [{ kind: resource.kind, name: metadata.name, path: "spec", code: why.code, message, why }];
   });
 }
 
@@ -81,6 +85,7 @@ export function validateRemoval(resource: Resource, others: ConfigResources): Co
   );
   if (users.length === 0) return [];
   const peers = users.map(({ metadata }) => `"${metadata.name}"`).sort();
-  const message = `metadata.name: BFDProfile "${name}" is used by BGPPeer ${peers.join(", ")}; remove spec.bfdProfile there first`;
-  return [{ kind: resource.kind, name, path: "metadata.name", code: "bfd-profile.in-use", message }];
+  const why = reason("bfd-profile.in-use", { name, peers: peers.join(", ") });
+  const message = `metadata.name: ${reasonText(why)}`;
+  return [{ kind: resource.kind, name, path: "metadata.name", code: why.code, message, why }];
 }

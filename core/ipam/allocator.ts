@@ -124,6 +124,18 @@ export class Allocator {
     return this.#ledger.placeOf(address)?.pool.pool;
   }
 
+  /** The pools in which {@link allocate} would succeed, or wait for a lease, if it named them. Nothing is taken. */
+  poolsFor(claimant: Claimant, families: FamilyDemand): string[] {
+    const serves = (state: PoolState): boolean => {
+      const own = ownAddresses(claimant, this.#ledger, this.#reservations, this.#coolDown, state.pool.name);
+      const search: Search = { trace: [], open: [] };
+      return (choose([state], "by name", claimant, families, search, own) ?? search.awaited) !== undefined;
+    };
+    return this.#allPools()
+      .filter(serves)
+      .map(({ pool }) => pool.name);
+  }
+
   /** The pools that serve the claimant without being named, in the order in which they are tried. */
   automaticPools(claimant: Claimant): Pool[] {
     const all = this.#allPools();

@@ -34,6 +34,7 @@ export function tryService(
     service: detail,
     exists: state.book.view(service) !== undefined,
     backups: election?.ranking.filter(({ rank }) => rank > 1).map(({ node }) => node) ?? [],
+    pools: after.book.poolsFor(service),
     routes: trialRoutes(after, service),
     sharedWith: [...holders].filter((other) => other !== service),
     warnings: lintFindings(after)

@@ -85,10 +85,9 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
   }
   for (const field of fields[kind]) {
     const key = fieldName(field.path);
-    const lines = (values[key] ?? []).flatMap((value) => value.split(/\r?\n/)).map((line) => line.trim());
-    const given = lines.filter((line) => line !== "");
+    const given = linesOf(values[key]);
     // An unchanged value keeps the author's formatting.
-    if (Bun.deepEquals(given, before[key] ?? [])) continue;
+    if (isUnchanged(given, before[key], field)) continue;
     if (given.length === 0) remove(document, field.path);
     else set(document, field.path, stored(given, field));
     const parent = document.getIn(field.path.slice(0, -1));
@@ -104,6 +103,21 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
   return document.toString({ lineWidth: 0 });
 }
 
+function linesOf(values: readonly string[] = []): string[] {
+  return values
+    .flatMap((value) => value.split(/\r?\n/))
+    .map((line) => line.trim())
+    .filter((line) => line !== "");
+}
+
+/** A browser removes the line breaks from the value of a field of one line. */
+function isUnchanged(given: readonly string[], shown: readonly string[] = [], { type }: Field): boolean {
+  return Bun.deepEquals(
+    given,
+    linesOf(type === "text" ? shown.map((text) => text.replace(/[\r\n]/g, "")) : shown),
+  );
+}
+
 /** Replaces a parent that is not a mapping, such as an empty `spec:`. */
 function set(document: Document, path: readonly string[], value: unknown): void {
   for (let length = 1; length < path.length; length++) {
@@ -116,6 +130,7 @@ function set(document: Document, path: readonly string[], value: unknown): void 
 function stored(given: readonly string[], { type }: Field): unknown {
   const [first = ""] = given;
   if (type === "lines" || type === "names") return given;
+  if (type === "block") return given.join("\n");
   if (type === "flag") return first === "true";
   if (type === "number") return /^\d+$/.test(first) ? Number(first) : first;
   if (type !== "pairs") return first;

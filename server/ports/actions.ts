@@ -1,3 +1,4 @@
+import type { Reason } from "#core/reason/mod.ts";
 import type { Effects, NodeFailure, ServiceTrial } from "#core/report/mod.ts";
 
 /** The kinds that the console can write. Those of metallb.io are in the product's namespace. */
@@ -24,10 +25,19 @@ export interface ObjectName {
 /** A change that a user wants to write. Texts are YAML or JSON, as for `kubectl apply`. */
 export type Change =
   | { what: "create"; kind: WritableKind; text: string }
-  | { what: "replace"; target: ObjectName; text: string }
+  | ({ what: "replace"; text: string } & OfStored)
   /** A JSON merge patch (RFC 7386): null removes a field, and a list is replaced as a whole. */
-  | { what: "patch"; target: ObjectName; patch: Record<string, unknown> }
-  | { what: "delete"; target: ObjectName };
+  | ({ what: "patch"; patch: Record<string, unknown> } & OfStored)
+  | ({ what: "delete" } & OfStored);
+
+interface OfStored {
+  target: ObjectName;
+  /**
+   * The version that the user saw; absent: the stored one. Only the fields that differ from it are written. It is a
+   * conflict if others have changed one of these since, or any field of an object that is to be deleted.
+   */
+  opened?: string;
+}
 
 /** Sets annotations, and removes those that are null. */
 export function annotate(target: ObjectName, annotations: Record<string, string | null>): Change {
@@ -65,6 +75,9 @@ export interface StoredObject {
   target: ObjectName;
   /** YAML without the fields that the API server adds. Passwords are hidden. */
   text: string;
+  annotations?: Record<string, string>;
+  /** For {@link Change}. */
+  opened: string;
   owner?: Owner;
 }
 
@@ -73,18 +86,43 @@ export interface Preview {
   /** The object as the API server would store it, in YAML; empty after a deletion. */
   text: string;
   lines: { text: string; is: "same" | "added" | "removed" }[];
-  /** Warnings of the API server and of the webhooks. */
-  warnings: string[];
+  /** Warnings of the API server and of the webhooks; as text only if we have no reason for them. */
+  warnings: (FieldNote | string)[];
   effects: Effects;
   owner?: Owner;
-  /** Version of the previewed object; the write is refused if the object has changed since. Absent: a new object. */
-  resourceVersion?: string;
+  /** The change to apply: it refers to the previewed version. */
+  change: Change;
 }
 
 /** Why nothing was done, with the API server's message, which names the missing right or the wrong field. */
 export interface Refusal {
   code: "unauthenticated" | "forbidden" | "missing" | "conflict" | "invalid" | "away";
   message: string;
+  /** The same in our own words, if we have them. */
+  faults?: FieldNote[];
+  conflicts?: Conflict[];
+  /** With conflicts: against this version the same change replaces what the others wrote into these fields. */
+  opened?: string;
+}
+
+export interface FieldNote {
+  /** Such as `spec.addresses[1]`; empty: the whole object. */
+  path: string;
+  why: Reason;
+}
+
+/** A field that somebody else has changed. */
+export interface Conflict {
+  path: string;
+  /** As it is stored now; absent: removed. */
+  value?: string;
+  /** The program that wrote it, from `metadata.managedFields`. */
+  manager?: string;
+}
+
+/** A field's path as issues write it. */
+export function pathOf(keys: readonly string[]): string {
+  return keys.join(".").replace(/^(metadata\.(?:labels|annotations))\.(.+)$/, '$1["$2"]');
 }
 
 export type Outcome<T> = { ok: true; value: T } | { ok: false; refusal: Refusal };
@@ -93,6 +131,8 @@ export type Outcome<T> = { ok: true; value: T } | { ok: false; refusal: Refusal 
 export interface ActionPort {
   /** All objects of the configuration, accepted or rejected, from memory. */
   objects(): ObjectName[];
+  /** The pools that could give the Service an address now. */
+  poolsFor(namespace: string, name: string): string[];
   /** What would happen to the Services if the node failed now. */
   nodeFailure(node: string): Promise<NodeFailure>;
   /** Computed from memory; writes nothing. Assumes Pods on `podNodes`, or on every node if that is empty. */
@@ -102,6 +142,5 @@ export interface ActionPort {
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
   /** A dry run on the API server, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
-  /** Writes the previewed change; refused as `conflict` if the object has changed since. */
-  apply(token: string, change: Change, resourceVersion: string | undefined): Promise<Outcome<ObjectName>>;
+  apply(token: string, change: Change): Promise<Outcome<ObjectName>>;
 }

@@ -12,8 +12,6 @@ const formBytesMax = 4 * 2 ** 20;
  * send a large one. Hono keeps the parsed form for the route.
  */
 export function requireReadableForm(): MiddlewareHandler<ConsoleEnv> {
-  const refuse = async (c: Context<ConsoleEnv>, status: 413 | 422, sentence: string): Promise<Response> =>
-    showMessage(c, { status, title: c.var.words.t("refused.title"), sentences: [sentence] });
   return async (c, next) => {
     const { t } = c.var.words;
     const maxSize = c.var.session ? formBytesMax : requestBytesMax;
@@ -22,7 +20,15 @@ export function requireReadableForm(): MiddlewareHandler<ConsoleEnv> {
     });
     return await bodyLimit({ maxSize, onError: () => refuse(c, 413, tooLarge) })(c, async () => {
       if (await c.req.parseBody().catch(() => undefined)) await next();
-      else c.res = await refuse(c, 422, t("refused.form"));
+      else c.res = await notUnderstood(c);
     });
   };
+}
+
+export function notUnderstood(c: Context<ConsoleEnv>): Promise<Response> {
+  return refuse(c, 422, c.var.words.t("refused.form"));
+}
+
+async function refuse(c: Context<ConsoleEnv>, status: 413 | 422, sentence: string): Promise<Response> {
+  return await showMessage(c, { status, title: c.var.words.t("refused.title"), sentences: [sentence] });
 }

@@ -36,7 +36,8 @@ interface View {
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
 export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Response> {
   const { words, theme, session, port, features } = c.var;
-  c.header("Cache-Control", "no-store");
+  // Without script, Back must bring the form as it was opened, because the browser puts the input into it again.
+  c.header("Cache-Control", view.hasInput ? "private, no-cache" : "no-store");
   c.header("Vary", "HX-Request-Type");
   const { status = 200 } = view;
   c.status(status);

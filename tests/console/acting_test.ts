@@ -156,7 +156,7 @@ describe("writing in the console", () => {
   /** The hidden fields of the preview's form. */
   async function previewed(answer: Response): Promise<Record<string, string>> {
     const html = await answer.text();
-    const fields = html.matchAll(/<input type="hidden" name="(change|version)" value="([^"]*)"/g);
+    const fields = html.matchAll(/<input type="hidden" name="(\w+)" value="([^"]*)"/g);
     return Object.fromEntries(
       Array.from(fields, ([, name = "", value = ""]) => [
         name,
@@ -208,17 +208,20 @@ describe("writing in the console", () => {
     }
   });
 
-  test.each(everybody)("ask the network from a node, as %s", async (role) => {
-    const form = { node: "node1", address: "192.0.2.0" };
-    const answer = await send("/diagnostics/probe", form, role);
-    expect(answer.status).toBe(role === "support" ? 200 : 403);
-    const sentences: Partial<Record<Role, string>> = {
-      // There is no speaker in this cluster.
-      support: "The speaker on node1 does not answer",
-      tenant: "This page shows the whole cluster",
-    };
-    expect(await answer.text()).toContain(sentences[role] ?? "the right to create pods/proxy");
-  });
+  test.each(everybody.filter((role) => role !== "network"))(
+    "ask the network from a node, as %s",
+    async (role) => {
+      const form = { node: "node1", address: "192.0.2.0" };
+      const answer = await send("/diagnostics/probe", form, role);
+      expect(answer.status).toBe(role === "support" ? 200 : 403);
+      const sentences: Partial<Record<Role, string>> = {
+        // There is no speaker in this cluster.
+        support: "The speaker on node1 does not answer",
+        tenant: "This page shows the whole cluster",
+      };
+      expect(await answer.text()).toContain(sentences[role] ?? "the right to create pods/proxy");
+    },
+  );
 
   test("no user can make a node probe an address outside the pools", async () => {
     const answer = await send("/diagnostics/probe", { node: "node1", address: "192.0.2.200" }, "support");

@@ -161,7 +161,7 @@ function predict(view: ServiceView, allocator: Allocator, context: ConvergeConte
   };
 }
 
-function claimantOf(view: ServiceView, context: ConvergeContext): Claimant {
+export function claimantOf(view: ServiceView, context: ConvergeContext): Claimant {
   return {
     service: context.key ?? serviceKey(view),
     namespace: view.namespace,

@@ -46,12 +46,12 @@ import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { Allocator } from "../allocator.ts";
 import type { Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
-import { begin, type Converged, converge, differs, finish, sameDecision } from "./converge.ts";
+import { begin, type Converged, claimantOf, converge, differs, finish, sameDecision } from "./converge.ts";
 import type { ConvergeContext, Phase } from "./draft.ts";
 import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
-import { sameRequest, sharingOf } from "./request.ts";
+import { familiesOf, sameRequest, sharingOf } from "./request.ts";
 import { serviceKey } from "./service_key.ts";
 import { lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
@@ -234,6 +234,14 @@ export class ServiceBook {
 
   view(service: string): ServiceView | undefined {
     return this.#entries.get(service)?.view;
+  }
+
+  /** The pools that the Service could name to get an address now. */
+  poolsFor(service: string): string[] {
+    const view = this.view(service);
+    const families = view && familiesOf(view);
+    if (!view || !families || "code" in families) return [];
+    return this.allocator.poolsFor(claimantOf(view, this.#context(service)), families);
   }
 
   /** Services that want an address and have none, in the order in which they will be served. */

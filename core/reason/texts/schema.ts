@@ -26,6 +26,17 @@ export const schemaTexts = {
   "object.kind-near": '"{kind}" is not a kind of metallb.io; did you mean {nearest}?',
   "object.address-pool":
     "AddressPool was replaced by IPAddressPool in MetalLB 0.13: write kind: IPAddressPool, and an L2Advertisement or BGPAdvertisement in place of spec.protocol",
+  "object.takes-out-of-force": 'it would take {kind} "{name}" out of force: {details}',
+  "bfd-profile.in-use": 'BFDProfile "{name}" is used by BGPPeer {peers}; remove spec.bfdProfile there first',
+  "text.no-object": "the text is no object: apiVersion, kind, metadata and spec are wanted",
+  "text.several-objects": "the text holds several objects; write one at a time",
+  "text.syntax": "line {line}: {details}",
+  "text.other-kind": '{field} is {found}; here it is "{wanted}"',
+  "text.address": '"{text}" is no IP address; write one such as 192.168.1.241',
+  "text.service": '"{text}" names no Service; write namespace/name, such as shop/web',
+  "text.foreign-namespace": "your account may try Services of: {namespaces}",
+  "metadata.name-taken": '{kind} "{name}" exists already; choose another name',
+  "metadata.name-changed": 'the name is "{found}", but an object keeps its name: "{name}"',
   "metadata.no-name": "the object has no name",
   "metadata.name":
     '"{name}" cannot be a name: lower-case letters, digits, "-" and "." are allowed, at most {limit} characters, a letter or a digit first and last',

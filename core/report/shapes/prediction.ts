@@ -95,6 +95,8 @@ export interface ServiceTrial {
   exists: boolean;
   /** On layer 2: the backups in their order. */
   backups: string[];
+  /** Those that could serve it. */
+  pools: string[];
   routes: TrialRoute[];
   /** Other Services with the same address. */
   sharedWith: string[];

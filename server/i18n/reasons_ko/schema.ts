@@ -28,6 +28,18 @@ export const schemaKo = {
   "object.kind-near": '"{kind}" 종류는 metallb.io에 없습니다. {nearest} 종류를 쓰려고 했나요?',
   "object.address-pool":
     "AddressPool은 MetalLB 0.13에서 IPAddressPool로 바뀌었습니다. kind: IPAddressPool로 쓰고, spec.protocol 대신 L2Advertisement나 BGPAdvertisement를 만드세요",
+  "object.takes-out-of-force": '이렇게 바꾸면 {kind} "{name}" 오브젝트가 거부됩니다: {details}',
+  "bfd-profile.in-use":
+    'BFDProfile "{name}" 오브젝트를 BGPPeer {peers}에서 쓰고 있습니다. 먼저 그쪽의 spec.bfdProfile을 지우세요',
+  "text.no-object": "오브젝트가 아닙니다. apiVersion, kind, metadata, spec이 필요합니다",
+  "text.several-objects": "오브젝트가 여러 개입니다. 한 번에 하나씩 쓰세요",
+  "text.syntax": "{line}번째 줄의 YAML을 읽을 수 없습니다: {details}",
+  "text.other-kind": '{field} 값이 {found}입니다. 여기에는 "{wanted}" 값이 필요합니다',
+  "text.address": '"{text}" 값은 IP 주소가 아닙니다. 192.168.1.241처럼 쓰세요',
+  "text.service": '"{text}" 값은 서비스 이름이 아닙니다. shop/web처럼 네임스페이스/이름으로 쓰세요',
+  "text.foreign-namespace": "이 계정으로 시험할 수 있는 네임스페이스: {namespaces}",
+  "metadata.name-taken": '{kind} "{name}" 오브젝트가 이미 있습니다. 다른 이름을 쓰세요',
+  "metadata.name-changed": '이름이 "{found}"입니다. 오브젝트의 이름("{name}")은 바꿀 수 없습니다',
   "metadata.no-name": "오브젝트에 이름이 없습니다",
   "metadata.name":
     '"{name}" 이름은 쓸 수 없습니다. 소문자, 숫자, "-", "."만 {limit}자까지 쓸 수 있고, 처음과 끝은 소문자나 숫자여야 합니다',

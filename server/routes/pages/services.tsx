@@ -51,7 +51,7 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
       now: port.now(),
       words,
       history: historyOf(port, subject),
-      pools: actions && poolNames(actions),
+      pools: actions?.poolsFor(namespace, name).sort(byName),
     };
     return show(c, {
       ...view,
@@ -60,10 +60,4 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
     });
   });
   return app;
-}
-
-/** Also for users who see one namespace only: a Service may request any pool by name. */
-function poolNames(actions: ActionPort): string[] {
-  const pools = actions.objects().filter(({ kind }) => kind === "IPAddressPool");
-  return pools.map(({ name }) => name).sort(byName);
 }

@@ -9,6 +9,8 @@ interface ChangeButtonProps {
   /** Distinguishes buttons with the same label for screen readers. */
   about?: string;
   isDangerous?: boolean;
+  /** The input of a form beside the button, which Cancel brings back. */
+  input?: Record<string, string>;
 }
 
 /** Whether the user may make the change. Only a component can ask. */
@@ -17,11 +19,11 @@ export function mayChange(change: Change): boolean {
 }
 
 /** Leads to the preview of one change. Users who may not make it see nothing. */
-export function ChangeButton({ change, label, about, isDangerous }: ChangeButtonProps) {
+export function ChangeButton({ change, label, about, isDangerous, input }: ChangeButtonProps) {
   if (!mayChange(change)) return null;
   return (
     <form class="inline" method="post" action="/preview">
-      <input type="hidden" name="change" value={JSON.stringify(change)} />
+      <HiddenFields fields={{ change: JSON.stringify(change), ...input }} />
       <button
         type="submit"
         class={isDangerous ? "quiet danger" : undefined}
@@ -30,5 +32,16 @@ export function ChangeButton({ change, label, about, isDangerous }: ChangeButton
         {label}
       </button>
     </form>
+  );
+}
+
+export function HiddenFields({ fields }: { fields: Record<string, string | undefined> }) {
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return (
+    <>
+      {given.map(([name, value]) => (
+        <input type="hidden" name={name} value={value} />
+      ))}
+    </>
   );
 }

@@ -1,177 +1,177 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
-import { type FormValues, fieldName, parseText, readFields } from "../../editor/edit_text.ts";
-import { type EditorKind, type Field, fields } from "../../editor/fields.ts";
+import { fieldName, parseText, readFields } from "../../editor/edit_text.ts";
+import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName, Owner } from "../../ports.ts";
+import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Heading } from "../layout.tsx";
-import { Quoted } from "../parts/quoted.tsx";
+import { objectPath } from "../paths.ts";
+import { HiddenFields } from "./change_button.tsx";
+import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
+import { may } from "./may.tsx";
 import { OwnerNote } from "./owner_note.tsx";
+import { RefusalNote } from "./refusal.tsx";
 
 export interface EditorProps {
   kind: EditorKind;
   /** Name of the edited object; absent for a new one. */
   name?: string;
   text: string;
+  /** The version of the object that the text is based on. */
+  opened?: string;
   owner?: Owner;
   /** Other objects, whose names can be chosen. */
   objects: readonly ObjectName[];
-  /** Why the last attempt was refused. */
-  error?: string;
-  /** Shown below the fields. */
+  /** Of the last attempt. */
+  refusal?: ShownRefusal;
+  /** Shown below the usual fields. */
   children?: Child;
   words: Words;
 }
 
-/** Where the form is sent, and which element the answer replaces: Services go to the playground, others are written. */
-const writing = { draft: "/draft", submit: "/preview", replaces: "editor" };
-const trying = { draft: "/playground", submit: "/playground", replaces: "playground" };
-/** For names and YAML, which a spell checker does not know. */
-const plainText: Record<string, string> = { spellcheck: "false", autocomplete: "off" };
-
 export function EditorPage(props: EditorProps) {
-  const { kind, name, owner, words } = props;
+  const { kind, name, text, owner, refusal, words } = props;
+  const { t } = words;
+  const mayWrite = may(name === undefined ? "create" : "patch", { kind, name });
   const title =
-    name === undefined ? words.t("editor.new", { kind }) : words.t("editor.change", { kind, name });
+    name === undefined
+      ? t("editor.new", { kind })
+      : mayWrite
+        ? t("editor.change", { kind, name })
+        : `${kind} ${name}`;
   return (
     <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href="/configuration">{words.t("configuration.heading")}</a>
+      <nav class="crumbs" aria-label={t("crumbs.label")}>
+        <a href="/configuration">{t("configuration.heading")}</a>
       </nav>
       <Heading title={title} />
       {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
-      <Editor {...props} />
+      {mayWrite || refusal ? (
+        <Editor {...props} />
+      ) : (
+        <div class="stack">
+          <p class="calm">{t("editor.readOnly")}</p>
+          <pre>
+            <code>{text}</code>
+          </pre>
+        </div>
+      )}
     </>
   );
 }
 
-/** Fields and text of one object side by side; each follows edits in the other. */
-export function Editor({ kind, name, text, objects, error, children, words }: EditorProps) {
-  const { t } = words;
-  const isTrial = kind === "Service";
-  const { draft, submit, replaces } = isTrial ? trying : writing;
-  const parsed = parseText(text);
-  const why = "fault" in parsed ? parsed.fault : undefined;
-  const fault = typeof why === "object" ? words.reason(why) : why;
-  const values = "value" in parsed ? readFields(parsed.value, kind) : undefined;
-  const sync = {
-    "hx-post": draft,
-    "hx-trigger": "change",
-    "hx-target": `#${replaces}`,
-    "hx-swap": "outerMorph",
-    "hx-push-url": "false",
+/** Fields and text of one object side by side; each follows edits in the other. A Service goes to the playground. */
+export function Editor(props: EditorProps) {
+  const { kind, name, opened, refusal, words } = props;
+  const shownAt = (path: string): { id: string; label: string } | undefined => {
+    const field = "value" in parseText(props.text) ? fieldAt(fieldsOf(props), path) : undefined;
+    return field && { id: fieldId(field), label: fieldLabel(field, words) };
   };
   return (
-    <form id="editor" class="editor" method="post" action={submit}>
-      <input type="hidden" name="kind" value={kind} />
-      {name === undefined ? null : <input type="hidden" name="name" value={name} />}
-      {error === undefined ? null : (
-        <p class="error wide" role="alert">
-          <Quoted text={error} />
-        </p>
-      )}
-      <section aria-labelledby="fields-title" {...sync} hx-vals='{"source":"fields"}'>
-        <h2 id="fields-title">{t("editor.fields")}</h2>
-        {values === undefined ? (
-          <p class="error">{t("editor.unreadable", { fault: fault ?? "" })}</p>
-        ) : (
-          <>
-            {name === undefined ? (
-              <FieldRow
-                field={{ path: ["metadata", "name"], type: "text" }}
-                values={values}
-                objects={objects}
-                words={words}
-              />
-            ) : null}
-            {fields[kind].map((field) => (
-              <FieldRow field={field} values={values} objects={objects} words={words} />
-            ))}
-            {children}
-          </>
-        )}
-        <button type="submit" name="source" value="fields" class="primary">
-          {t(isTrial ? "trial.do" : "editor.preview")}
-        </button>
-      </section>
-      <section aria-labelledby="text-title" {...sync} hx-vals='{"source":"text"}'>
-        <h2 id="text-title">
-          <label for="object-text">YAML</label>
-        </h2>
-        <textarea
-          id="object-text"
-          name="text"
-          rows={Math.min(40, Math.max(16, text.split("\n").length + 2))}
-          {...plainText}
-          aria-invalid={fault === undefined ? undefined : "true"}
-        >
-          {text}
-        </textarea>
-        <button type="submit" name="source" value="text">
-          {t(isTrial ? "trial.doText" : "editor.previewText")}
-        </button>
-      </section>
+    <form id="editor" class="editor" method="post" action={kind === "Service" ? "/playground" : "/preview"}>
+      <HiddenFields fields={{ kind, name, opened }} />
+      {refusal === undefined ? null : <RefusalNote refusal={refusal} fieldAt={shownAt} words={words} />}
+      <EditorFields {...props} />
+      <EditorText {...props} />
     </form>
   );
 }
 
-interface FieldProps {
-  field: Field;
-  values: FormValues;
-  objects: readonly ObjectName[];
-  words: Words;
+function fieldsOf({ kind, name }: EditorProps): readonly Field[] {
+  return name === undefined ? [nameField, ...fields[kind]] : fields[kind];
 }
 
-function FieldRow({ field, values, objects, words }: FieldProps) {
-  const { path, type, unset } = field;
-  const name = fieldName(path);
-  const given = values[name] ?? [];
-  const id = `field-${path.join("-").replace(/[^\w-]/g, "-")}`;
-  const last = path.at(-1) ?? "";
-  const key = last === "name" ? path.slice(-2).join(".") : last;
-  const label = field.label?.[words.language] ?? words.t(`field.${key}` as "field.addresses");
-  const options = field.choices ?? objects.filter(({ kind }) => kind === field.of).map((one) => one.name);
-  if (type === "names") {
-    return (
-      <fieldset class="field">
-        <legend>{label}</legend>
-        {[...new Set([...options, ...given])].map((option) => (
-          <label class="check">
-            <input type="checkbox" name={name} value={option} checked={given.includes(option)} />
-            <bdi>{option}</bdi>
-          </label>
-        ))}
-        <p class="muted">{words.t("field.all")}</p>
-      </fieldset>
-    );
-  }
+/** An edit replaces only the other half, so nothing moves under the pointer. The playground also has a result. */
+function syncOf(kind: EditorKind, source: "fields" | "text"): Record<string, string> {
+  const other = source === "fields" ? "#editor-text" : "#editor-fields";
+  return {
+    id: `editor-${source}`,
+    "data-source": source,
+    "hx-post": kind === "Service" ? "/playground" : "/draft",
+    "hx-vals": JSON.stringify({ source }),
+    "hx-trigger": "change",
+    "hx-target": kind === "Service" ? "#playground" : other,
+    "hx-swap": "outerMorph",
+    "hx-sync": "#editor:replace",
+    "hx-push-url": "false",
+  };
+}
+
+export function EditorFields(props: EditorProps) {
+  const { kind, name, text, objects, refusal, children, words } = props;
+  const { t } = words;
+  const parsed = parseText(text);
+  const values = "value" in parsed ? readFields(parsed.value, kind) : {};
+  const all = fieldsOf(props);
+  const errorsOf = (field: Field): string[] => [
+    ...(refusal?.faults ?? [])
+      .filter(({ path }) => fieldAt(all, path) === field)
+      .map(({ why }) => words.reason(why)),
+    ...(refusal?.conflicts?.some(({ path }) => fieldAt(all, path) === field) ? [t("conflict.field")] : []),
+  ];
+  const row = (field: Field): Child => (
+    <FieldRow field={field} values={values} objects={objects} errors={errorsOf(field)} words={words} />
+  );
+  const folded = all.filter(({ isUsual }) => !isUsual);
+  // The API server fills in defaults.
+  const isSet = ({ path, type, unset }: Field): boolean =>
+    values[fieldName(path)]?.some((value) => value !== unset || (type !== "flag" && type !== "number")) ??
+    false;
+  const isOpen = folded.some((field) => isSet(field) || errorsOf(field).length > 0);
   return (
-    <div class="field">
-      <label for={id}>{label}</label>
-      {type === "lines" || type === "pairs" ? (
-        <textarea id={id} name={name} rows={Math.max(2, given.length + 1)} placeholder={unset} {...plainText}>
-          {given.join("\n")}
-        </textarea>
-      ) : type === "flag" || type === "choice" ? (
-        <select id={id} name={name}>
-          <option value="">{unset === undefined ? "–" : words.t("field.default", { value: unset })}</option>
-          {[...new Set([...(type === "flag" ? ["true", "false"] : options), ...given])].map((option) => (
-            <option value={option} selected={given.includes(option)}>
-              {option}
-            </option>
-          ))}
-        </select>
+    <section aria-labelledby="fields-title" {...syncOf(kind, "fields")}>
+      <h2 id="fields-title">{t("editor.fields")}</h2>
+      {"fault" in parsed ? (
+        <p class="error">
+          {t("editor.unreadable", {
+            fault: typeof parsed.fault === "object" ? words.reason(parsed.fault) : parsed.fault,
+          })}
+        </p>
       ) : (
-        <input
-          id={id}
-          name={name}
-          type="text"
-          inputmode={type === "number" ? "numeric" : undefined}
-          value={given[0] ?? ""}
-          placeholder={unset}
-          {...plainText}
-        />
+        <>
+          {all.filter(({ isUsual }) => isUsual).map(row)}
+          {children}
+          {folded.length === 0 ? null : (
+            <details id="more-settings" open={isOpen} data-open={isOpen ? "" : undefined}>
+              <summary>{t("editor.more")}</summary>
+              <div>{folded.map(row)}</div>
+            </details>
+          )}
+        </>
       )}
-    </div>
+      <div id="editor-buttons" class="toolbar">
+        <button type="submit" name="source" value="fields" class="primary">
+          {t(kind === "Service" ? "trial.do" : "editor.preview")}
+        </button>
+        {kind === "Service" ? null : (
+          <a href={name === undefined ? "/configuration" : objectPath({ kind, name })}>
+            {t("editor.discard")}
+          </a>
+        )}
+      </div>
+    </section>
+  );
+}
+
+export function EditorText({ kind, text, words }: EditorProps) {
+  return (
+    <section aria-labelledby="text-title" {...syncOf(kind, "text")}>
+      <h2 id="text-title">
+        <label for="object-text">YAML</label>
+      </h2>
+      <textarea
+        id="object-text"
+        name="text"
+        rows={Math.min(40, Math.max(16, text.split("\n").length + 2))}
+        spellcheck={false}
+        aria-invalid={"fault" in parseText(text) ? "true" : undefined}
+      >
+        {text}
+      </textarea>
+      <button type="submit" name="source" value="text">
+        {words.t(kind === "Service" ? "trial.doText" : "editor.previewText")}
+      </button>
+    </section>
   );
 }

@@ -33,7 +33,7 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
     ({ length }) => length === 0,
   );
   return (
-    <section aria-labelledby="effects-title" class="stack">
+    <section aria-labelledby="effects-title" class="stack effects">
       <h2 id="effects-title">{t("effects.title")}</h2>
       {isEmpty && !isPartial ? (
         <p class="calm">

@@ -2,7 +2,7 @@
 
 import type { ServiceTrial, TrialRoute } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import type { ObjectName } from "../../ports.ts";
+import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
@@ -19,9 +19,9 @@ export interface PlaygroundProps {
   text: string;
   /** Names of nodes as typed. */
   podNodes: readonly string[];
-  /** Undefined: the text is invalid, and `error` has the reason. */
+  /** Undefined: the text is invalid, and `refusal` has the reason. */
   trial: ServiceTrial | undefined;
-  error?: string;
+  refusal?: Refusal;
   objects: readonly ObjectName[];
   words: Words;
 }
@@ -41,18 +41,12 @@ export function PlaygroundPage(props: PlaygroundProps) {
 }
 
 /** A Service that is not created, and beside it the result it would have, updated with each edit. */
-export function Playground({ text, podNodes, trial, error, objects, words }: PlaygroundProps) {
+export function Playground({ text, podNodes, trial, refusal, objects, words }: PlaygroundProps) {
   const { t } = words;
   return (
     <div id="playground" class="stack">
-      {trial === undefined ? null : <Outcome trial={trial} text={text} words={words} />}
-      <Editor
-        kind="Service"
-        text={text}
-        objects={objects}
-        words={words}
-        {...(error !== undefined && { error })}
-      >
+      {trial === undefined ? null : <Outcome trial={trial} text={text} podNodes={podNodes} words={words} />}
+      <Editor kind="Service" text={text} objects={objects} words={words} refusal={refusal}>
         <div class="field">
           <label for="pod-nodes">{t("trial.podNodes")}</label>
           <input
@@ -61,15 +55,23 @@ export function Playground({ text, podNodes, trial, error, objects, words }: Pla
             type="text"
             value={podNodes.join(", ")}
             placeholder={t("trial.everyNode")}
-            autocomplete="off"
+            aria-describedby="pod-nodes-help"
           />
+          <p id="pod-nodes-help" class="help">
+            {t("help.podNodes")}
+          </p>
         </div>
       </Editor>
     </div>
   );
 }
 
-function Outcome({ trial, text, words }: { trial: ServiceTrial; text: string; words: Words }) {
+function Outcome({
+  trial,
+  text,
+  podNodes,
+  words,
+}: Pick<PlaygroundProps, "text" | "podNodes" | "words"> & { trial: ServiceTrial }) {
   const { t } = words;
   const { service, exists, backups, routes, sharedWith, warnings } = trial;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
@@ -80,7 +82,11 @@ function Outcome({ trial, text, words }: { trial: ServiceTrial; text: string; wo
         {exists ? (
           <ServiceLink namespace={namespace} name={name} />
         ) : (
-          <ChangeButton change={{ what: "create", kind: "Service", text }} label={t("trial.create")} />
+          <ChangeButton
+            change={{ what: "create", kind: "Service", text }}
+            input={{ nodes: podNodes.join(", ") }}
+            label={t("trial.create")}
+          />
         )}
       </div>
       <dl class="facts">

@@ -1,24 +1,27 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Words } from "../../i18n/mod.ts";
-import type { Change, Preview } from "../../ports.ts";
+import type { Preview } from "../../ports.ts";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { objectPath } from "../paths.ts";
+import { HiddenFields } from "./change_button.tsx";
 import { EffectList } from "./effects.tsx";
 import { OwnerNote } from "./owner_note.tsx";
+import { NoteText } from "./refusal.tsx";
 
 export interface PreviewProps {
-  change: Change;
   preview: Preview;
+  /** Of the form that led here, for Cancel; absent: a button did. */
+  input?: Record<string, string>;
   words: Words;
 }
 
 /** The effects of a change with a button to apply it, or the text to copy if the object has a source elsewhere. */
-export function PreviewPage({ change, preview, words }: PreviewProps) {
+export function PreviewPage({ preview, input, words }: PreviewProps) {
   const { t } = words;
-  const { target, owner, warnings, lines, text, effects, resourceVersion } = preview;
+  const { target, owner, warnings, lines, text, effects, change } = preview;
   const { kind, name } = target;
   const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
   return (
@@ -42,7 +45,12 @@ export function PreviewPage({ change, preview, words }: PreviewProps) {
             <ul class="calm">
               {warnings.map((warning) => (
                 <li>
-                  <Mark tone="warning" word={t("severity.warning")} /> <Quoted text={warning} />
+                  <Mark tone="warning" word={t("severity.warning")} />{" "}
+                  {typeof warning === "string" ? (
+                    <Quoted text={warning} />
+                  ) : (
+                    <NoteText note={warning} words={words} />
+                  )}
                 </li>
               ))}
             </ul>
@@ -52,22 +60,7 @@ export function PreviewPage({ change, preview, words }: PreviewProps) {
           <h2 id="diff-title">{t("preview.diff")}</h2>
           {isChanged ? <Diff lines={lines} words={words} /> : <p class="calm">{t("preview.same")}</p>}
         </section>
-        {owner === undefined ? (
-          <form class="toolbar" method="post" action="/apply">
-            <input type="hidden" name="change" value={JSON.stringify(change)} />
-            {resourceVersion === undefined ? null : (
-              <input type="hidden" name="version" value={resourceVersion} />
-            )}
-            {isChanged ? (
-              <button type="submit" class={change.what === "delete" ? "danger" : "primary"}>
-                {t(change.what === "delete" ? "preview.delete.do" : "preview.do")}
-              </button>
-            ) : null}
-            <a class="button" href={objectPath(target)}>
-              {t("preview.cancel")}
-            </a>
-          </form>
-        ) : (
+        {owner === undefined ? null : (
           <section aria-labelledby="copy-title">
             <h2 id="copy-title">{t("preview.copy")}</h2>
             <pre>
@@ -75,6 +68,23 @@ export function PreviewPage({ change, preview, words }: PreviewProps) {
             </pre>
           </section>
         )}
+        <form class="toolbar" method="post" action={owner === undefined ? "/apply" : "/preview"}>
+          <HiddenFields fields={{ change: JSON.stringify(change), ...input }} />
+          {isChanged && owner === undefined ? (
+            <button type="submit" class={change.what === "delete" ? "danger" : "primary"}>
+              {t(change.what === "delete" ? "preview.delete.do" : "preview.do")}
+            </button>
+          ) : null}
+          {input === undefined ? (
+            <a class="button" href={change.what === "create" ? "/configuration" : objectPath(target)}>
+              {t("preview.cancel")}
+            </a>
+          ) : (
+            <button type="submit" formaction="/preview" name="cancel" value="true">
+              {t("preview.cancel")}
+            </button>
+          )}
+        </form>
       </div>
     </>
   );

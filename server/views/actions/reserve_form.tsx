@@ -1,34 +1,38 @@
 /** @jsxImportSource hono/jsx */
 import type { Words } from "../../i18n/mod.ts";
+import type { FieldNote } from "../../ports.ts";
 import { may } from "./may.tsx";
+import { FieldError } from "./refusal.tsx";
 
 interface ReserveFormProps {
   pool: string;
   /** What the form starts with. */
   address: string;
+  service?: string;
+  faults?: readonly FieldNote[];
   words: Words;
 }
 
 /** Reserves an address for a Service that does not exist yet. */
-export function ReserveForm({ pool, address, words }: ReserveFormProps) {
+export function ReserveForm({ pool, address, service, faults = [], words }: ReserveFormProps) {
   if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
   const { t } = words;
+  const errors = Map.groupBy(faults, ({ path }) => (path === "service" ? "reserve-for" : "reserve-address"));
+  const input = (id: "reserve-for" | "reserve-address"): Record<string, string | boolean> => ({
+    ...{ id, type: "text", required: true, spellcheck: "false" },
+    ...(errors.has(id) && { "aria-invalid": "true", "aria-describedby": `${id}-error` }),
+  });
   return (
-    <form class="actions" method="post" action="/reserve">
+    <form id="reserve-form" class="actions" method="post" action="/reserve">
       <input type="hidden" name="pool" value={pool} />
-      <label for="reserve-address">{t("free.reserve")}</label>
-      <input id="reserve-address" name="address" type="text" value={address} size={24} autocomplete="off" />
-      <label for="reserve-for">{t("free.for")}</label>
-      <input
-        id="reserve-for"
-        name="service"
-        type="text"
-        placeholder="shop/web"
-        required
-        pattern="[^\s\/=]+\/[^\s\/=]+"
-        autocomplete="off"
-      />
+      <label for="reserve-address">{t("actions.reserveAddress")}</label>
+      <input {...input("reserve-address")} name="address" value={address} size={24} />
+      <label for="reserve-for">{t("actions.reserveFor")}</label>
+      <input {...input("reserve-for")} name="service" value={service} placeholder="shop/web" />
       <button type="submit">{t("editor.preview")}</button>
+      {Array.from(errors, ([id, notes]) => (
+        <FieldError id={id} sentences={notes.map(({ why }) => words.reason(why))} />
+      ))}
     </form>
   );
 }

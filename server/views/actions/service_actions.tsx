@@ -1,16 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
+import { ServiceForm } from "./address_form.tsx";
 import { ChangeButton } from "./change_button.tsx";
 import { may } from "./may.tsx";
 
 interface ServiceActionsProps {
   service: ServiceDetail;
-  /** Names of all pools. */
+  /** Those that can serve it. */
   pools: readonly string[];
   now: Instant;
   words: Words;
@@ -26,35 +28,15 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
   // Only the first address of each family can be requested.
   const families = Map.groupBy(addresses, (address) => address.includes(":"));
   const held = [...families.values()].map(([first]) => first).join(",");
+  const form = (action: "move" | "pin", value: string): Child => (
+    <ServiceForm request={{ action, namespace, service: name, value }} pools={others} words={words} />
+  );
   return (
     <section aria-labelledby="actions-title">
       <h2 id="actions-title">{t("actions.title")}</h2>
       <div class="actions">
-        {others.length === 0 ? null : (
-          <form method="post" action="/preview">
-            <ServiceFields service={service} action="move" />
-            <label for="move-pool">{t("actions.move")}</label>
-            <select id="move-pool" name="value">
-              {others.map((pool) => (
-                <option>{pool}</option>
-              ))}
-            </select>
-            <button type="submit">{t("editor.preview")}</button>
-          </form>
-        )}
-        <form method="post" action="/preview">
-          <ServiceFields service={service} action="pin" />
-          <label for="pin-address">{t("actions.pin")}</label>
-          <input
-            id="pin-address"
-            name="value"
-            type="text"
-            value={asks.addresses ?? held}
-            size={24}
-            autocomplete="off"
-          />
-          <button type="submit">{t("editor.preview")}</button>
-        </form>
+        {others.length === 0 ? null : form("move", "")}
+        {form("pin", asks.addresses ?? held)}
         {asks.addresses === undefined ? null : (
           <ChangeButton
             change={annotate(target, serviceAnnotations.loadBalancerIps.patch(null))}
@@ -75,15 +57,5 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
         ) : null}
       </div>
     </section>
-  );
-}
-
-function ServiceFields({ service, action }: { service: ServiceDetail; action: "move" | "pin" }) {
-  return (
-    <>
-      <input type="hidden" name="action" value={action} />
-      <input type="hidden" name="namespace" value={service.namespace} />
-      <input type="hidden" name="service" value={service.name} />
-    </>
   );
 }

@@ -1,0 +1,81 @@
+/** What a change makes of the stored object, and which changes of others stand in its way. */
+import * as v from "valibot";
+import { stringify } from "yaml";
+import { annotationsOfKind } from "#core/config/mod.ts";
+import { parseJson } from "#core/input/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import type { KubeObject, ResourceType } from "#k8s/mod.ts";
+import { type Change, type Conflict, pathOf } from "#server/ports.ts";
+import { changedSince, digests, type Merged, mergeChanges } from "./merge_changes.ts";
+import { type Json, patched } from "./merge_patch.ts";
+import { faulty, invalid, Refused, readObject } from "./read_object.ts";
+import { hiddenPassword, withPassword, writtenPart } from "./shown_object.ts";
+
+/** The object's version, for a change to refer to. */
+export function versionOf(object: KubeObject): string {
+  return JSON.stringify(digests(writtenPart(object) as Json, object.metadata.uid ?? ""));
+}
+
+/** The part that users write, after the change; undefined after a deletion. Throws if there is a conflict. */
+export function editedObject(
+  change: Exclude<Change, { what: "create" }>,
+  stored: KubeObject,
+  resource: ResourceType,
+): KubeObject | undefined {
+  const { uid = "", name, namespace } = stored.metadata;
+  const current = writtenPart(stored) as Json;
+  const opened = parseVersion(change.opened ?? versionOf(stored));
+  if (change.what === "delete") {
+    const state = annotationsOfKind.get(resource.kind)?.filter(({ isState }) => isState) ?? [];
+    const changed = changedSince(opened, current, uid).filter(
+      ({ keys }) => !state.some(({ path }) => path === pathOf(keys)),
+    );
+    if (changed.length > 0) throw conflict(stored, changed, versionOf(stored));
+    return undefined;
+  }
+  const text = change.what === "patch" ? JSON.stringify(patched(current, change.patch as Json)) : change.text;
+  const edited = withPassword(readObject(text, resource), stored);
+  if (edited.metadata.name !== name) {
+    throw faulty("metadata.name", reason("metadata.name-changed", { found: edited.metadata.name, name }));
+  }
+  const own = writtenPart({ ...edited, metadata: { ...edited.metadata, ...(namespace && { namespace }) } });
+  const merged = mergeChanges(opened, own as Json, current, uid);
+  if (merged.conflicts.length > 0) throw conflict(stored, merged.conflicts, JSON.stringify(merged.opened));
+  return merged.value as KubeObject;
+}
+
+function parseVersion(text: string): Json {
+  try {
+    return v.parse(v.record(v.string(), v.unknown()), parseJson(text)) as Json;
+  } catch {
+    throw invalid("the form's version of the object cannot be read; open the form again");
+  }
+}
+
+function conflict(object: KubeObject, fields: Merged["conflicts"], opened: string): Refused {
+  const conflicts = fields.map(({ keys, stored }): Conflict => {
+    const path = pathOf(keys);
+    const value = path === "spec.password" && stored ? hiddenPassword : stored;
+    const text = typeof value === "object" ? stringify(value, { lineWidth: 0 }).trimEnd() : value?.toString();
+    return { path, value: text, ...managerOf(object, keys) };
+  });
+  const paths = conflicts.map(({ path }) => path).join(", ");
+  return new Refused({ code: "conflict", message: `changed meanwhile: ${paths}`, conflicts, opened });
+}
+
+const managedFields = v.fallback(
+  v.array(v.object({ manager: v.optional(v.string()), time: v.optional(v.string()), fieldsV1: v.unknown() })),
+  [],
+);
+
+/** The program that wrote the field last. A removed field has none. */
+function managerOf({ metadata }: KubeObject, keys: readonly string[]): Pick<Conflict, "manager"> {
+  const owns = (fields: unknown): boolean =>
+    keys.reduce((set, key) => (set as Record<string, unknown> | undefined)?.[`f:${key}`], fields) !==
+    undefined;
+  const [last] = v
+    .parse(managedFields, metadata.managedFields)
+    .filter(({ fieldsV1 }) => owns(fieldsV1))
+    .sort((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
+  return { manager: last?.manager };
+}

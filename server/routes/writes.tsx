@@ -1,0 +1,210 @@
+/** @jsxImportSource hono/jsx */
+import { type Context, Hono } from "hono";
+import { targetOf } from "../editor/edit_text.ts";
+import { emptyText, isFormKind } from "../editor/fields.ts";
+import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Owner, Refusal } from "../ports.ts";
+import { AddressFormPage } from "../views/actions/address_form.tsx";
+import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
+import { PreviewPage } from "../views/actions/preview.tsx";
+import { RefusalPage } from "../views/actions/refusal.tsx";
+import type { ConsoleSection } from "../views/frame.ts";
+import { byName } from "../views/parts/order.ts";
+import { editPath, objectPath } from "../views/paths.ts";
+import {
+  type AddressRequest,
+  parseAddressRequest,
+  reserveChange,
+  serviceChange,
+  targetOfRequest,
+} from "./address_request.ts";
+import { changeOf, type Draft, draftOf, parseChange, parseDraft } from "./change.ts";
+import type { ConsoleEnv } from "./context.ts";
+import { type ShownRefusal, withWriters } from "./other_writers.ts";
+import { notUnderstood } from "./readable_form.ts";
+import { render, show } from "./show.tsx";
+import { showTrial, visibleEffects } from "./trial.tsx";
+
+type C = Context<ConsoleEnv>;
+type Form = Record<string, unknown>;
+
+const statuses = {
+  unauthenticated: 401,
+  forbidden: 403,
+  missing: 404,
+  conflict: 409,
+  invalid: 422,
+  away: 503,
+} as const;
+
+/**
+ * A form or button leads to a preview, which is a dry run on the API server, and then to the write. Both use the token
+ * of the logged-in user. Cancel and every refusal lead back to the form, with its input.
+ */
+export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<ConsoleEnv> {
+  const app = new Hono<ConsoleEnv>();
+
+  app.get("/configuration/new/:kind", (c) => {
+    const kind = c.req.param("kind");
+    return isFormKind(kind) ? showEditor(c, actions, { kind, text: emptyText(kind) }) : c.notFound();
+  });
+
+  app.get("/configuration/edit/:kind/:name", async (c) => {
+    const { kind, name } = c.req.param();
+    if (!isFormKind(kind)) return c.notFound();
+    const stored = await actions.read(tokenOf(c), { kind, name });
+    if (!stored.ok) return await showRefusal(c, withWriters(stored.refusal, { kind, name }, c.var.port));
+    const { text, opened, owner } = stored.value;
+    return await showEditor(c, actions, { kind, name, text, opened, owner });
+  });
+
+  /** The half of the editor that was not edited. */
+  app.post("/draft", async (c) => {
+    const form = await c.req.parseBody({ all: true });
+    const draft = parseDraft(form);
+    if (!draft) return await notUnderstood(c);
+    const Half = form.source === "fields" ? EditorText : EditorFields;
+    return c.html(render(c, () => <Half {...draft} objects={actions.objects()} words={c.var.words} />));
+  });
+
+  app.on("POST", ["/preview", "/reserve"], async (c) => {
+    const form = await c.req.parseBody({ all: true });
+    const wanted = await wantedChange(c, actions, form);
+    if (!wanted) return await notUnderstood(c);
+    const change = wanted.ok ? wanted.value : undefined;
+    if (form.cancel !== undefined) return await showAgain(c, actions, form, change, undefined);
+    const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
+    if (!tried.ok) return await showAgain(c, actions, form, change, tried.refusal);
+    const { target, effects } = tried.value;
+    const preview = { ...tried.value, effects: visibleEffects(effects, c.var.session?.identity.namespaces) };
+    return await show(c, {
+      title: `${target.kind} ${target.name}`,
+      section: sectionOf(target),
+      page: () => <PreviewPage preview={preview} input={inputOf(form)} words={c.var.words} />,
+    });
+  });
+
+  app.post("/apply", async (c) => {
+    const form = await c.req.parseBody();
+    const change = parseChange(form.change);
+    if (!change) return await notUnderstood(c);
+    const { kind, namespace, name } = targetOf(change);
+    port.recordWriter?.(
+      kind,
+      kind === "Service" ? `${namespace}/${name}` : name,
+      c.var.session?.identity.username ?? "",
+    );
+    const done = await actions.apply(tokenOf(c), change);
+    if (!done.ok) return await showAgain(c, actions, form, change, done.refusal);
+    return c.redirect(pathAfterWrite(done.value, change.what), 303);
+  });
+
+  // Reload sends a GET, which cannot repeat a preview: start again at the configuration.
+  app.on("GET", ["/preview", "/apply", "/draft", "/reserve"], (c) => c.redirect("/configuration", 303));
+  return app;
+}
+
+/** Undefined: the form is none of ours. */
+async function wantedChange(c: C, actions: ActionPort, form: Form): Promise<Outcome<Change> | undefined> {
+  const draft = parseDraft(form);
+  const change = draft ? changeOf(draft) : parseChange(form.change);
+  if (change) return { ok: true, value: change };
+  const request = parseAddressRequest(form);
+  if (!request) return undefined;
+  if (!("pool" in request)) return { ok: true, value: serviceChange(request) };
+  const pool = await actions.read(tokenOf(c), targetOfRequest(request));
+  return pool.ok ? reserveChange(request, pool.value) : pool;
+}
+
+/** What a preview passes on besides the change, to fill the form again. Undefined: a button led to it. */
+function inputOf(form: Form): Record<string, string> | undefined {
+  if (typeof form.nodes === "string") return { nodes: form.nodes };
+  if (typeof form.kind === "string") return { kind: form.kind };
+  return parseAddressRequest(form);
+}
+
+/** The form that the change came from. */
+async function showAgain(
+  c: C,
+  actions: ActionPort,
+  form: Form,
+  change: Change | undefined,
+  why: Refusal | undefined,
+): Promise<Response> {
+  const refusal = why && change ? withWriters(why, targetOf(change), c.var.port) : why;
+  const request = parseAddressRequest(form);
+  if (request) return await showAddressForm(c, actions, request, refusal);
+  if (change?.what === "create" && typeof form.nodes === "string") {
+    c.header("HX-Replace-Url", "/playground");
+    return await showTrial(c, actions, { text: change.text, nodes: form.nodes }, refusal);
+  }
+  const draft = change && form.kind !== undefined ? draftOf(change) : undefined;
+  if (draft)
+    return await showEditor(c, actions, { ...draft, opened: refusal?.opened ?? draft.opened }, refusal);
+  return await (refusal ? showRefusal(c, refusal, change) : notUnderstood(c));
+}
+
+async function showEditor(
+  c: C,
+  actions: ActionPort,
+  draft: Draft & { owner?: Owner },
+  refusal?: ShownRefusal,
+): Promise<Response> {
+  const { kind, name } = draft;
+  // Back from the next preview must lead to the form.
+  if (c.req.method === "POST")
+    c.header("HX-Replace-Url", name === undefined ? `/configuration/new/${kind}` : editPath({ kind, name }));
+  return await show(c, {
+    title: name ?? kind,
+    section: "configuration",
+    status: refusal && statuses[refusal.code],
+    hasInput: true,
+    page: () => <EditorPage {...draft} refusal={refusal} objects={actions.objects()} words={c.var.words} />,
+  });
+}
+
+async function showAddressForm(
+  c: C,
+  actions: ActionPort,
+  request: AddressRequest,
+  refusal: ShownRefusal | undefined,
+): Promise<Response> {
+  const target = targetOfRequest(request);
+  const { namespace = "", name } = target;
+  const isSeen = c.var.port.service(namespace, name) !== undefined;
+  const pools = isSeen ? actions.poolsFor(namespace, name).sort(byName) : [];
+  c.header("HX-Replace-Url", objectPath(target));
+  return await show(c, {
+    title: name,
+    section: sectionOf(target),
+    status: refusal && statuses[refusal.code],
+    page: () => <AddressFormPage request={request} pools={pools} refusal={refusal} words={c.var.words} />,
+  });
+}
+
+async function showRefusal(c: C, refusal: ShownRefusal, change?: Change): Promise<Response> {
+  const { words } = c.var;
+  return await show(c, {
+    title: words.t("refused.title"),
+    status: statuses[refusal.code],
+    page: () => <RefusalPage refusal={refusal} change={change} words={words} />,
+  });
+}
+
+function sectionOf({ kind }: ObjectName): ConsoleSection {
+  if (kind === "Service") return "services";
+  return kind === "Node" ? "speakers" : "configuration";
+}
+
+export function tokenOf(c: C): string {
+  return c.var.session?.token ?? "";
+}
+
+/** Where to go after the write: the object's page, or the list if the object is gone. */
+function pathAfterWrite(target: ObjectName, what: Change["what"]): string {
+  const lists: Partial<Record<ObjectName["kind"], string>> = {
+    Service: "/services",
+    IPAddressPool: "/pools",
+  };
+  const path = what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
+  return `${path}?done=${what === "patch" ? "replace" : what}`;
+}

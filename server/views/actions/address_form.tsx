@@ -1,0 +1,86 @@
+/** @jsxImportSource hono/jsx */
+import type { Words } from "../../i18n/mod.ts";
+import type { FieldNote } from "../../ports.ts";
+import { type AddressRequest, type ServiceRequest, targetOfRequest } from "../../routes/address_request.ts";
+import type { ShownRefusal } from "../../routes/other_writers.ts";
+import { Heading } from "../layout.tsx";
+import { objectPath } from "../paths.ts";
+import { HiddenFields } from "./change_button.tsx";
+import { FieldError, RefusalNote } from "./refusal.tsx";
+import { ReserveForm } from "./reserve_form.tsx";
+
+interface FormProps<Request> {
+  request: Request;
+  /** Those to which the Service can move. */
+  pools: readonly string[];
+  words: Words;
+}
+
+/** Moves a Service to a pool, or pins its address. */
+export function ServiceForm({
+  request,
+  pools,
+  faults = [],
+  words,
+}: FormProps<ServiceRequest> & { faults?: readonly FieldNote[] }) {
+  const { value, ...hidden } = request;
+  const id = request.action === "move" ? "move-pool" : "pin-address";
+  const control = {
+    id,
+    name: "value",
+    ...(faults.length > 0 && { "aria-invalid": "true", "aria-describedby": `${id}-error` }),
+  };
+  return (
+    <form id={`${id}-form`} class="actions" method="post" action="/preview">
+      <HiddenFields fields={hidden} />
+      <label for={id}>{words.t(`actions.${request.action}`)}</label>
+      {request.action === "move" ? (
+        <select {...control}>
+          {pools.map((pool) => (
+            <option selected={pool === value}>{pool}</option>
+          ))}
+        </select>
+      ) : (
+        <input {...control} type="text" value={value} size={24} spellcheck={false} />
+      )}
+      <button type="submit">{words.t("editor.preview")}</button>
+      <FieldError id={id} sentences={faults.map(({ why }) => words.reason(why))} />
+    </form>
+  );
+}
+
+/** One of the short forms again, with its input: after Cancel, or with a refusal. */
+export function AddressFormPage({
+  request,
+  pools,
+  refusal,
+  words,
+}: FormProps<AddressRequest> & { refusal?: ShownRefusal }) {
+  const target = targetOfRequest(request);
+  const { faults } = refusal ?? {};
+  return (
+    <>
+      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
+        <a href={objectPath(target)}>
+          <bdi>{target.name}</bdi>
+        </a>
+      </nav>
+      <Heading title={words.t("editor.change", { kind: target.kind, name: target.name })} />
+      <div class="stack">
+        {refusal && !faults ? (
+          <RefusalNote refusal={refusal} fieldAt={() => undefined} words={words} />
+        ) : null}
+        <div role={faults && "alert"}>
+          {"pool" in request ? (
+            <ReserveForm {...request} faults={faults} words={words} />
+          ) : (
+            <ServiceForm request={request} pools={pools} faults={faults} words={words} />
+          )}
+        </div>
+        <p>
+          <a href={objectPath(target)}>{words.t("editor.discard")}</a>
+        </p>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,127 @@
+/** @jsxImportSource hono/jsx */
+import { foreignText } from "../../i18n/foreign_text.ts";
+import type { Words } from "../../i18n/mod.ts";
+import type { Change, FieldNote } from "../../ports.ts";
+import type { ShownRefusal } from "../../routes/other_writers.ts";
+import { Heading } from "../layout.tsx";
+import { Quoted } from "../parts/quoted.tsx";
+import { objectPath } from "../paths.ts";
+import { ChangeButton } from "./change_button.tsx";
+
+/** The field of a form that shows a path of the object. */
+export type FieldAt = (path: string) => { id: string; label: string } | undefined;
+
+interface RefusalProps {
+  refusal: ShownRefusal;
+  fieldAt?: FieldAt;
+  words: Words;
+}
+
+/** Why nothing was changed. A fault that has a field is only linked here. */
+export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
+  const { t } = words;
+  const { code, message, faults = [], conflicts = [], deletedBy } = refusal;
+  const fields = new Map(
+    faults.flatMap(({ path }) => fieldAt?.(path) ?? []).map(({ id, label }) => [id, label]),
+  );
+  const title = faults.length > 0 ? "refused.faults" : (`refused.${code}` as const);
+  return (
+    <div id="refusal" class="refusal" role="alert" tabindex={-1}>
+      <p>
+        <strong>{t(title)}</strong> {deletedBy && t("conflict.deleted", { who: deletedBy })}
+      </p>
+      {faults.length + conflicts.length > 0 ? (
+        <ul>
+          {Array.from(fields, ([id, label]) => (
+            <li>
+              <a href={`#${id}`} hx-boost="false">
+                {label}
+              </a>
+            </li>
+          ))}
+          {faults
+            .filter(({ path }) => !fieldAt?.(path))
+            .map((fault) => (
+              <li>
+                <NoteText note={fault} words={words} />
+              </li>
+            ))}
+          {conflicts.map(({ path, value, user, manager }) => (
+            <li>
+              {t(value === undefined ? "conflict.removed" : "conflict.changed", {
+                who: user ?? manager ?? t("conflict.somebody"),
+                field: fieldAt?.(path)?.label ?? path,
+              })}
+              {value === undefined ? null : (
+                <pre>
+                  {value
+                    .split("\n")
+                    .slice(0, linesMax)
+                    .map((line) => foreignText(line))
+                    .join("\n")}
+                  {value.split("\n").length > linesMax ? "\n…" : ""}
+                </pre>
+              )}
+            </li>
+          ))}
+        </ul>
+      ) : (
+        message && (
+          <p lang="en">
+            <Quoted text={message} />
+          </p>
+        )
+      )}
+      {conflicts.length > 0 && fieldAt ? <p>{t("conflict.kept")}</p> : null}
+    </div>
+  );
+}
+
+const linesMax = 20;
+
+export function NoteText({ note: { path, why }, words }: { note: FieldNote; words: Words }) {
+  return (
+    <span class="quoted">
+      {path && (
+        <>
+          <code>{foreignText(path)}</code>:{" "}
+        </>
+      )}
+      {words.reason(why)}
+    </span>
+  );
+}
+
+/** What is wrong with one field. The field names it in `aria-describedby`. */
+export function FieldError({ id, sentences }: { id: string; sentences: readonly string[] }) {
+  if (sentences.length === 0) return null;
+  return (
+    <div id={`${id}-error`} class="error">
+      {sentences.map((sentence) => (
+        <p>{sentence}</p>
+      ))}
+    </div>
+  );
+}
+
+/** For a change that came from a button, and so has no form to go back to. */
+export function RefusalPage({ refusal, change, words }: RefusalProps & { change?: Change }) {
+  const { t } = words;
+  const ofStored = change?.what === "create" ? undefined : change;
+  return (
+    <>
+      <Heading title={t("refused.title")} />
+      <div class="stack">
+        <RefusalNote refusal={refusal} words={words} />
+        <div class="toolbar">
+          {ofStored && refusal.opened ? (
+            <ChangeButton change={{ ...ofStored, opened: refusal.opened }} label={t("conflict.again")} />
+          ) : null}
+          <a class="button" href={ofStored && refusal.code !== "missing" ? objectPath(ofStored.target) : "/"}>
+            {t("preview.cancel")}
+          </a>
+        </div>
+      </div>
+    </>
+  );
+}
