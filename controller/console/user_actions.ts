@@ -161,10 +161,8 @@ export class UserActions implements ActionPort {
         if (!(error instanceof KubeError)) throw error;
         if (error.reason === "Conflict" && attempts < attemptsMax) continue;
         if (error.reason === "AlreadyExists") {
-          throw faulty(
-            "metadata.name",
-            reason("metadata.name-taken", { kind: target.kind, name: target.name }),
-          );
+          const why = reason("metadata.name-taken", { kind: target.kind, name: target.name });
+          throw new Refused({ ...faulty("metadata.name", why).refusal, code: "conflict" });
         }
         if (refusalOf(error).code === "invalid") this.#refuseFaults(prepared);
         throw error;
@@ -197,11 +195,11 @@ export class UserActions implements ActionPort {
     const after = editedObject(change, before, resource);
     const send = async (dryRun: boolean): Promise<KubeObject | undefined> => {
       const options = { dryRun, timeoutMs: answerMaxMs };
-      if (!after)
-        return void (await client.remove(resource, place.name, place.namespace, {
-          ...options,
-          resourceVersion,
-        }));
+      if (!after) {
+        const ofThisVersion = { ...options, resourceVersion };
+        await client.remove(resource, place.name, place.namespace, ofThisVersion);
+        return undefined;
+      }
       const patch = (mergePatch(writtenPart(before) as Json, after as Json) ?? {}) as { metadata?: object };
       const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
       return await client.patch(resource, place, "merge", body, { ...options, fieldManager });

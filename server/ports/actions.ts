@@ -142,5 +142,5 @@ export interface ActionPort {
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
   /** A dry run on the API server, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
-  apply(token: string, change: Change): Promise<Outcome<ObjectName>>;
+  apply(token: string, change: Change, unused?: undefined): Promise<Outcome<ObjectName>>;
 }

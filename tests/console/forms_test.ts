@@ -1,0 +1,215 @@
+/** The console's forms in Chromium, on a running controller. With MLBT_SCREENSHOTS it keeps pictures in .artifacts/forms. */
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import axe from "axe-core";
+import type { Page } from "playwright-core";
+import { resources } from "#k8s/mod.ts";
+import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+
+setDefaultTimeout(120_000);
+const longName = "a-service-with-a-name-that-is-as-long-as-kubernetes-allows-it-x";
+
+describe.skipIf(noBrowser !== undefined).each([true, false])(
+  `forms, script: %p${noBrowser ? ` (${noBrowser})` : ""}`,
+  (hasScript) => {
+    let cluster: TestCluster;
+    let browser: Browser;
+    let page: Page;
+    let origin: string;
+    const errors: string[] = [];
+
+    const patchPool = (name: string, body: object) =>
+      cluster.client.patch(resources.ipAddressPools, { name, namespace: ownNamespace }, "merge", body, {
+        fieldManager: "kubectl-edit",
+      });
+
+    beforeAll(async () => {
+      [cluster, browser] = await Promise.all([
+        TestCluster.start(),
+        openBrowser({ javaScriptEnabled: hasScript }),
+      ]);
+      await cluster.pool("first", ["192.0.2.0/28"]);
+      await cluster.pool("other", ["192.0.2.16/28"]);
+      await cluster.pool("only-v6", ["2001:db8::/120"]);
+      await cluster.pool("only-bank", ["192.0.2.32/28"]);
+      await patchPool("only-bank", { spec: { serviceAllocation: { namespaces: ["bank"] } } });
+      origin = `http://127.0.0.1:${(await cluster.startController()).port}`;
+      for (const name of ["web", longName]) {
+        await cluster.service(name);
+        await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
+      }
+      cluster.api.addToken("admin", { username: "admin", groups: ["system:masters"] });
+      page = await browser.context.newPage();
+      page.setDefaultTimeout(15_000);
+      page.on("pageerror", (error) => errors.push(String(error)));
+      await page.goto(`${origin}/login?token=admin`);
+    });
+    afterAll(async () => {
+      await browser?.close();
+      await cluster?.stop();
+    });
+
+    const click = (name: string) => page.getByRole("button", { name, exact: true }).click();
+    const ranges = () => page.getByRole("textbox", { name: "Address ranges" });
+    async function preview(): Promise<void> {
+      await click("Preview");
+      await page.getByRole("button", { name: "Apply" }).waitFor();
+    }
+
+    /** In both themes, wide and narrow: axe finds nothing, and the page fits the screen. */
+    async function judge(name: string): Promise<void> {
+      if (!hasScript) return;
+      await page.evaluate(axe.source);
+      for (const [width, colorScheme] of [
+        [390, "dark"],
+        [1440, "light"],
+      ] as const) {
+        await page.setViewportSize({ width, height: 900 });
+        await page.emulateMedia({ colorScheme });
+        if (process.env.MLBT_SCREENSHOTS) {
+          await page.screenshot({
+            path: join(import.meta.dir, `../../.artifacts/forms/${name}-${width}.png`),
+            fullPage: true,
+          });
+        }
+        const { violations } = (await page.evaluate(
+          "axe.run({ resultTypes: ['violations'] })",
+        )) as axe.AxeResults;
+        expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+      }
+    }
+
+    test("each error is at its field, also at a folded one", async () => {
+      await page.goto(`${origin}/configuration/new/IPAddressPool`);
+      const coolDown = page.getByLabel("Cool-down before reuse");
+      expect(await coolDown.isVisible()).toBe(false);
+      await judge("new");
+      await page.getByLabel("Name", { exact: true }).fill("third");
+      await ranges().fill("192.0.2.64-192.0.2.999");
+      await page.getByText("More settings").click();
+      await coolDown.fill("soon");
+      await page.getByText("More settings").click();
+      await click("Preview");
+      await page.locator("#field-spec-addresses-error").getByText("192.0.2.999").waitFor();
+      await page.locator("details .error").getByText("soon").waitFor();
+      expect(await page.locator("[aria-invalid=true]").count()).toBe(2);
+      await judge("errors");
+      await ranges().fill("192.0.2.64/28");
+      await coolDown.fill("");
+      await preview();
+      expect(await page.locator(".diff").textContent()).not.toContain("soon");
+    });
+
+    test("errors are in Korean, too", async () => {
+      await browser.context.addCookies([{ name: "metallb_language", value: "ko", url: origin }]);
+      await page.goto(`${origin}/configuration/new/BGPPeer`);
+      await page.getByLabel("이름", { exact: true }).fill("Router!");
+      await page.getByLabel("라우터 ASN").fill("abc");
+      await click("미리 보기");
+      for (const field of ["metadata-name", "spec-peerASN", "spec-myASN"]) {
+        expect(await page.locator(`#field-${field}-error`).textContent()).toMatch(/[가-힣]/);
+      }
+      await judge("korean");
+      await browser.context.clearCookies({ name: "metallb_language" });
+    });
+
+    test("a name that is taken is an error of the name", async () => {
+      await page.goto(`${origin}/configuration/new/IPAddressPool`);
+      await page.getByLabel("Name", { exact: true }).fill("first");
+      await ranges().fill("192.0.2.64/28");
+      await click("Preview");
+      await page.locator("#field-metadata-name-error").getByText("exists already").waitFor();
+    });
+
+    test("Back and Cancel keep the input, and the version that was opened", async () => {
+      await page.goto(`${origin}/pools/first`);
+      await page.getByRole("link", { name: "Edit: first" }).click();
+      await ranges().fill("192.0.2.8/29");
+      await preview();
+      await judge("preview");
+      await patchPool("first", { spec: { avoidBuggyIPs: true } });
+      await page.goBack();
+      await eventually(
+        "the input is back",
+        15_000,
+        async () => (await ranges().inputValue()) === "192.0.2.8/29",
+      );
+      await preview();
+      await click("Cancel");
+      expect(await ranges().inputValue()).toBe("192.0.2.8/29");
+      await preview();
+      await click("Apply");
+      await page.getByRole("status").getByText("Saved").waitFor();
+      const { spec } = await cluster.client.get(resources.ipAddressPools, "first", ownNamespace);
+      expect(spec).toMatchObject({ addresses: ["192.0.2.8/29"], avoidBuggyIPs: true });
+    });
+
+    test("a conflict shows the other value beside the input", async () => {
+      await page.goto(`${origin}/configuration/edit/IPAddressPool/other`);
+      await ranges().fill("192.0.2.16/29");
+      await patchPool("other", { spec: { addresses: ["192.0.2.16/28", "192.0.2.128/28"] } });
+      await click("Preview");
+      await page.getByRole("alert").getByText("192.0.2.128/28").waitFor();
+      expect(await ranges().inputValue()).toBe("192.0.2.16/29");
+      await judge("conflict");
+      await preview();
+    });
+
+    if (hasScript) {
+      test("fields and YAML follow each other, and the last edit counts", async () => {
+        await page.goto(`${origin}/configuration/edit/IPAddressPool/other`);
+        const yaml = page.getByRole("textbox", { name: "YAML" });
+        const [text, listed] = [await yaml.inputValue(), await ranges().inputValue()];
+        await ranges().fill("192.0.2.16/30");
+        await ranges().blur();
+        await eventually("the YAML follows", 15_000, async () => (await yaml.inputValue()).includes("/30"));
+        await yaml.fill(text);
+        await yaml.blur();
+        await eventually("the field follows", 15_000, async () => (await ranges().inputValue()) === listed);
+        await yaml.fill(text.replace("192.0.2.16/28", "192.0.2.16/31"));
+        await preview();
+        expect(await page.locator(".diff").textContent()).toContain("192.0.2.16/31");
+      });
+    }
+
+    test("only pools that can serve the Service are offered", async () => {
+      await page.goto(`${origin}/services/default/web`);
+      expect(await page.getByLabel("Move to pool").locator("option").allTextContents()).toEqual(["other"]);
+      await page.goto(`${origin}/playground`);
+      const offered = page.getByLabel("Pool", { exact: true }).locator("option");
+      expect(await offered.allTextContents()).toEqual(["–", "first", "other"]);
+      await judge("playground");
+    });
+
+    test("the short forms keep their input, and show errors at their fields", async () => {
+      await page.goto(`${origin}/services/default/web`);
+      const pin = page.getByLabel("Pin address");
+      await pin.fill("192.0.2");
+      await pin.press("Enter");
+      await page.locator("#pin-address-error").getByText("192.0.2").waitFor();
+      await judge("pin");
+      await pin.fill("192.0.2.14");
+      await preview();
+      await click("Cancel");
+      expect(await pin.inputValue()).toBe("192.0.2.14");
+      await page.goto(`${origin}/pools/other`);
+      await page.getByLabel("for Service").fill("web");
+      await page.getByLabel("for Service").press("Enter");
+      await page.locator("#reserve-for-error").getByText("namespace/name").waitFor();
+    });
+
+    test("Back keeps the address that was to be pinned", async () => {
+      await page.goto(`${origin}/services/default/web`);
+      const pin = page.getByLabel("Pin address");
+      await pin.fill("192.0.2.14");
+      await pin.press("Enter");
+      await page.getByRole("button", { name: "Apply" }).waitFor();
+      await page.goBack();
+      await eventually("the input is back", 15_000, async () => (await pin.inputValue()) === "192.0.2.14");
+    });
+
+    test("no script has failed", () => expect(errors).toEqual([]));
+  },
+);
