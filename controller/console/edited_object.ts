@@ -1,6 +1,5 @@
 /** What a change makes of the stored object, and which changes of others stand in its way. */
 import * as v from "valibot";
-import { stringify } from "yaml";
 import { annotationsOfKind } from "#core/config/mod.ts";
 import { parseJson } from "#core/input/mod.ts";
 import { reason } from "#core/reason/mod.ts";
@@ -56,8 +55,7 @@ function conflict(object: KubeObject, fields: Merged["conflicts"], opened: strin
   const conflicts = fields.map(({ keys, stored }): Conflict => {
     const path = pathOf(keys);
     const value = path === "spec.password" && stored ? hiddenPassword : stored;
-    const text = typeof value === "object" ? stringify(value, { lineWidth: 0 }).trimEnd() : value?.toString();
-    return { path, value: text, ...managerOf(object, keys) };
+    return { path, value, ...managerOf(object, keys) };
   });
   const paths = conflicts.map(({ path }) => path).join(", ");
   return new Refused({ code: "conflict", message: `changed meanwhile: ${paths}`, conflicts, opened });

@@ -138,21 +138,22 @@ export class UserActions implements ActionPort {
     });
   }
 
-  apply(token: string, change: Change): Promise<Outcome<ObjectName>> {
+  apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>> {
     return attempt(
-      async () => (await this.#write(this.connection.as(token), change, { dryRun: false })).target,
+      async () => (await this.#write(this.connection.as(token), change, { dryRun: false, sending })).target,
     );
   }
 
   async #write(
     client: KubeClient,
     change: Change,
-    { dryRun }: { dryRun: boolean },
+    { dryRun, sending }: { dryRun: boolean; sending?: () => void },
   ): Promise<Omit<Prepared, "send">> {
     for (let attempts = 1; ; attempts++) {
       const prepared = await this.#prepare(client, change);
       const { target, before, send } = prepared;
       try {
+        sending?.();
         const after = await send(dryRun);
         // The webhook may not be installed.
         if (dryRun) this.#refuseFaults(prepared);

@@ -115,7 +115,7 @@ export interface FieldNote {
 export interface Conflict {
   path: string;
   /** As it is stored now; absent: removed. */
-  value?: string;
+  value?: unknown;
   /** The program that wrote it, from `metadata.managedFields`. */
   manager?: string;
 }
@@ -142,5 +142,6 @@ export interface ActionPort {
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
   /** A dry run on the API server, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
-  apply(token: string, change: Change, unused?: undefined): Promise<Outcome<ObjectName>>;
+  /** `sending` is called right before the write is sent, so not after a conflict. */
+  apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>>;
 }

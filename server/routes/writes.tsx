@@ -88,12 +88,10 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const change = parseChange(form.change);
     if (!change) return await notUnderstood(c);
     const { kind, namespace, name } = targetOf(change);
-    port.recordWriter?.(
-      kind,
-      kind === "Service" ? `${namespace}/${name}` : name,
-      c.var.session?.identity.username ?? "",
+    const key = kind === "Service" ? `${namespace}/${name}` : name;
+    const done = await actions.apply(tokenOf(c), change, () =>
+      port.recordWriter?.(kind, key, c.var.session?.identity.username ?? ""),
     );
-    const done = await actions.apply(tokenOf(c), change);
     if (!done.ok) return await showAgain(c, actions, form, change, done.refusal);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);
   });

@@ -174,6 +174,22 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
       });
     }
 
+    test("a long list of effects is folded", async () => {
+      const names = Array.from({ length: 10 }, (_, index) => `${longName.slice(2)}${index}`);
+      await cluster.pool("many", ["2001:db8:1111:2222:3333:4444:5555:0/120", "198.51.100.0/24"]);
+      await patchPool("many", { spec: { serviceAllocation: { namespaces: ["default"] } } });
+      for (const name of names)
+        await cluster.service(name, { annotations: { "metallb.io/address-pool": "many" } });
+      for (const name of names)
+        await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
+      await page.goto(`${origin}/pools/many`);
+      await click("Delete: many");
+      await page.getByText("Show 2 more").first().click();
+      await judge("effects");
+      await click("Delete");
+      await page.getByRole("status").getByText("Deleted").waitFor();
+    });
+
     test("only pools that can serve the Service are offered", async () => {
       await page.goto(`${origin}/services/default/web`);
       expect(await page.getByLabel("Move to pool").locator("option").allTextContents()).toEqual(["other"]);

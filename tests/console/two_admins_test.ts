@@ -4,7 +4,8 @@ import { resources } from "#k8s/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { FormClient } from "./form_client.ts";
 
-const leases = "metallb.io/dhcp-seed";
+/** The controller writes it. */
+const recorded = "metallb.io/reserved-by-services";
 const reservations = "metallb.io/reservations";
 
 describe("two admins", () => {
@@ -50,13 +51,13 @@ describe("two admins", () => {
   test("a form that was open keeps what the other one and the controller wrote", async () => {
     const open = await edit(anna);
     await ben.save(await edit(ben), { "spec/addresses": `${net}.0/24` });
-    await patch({ metadata: { annotations: { [leases]: "abc" } } });
+    await patch({ metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } } });
     await anna.save(open, {
       "spec/autoAssign": "false",
       "metadata/annotations/metallb.io/reuse-after": "10m",
     });
     expect(await stored()).toMatchObject({
-      metadata: { annotations: { [leases]: "abc", "metallb.io/reuse-after": "10m" } },
+      metadata: { annotations: { [recorded]: `shop/gone=${net}.9`, "metallb.io/reuse-after": "10m" } },
       spec: { addresses: [`${net}.0/24`], autoAssign: false },
     });
   });
@@ -64,11 +65,14 @@ describe("two admins", () => {
   test("so does edited YAML, also if it removes the last annotation", async () => {
     await patch({ metadata: { annotations: { note: "old" } } });
     const { fields } = await edit(anna);
-    await patch({ metadata: { annotations: { [leases]: "abc" } }, spec: { avoidBuggyIPs: true } });
+    await patch({
+      metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } },
+      spec: { avoidBuggyIPs: true },
+    });
     const text = fields.text.replace("  annotations:\n    note: old\n", "");
     await anna.apply(await anna.open("/preview", { ...fields, source: "text", text }));
     const { metadata, spec } = await stored();
-    expect([metadata.annotations, spec.avoidBuggyIPs]).toEqual([{ [leases]: "abc" }, true]);
+    expect([metadata.annotations, spec.avoidBuggyIPs]).toEqual([{ [recorded]: `shop/gone=${net}.9` }, true]);
   });
 
   test("a change of another field between preview and Apply stays", async () => {
@@ -86,7 +90,7 @@ describe("two admins", () => {
       return shown.text.includes("ben changed") && shown;
     });
     expect(conflict.status).toBe(409);
-    expect(conflict.text).toContain(`ben changed “Address ranges, one per line” to:- ${net}.0/24`);
+    expect(conflict.text).toContain(`ben changed “Address ranges” to:${net}.0/24`);
     expect(conflict.fields["field:spec/addresses"]).toBe(`${net}.0/27`);
     await anna.save(conflict);
     expect((await stored()).spec).toMatchObject({ addresses: [`${net}.0/27`], avoidBuggyIPs: true });
@@ -128,7 +132,7 @@ describe("two admins", () => {
     const conflict = await anna.apply(preview);
     expect(conflict.text).toContain("kubectl-edit changed “spec.autoAssign” to:false");
     const again = await anna.open("/preview", conflict.fields);
-    await patch({ metadata: { annotations: { [leases]: "abc" } } });
+    await patch({ metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } } });
     expect((await anna.apply(again)).status).toBe(303);
     expect(await stored().catch(({ code }) => code)).toBe(404);
   });

@@ -99,11 +99,11 @@ describe.skipIf(lacking !== undefined)(
       await eventually("a node announces", () => leaderOf(cluster, "192.168.1.240"));
     });
 
-    test("invalid YAML stays in the editor, with the API server's message", async () => {
+    test("what the webhook refuses stays in the editor, with the reason at its field", async () => {
       await page.goto(`${origin()}/configuration/edit/IPAddressPool/first`);
       await page.getByLabel("Address ranges").fill("192.168.1.240-192.168.1.9999");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
-      await page.getByRole("alert").getByText("192.168.1.9999").waitFor();
+      await page.locator("#field-spec-addresses-error").getByText("192.168.1.9999").waitFor();
       expect(await page.getByLabel("Address ranges").inputValue()).toContain("9999");
       await shoot("refused");
     });
@@ -115,7 +115,8 @@ describe.skipIf(lacking !== undefined)(
       const row = page.locator("tr", { hasText: "metallb-demo" });
       await row.getByText("192.168.1.242", { exact: true }).waitFor();
       await shoot("shrink");
-      await page.getByRole("link", { name: "Cancel" }).click();
+      await page.getByRole("button", { name: "Cancel" }).click();
+      await page.getByRole("link", { name: "Discard" }).click();
       await page.getByRole("heading", { level: 1, name: "first" }).waitFor();
     });
 

@@ -22,7 +22,7 @@ export const en = {
   "editor.previewText": "Preview YAML",
 
   "field.metadata.name": "Name",
-  "field.addresses": "Address ranges, one per line",
+  "field.addresses": "Address ranges",
   "field.autoAssign": "Give to any Service (autoAssign)",
   "field.avoidBuggyIPs": "Leave out .0 and .255 (avoidBuggyIPs)",
   "field.ipAddressPools": "Pools",
@@ -58,12 +58,13 @@ export const en = {
   "editor.discard": "Discard",
   "editor.readOnly": "Your account may read this, but not write it.",
   "field.aliases": "Names of communities, one per line",
+  "field.notNumber": "Write a whole number.",
   "field.true": "yes",
   "field.false": "no",
 
   "help.metadata.name": "Lower-case letters, digits, “-” and “.”. It cannot be changed later.",
   "help.addresses":
-    "A range or a prefix, such as 192.168.1.240/28. No other host or DHCP server may use these addresses.",
+    "One per line: a range, or a prefix such as 192.168.1.240/28. No other host or DHCP server may use these addresses.",
   "help.autoAssign": "With “no”, only Services that ask for this pool or one of its addresses get one.",
   "help.avoidBuggyIPs": "Some old devices drop packets for addresses that end in .0 or .255.",
   "help.ipAddressPools":
@@ -140,6 +141,7 @@ export const en = {
   "effects.after": "Afterwards",
   "effects.nothing": "none",
   "effects.more": "and {count} more Service|and {count} more Services",
+  "effects.showMore": "Show {count} more",
   "effects.partial": "There are too many Services to compare all of them in time.",
 
   "owner.title": "Managed by {by}",
@@ -204,7 +206,7 @@ export const ko: Record<keyof typeof en, string> = {
   "editor.previewText": "YAML로 미리 보기",
 
   "field.metadata.name": "이름",
-  "field.addresses": "주소 범위 (한 줄에 하나)",
+  "field.addresses": "주소 범위",
   "field.autoAssign": "모든 서비스에 할당 (autoAssign)",
   "field.avoidBuggyIPs": ".0과 .255 제외 (avoidBuggyIPs)",
   "field.ipAddressPools": "풀",
@@ -240,12 +242,13 @@ export const ko: Record<keyof typeof en, string> = {
   "editor.discard": "입력 버리기",
   "editor.readOnly": "이 계정은 읽을 수만 있고 쓸 수는 없습니다.",
   "field.aliases": "커뮤니티 이름 (한 줄에 하나)",
+  "field.notNumber": "정수를 입력하세요.",
   "field.true": "예",
   "field.false": "아니요",
 
   "help.metadata.name": "영문 소문자, 숫자, “-”, “.”를 씁니다. 나중에 바꿀 수 없습니다.",
   "help.addresses":
-    "범위 또는 192.168.1.240/28 같은 프리픽스. 다른 호스트나 DHCP 서버가 쓰지 않는 주소여야 합니다.",
+    "범위 또는 192.168.1.240/28 같은 프리픽스를 한 줄에 하나씩 씁니다. 다른 호스트나 DHCP 서버가 쓰지 않는 주소여야 합니다.",
   "help.autoAssign": "“아니요”이면 이 풀이나 풀의 주소를 요청한 서비스에만 할당합니다.",
   "help.avoidBuggyIPs": "오래된 장비 중에는 .0이나 .255로 끝나는 주소의 패킷을 버리는 것이 있습니다.",
   "help.ipAddressPools":
@@ -323,6 +326,7 @@ export const ko: Record<keyof typeof en, string> = {
   "effects.after": "변경 후",
   "effects.nothing": "없음",
   "effects.more": "외 서비스 {count}개",
+  "effects.showMore": "{count}개 더 보기",
   "effects.partial": "서비스가 너무 많아 일부만 비교했습니다.",
 
   "owner.title": "{by} 관리 대상",

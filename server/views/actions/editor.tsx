@@ -11,7 +11,7 @@ import { HiddenFields } from "./change_button.tsx";
 import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
 import { may } from "./may.tsx";
 import { OwnerNote } from "./owner_note.tsx";
-import { RefusalNote } from "./refusal.tsx";
+import { type FieldAt, RefusalNote } from "./refusal.tsx";
 
 export interface EditorProps {
   kind: EditorKind;
@@ -64,9 +64,11 @@ export function EditorPage(props: EditorProps) {
 /** Fields and text of one object side by side; each follows edits in the other. A Service goes to the playground. */
 export function Editor(props: EditorProps) {
   const { kind, name, opened, refusal, words } = props;
-  const shownAt = (path: string): { id: string; label: string } | undefined => {
-    const field = "value" in parseText(props.text) ? fieldAt(fieldsOf(props), path) : undefined;
-    return field && { id: fieldId(field), label: fieldLabel(field, words) };
+  // A text that cannot be read has no fields.
+  const all = refusal && "value" in parseText(props.text) ? fieldsOf(props) : [];
+  const shownAt: FieldAt = (path) => {
+    const field = fieldAt(all, path);
+    return field && { id: fieldId(field), label: fieldLabel(field, words), place: all.indexOf(field) };
   };
   return (
     <form id="editor" class="editor" method="post" action={kind === "Service" ? "/playground" : "/preview"}>
@@ -107,7 +109,9 @@ export function EditorFields(props: EditorProps) {
   const errorsOf = (field: Field): string[] => [
     ...(refusal?.faults ?? [])
       .filter(({ path }) => fieldAt(all, path) === field)
-      .map(({ why }) => words.reason(why)),
+      .map(({ why }) =>
+        field.type === "number" && why.code === "schema.type" ? t("field.notNumber") : words.reason(why),
+      ),
     ...(refusal?.conflicts?.some(({ path }) => fieldAt(all, path) === field) ? [t("conflict.field")] : []),
   ];
   const row = (field: Field): Child => (

@@ -153,6 +153,9 @@ function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) =>
   }));
 }
 
+/** More rows are folded, so that the change and its button stay in sight. */
+const rowsInSightMax = 8;
+
 function EffectTable({
   title,
   subject,
@@ -166,28 +169,41 @@ function EffectTable({
 }) {
   if (rows.length === 0) return null;
   const { t } = words;
+  const folded = rows.slice(rowsInSightMax);
+  const table = (some: readonly Row[], caption: string): Child => (
+    <Table
+      caption={caption}
+      columns={[
+        { label: subject },
+        { label: t("effects.before"), width: 21 },
+        { label: t("effects.after"), width: 21 },
+      ]}
+    >
+      {some.map((row) => (
+        <tr>
+          <th scope="row">
+            {row.subject}
+            {row.note ? <p class="why">{row.note}</p> : null}
+          </th>
+          <td data-label={t("effects.before")}>{row.before}</td>
+          <td data-label={t("effects.after")}>{row.after}</td>
+        </tr>
+      ))}
+    </Table>
+  );
+  const showMore = t("effects.showMore", { count: folded.length });
   return (
     <div>
-      <h3>{title}</h3>
-      <Table
-        caption={title}
-        columns={[
-          { label: subject },
-          { label: t("effects.before"), width: 21 },
-          { label: t("effects.after"), width: 21 },
-        ]}
-      >
-        {rows.map((row) => (
-          <tr>
-            <th scope="row">
-              {row.subject}
-              {row.note ? <p class="why">{row.note}</p> : null}
-            </th>
-            <td data-label={t("effects.before")}>{row.before}</td>
-            <td data-label={t("effects.after")}>{row.after}</td>
-          </tr>
-        ))}
-      </Table>
+      <h3>
+        {title} <span class="muted">{words.number(rows.length)}</span>
+      </h3>
+      {table(rows.slice(0, rowsInSightMax), title)}
+      {folded.length === 0 ? null : (
+        <details>
+          <summary>{showMore}</summary>
+          {table(folded, `${title}: ${showMore}`)}
+        </details>
+      )}
     </div>
   );
 }

@@ -4,7 +4,7 @@ import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
 import { byName } from "../parts/order.ts";
 import { Table } from "../parts/table.tsx";
-import { editPath, objectPath } from "../paths.ts";
+import { editPath, objectPath, peerPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
 import { May, may } from "./may.tsx";
 
@@ -46,11 +46,7 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
             <tr id={`object:${target.kind}:${target.name}`}>
               <td data-label={t("objects.kind")}>{target.kind}</td>
               <th scope="row">
-                {target.kind === "IPAddressPool" ? (
-                  <a href={objectPath(target)}>{target.name}</a>
-                ) : (
-                  <a href={editPath(target)}>{target.name}</a>
-                )}
+                <a href={pageOf(target)}>{target.name}</a>
               </th>
               {hasActions ? (
                 <td data-label={t("objects.actions")}>
@@ -63,6 +59,12 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
       )}
     </section>
   );
+}
+
+/** A BGPPeer can hold a password, so a reader usually may not get its text. */
+function pageOf(target: ObjectName): string {
+  if (target.kind === "IPAddressPool") return objectPath(target);
+  return target.kind === "BGPPeer" && !may("patch", target) ? peerPath(target.name) : editPath(target);
 }
 
 /** A link to create an object, on the page that lists its kind. */

@@ -9,7 +9,7 @@ import { objectPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
 
 /** The field of a form that shows a path of the object. */
-export type FieldAt = (path: string) => { id: string; label: string } | undefined;
+export type FieldAt = (path: string) => { id: string; label: string; place: number } | undefined;
 
 interface RefusalProps {
   refusal: ShownRefusal;
@@ -22,7 +22,10 @@ export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
   const { t } = words;
   const { code, message, faults = [], conflicts = [], deletedBy } = refusal;
   const fields = new Map(
-    faults.flatMap(({ path }) => fieldAt?.(path) ?? []).map(({ id, label }) => [id, label]),
+    faults
+      .flatMap(({ path }) => fieldAt?.(path) ?? [])
+      .sort((a, b) => a.place - b.place)
+      .map(({ id, label }) => [id, label]),
   );
   const title = faults.length > 0 ? "refused.faults" : (`refused.${code}` as const);
   return (
@@ -52,16 +55,7 @@ export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
                 who: user ?? manager ?? t("conflict.somebody"),
                 field: fieldAt?.(path)?.label ?? path,
               })}
-              {value === undefined ? null : (
-                <pre>
-                  {value
-                    .split("\n")
-                    .slice(0, linesMax)
-                    .map((line) => foreignText(line))
-                    .join("\n")}
-                  {value.split("\n").length > linesMax ? "\n…" : ""}
-                </pre>
-              )}
+              {value === undefined ? null : <pre>{valueLines(value)}</pre>}
             </li>
           ))}
         </ul>
@@ -78,6 +72,17 @@ export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
 }
 
 const linesMax = 20;
+
+/** A list has one item on each line, as in the form. */
+function valueLines(value: unknown): string {
+  const lines = (Array.isArray(value) && value.length > 0 ? value : [value]).flatMap((item) =>
+    (typeof item === "string" ? item : JSON.stringify(item)).split("\n"),
+  );
+  return [
+    ...lines.slice(0, linesMax).map((line) => foreignText(line)),
+    ...(lines.length > linesMax ? ["…"] : []),
+  ].join("\n");
+}
 
 export function NoteText({ note: { path, why }, words }: { note: FieldNote; words: Words }) {
   return (
