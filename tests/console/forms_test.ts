@@ -177,9 +177,8 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
     test("a long list of effects is folded", async () => {
       const names = Array.from({ length: 10 }, (_, index) => `${longName.slice(2)}${index}`);
       await cluster.pool("many", ["2001:db8:1111:2222:3333:4444:5555:0/120", "198.51.100.0/24"]);
-      await patchPool("many", { spec: { serviceAllocation: { namespaces: ["default"] } } });
-      for (const name of names)
-        await cluster.service(name, { annotations: { "metallb.io/address-pool": "many" } });
+      await patchPool("many", { spec: { autoAssign: false } });
+      for (const name of names) await cluster.service(name, { "metallb.io/address-pool": "many" });
       for (const name of names)
         await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
       await page.goto(`${origin}/pools/many`);

@@ -4,7 +4,6 @@ import { resources } from "#k8s/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { FormClient } from "./form_client.ts";
 
-/** The controller writes it. */
 const recorded = "metallb.io/reserved-by-services";
 const reservations = "metallb.io/reservations";
 
@@ -43,6 +42,14 @@ describe("two admins", () => {
     });
   const reserve = (user: FormClient, host: number, service: string) =>
     user.open("/reserve", { pool: name, address: `${net}.${host}`, service });
+  async function letControllerWrite(): Promise<void> {
+    await cluster.service(name, { "metallb.io/address-pool": name, "metallb.io/reserve": "true" });
+    await eventually(
+      "the controller has written",
+      10_000,
+      async () => (await stored()).metadata.annotations?.[recorded],
+    );
+  }
   const deletion = () =>
     anna.open("/preview", {
       change: JSON.stringify({ what: "delete", target: { kind: "IPAddressPool", name } }),
@@ -51,13 +58,18 @@ describe("two admins", () => {
   test("a form that was open keeps what the other one and the controller wrote", async () => {
     const open = await edit(anna);
     await ben.save(await edit(ben), { "spec/addresses": `${net}.0/24` });
-    await patch({ metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } } });
+    await letControllerWrite();
     await anna.save(open, {
       "spec/autoAssign": "false",
       "metadata/annotations/metallb.io/reuse-after": "10m",
     });
     expect(await stored()).toMatchObject({
-      metadata: { annotations: { [recorded]: `shop/gone=${net}.9`, "metallb.io/reuse-after": "10m" } },
+      metadata: {
+        annotations: {
+          [recorded]: expect.stringContaining(`default/${name}=`),
+          "metallb.io/reuse-after": "10m",
+        },
+      },
       spec: { addresses: [`${net}.0/24`], autoAssign: false },
     });
   });
@@ -65,14 +77,15 @@ describe("two admins", () => {
   test("so does edited YAML, also if it removes the last annotation", async () => {
     await patch({ metadata: { annotations: { note: "old" } } });
     const { fields } = await edit(anna);
-    await patch({
-      metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } },
-      spec: { avoidBuggyIPs: true },
-    });
+    await patch({ spec: { avoidBuggyIPs: true } });
+    await letControllerWrite();
     const text = fields.text.replace("  annotations:\n    note: old\n", "");
     await anna.apply(await anna.open("/preview", { ...fields, source: "text", text }));
     const { metadata, spec } = await stored();
-    expect([metadata.annotations, spec.avoidBuggyIPs]).toEqual([{ [recorded]: `shop/gone=${net}.9` }, true]);
+    expect([metadata.annotations, spec.avoidBuggyIPs]).toEqual([
+      { [recorded]: expect.stringContaining(`default/${name}=`) },
+      true,
+    ]);
   });
 
   test("a change of another field between preview and Apply stays", async () => {
@@ -132,7 +145,7 @@ describe("two admins", () => {
     const conflict = await anna.apply(preview);
     expect(conflict.text).toContain("kubectl-edit changed “spec.autoAssign” to:false");
     const again = await anna.open("/preview", conflict.fields);
-    await patch({ metadata: { annotations: { [recorded]: `shop/gone=${net}.9` } } });
+    await letControllerWrite();
     expect((await anna.apply(again)).status).toBe(303);
     expect(await stored().catch(({ code }) => code)).toBe(404);
   });
