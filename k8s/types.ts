@@ -239,8 +239,11 @@ export interface KubeClient {
     resource: ResourceType,
     name: string,
     namespace?: string,
-    /** `gracePeriodSeconds`: 0 deletes at once, as a kubelet does when a Pod has ended. */
-    options?: { dryRun?: boolean; gracePeriodSeconds?: number } & CallLimits,
+    /**
+     * `gracePeriodSeconds`: 0 deletes at once, as a kubelet does when a Pod has ended. `resourceVersion`: deletes only
+     * this version.
+     */
+    options?: { dryRun?: boolean; gracePeriodSeconds?: number; resourceVersion?: string } & CallLimits,
   ): Promise<void>;
   /**
    * Streams `{type, object}` of one watch request until it ends. After a {@link KubeError} 410 a new list is needed.

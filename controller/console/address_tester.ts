@@ -66,14 +66,14 @@ export class AddressTester {
   async #withTemporary(token: string, pool: string): Promise<Findings> {
     const { connection, loop } = this.context;
     const target = { kind: "Service", namespace: connection.namespace, name: temporaryName } as const;
-    const remove = () => this.actions.apply(token, { what: "delete", target }, undefined);
+    const remove = () => this.actions.apply(token, { what: "delete", target });
     const isGone = () => !loop.state.book.view(this.#temporary);
     const deleting = { group: "", resource: "services", verb: "delete", namespace: target.namespace };
     if (!(await hasRight(connection.as(token), deleting)))
       return { verdict: "partly", steps: [], refusal: { code: "forbidden", message: "" } };
     // A controller that ended during a test has left it.
     if (!isGone() && (await remove()).ok) await this.#until(arrivalMs, isGone);
-    const made = await this.actions.apply(token, this.#creation(pool), undefined);
+    const made = await this.actions.apply(token, this.#creation(pool));
     if (!made.ok) return { verdict: "partly", steps: [], refusal: made.refusal };
     let findings: Findings;
     let isRemoved: boolean;

@@ -10,7 +10,7 @@ import type {
   ProbeQuestion,
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
-import { SpeakerProbes } from "./speaker_probes.ts";
+import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
 const historyMax = 1_000;
@@ -34,7 +34,8 @@ export class Diagnostics implements DiagnosticsPort {
     if (!this.#isOurs(address)) return { ok: false, why: "foreign" };
     // The right to send a request to the speaker's Pod, as `kubectl proxy` needs it.
     const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
-    if (!(await hasRight(as(token), proxying))) return { ok: false, why: "forbidden" };
+    const mayAsk = (await hasRight(as(token), proxying)) || (await mayCreatePools(this.connection, token));
+    if (!mayAsk) return { ok: false, why: "forbidden" };
     return await new SpeakerProbes(this.connection, this.state).probe(node, address, port);
   }
 

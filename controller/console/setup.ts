@@ -89,8 +89,8 @@ export class Setup implements SetupPort {
       if (!tried.ok) return { made: [], refused: object, refusal: tried.refusal };
     }
     for (const [index, object] of objects.entries()) {
-      this.port.recordWriter?.(object.kind, object.metadata.name, username);
-      const done = await this.actions.apply(token, creationOf(object), undefined);
+      const sending = () => this.port.recordWriter?.(object.kind, object.metadata.name, username);
+      const done = await this.actions.apply(token, creationOf(object), sending);
       if (!done.ok) return { made: objects.slice(0, index), refused: object, refusal: done.refusal };
     }
     return undefined;

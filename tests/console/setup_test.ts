@@ -4,7 +4,7 @@ import { Setup } from "#controller/console/setup.ts";
 import { speakerPort } from "#controller/options.ts";
 import { TestCluster as MadeUpCluster } from "#core/cluster/testing/mod.ts";
 import { resources, systemClock } from "#k8s/mod.ts";
-import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { origin, seen } from "./client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
@@ -72,9 +72,17 @@ describe("with few rights", () => {
     expect((await open("/setup/test", form)).status).toBe(403);
   });
 
+  test("who may create pools may also ask the network", async () => {
+    await cluster.pool("first", ["192.0.2.0/28"]);
+    const open = await userWhoCreates("ipaddresspools");
+    await eventually("the pool is known", 10_000, async () => (await open("/pools/first")).status === 200);
+    const { text } = await open("/diagnostics/probe", { node: "node1", address: "192.0.2.1" });
+    expect(text).toContain("The speaker on node1 does not answer");
+  });
+
   test("nothing is created if the last object would be refused", async () => {
     const { text } = await (await userWhoCreates("l2advertisements"))("/setup", form);
-    expect(text).toMatch(/IPAddressPool mine was not created.*no right.*Nothing was created/);
+    expect(text).toMatch(/IPAddressPool mine was not created. Nothing was created.*no right/);
     expect(await count(resources.l2Advertisements)).toBe(0);
   });
 
@@ -105,7 +113,7 @@ test("if a write fails after the dry runs, the page says what exists", async () 
   try {
     const { text } = await (await browser(app.request, origin, realToken))("/setup", form);
     expect(text).toMatch(
-      /IPAddressPool mine was not created.*already exists.*These were created, and stay: L2Advertisement mine\./,
+      /IPAddressPool mine was not created. These were created, and stay: L2Advertisement mine\./,
     );
   } finally {
     stop();

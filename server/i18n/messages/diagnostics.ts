@@ -53,7 +53,7 @@ export const en = {
   "probe.closed": "No connection from {node} to {address} port {port}:",
   "probe.problem": "An interface could not be used:",
   "probe.forbidden":
-    "Your account may not do this. It needs the right to create pods/proxy in the namespace of MetalLB",
+    "Your account may not do this. It needs the right to create pods/proxy or ipaddresspools in the namespace of MetalLB",
   "probe.malformed": "“{address}” is not an IP address",
   "probe.foreign": "{address} is in no pool, and no Service has it",
   "probe.silent": "The speaker on {node} does not answer",
@@ -135,7 +135,8 @@ export const ko: Record<keyof typeof en, string> = {
   "probe.open": "{node} 노드에서 {address} 주소의 {port} 포트에 연결됨 ({ms}ms)",
   "probe.closed": "{node} 노드에서 {address} 주소의 {port} 포트에 연결할 수 없음:",
   "probe.problem": "사용할 수 없는 인터페이스:",
-  "probe.forbidden": "권한이 없습니다. MetalLB 네임스페이스의 pods/proxy에 대한 create 권한이 필요합니다",
+  "probe.forbidden":
+    "권한이 없습니다. MetalLB 네임스페이스의 pods/proxy 또는 ipaddresspools에 대한 create 권한이 필요합니다",
   "probe.malformed": "IP 주소가 아닙니다: “{address}”",
   "probe.foreign": "{address} 주소는 풀에도 없고 사용하는 서비스도 없습니다",
   "probe.silent": "{node} 노드의 스피커가 응답하지 않습니다",

@@ -3,9 +3,9 @@ import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { SetupFailure, Suggestion } from "../../ports.ts";
+import { RefusalNote } from "../actions/refusal.tsx";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
-import { Quoted } from "../parts/quoted.tsx";
 
 export interface SetupProps {
   request: SetupRequest;
@@ -154,25 +154,17 @@ function RangeHint({ suggestion, words: { t } }: SetupProps) {
   );
 }
 
-function Failure({
-  failure: { made, refused, refusal },
-  words: { t },
-}: {
-  failure: SetupFailure;
-  words: Words;
-}) {
+function Failure({ failure: { made, refused, refusal }, words }: { failure: SetupFailure; words: Words }) {
+  const { t } = words;
   return (
-    <div class="failure" role="alert">
-      <p>
+    <div>
+      <p class="lead">
         <strong>{t("setup.refused", { object: nameOf(refused) })}</strong>{" "}
-        {refusal.code === "conflict" ? null : t(`refused.${refusal.code}`)}
-      </p>
-      {refusal.message === "" ? null : <Quoted text={refusal.message} />}
-      <p>
         {made.length === 0
           ? t("setup.madeNothing")
           : t("setup.made", { objects: made.map(nameOf).join(", ") })}
       </p>
+      <RefusalNote refusal={refusal} words={words} />
     </div>
   );
 }
