@@ -13,7 +13,7 @@ import { type Fault, faultFields, toStandardError } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
 import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, Identity, SetupPort } from "./ports.ts";
-import { actionRoutes } from "./routes/actions.tsx";
+import { actionRoutes } from "./routes/actions.ts";
 import { apiRoutes } from "./routes/api.ts";
 import { serveAsset } from "./routes/assets.ts";
 import type { ConsoleEnv, Features } from "./routes/context.ts";

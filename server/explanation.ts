@@ -1,6 +1,6 @@
 import { unreachableCodes } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { PoolRefusal, ServiceDetail, ServiceExplanation } from "#core/report/mod.ts";
+import type { PoolRefusal, ServiceDetail, ServiceExplanation, ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 import { serviceState } from "./service_state.ts";
 
@@ -60,7 +60,7 @@ export function partsOf(why: Reason, refusals: readonly PoolRefusal[] = []): Rea
 /** A sentence names at most this many pools. */
 const namedMax = 4;
 
-function whyPending({ pending, refusals }: ServiceDetail, words: Words): string {
+export function whyPending({ pending, refusals }: ServiceRow, words: Words): string {
   if (pending === undefined) return words.t("service.beingDecided");
   const reasons = partsOf(pending, refusals).map((why) => words.reason(why));
   const hidden = reasons.length - namedMax;

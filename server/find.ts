@@ -1,9 +1,19 @@
+import { parseRange } from "#core/config/mod.ts";
+import {
+  type AddressRange,
+  formatAddress,
+  parseAddress,
+  parseMac,
+  rangeContains,
+  rangesOverlap,
+} from "#core/net/mod.ts";
+import type { PoolSummary } from "#core/report/mod.ts";
 import type { ConsolePort } from "./ports.ts";
-import { historyPath, peerPath, poolPath, servicePath, speakerPath } from "./views/paths.ts";
+import { historyPath, listPath, peerPath, poolPath, servicePath, speakerPath } from "./views/paths.ts";
 
 /** One result of a search. */
 export interface Found {
-  kind: "address" | "service" | "pool" | "node" | "peer" | "history";
+  kind: "address" | "free" | "heldBack" | "service" | "pool" | "node" | "peer" | "host" | "history";
   name: string;
   /** Its address, pool or state, to distinguish results with the same name. */
   more?: string;
@@ -12,79 +22,183 @@ export interface Found {
   isExact: boolean;
 }
 
+interface Wanted {
+  /** In lower case, and an address or a MAC in its usual form. */
+  text: string;
+  /** If the text is an address, a prefix or a range. */
+  range?: AddressRange;
+  isMac: boolean;
+}
+
 /** Results per kind; a link leads to the full list. */
 const eachMax = 6;
 
-/** Everything whose name contains the text: exact matches first, beginning with addresses, then the rest by kind. */
-export function find(text: string, port: ConsolePort): Found[] {
-  const wanted = text.trim().toLowerCase();
-  if (wanted === "") return [];
-  const found = [
-    ...services(wanted, port),
-    ...pools(wanted, port),
-    ...nodes(wanted, port),
-    ...peers(wanted, port),
-  ];
-  const weight = ({ kind, isExact }: Found) => (isExact ? (kind === "address" ? 0 : 1) : 2);
-  return found.toSorted((a, b) => weight(a) - weight(b));
+/** Finds names, addresses, prefixes, AS numbers and MACs: exact matches first, then the rest by kind. */
+export function find(typed: string, port: ConsolePort): Found[] {
+  const lower = typed.trim().toLowerCase();
+  if (lower === "") return [];
+  const [address, mac] = [parseAddress(lower), parseMac(lower.replaceAll("-", ":"))];
+  const text = address ? formatAddress(address) : (mac ?? lower);
+  const wanted = {
+    text,
+    range: address ? { first: address, last: address } : rangeOf(text),
+    isMac: mac !== undefined,
+  };
+  const found = [addresses, services, pools, nodes, peers, macs].flatMap((source) =>
+    source(wanted, port).slice(0, eachMax),
+  );
+  const distinct = Map.groupBy(found, ({ href }) => href);
+  return [...distinct.values()]
+    .flatMap((same) => same.slice(0, 1))
+    .sort((a, b) => Number(b.isExact) - Number(a.isExact));
 }
 
-function services(wanted: string, port: ConsolePort): Found[] {
+function rangeOf(text: string): AddressRange | undefined {
+  const range = parseRange(text);
+  return "code" in range ? undefined : range;
+}
+
+function isIn(range: AddressRange | undefined, text: string): boolean {
+  const address = range && parseAddress(text);
+  return address !== undefined && range !== undefined && rangeContains(range, address);
+}
+
+function overlaps({ ranges }: PoolSummary, range: AddressRange | undefined): boolean {
+  return range !== undefined && ranges.map(rangeOf).some((own) => own && rangesOverlap(own, range));
+}
+
+/** The addresses in use within a prefix. A single address is also found if it is free. */
+function addresses({ text, range }: Wanted, port: ConsolePort): Found[] {
+  const isSingle = parseAddress(text) !== undefined;
+  const matching = port.pools().filter((pool) => overlaps(pool, range));
+  return matching.slice(0, eachMax).flatMap(({ name: pool }): Found[] => {
+    const { holders = [], cells = [] } = port.pool(pool) ?? {};
+    const held = holders
+      .values()
+      .filter(({ address }) => isIn(range, address))
+      .take(eachMax)
+      .toArray();
+    if (held.length > 0 || !isSingle)
+      return held.flatMap(({ address, services: all }) =>
+        all.map(({ namespace, name }) => {
+          const href = servicePath(namespace, name);
+          return { kind: "address", name: address, more: `${namespace}/${name}`, href, isExact: isSingle };
+        }),
+      );
+    const cell = cells.find(({ first, last }) => isIn(rangeOf(`${first}-${last}`), text));
+    const isFree = cell && (cell.state === "free" || cell.size !== "1");
+    return [
+      { kind: isFree ? "free" : "heldBack", name: text, more: pool, href: poolPath(pool), isExact: false },
+    ];
+  });
+}
+
+function services({ text }: Wanted, port: ConsolePort): Found[] {
   const query = { sort: "name", descending: false, state: "all", page: 1 } as const;
-  const { rows } = port.services({ ...query, search: wanted, pageSize: eachMax });
-  return rows.map(({ namespace, name, addresses }) => {
-    const isAddress = addresses.includes(wanted);
+  const { rows } = port.services({ ...query, search: text, pageSize: eachMax });
+  return rows.map(({ namespace, name, addresses: own }) => {
+    const isAddress = own.includes(text);
     const fullName = `${namespace}/${name}`;
     return {
       kind: isAddress ? "address" : "service",
-      name: isAddress ? wanted : fullName,
-      ...(isAddress ? { more: fullName } : addresses.length > 0 && { more: addresses.join(", ") }),
+      name: isAddress ? text : fullName,
+      more: isAddress ? fullName : own.join(", ") || undefined,
       href: servicePath(namespace, name),
-      isExact: isAddress || name.toLowerCase() === wanted || fullName.toLowerCase() === wanted,
+      isExact: isAddress || name === text || fullName === text,
     };
   });
 }
 
-function pools(wanted: string, port: ConsolePort): Found[] {
+function pools({ text, range }: Wanted, port: ConsolePort): Found[] {
   return port
     .pools()
-    .filter(({ name, ranges }) => `${name} ${ranges.join(" ")}`.toLowerCase().includes(wanted))
-    .slice(0, eachMax)
-    .map(({ name, ranges }) => ({
-      kind: "pool",
-      name,
-      more: ranges.slice(0, 2).join(", "),
-      href: poolPath(name),
-      isExact: name.toLowerCase() === wanted,
-    }));
+    .filter(
+      (pool) => `${pool.name} ${pool.ranges.join(" ")}`.toLowerCase().includes(text) || overlaps(pool, range),
+    )
+    .map(({ name, ranges }) => {
+      return {
+        kind: "pool",
+        name,
+        more: ranges.slice(0, 2).join(", "),
+        href: poolPath(name),
+        isExact: name === text,
+      };
+    });
 }
 
-function nodes(wanted: string, port: ConsolePort): Found[] {
+function nodes({ text, range }: Wanted, port: ConsolePort): Found[] {
   return port
     .speakers()
-    .filter(({ node, address }) => `${node} ${address}`.toLowerCase().includes(wanted))
-    .slice(0, eachMax)
-    .map(({ node, address }) => ({
-      kind: "node",
-      name: node,
-      more: address,
-      href: speakerPath(node),
-      isExact: node.toLowerCase() === wanted || address === wanted,
-    }));
+    .filter(({ node, address }) => `${node} ${address}`.includes(text) || isIn(range, address))
+    .map(({ node, address }) => {
+      return {
+        kind: "node",
+        name: node,
+        more: address,
+        href: speakerPath(node),
+        isExact: node === text || address === text,
+      };
+    });
 }
 
-function peers(wanted: string, port: ConsolePort): Found[] {
-  const byName = new Map(port.sessions().map(({ peer, address }) => [peer, address]));
-  return [...byName]
-    .filter(([peer, address]) => `${peer} ${address}`.toLowerCase().includes(wanted))
-    .slice(0, eachMax)
-    .map(([peer, address]) => ({
+/** An AS number may be written as `64501`, `AS64501` or `AS 64501`. */
+function peers({ text, range }: Wanted, port: ConsolePort): Found[] {
+  const number = Number(/^(?:as ?)?(\d+)$/.exec(text)?.[1]);
+  const matching = port
+    .sessions()
+    .filter(
+      ({ peer, address, myASN, peerASN }) =>
+        `${peer} ${address}`.includes(text) || isIn(range, address) || number === myASN || number === peerASN,
+    );
+  return [...new Map(matching.map((session) => [session.peer, session])).values()].map(
+    ({ peer, address, peerASN }) => ({
       kind: "peer",
       name: peer,
-      more: address,
+      more: peerASN === undefined ? address : `${address}, AS ${peerASN}`,
       href: peerPath(peer),
-      isExact: peer.toLowerCase() === wanted || address === wanted,
-    }));
+      isExact: peer === text || address === text,
+    }),
+  );
+}
+
+/** Interfaces of nodes, other hosts that use one of our addresses, and the DHCP clients of Services. */
+function macs({ text, isMac }: Wanted, port: ConsolePort): Found[] {
+  if (!isMac) return [];
+  const ofNodes = port.speakers().flatMap(({ node }): Found[] => {
+    const { interfaces = [], conflicts = [] } = port.speaker?.(node) ?? {};
+    return [
+      ...interfaces
+        .filter(({ mac }) => mac === text)
+        .map(({ name: more }): Found => {
+          return { kind: "node", name: node, more, href: speakerPath(node), isExact: true };
+        }),
+      ...conflicts
+        .filter(({ mac }) => mac === text)
+        .map(({ address }): Found => {
+          return {
+            kind: "host",
+            name: text,
+            more: address,
+            href: listPath("/layer2", { search: address }),
+            isExact: true,
+          };
+        }),
+    ];
+  });
+  const clients = port
+    .pools()
+    .flatMap(({ name, dhcpInterface }) => (dhcpInterface && port.pool(name)?.policies?.dhcp?.clients) || [])
+    .filter(({ mac }) => mac === text)
+    .map(({ namespace, name }): Found => {
+      return {
+        kind: "service",
+        name: `${namespace}/${name}`,
+        more: text,
+        href: servicePath(namespace, name),
+        isExact: true,
+      };
+    });
+  return [...ofNodes, ...clients];
 }
 
 /** Leads to the history, which also has objects that are gone. */

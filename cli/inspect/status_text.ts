@@ -6,13 +6,15 @@ import type { PoolSummary } from "#core/report/mod.ts";
 import {
   type AttentionItem,
   overview,
+  type Problem,
+  type Remedy,
   type ServicePage,
   type ServiceQuery,
   type SpeakerRow,
   servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
-import type { Words } from "#server/mod.ts";
+import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
 import type { TextKey, Translate } from "./texts.ts";
@@ -33,12 +35,8 @@ const mayBeIntended: ReadonlySet<AttentionItem["kind"]> = new Set([
   "pool-nearly-full",
   "pool-unadvertised",
 ] as const);
-const inOtherSections: ReadonlySet<AttentionItem["kind"]> = new Set([
-  "no-announcer",
-  "service-pending",
-  "config-rejected",
-  "config-lint",
-] as const);
+/** These have a section of their own, and are listed as problems only if Services suffer. */
+const inOtherSections: ReadonlySet<Problem["kind"]> = new Set(["config-rejected", "config-lint"] as const);
 
 /** States of Services with a problem, the worst first. */
 const troubledStates = ["pending", "unannounced", "partial"] as const;
@@ -51,7 +49,7 @@ export async function statusText(
 ): Promise<ClusterStatus> {
   const { state, connection, refused, rejectedBySpeakers, isControllerDown } = reading;
   const failures = await readAnnounceFailures(connection.client);
-  const { attention, sessions, issues, pools, findings: found = [] } = overview(state);
+  const { attention, problems, sessions, issues, pools, findings: found = [] } = overview(state);
   const findings = found.map(({ kind, name, why }) => `${kind} ${name}: ${words.reason(why)} (${why.code})`);
   const unwritten = unwrittenLines(reading, translate);
   const unknown = unknownLines(reading, translate);
@@ -71,8 +69,8 @@ export async function statusText(
   };
   const sections = [
     [translate("of", { namespace: connection.namespace })],
-    attentionLines(attention, words, translate),
-    [...servicesHead(reading, translate), ...troubledLines(reading, failures, words, translate)],
+    problemLines(problems, { failures, namespace: connection.namespace }, words, translate),
+    servicesHead(reading, translate),
     [
       ...poolLines(pools, translate),
       ...(reading.hasOldConfig
@@ -119,17 +117,47 @@ function unwrittenDecisions({ book }: ClusterState): Decision[] {
   return [...book.decisions()].filter(({ needsWrite }) => needsWrite);
 }
 
-/** The console's list, without the kinds that have a section of their own. */
-function attentionLines(attention: readonly AttentionItem[], words: Words, translate: Translate): string[] {
-  const lines = attention
-    .filter(({ kind }) => !inOtherSections.has(kind))
-    .map(({ kind, severity, subject, count, why, text }) => {
-      const mark = severity === "critical" || !mayBeIntended.has(kind) ? "✗" : "!";
-      const others = count > 1 ? ` ${words.t("attention.more", { count: count - 1 })}` : "";
-      const cause = why ? words.reason(why) : text;
-      return `  ${mark} ${printable(`${words.t(`attention.${kind}`)}: ${subject}${others}${cause ? `: ${cause}` : ""}`)}`;
-    });
-  return lines.length === 0 ? [] : [translate("attention"), ...lines];
+/** The console's cards: what is wrong and its effect, then the cause and the remedy. */
+function problemLines(
+  problems: readonly Problem[],
+  { failures, namespace }: { failures: AnnounceFailures; namespace: string },
+  words: Words,
+  translate: Translate,
+): string[] {
+  const all = problems.filter(({ kind, effect }) => effect || !inOtherSections.has(kind));
+  const lines = all.slice(0, shownMax).flatMap((problem) => {
+    const { kind, severity, why, text, effect, remedy } = problem;
+    const isIntended = severity !== "critical" && kind !== "service-partial" && mayBeIntended.has(kind);
+    const { title, subject } = problemTitle(problem, words);
+    const message = lastFailureOf(failures.get(problem.subject) ?? [], why);
+    const cause =
+      message === undefined
+        ? [why && words.reason(why), text].filter(Boolean).join("; ")
+        : translate("lastEvent", { message });
+    const { down = 0, waiting = 0, partial = 0, services = [] } = effect ?? {};
+    const examples = [...services, ...(down + waiting + partial > services.length ? ["…"] : [])].join(", ");
+    const command = remedy && commandOf(remedy, namespace);
+    return [
+      `  ${isIntended ? "!" : "✗"} ${title}: ${subject}${cause ? `: ${cause}` : ""}`,
+      ...(effect && examples !== problem.subject
+        ? [`      ${effectTexts(problem, words).join(", ")}: ${examples}`]
+        : []),
+      ...(command ? [`      ${words.reason(remedy.label)}: ${command}`] : []),
+    ].map(printable);
+  });
+  return all.length === 0
+    ? []
+    : [translate("attention"), ...lines, ...more(all.length - shownMax, translate)];
+}
+
+function commandOf({ target, patch, object }: Remedy, ownNamespace: string): string | undefined {
+  const { kind, name, namespace = ownNamespace } = target;
+  const kubectl = kind === "Node" ? "kubectl" : `kubectl -n ${namespace}`;
+  const quoted = (value: object): string => `'${JSON.stringify(value).replaceAll("'", "'\\''")}'`;
+  // Other products have a kind BGPPeer too.
+  const resource = kind.toLowerCase() + (kind === "Service" || kind === "Node" ? "" : ".metallb.io");
+  if (patch) return `${kubectl} patch ${resource} ${name} --type merge -p ${quoted(patch)}`;
+  return object && `printf %s ${quoted(object)} | ${kubectl} create -f -`;
 }
 
 /** What this reading cannot know. */
@@ -154,7 +182,7 @@ function rows(reading: ClusterReading, state: ServiceQuery["state"]): ServicePag
     descending: false,
     state,
     page: 1,
-    pageSize: shownMax,
+    pageSize: 1,
   });
 }
 
@@ -163,26 +191,6 @@ function servicesHead(reading: ClusterReading, translate: Translate): string[] {
   if (!counts || counts.all === 0) return [translate("noServices")];
   const { all, assigned, pending, unannounced } = counts;
   return [translate("services", { total: all, announced: assigned - unannounced, unannounced, pending })];
-}
-
-function troubledLines(
-  reading: ClusterReading,
-  failures: AnnounceFailures,
-  words: Words,
-  translate: Translate,
-): string[] {
-  const found = troubledStates.map((state) => ({ state, ...rows(reading, state) }));
-  const lines = found.flatMap(({ state, rows: some }) =>
-    some.map(({ namespace, name, pending, missing = [] }) => {
-      const why = pending ?? missing[0]?.why;
-      const service = `${namespace}/${name}`;
-      const message = lastFailureOf(failures.get(service) ?? [], why);
-      const sentence = message === undefined ? why && words.reason(why) : translate("lastEvent", { message });
-      return [`  ✗ ${translate(state)}`, service, sentence ?? ""];
-    }),
-  );
-  const hidden = found.reduce((sum, { total }) => sum + total, 0) - lines.length;
-  return lines.length === 0 ? [] : [table(lines), ...more(hidden, translate)];
 }
 
 function poolLines(pools: readonly PoolSummary[], translate: Translate): string[] {

@@ -6,9 +6,6 @@ const english = {
   services:
     "Services of type LoadBalancer: {total}, announced {announced}, not announced {unannounced}, waiting {pending}",
   noServices: "Services of type LoadBalancer: none",
-  pending: "waiting",
-  unannounced: "not announced",
-  partial: "announced in part",
   lastEvent: "last event: {message}",
   more: "… and {count} more",
   pools: "Pools",
@@ -74,9 +71,6 @@ const korean: Readonly<Record<TextKey, string>> = {
   services:
     "LoadBalancer 타입 서비스: {total}, 광고 중 {announced}, 광고되지 않음 {unannounced}, 대기 {pending}",
   noServices: "LoadBalancer 타입 서비스: 없음",
-  pending: "대기",
-  unannounced: "광고되지 않음",
-  partial: "일부만 광고됨",
   lastEvent: "마지막 이벤트: {message}",
   more: "… 그 밖에 {count}개",
   pools: "풀",

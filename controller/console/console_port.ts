@@ -38,6 +38,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       const overview = report.overview(state);
       return { ...overview, pools: overview.pools.map(withForecast), leadership: leadership.view() };
     },
+    map: () => report.networkMap(state),
     pools: () => report.poolRows(state).map(withForecast),
     pool(name) {
       const pool = report.poolDetail(state, name);
@@ -53,6 +54,8 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       return (
         detail && {
           ...detail,
+          map: report.serviceMap(state, key),
+          throughput: report.trafficOf(state, { service: key }),
           events: events.of(key).map(({ about: _, namespace: __, name: ___, ...event }) => event),
         }
       );
@@ -67,7 +70,10 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       return routes;
     },
     speakers: () => report.speakerRows(state),
-    speaker: (node) => report.speakerDetail(state, node),
+    speaker(node) {
+      const detail = report.speakerDetail(state, node);
+      return detail && { ...detail, throughput: report.trafficOf(state, { node }) };
+    },
     membership: () => report.membership(state),
     issues: () => report.issuesOf(state),
     findings: () => report.findingsOf(state),

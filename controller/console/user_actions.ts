@@ -1,8 +1,8 @@
 import { type ClusterEvent, type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
 import { listOfKind } from "#core/config/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
-import type { NodeFailure, ServiceTrial } from "#core/report/mod.ts";
-import { Prediction } from "#core/report/mod.ts";
+import type { ServiceTrial } from "#core/report/mod.ts";
+import { eventOfNode, type NodeEvent, type NodeOutcome, Prediction } from "#core/report/mod.ts";
 import type { Clock } from "#k8s/mod.ts";
 import {
   type Connection,
@@ -89,8 +89,8 @@ export class UserActions implements ActionPort {
     return this.state.book.poolsFor(`${namespace}/${name}`);
   }
 
-  async nodeFailure(node: string): Promise<NodeFailure> {
-    return (await this.#predict({ type: "nodeFailure", node })).nodeFailure(node);
+  async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
+    return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node);
   }
 
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<ServiceTrial>> {

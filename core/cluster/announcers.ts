@@ -106,6 +106,12 @@ export class AnnouncerIndex {
    * answers for another node, also until that one is back.
    */
   answeringFor(address: string): string[] {
+    const reporting = this.#layer2.get(address) ?? none;
+    const only = reporting.length === 1 && this.#nodes.get(reporting[0] as string)?.layer2.get(address);
+    // The map asks for every address, and nearly all have one plain announcer.
+    if (only && only.interfaces.length > 0 && (only.yieldingTo ?? only.standsInFor) === undefined)
+      return [...reporting];
+    if (reporting.length === 0) return [];
     const nodes = this.layer2Of(address)
       .filter(([node, { interfaces }]) => interfaces.length > 0 || this.stateOf(node)?.recordOnly)
       .filter(([, { yieldingTo, standsInFor }]) => yieldingTo === undefined || yieldingTo === standsInFor)

@@ -6,7 +6,7 @@ export { cachedByRevision, cachedByService } from "./cache.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
 export { EndpointHistory } from "./endpoint_history.ts";
-export { compareText, isEqual } from "./equal.ts";
+export { compareNames, compareText, isEqual } from "./equal.ts";
 export type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
@@ -47,6 +47,7 @@ export { sharedLinks } from "./shared_links.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
 export { ClusterState, graceMs, type ServiceRecord, type ServiceStatus } from "./state.ts";
+export { trafficStepMs } from "./traffic_history.ts";
 export {
   type AddressOwner,
   type AnnouncedService,

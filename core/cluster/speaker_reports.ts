@@ -2,6 +2,7 @@ import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
 import { isEqual } from "./equal.ts";
 import { MoveHistory } from "./move_history.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
+import { TrafficHistory } from "./traffic_history.ts";
 
 export interface SpeakerPodView {
   readonly name: string;
@@ -41,6 +42,7 @@ const unchanged: ReportedChanges = { addresses: new Set(), services: new Set() }
 export class SpeakerReports {
   readonly announcers = new AnnouncerIndex();
   readonly moves = new MoveHistory();
+  readonly traffic = new TrafficHistory();
   readonly #speakers = new Map<string, ReportingSpeaker>();
   #deletedAt = Number.NEGATIVE_INFINITY;
 
@@ -67,6 +69,7 @@ export class SpeakerReports {
     const areFactsChanged = !isEqual(factsOf(before), factsOf(after));
     if (current && current !== previous) {
       this.moves.add([...new Set(current.moves).difference(new Set(before?.state?.moves))]);
+      this.traffic.add(before?.state, current);
       return { ...this.announcers.set(current.node, current), areFactsChanged };
     }
     // A newer Pod on the same node may answer already.

@@ -54,7 +54,7 @@ export {
 export type { PoolPolicy } from "./pool_policy.ts";
 export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
 export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts";
-export { whyNoAddress } from "./range_text.ts";
+export { parseRange, whyNoAddress } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";

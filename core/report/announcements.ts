@@ -2,7 +2,7 @@
  * Who announces a Service, and why nobody does. The real state has the speakers' reports. A predicted state has none, so
  * there the expected announcements take their place, and everything that builds on this file works for both.
  */
-import { type ClusterState, cachedByService, compareText } from "#core/cluster/mod.ts";
+import { type ClusterState, cachedByService, compareNames } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
   announcedService,
@@ -48,7 +48,7 @@ export function remainingSenders(state: ClusterState, node: string, services: Re
     const expected = new Set(expectedRoutes(state, service).map((route) => route.node.name));
     return routingNodes(state, service).filter((other) => other !== node && expected.has(other));
   });
-  return senders.some(({ length }) => length === 0) ? [] : [...new Set(senders.flat())].sort(compareText);
+  return senders.some(({ length }) => length === 0) ? [] : [...new Set(senders.flat())].sort(compareNames);
 }
 
 /** Where the Service should be announced and is not. */
@@ -68,7 +68,7 @@ export function announcersOf(
 }
 
 export function announcerList(layer2: readonly string[], bgp: readonly string[]): ServiceRow["announcers"] {
-  const sorted = (nodes: readonly string[]): string[] => [...new Set(nodes)].sort(compareText);
+  const sorted = (nodes: readonly string[]): string[] => [...new Set(nodes)].sort(compareNames);
   return [
     ...sorted(layer2).map((node) => ({ node, protocol: "layer2" as const })),
     ...sorted(bgp).map((node) => ({ node, protocol: "bgp" as const })),

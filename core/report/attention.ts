@@ -1,6 +1,7 @@
 import {
   type ClusterState,
   type ComponentName,
+  cachedByRevision,
   effectOfMissingRight,
   graceMs,
   type MissingRight,
@@ -13,24 +14,27 @@ import { whyConflict } from "./expected.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { fullPools, poolRefusals } from "./pool_refusals.ts";
 import { poolRows } from "./pools.ts";
-import type { AttentionItem } from "./shapes/overview.ts";
+import type { AttentionItem, Problem } from "./shapes/overview.ts";
 import type { PoolCounts, PoolSummary } from "./shapes/pools.ts";
-import { membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
+import { deadNodes, membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
+import { troubles } from "./troubles.ts";
 
-/** `href` is left out where the subject is a Service. With `count`, its source has folded it already. */
-type Problem = Omit<AttentionItem, "count" | "href"> & { href?: string; count?: number };
+/** One sign of a fault. `href` is left out where the subject is a Service. With `count`, its source has folded it already. */
+export type Sign = Omit<AttentionItem, "count" | "href"> & { href?: string; count?: number };
 
 /** More lines than this of one kind and reason become one line with a count. */
 const foldAbove = 5;
 const nearlyFullPercent = 90;
 const ranks: Record<AttentionItem["severity"], number> = { critical: 0, warning: 1, info: 2 };
 
-/** Everything that needs an administrator's attention, most harmful first. Many similar lines become one. */
+export const signs: (state: ClusterState) => readonly Sign[] = cachedByRevision((state) =>
+  sources.flatMap((source) => source(state)),
+);
+
+/** Every sign of a fault, most harmful first. Many similar lines become one. `problems.ts` groups them by cause. */
 export function attention(state: ClusterState): AttentionItem[] {
-  const problems = sources.map((source) => source(state));
-  // Within one source, a reason belongs to one kind.
-  const groups = problems
-    .flatMap((all) => [...Map.groupBy(all, ({ why, kind }) => why?.code ?? kind).values()])
+  const groups = [...Map.groupBy(signs(state), ({ kind }) => kind).values()]
+    .flatMap((all) => [...Map.groupBy(all, ({ why }) => why?.code).values()])
     .flatMap((all) => [...Map.groupBy(all, ({ severity }) => severity).values()]);
   return groups
     .flatMap((group) =>
@@ -38,11 +42,19 @@ export function attention(state: ClusterState): AttentionItem[] {
         ? group.map((problem) => itemOf(state, problem, problem.count ?? 1))
         : group.slice(0, 1).map((first) => itemOf(state, first, group.length)),
     )
-    .sort((a, b) => ranks[a.severity] - ranks[b.severity]);
+    .sort(bySeverity);
+}
+
+export function bySeverity(a: Pick<Sign, "severity">, b: Pick<Sign, "severity">): number {
+  return ranks[a.severity] - ranks[b.severity];
 }
 
 /** Only for lines that are shown: ten thousand Services may be waiting. */
-function itemOf({ book }: ClusterState, problem: Problem, count: number): AttentionItem {
+export function itemOf<One extends Omit<Sign, "kind"> & Pick<Problem, "kind">>(
+  { book }: ClusterState,
+  problem: One,
+  count: number,
+): One & Pick<AttentionItem, "count" | "href"> {
   const {
     kind,
     subject,
@@ -54,7 +66,9 @@ function itemOf({ book }: ClusterState, problem: Problem, count: number): Attent
   return { ...problem, count, refusals, href: count > 1 ? (foldedHref[kind] ?? href) : href };
 }
 
-const foldedHref: Partial<Record<AttentionItem["kind"], string>> = {
+const foldedHref: Partial<Record<Problem["kind"], string>> = {
+  "service-partial": "/services?state=partial",
+  "session-down": "/bgp",
   "service-pending": "/services?state=pending",
   "no-announcer": "/services?state=unannounced",
   "address-conflict": "/layer2",
@@ -68,7 +82,7 @@ const foldedHref: Partial<Record<AttentionItem["kind"], string>> = {
 };
 
 /** Problems of one severity stay in this order. */
-const sources: readonly ((state: ClusterState) => Problem[])[] = [
+const sources: readonly ((state: ClusterState) => Sign[])[] = [
   controllerProblems,
   missingRights,
   speakerProblems,
@@ -83,11 +97,8 @@ const sources: readonly ((state: ClusterState) => Problem[])[] = [
   configurationProblems,
 ];
 
-function controllerProblems({
-  contact: { cachedSince: since, problem: text },
-  book,
-}: ClusterState): Problem[] {
-  const found: Problem[] = [];
+function controllerProblems({ contact: { cachedSince: since, problem: text }, book }: ClusterState): Sign[] {
+  const found: Sign[] = [];
   const severity = "critical";
   if (since !== undefined)
     found.push({ severity, kind: "api-away", subject: "Kubernetes API", href: "/", since, text });
@@ -99,8 +110,8 @@ function controllerProblems({
 }
 
 /** One line for each right, also if many speakers lack it. */
-function missingRights({ contact, speakers }: ClusterState): Problem[] {
-  const line = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Problem => {
+function missingRights({ contact, speakers }: ClusterState): Sign[] {
+  const line = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Sign => {
     const { why: code, severity } = effectOfMissingRight(part, verb, resource);
     const why = reason(code, { part: who, verb, resource });
     const href = part === "controller" ? "/" : "/speakers";
@@ -120,34 +131,36 @@ function missingRights({ contact, speakers }: ClusterState): Problem[] {
   ];
 }
 
-function speakerProblems(state: ClusterState): Problem[] {
+function speakerProblems(state: ClusterState): Sign[] {
+  const dead = deadNodes(state);
   return [
-    ...silentSpeakers(state).map(({ node: subject, problem: text, at: since }): Problem => {
-      return { severity: "critical", kind: "speaker-silent", subject, text, href: "/speakers", since };
+    ...silentSpeakers(state).map(({ node: subject, problem: text, at: since }): Sign => {
+      const why = dead.has(subject) ? reason("node.down", { node: subject }) : undefined;
+      return { severity: "critical", kind: "speaker-silent", subject, why, text, href: "/speakers", since };
     }),
-    ...membership(state).ringBlocked.map(({ node, port }): Problem => {
+    ...membership(state).ringBlocked.map(({ node, port }): Sign => {
       const [why, href] = [reason("ring.blocked", { node, port }), `/speakers/${encodeURIComponent(node)}`];
       return { severity: "warning", kind: "ring-blocked", subject: node, why, href };
     }),
   ];
 }
 
-function deliveryProblems(state: ClusterState): Problem[] {
+function deliveryProblems(state: ClusterState): Sign[] {
   return [
-    ...failingNodes(state).map(({ node: subject, why, since }): Problem => {
+    ...failingNodes(state).map(({ node: subject, why, since }): Sign => {
       const href = `/speakers/${encodeURIComponent(subject)}`;
       return { severity: "critical", kind: "node-not-delivering", subject, why, href, since };
     }),
-    ...unansweredServices(state).map(({ service: subject, why }): Problem => {
+    ...unansweredServices(state).map(({ service: subject, why }): Sign => {
       return { severity: "warning", kind: "service-unanswered", subject, why };
     }),
   ];
 }
 
 /** Addresses that several nodes answer for, and those that another host uses. */
-function conflicts(state: ClusterState): Problem[] {
+function conflicts(state: ClusterState): Sign[] {
   const { announcers } = state.speakers;
-  const line = (address: string, why: Reason, since: number): Problem => {
+  const line = (address: string, why: Reason, since: number): Sign => {
     const href = `/layer2?search=${encodeURIComponent(address)}`;
     return { severity: "critical", kind: "address-conflict", subject: address, why, href, since };
   };
@@ -165,12 +178,11 @@ function conflicts(state: ClusterState): Problem[] {
 }
 
 /** Ten thousand Services may have the same cause, so only those that are shown become problems. */
-function unannounced(state: ClusterState): Problem[] {
-  const all = state.byStatus.unannounced
-    .values()
-    .filter(({ since }) => state.hasLasted(since, graceMs.unannounced));
-  const byCause = Map.groupBy(all, ({ key }) => whyUnannounced(state, key).code);
-  return [...byCause].flatMap(([code, group]) => {
+function unannounced(state: ClusterState): Sign[] {
+  const all = troubles(state).filter((trouble) => trouble.state === "unannounced");
+  const byCause = Map.groupBy(all, ({ why }) => why?.code);
+  return [...byCause].flatMap(([code, found]) => {
+    const group = found.flatMap(({ services }) => services);
     // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
     const severity = code === "announce.no-endpoints" ? "warning" : "critical";
     const [shown, count] = group.length > foldAbove ? [group.slice(0, 1), group.length] : [group, 1];
@@ -180,7 +192,7 @@ function unannounced(state: ClusterState): Problem[] {
   });
 }
 
-function sessionsDown(state: ClusterState): Problem[] {
+function sessionsDown(state: ClusterState): Sign[] {
   return sessionRows(state)
     .filter((session) => session.state !== "Established")
     .map((session) => ({
@@ -193,15 +205,15 @@ function sessionsDown(state: ClusterState): Problem[] {
     }));
 }
 
-function failingRules({ speakers }: ClusterState): Problem[] {
-  return speakers.announcers.states().flatMap((report): Problem[] => {
+function failingRules({ speakers }: ClusterState): Sign[] {
+  return speakers.announcers.states().flatMap((report): Sign[] => {
     const [why, href] = [whyRulesFail(report), `/speakers/${encodeURIComponent(report.node)}`];
     return why ? [{ severity: "warning", kind: "nftables", subject: report.node, why, href }] : [];
   });
 }
 
 /** One line for each BGPPeer. */
-function withoutGracefulRestart({ speakers }: ClusterState): Problem[] {
+function withoutGracefulRestart({ speakers }: ClusterState): Sign[] {
   const lacking = speakers.announcers
     .states()
     .flatMap(({ node, sessions }) =>
@@ -217,7 +229,7 @@ function withoutGracefulRestart({ speakers }: ClusterState): Problem[] {
 }
 
 /** The oldest first; `since` is the time of its creation. */
-export function waitingServices({ byStatus, book }: ClusterState): (Problem & { since: number })[] {
+export function waitingServices({ byStatus, book }: ClusterState): (Sign & { since: number })[] {
   return [...byStatus.pending]
     .map(({ key: subject }) => {
       const [why, since] = [book.decision(subject)?.pending, book.view(subject)?.creationTimestampMs ?? 0];
@@ -226,7 +238,7 @@ export function waitingServices({ byStatus, book }: ClusterState): (Problem & { 
     .sort((a, b) => a.since - b.since);
 }
 
-function poolProblems(state: ClusterState): Problem[] {
+function poolProblems(state: ClusterState): Sign[] {
   const waiting = new Map<string, number>();
   for (const { key } of state.byStatus.pending)
     for (const pool of fullPools(state.book.decision(key)?.trace ?? []))
@@ -234,9 +246,9 @@ function poolProblems(state: ClusterState): Problem[] {
   return poolRows(state).flatMap((pool) => problemsOfPool(pool, waiting.get(pool.name)));
 }
 
-function problemsOfPool(pool: PoolSummary, waiting: number | undefined): Problem[] {
+function problemsOfPool(pool: PoolSummary, waiting: number | undefined): Sign[] {
   const about = { subject: pool.name, href: `/pools/${encodeURIComponent(pool.name)}` };
-  const found: Problem[] = [];
+  const found: Sign[] = [];
   if (pool.l2Advertisements.length + pool.bgpAdvertisements.length === 0)
     found.push({
       ...about,
@@ -256,15 +268,15 @@ function takenPercent({ total, used, reserved = 0, cooling = 0 }: PoolCounts): n
   return total === "0" ? 0 : ((used + reserved + cooling) / Number(total)) * 100;
 }
 
-function configurationProblems(state: ClusterState): Problem[] {
+function configurationProblems(state: ClusterState): Sign[] {
   const href = "/configuration";
-  const rejected = issuesOf(state).map(({ kind, name, message: text }): Problem => {
+  const rejected = issuesOf(state).map(({ kind, name, message: text }): Sign => {
     return { severity: "warning", kind: "config-rejected", subject: `${kind} ${name}`, text, href };
   });
   // A pool without an advertisement has its own line.
   const found = findingsOf(state)
     .filter(({ why }) => why.code !== "lint.pool-unadvertised")
-    .map(({ severity, kind, name, why }): Problem => {
+    .map(({ severity, kind, name, why }): Sign => {
       const about = kind === "Service" ? { subject: name } : { subject: `${kind} ${name}`, href };
       return { ...about, severity, kind: "config-lint", why };
     });

@@ -3,7 +3,7 @@
  * `explain`, the metrics and the bundle only render it. A prediction is the same report of a changed copy of the state.
  *
  * ```ts
- * overview(state).attention;
+ * overview(state).problems;
  * serviceDetail(state, "shop/web")?.trace;
  * const prediction = new Prediction(state, state.after({ type: "nodeFailure", node: "node1" }));
  * while (prediction.step());
@@ -23,11 +23,12 @@ export {
   speakerIssues,
 } from "./findings.ts";
 export { layer2Page } from "./layer2.ts";
+export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
 export { clusterOf } from "./nodes.ts";
 export { contactOf, overview } from "./overview.ts";
 export { peerRoutes } from "./peer_routes.ts";
 export { poolDetail, poolRows } from "./pools.ts";
-export { Prediction } from "./prediction.ts";
+export { eventOfNode, Prediction } from "./prediction.ts";
 export { countByStatus, serviceDetail, servicePage } from "./services.ts";
 export type { Page, Topic } from "./shapes/common.ts";
 export {
@@ -42,7 +43,8 @@ export {
 } from "./shapes/history.ts";
 export type { Layer2Leader, Layer2Row } from "./shapes/layer2.ts";
 export type { LeadershipView } from "./shapes/leadership.ts";
-export type { AttentionItem, Contact, Overview } from "./shapes/overview.ts";
+export type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
+export type { AttentionItem, Contact, Overview, Problem, Remedy } from "./shapes/overview.ts";
 export type {
   AddressHolder,
   MapCell,
@@ -56,12 +58,14 @@ export type {
   AddressMove,
   Effect,
   Effects,
-  NodeFailure,
+  NodeEvent,
+  NodeOutcome,
   RouteEffect,
   ServiceTrial,
   SessionEffect,
   TrialRoute,
 } from "./shapes/prediction.ts";
+export { nodeEvents } from "./shapes/prediction.ts";
 export type { PeerRoute, PeerRoutes, SessionPast, SessionPeriod } from "./shapes/routes.ts";
 export type {
   MissingAnnouncement,

@@ -8,8 +8,9 @@ import {
   type SpeakerFacts,
   type SpeakerFactsState,
 } from "#core/cluster/mod.ts";
+import type { NodeView } from "#core/ipam/mod.ts";
 import { Electorate } from "#core/l2/election/mod.ts";
-import { parsePrefix } from "#core/net/mod.ts";
+import { formatPrefix, parsePrefix, prefixToRange, rangesOverlap } from "#core/net/mod.ts";
 
 interface ReportedCluster extends Cluster {
   readonly electorate: Electorate;
@@ -43,6 +44,31 @@ export const clusterOf: (state: ClusterState) => ReportedCluster = cachedByRevis
   },
   ["facts"],
 );
+
+export function zoneOf(node: NodeView | undefined): string | undefined {
+  return node?.labels["topology.kubernetes.io/zone"];
+}
+
+/** The nodes' subnets that hold addresses of a pool. */
+export const subnetsOf: (state: ClusterState) => { prefix: string; nodes: string[]; pools: string[] }[] =
+  cachedByRevision(
+    (state) => {
+      const connected = clusterOf(state).nodes.flatMap(({ name: node, facts }) =>
+        (facts?.interfaces ?? []).flatMap((each) => each.connected.map((subnet) => ({ node, subnet }))),
+      );
+      return Array.from(
+        Map.groupBy(connected, ({ subnet }) => formatPrefix(subnet)),
+        ([prefix, all]) => {
+          const ranges = all.slice(0, 1).map(({ subnet }) => prefixToRange(subnet));
+          const pools = state.config.pools.filter((pool) =>
+            pool.ranges.some((one) => ranges.some((other) => rangesOverlap(one, other))),
+          );
+          return { prefix, nodes: all.map(({ node }) => node), pools: pools.map(({ name }) => name) };
+        },
+      ).filter(({ pools }) => pools.length > 0);
+    },
+    ["facts"],
+  );
 
 /** A route that cannot be parsed is left out. */
 export function parseFacts({ interfaces, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {

@@ -2,8 +2,10 @@ import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
 import { attention } from "./attention.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { poolRows } from "./pools.ts";
+import { problems } from "./problems.ts";
 import type { Contact, Overview } from "./shapes/overview.ts";
 import { sessionRows, speakerRows } from "./speakers.ts";
+import { unreachableServices } from "./troubles.ts";
 
 const movesShown = 20;
 
@@ -12,7 +14,9 @@ export const overview: (state: ClusterState) => Overview = cachedByRevision((sta
   const speakers = speakerRows(state);
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
+  const reachable = partial.size + announced.size - unreachableServices(state).size;
   return {
+    problems: problems(state),
     attention: attention(state),
     pools: poolRows(state),
     sessions: sessionRows(state),
@@ -21,7 +25,7 @@ export const overview: (state: ClusterState) => Overview = cachedByRevision((sta
       .filter(({ announcedLayer2 }) => announcedLayer2 > 0)
       .map(({ node, announcedLayer2 }) => ({ node, addresses: announcedLayer2 })),
     moves: state.speakers.moves.list(movesShown),
-    services: { total: assigned + pending.size, assigned, pending: pending.size },
+    services: { total: assigned + pending.size, assigned, pending: pending.size, reachable },
     issues: issuesOf(state),
     findings: findingsOf(state),
     ...contactOf(state),

@@ -1,15 +1,19 @@
-import type { ClusterState } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
-import { type Family, formatAddress, formatRange } from "#core/net/mod.ts";
+import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { announcersOf } from "./announcements.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
 import type { PoolCounts, PoolDetail, PoolSummary } from "./shapes/pools.ts";
+import { unreachableServices } from "./troubles.ts";
 
 /** The most ranges that a page draws. */
 const cellsMax = 4_096;
 
 export function poolRows(state: ClusterState): PoolSummary[] {
-  return state.book.allocator.poolUses().map((use) => summary(state, use));
+  return state.book.allocator
+    .poolUses()
+    .map((use) => summary(state, use))
+    .sort((a, b) => compareNames(a.name, b.name));
 }
 
 export function poolDetail(state: ClusterState, name: string): PoolDetail | undefined {
@@ -20,21 +24,31 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   const use = allocator.poolUse(name);
   if (!use) return undefined;
   const { cells, cellSize } = allocator.cells(name, cellsMax);
+  const held = allocator.heldIn(name);
+  const isDown = (service: string): boolean =>
+    state.services.get(service)?.status === "unannounced" || unreachableServices(state).has(service);
+  const down = countByCell(
+    cells,
+    held.filter(({ services }) => services.every(isDown)).map(({ address }) => address),
+  );
   return {
     ...summary(state, use),
     cellSize: String(cellSize),
-    cells: cells.map(({ first, last, size, used, state: cellState, holder, reservedFor, coolsUntilMs }) => ({
-      first: formatAddress(first),
-      last: formatAddress(last),
-      size: String(size),
-      used,
-      state: cellState,
-      holder: holder === undefined ? undefined : splitServiceKey(holder),
-      reservedFor: reservedFor?.map(splitServiceKey),
-      // The allocator has the steady clock.
-      coolsUntil: coolsUntilMs === undefined ? undefined : Math.round(now.wall + coolsUntilMs - now.steady),
-    })),
-    holders: allocator.heldIn(name).map(({ address, pool, services, kept }) => {
+    cells: cells.map(
+      ({ first, last, size, used, state: cellState, holder, reservedFor, coolsUntilMs }, index) => ({
+        first: formatAddress(first),
+        last: formatAddress(last),
+        size: String(size),
+        used,
+        state: cellState,
+        down: down.get(index),
+        holder: holder === undefined ? undefined : splitServiceKey(holder),
+        reservedFor: reservedFor?.map(splitServiceKey),
+        // The allocator has the steady clock.
+        coolsUntil: coolsUntilMs === undefined ? undefined : Math.round(now.wall + coolsUntilMs - now.steady),
+      }),
+    ),
+    holders: held.map(({ address, pool, services, kept }) => {
       const text = formatAddress(address);
       return {
         address: text,
@@ -46,6 +60,25 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
     }),
     policies: poolPolicies(use.pool),
   };
+}
+
+/** By the index of the cell. Both lists may be long, so they are sorted and walked together. */
+function countByCell(
+  cells: readonly { first: IpAddress; last: IpAddress }[],
+  addresses: IpAddress[],
+): Map<number, number> {
+  const counts = new Map<number, number>();
+  const sorted =
+    addresses.length === 0
+      ? []
+      : [...cells.entries()].sort(([, a], [, b]) => compareAddress(b.first, a.first));
+  for (const address of addresses.sort(compareAddress)) {
+    let next = sorted.at(-1);
+    for (; next && compareAddress(next[1].last, address) < 0; next = sorted.at(-1)) sorted.pop();
+    if (next && compareAddress(next[1].first, address) <= 0)
+      counts.set(next[0], (counts.get(next[0]) ?? 0) + 1);
+  }
+  return counts;
 }
 
 function summary(state: ClusterState, use: PoolUse): PoolSummary {

@@ -3,7 +3,14 @@
  * change was applied (`ClusterState.after`). Both sides are expectations, so that a fault which exists already does not
  * count as an effect of the change.
  */
-import { type ClusterState, isEqual } from "#core/cluster/mod.ts";
+
+import {
+  type ClusterEvent,
+  type ClusterState,
+  compareNames,
+  drainAnnotation,
+  isEqual,
+} from "#core/cluster/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -12,12 +19,15 @@ import { connectionsAfterMove } from "./connections.ts";
 import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
+import { type Announcers, predictedMap } from "./network_map.ts";
 import { clusterOf } from "./nodes.ts";
+import type { NetworkMap } from "./shapes/map.ts";
 import type {
   AddressMove,
   ConnectionEffect,
   Effects,
-  NodeFailure,
+  NodeEvent,
+  NodeOutcome,
   RouteEffect,
   SessionEffect,
 } from "./shapes/prediction.ts";
@@ -51,7 +61,7 @@ export class Prediction {
     readonly after: ClusterState,
   ) {
     const listed = [...before.services.values(), ...after.services.values()].filter(({ status }) => status);
-    this.#left = [...new Set(listed.map(({ key }) => key))].sort().reverse();
+    this.#left = [...new Set(listed.map(({ key }) => key))].sort(compareNames).reverse();
   }
 
   /** Compares the announcements of one more Service; false if all are done. Until then results are partial. */
@@ -103,6 +113,20 @@ export class Prediction {
     };
   }
 
+  /** The map after the change. */
+  map(): NetworkMap {
+    const announcersOf = (state: ClusterState, placement: Placement): Announcers => ({
+      layer2: [...placement.layer2.values()].flatMap(({ node }) => node ?? []),
+      bgp: preferredNodes(state, placement),
+    });
+    const changed = new Map<string, Announcers>();
+    for (const { service, before, after } of this.#compared) {
+      const next = announcersOf(this.after, after);
+      if (!isEqual(announcersOf(this.before, before), next)) changed.set(service, next);
+    }
+    return predictedMap(this.before, { state: this.after, changed });
+  }
+
   /** Findings that the change would cause. */
   newFindings(): ConfigFinding[] {
     const keyOf = ({ kind, name, path, why }: ConfigFinding): string => `${kind}/${name} ${path} ${why.code}`;
@@ -110,32 +134,36 @@ export class Prediction {
     return lintFindings(this.after).filter((finding) => !known.has(keyOf(finding)));
   }
 
-  /** If the change is the failure of that node: where each of its addresses moves. */
-  nodeFailure(node: string): NodeFailure {
+  /** If the change is the failure or drain of that node: where each of its addresses moves. */
+  nodeOutcome(node: string): NodeOutcome {
     const moves = new Map<string, AddressMove>();
     const routed = this.#compared.filter(({ before }) => before.bgp.includes(node));
-    const alone = routed
-      .filter(({ after }) => announcersIn(after).length === 0)
-      .map(({ service }) => service);
+    const lost = routed.filter(({ after }) => announcersIn(after).length === 0).length;
+    const stillRouted = routed.filter(({ after }) => preferredNodes(this.after, after).includes(node)).length;
+    const staying = new Set<string>();
     for (const { service, before, after } of this.#compared)
       for (const [address, { node: to, why }] of after.layer2) {
         if (before.layer2.get(address)?.node !== node) continue;
-        moves.set(address, {
-          address,
-          to,
-          why,
-          services: [...(moves.get(address)?.services ?? []), service],
-        });
+        if (to === node) staying.add(address);
+        else
+          moves.set(address, {
+            address,
+            to,
+            why,
+            services: [...(moves.get(address)?.services ?? []), service],
+          });
       }
     // Addresses without a new announcer come first.
     const all = [...moves.values()].sort((a, b) => Number(a.to !== undefined) - Number(b.to !== undefined));
     return {
+      map: this.map(),
       moves: all.slice(0, movesShown),
       total: all.length,
       takenBy: [...Map.groupBy(all, ({ to }) => to)].flatMap(([to, { length }]) =>
         to === undefined ? [] : { node: to, addresses: length },
       ),
-      bgp: { total: routed.length, alone: alone.slice(0, servicesShown) },
+      staying: staying.size + stillRouted,
+      bgp: { kept: routed.length - lost - stillRouted, lost },
       isPartial: this.#left.length > 0 || undefined,
     };
   }
@@ -208,6 +236,14 @@ export class Prediction {
       return used.has(pool) && ipv4 + ipv6 > 0 ? reason("predict.cool-down", { pool }) : [];
     });
   }
+}
+
+/** The event that a what-if predicts. */
+export function eventOfNode({ nodes }: ClusterState, node: string, event: NodeEvent): ClusterEvent {
+  if (event === "fails") return { type: "nodeFailure", node };
+  const view = nodes.get(node);
+  const annotations = { ...view?.annotations, [drainAnnotation]: "true" };
+  return { type: "node", name: node, view: view && { ...view, annotations } };
 }
 
 function placementOf(state: ClusterState, service: string): Placement {

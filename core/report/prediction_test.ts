@@ -186,9 +186,9 @@ test("when a node fails its addresses move, except those of Services whose only 
   const cluster = running([l2(), bgp(), peer()]).service("local", { externalTrafficPolicy: "Local" }, [
     "node1",
   ]);
-  const { moves, bgp: routed } = predict(cluster, { type: "nodeFailure", node: "node1" }).nodeFailure(
+  const { moves, bgp: routed } = predict(cluster, { type: "nodeFailure", node: "node1" }).nodeOutcome(
     "node1",
   );
   expect(moves[0]).toMatchObject({ services: ["default/local"], why: { code: "announce.no-endpoints" } });
-  expect(routed).toEqual({ total: 3, alone: ["default/local"] });
+  expect(routed).toEqual({ kept: 2, lost: 1 });
 });

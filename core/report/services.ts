@@ -1,7 +1,7 @@
 import {
   type ClusterState,
   cachedByRevision,
-  compareText,
+  compareNames,
   type ServiceRecord,
   type ServiceStatus,
 } from "#core/cluster/mod.ts";
@@ -23,7 +23,7 @@ import type {
 /** The Services of this load balancer, by name. */
 export const listedServices: (state: ClusterState) => readonly ServiceRecord[] = cachedByRevision(
   (state) =>
-    [...state.services.values()].filter(({ status }) => status).sort((a, b) => compareText(a.key, b.key)),
+    [...state.services.values()].filter(({ status }) => status).sort((a, b) => compareNames(a.key, b.key)),
   ["addresses"],
 );
 
@@ -101,7 +101,7 @@ const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | un
   address: byAddress,
   pool: ({ book }) => {
     const poolOf = ({ key }: ServiceRecord): string => book.announced(key)?.pool ?? "\uffff";
-    return (a, b) => compareText(poolOf(a), poolOf(b));
+    return (a, b) => compareNames(poolOf(a), poolOf(b));
   },
   // Newest first.
   age: ({ book }) => {

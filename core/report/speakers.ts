@@ -2,7 +2,8 @@ import {
   type AddressTraffic,
   type BgpSessionRow,
   type ClusterState,
-  compareText,
+  cachedByRevision,
+  compareNames,
   graceMs,
   isDraining,
   peersOf,
@@ -11,7 +12,7 @@ import {
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { clusterOf } from "./nodes.ts";
+import { clusterOf, zoneOf } from "./nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
 const busiestShown = 20;
@@ -20,7 +21,7 @@ export function speakerRows(state: ClusterState): SpeakerRow[] {
   return state.speakers
     .all()
     .map((speaker) => speakerRow(state, speaker))
-    .sort((a, b) => compareText(a.node, b.node));
+    .sort((a, b) => compareNames(a.node, b.node));
 }
 
 export function speakerDetail(state: ClusterState, node: string): SpeakerDetail | undefined {
@@ -67,6 +68,7 @@ function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): Speaker
     sessionsTotal: current?.sessions.length ?? 0,
     members: current?.members.filter((member) => member.state === "alive").length ?? 0,
     membersBy: current && membersBy(current),
+    zone: zoneOf(nodes.get(node)),
     isDraining: isDraining(nodes.get(node) ?? {}) || undefined,
     connections: current?.netAdmin?.connections,
     failsCheck: current?.delivery?.failure && true,
@@ -94,14 +96,22 @@ export function silentSpeakers(state: ClusterState): { node: string; problem: st
     );
 }
 
+/** Nodes that neither the controller nor the other speakers reach. */
+export function deadNodes(state: ClusterState): Set<string> {
+  const silent = new Set(silentSpeakers(state).map(({ node }) => node));
+  const states = silent.size === 0 ? [] : state.speakers.announcers.states();
+  const lost = states.flatMap(({ members }) => members.filter((member) => member.state === "dead"));
+  return silent.intersection(new Set(lost.map(({ node }) => node)));
+}
+
 /** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
-export function sessionRows(state: ClusterState): BgpSessionRow[] {
+export const sessionRows: (state: ClusterState) => BgpSessionRow[] = cachedByRevision((state) => {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
   for (const { node, sessions, bfd = [] } of state.speakers.announcers.states())
     for (const session of sessions)
       rows.push({ node, ...session, bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)) });
-  return rows.sort((a, b) => compareText(a.node, b.node) || compareText(a.peer, b.peer));
-}
+  return rows.sort((a, b) => compareNames(a.node, b.node) || compareNames(a.peer, b.peer));
+});
 
 function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {
   if (!silent || state.speakers.announcers.stateOf(node)) return [];
@@ -127,16 +137,16 @@ function lostSessions(state: ClusterState, { node, silent, state: last }: Report
 /** How the speakers watch each other, from their own reports. */
 export function membership(state: ClusterState): MembershipSummary {
   const withoutFacts = clusterOf(state).nodes.filter(({ hasSpeaker, facts }) => hasSpeaker && !facts);
-  const silent = withoutFacts.map(({ name }) => name).sort();
+  const silent = withoutFacts.map(({ name }) => name).sort(compareNames);
   const ringBlocked = state.speakers.announcers
     .states()
     .flatMap(({ node, ring }) => (ring?.isBlocked ? { node, port: ring.port } : []))
-    .sort((a, b) => compareText(a.node, b.node));
+    .sort((a, b) => compareNames(a.node, b.node));
   return { extras: { inForce: silent.length === 0, silent }, ringBlocked };
 }
 
 /** The first three nodes by name, and the number of the others. */
 export function namedNodes(nodes: readonly string[]): string {
-  const first = nodes.toSorted().slice(0, 3).join(", ");
+  const first = nodes.toSorted(compareNames).slice(0, 3).join(", ");
   return nodes.length > 3 ? `${first} (+${nodes.length - 3})` : first;
 }

@@ -80,17 +80,24 @@ function serviceProblems(
 function ownOverview(port: ConsolePort, services: ConsolePort["services"]): Overview {
   const { counts, total } = services({ ...first, state: "all" });
   const pending = counts?.pending ?? 0;
+  const attention = [
+    ...serviceProblems(services, "pending", "service-pending"),
+    ...serviceProblems(services, "unannounced", "no-announcer"),
+  ];
   return {
-    attention: [
-      ...serviceProblems(services, "pending", "service-pending"),
-      ...serviceProblems(services, "unannounced", "no-announcer"),
-    ],
+    attention,
+    problems: attention,
     pools: [],
     sessions: [],
     speakers: [],
     leaders: [],
     moves: [],
-    services: { total, assigned: total - pending, pending },
+    services: {
+      total,
+      assigned: total - pending,
+      pending,
+      reachable: total - pending - (counts?.unannounced ?? 0),
+    },
     issues: [],
     ...port.contact(),
   };

@@ -72,6 +72,12 @@ export const operations: readonly Operation[] = [
     read: ({ port }) => port.overview(),
   }),
   operation({
+    path: "/map",
+    summary: "The map of the overview: routers and LANs, nodes, Services and Pods",
+    answer: shapes.networkMapSchema,
+    read: ({ port }) => port.map?.() ?? { networks: [], nodes: [], services: [], pods: [], lines: [] },
+  }),
+  operation({
     path: "/pools",
     summary: "All pools",
     query: poolSchema,

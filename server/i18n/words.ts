@@ -1,6 +1,13 @@
 import { hiddenValue, type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
-import { formatCount, formatDuration, formatElapsed, formatNumber, formatShare } from "./format.ts";
+import {
+  formatCount,
+  formatDuration,
+  formatElapsed,
+  formatNumber,
+  formatRate,
+  formatShare,
+} from "./format.ts";
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
@@ -19,6 +26,7 @@ export interface Words {
   number(value: number): string;
   count(decimal: string): string;
   share(used: number, totalDecimal: string): string;
+  rate(bitsPerSecond: number): string;
   duration(ms: number): string;
   elapsed(ms: number): string;
 }
@@ -46,6 +54,7 @@ function wordsOf(language: Language): Words {
     number: (value) => formatNumber(language, value),
     count: (decimal) => formatCount(language, decimal),
     share: formatShare,
+    rate: formatRate,
     duration: (ms) => formatDuration(language, ms),
     elapsed: (ms) => formatElapsed(language, ms),
   };

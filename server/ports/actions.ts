@@ -1,5 +1,5 @@
 import type { Reason } from "#core/reason/mod.ts";
-import type { Effects, NodeFailure, ServiceTrial } from "#core/report/mod.ts";
+import type { Effects, NodeEvent, NodeOutcome, ServiceTrial } from "#core/report/mod.ts";
 
 /** The kinds that the console can write. Those of metallb.io are in the product's namespace. */
 export const writableKinds = [
@@ -133,8 +133,8 @@ export interface ActionPort {
   objects(): ObjectName[];
   /** The pools that could give the Service an address now. */
   poolsFor(namespace: string, name: string): string[];
-  /** What would happen to the Services if the node failed now. */
-  nodeFailure(node: string): Promise<NodeFailure>;
+  /** What would happen to the Services if the node failed now, or was drained. */
+  whatIf(node: string, event: NodeEvent): Promise<NodeOutcome>;
   /** Computed from memory; writes nothing. Assumes Pods on `podNodes`, or on every node if that is empty. */
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<ServiceTrial>>;
   /** What the user may write there; undefined if an authorizer of the cluster cannot list its rules. */

@@ -6,6 +6,7 @@ import type {
   HistoryQuery,
   Layer2Row,
   MembershipSummary,
+  NetworkMap,
   Overview,
   Page,
   PeerRoutes,
@@ -24,6 +25,7 @@ export interface ConsolePort {
   now(): Instant;
   contact(): Contact;
   overview(): Overview;
+  map?(): NetworkMap;
   pools(): PoolSummary[];
   pool(name: string): PoolDetail | undefined;
   services(query: ServiceQuery): ServicePage;

@@ -6,24 +6,23 @@ import { emptyWorld, largeSize, makeAnnotatedWorld, makeWorld, smallSize } from 
 const small = () => makeWorld(smallSize);
 
 describe("the overview", () => {
-  test("begins with what needs attention: severity as a word, a sentence, a link", async () => {
+  test("begins with the reachable Services, then what needs attention: severity as a word, and a sentence", async () => {
     const text = seen((await page("/")).html);
-    expect(text).toContain("Warning Service waits for an address billing/queue-3");
+    expect(text).toMatch(/Service waits for an address 40 s Warning: billing\/queue-3/);
     expect(text).toContain('pool "first-pool" has no free IPv4 address: 11 of 11 are in use');
-    expect(text.indexOf("Needs attention")).toBeLessThan(text.indexOf("Addresses in use"));
+    expect(text).toMatch(/Reachable Services 3 \/ 5 1 down 1 waiting .* Needs attention/);
   });
 
   test("shows that a speaker does not answer", async () => {
     const world = makeWorld({ ...smallSize, nodes: 5 });
     const text = seen((await page("/", {}, world)).html);
-    expect(text).toContain("Speaker does not answer node2");
-    expect(text).toContain("No answer 42 s connect ECONNREFUSED");
+    expect(text).toContain("Speaker does not answer 42 s Critical: node2 connect ECONNREFUSED");
   });
 
   test("of an empty cluster has the next steps", async () => {
     const { html } = await page("/", {}, emptyWorld());
     expect(html).toContain("kind: IPAddressPool");
-    expect(html).toContain("Nothing needs attention");
+    expect(html).not.toContain("Reachable Services");
   });
 });
 
@@ -109,7 +108,7 @@ describe("services", () => {
     expect(waiting).not.toContain("Announcer not reached");
     const reached = seen((await page("/services/shop/web-1")).html);
     expect(reached).toMatch(
-      /Pool chosen first-pool.*Address chosen 192\.168\.1\.240.*Announcer chosen node1/,
+      /Pool chosen first-pool.*Address chosen 192\.168\.1\.240.*Announcer .*chosen node1/,
     );
   });
 
@@ -230,16 +229,15 @@ describe("annotations of pools", () => {
     expect(listed.html).toContain('href="/services?search=sandbox"');
   });
 
-  test("a Service that waits names and links the full pools", async () => {
+  test("a Service that waits names the full pools", async () => {
     const { html } = await page("/services?search=waits-5", { "Accept-Language": "ko" }, annotated);
     expect(seen(html)).toContain('"pool-2" 풀에 남은 IPv4 주소가 없습니다');
-    expect(html).toContain('<a href="/pools/pool-2">&quot;pool-2&quot;</a>');
     expect(html).not.toContain("does not serve namespace");
   });
 
   test("the overview has the number of Services that wait for a full pool", async () => {
     const text = seen((await page("/", {}, annotated)).html);
-    expect(text).toContain("Critical Pool is full pool-2 3 Services wait for an address from it");
+    expect(text).toContain("3 Services wait Critical: Pool is full: pool-2");
   });
 });
 
@@ -253,7 +251,7 @@ describe("layer 2", () => {
       { severity: "critical", kind: "address-conflict", subject: row.address, href: "/layer2", count: 1 },
     ];
     const { html } = await page("/layer2", {}, world);
-    expect(seen(html)).toContain("Critical Address conflict 192.168.1.240");
+    expect(seen(html)).toContain("Address conflict Critical: 192.168.1.240");
     expect(seen(html)).toContain("conflict: 2 announcers node1 node3");
     expect(seen(html)).toContain("2. node2 node node1 comes before node node2");
     expect(html).toContain('data-state="conflict"');
@@ -267,7 +265,7 @@ describe("BGP", () => {
     if (!down) throw new Error("every session of the world is up");
     down.downSince = world.now - 7_200_000;
     down.since = world.now - 1_000;
-    for (const path of ["/", "/bgp", "/bgp/router"])
+    for (const path of ["/bgp", "/bgp/router"])
       expect(seen((await page(path, {}, world)).html)).toMatch(
         /Active (node2 )?(router [^ ]+ [^ ]+ → [^ ]+ )?2 h/,
       );

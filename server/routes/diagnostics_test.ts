@@ -108,11 +108,9 @@ describe("a question to the network", () => {
 });
 
 describe("the page", () => {
-  test("has a list of checks, and the support bundle", async () => {
+  test("checks kube-proxy, and has the support bundle", async () => {
     const client = await openWith(new FixtureDiagnostics());
     const text = seen(await (await client.get("/diagnostics")).text());
-    expect(text).toContain("OK Speakers No problems");
-    expect(text).toContain("Warning BGP sessions BGP session is down: node2 → router");
     expect(text).toContain("Critical kube-proxy It runs in IPVS mode without strictARP");
     const bundle = await client.post("/diagnostics/bundle", {});
     expect(bundle.headers.get("Content-Disposition")).toContain("metallb-bundle.tar.gz");

@@ -4,6 +4,8 @@ import {
   type HistoryGroup,
   type HistoryQuery,
   historyKinds,
+  type NodeEvent,
+  nodeEvents,
   type Page,
   type ServiceQuery,
 } from "#core/report/mod.ts";
@@ -60,6 +62,17 @@ export const serviceSchema = v.object({
   page: v.exactOptional(upTo(pageMax), "1"),
   size: v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize)),
 });
+
+const whatIfSchema = v.object({
+  node: v.exactOptional(search, ""),
+  if: v.exactOptional(oneOf(nodeEvents), "fails"),
+});
+
+/** Undefined if the overview shows the present. */
+export function parseWhatIf(query: Record<string, string>): { node: string; event: NodeEvent } | undefined {
+  const { node, if: event } = parse(whatIfSchema, query);
+  return node === "" ? undefined : { node, event };
+}
 
 const hourMs = 3_600_000;
 const hoursMax = 24 * 365;

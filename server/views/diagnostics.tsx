@@ -1,15 +1,15 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import type { AttentionItem, Overview } from "#core/report/mod.ts";
-import type { MessageKey, Words } from "../i18n/mod.ts";
+import type { Overview } from "#core/report/mod.ts";
+import type { Words } from "../i18n/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
+import { may } from "./actions/may.tsx";
 import { Heading } from "./layout.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { Table } from "./parts/table.tsx";
 import { Clock } from "./parts/time.tsx";
-import { innerPath } from "./paths.ts";
 
 interface DiagnosticsProps {
   overview: Overview;
@@ -24,11 +24,12 @@ interface DiagnosticsProps {
 /** Problems in the cluster, a question to the network from one node, and the support bundle. */
 export function DiagnosticsPage(props: DiagnosticsProps) {
   const { t } = props.words;
+  const mayAsk = may("create", { kind: "pods/proxy" }) || may("create", { kind: "IPAddressPool" });
   return (
     <>
       <Heading title={t("nav.diagnostics")} />
       <div class="stack">
-        <Probe {...props} />
+        {mayAsk || props.outcome ? <Probe {...props} /> : null}
         <Preflight {...props} />
         <section aria-labelledby="bundle-title">
           <h2 id="bundle-title">{t("bundle.title")}</h2>
@@ -153,19 +154,7 @@ function explainSilence(node: string, address: string, announcers: string[], t: 
     : { tone: "critical", word: t("probe.mute", { address, announcers: announcers.join(", ") }) };
 }
 
-const checks = [
-  { key: "check.cluster", kinds: ["api-away", "forbidden"] },
-  { key: "nav.speakers", kinds: ["speaker-silent", "ring-blocked", "nftables", "node-not-delivering"] },
-  { key: "configuration.heading", kinds: ["config-rejected", "config-lint"] },
-  { key: "nav.pools", kinds: ["pools-vanished", "pool-full", "pool-nearly-full", "pool-unadvertised"] },
-  {
-    key: "nav.services",
-    kinds: ["address-conflict", "no-announcer", "service-pending", "service-unanswered"],
-  },
-  { key: "overview.sessions", kinds: ["session-down", "no-graceful-restart"] },
-] as const satisfies readonly { key: MessageKey; kinds: readonly AttentionItem["kind"][] }[];
-
-/** The checks of the overview and `metallb status` as a list, and the state of other components. */
+/** What other components must do for MetalLB to work. Problems of our own are on the overview. */
 function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) {
   const { t } = words;
   return (
@@ -182,9 +171,6 @@ function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) 
           { label: t("check.found") },
         ]}
       >
-        {checks.map(({ key, kinds }) => (
-          <CheckRow title={t(key)} items={itemsOf(overview, kinds)} words={words} />
-        ))}
         <ProxyRow kubeProxy={otherComponents.kubeProxy} words={words} />
         {otherComponents.hasOldConfig && overview.pools.length === 0 ? (
           <Row tone="warning" title="ConfigMap config" words={words}>
@@ -193,40 +179,6 @@ function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) 
         ) : null}
       </Table>
     </section>
-  );
-}
-
-function itemsOf({ attention }: Overview, kinds: readonly AttentionItem["kind"][]): AttentionItem[] {
-  const found = attention.filter(({ kind }) => kinds.includes(kind));
-  const severities = ["critical", "warning", "info"] as const;
-  return severities.flatMap((severity) => found.filter((item) => item.severity === severity));
-}
-
-const shownMax = 5;
-const tones = { critical: "critical", warning: "warning", info: "info" } as const;
-
-function CheckRow({ title, items, words }: { title: string; items: AttentionItem[]; words: Words }) {
-  const { t } = words;
-  const [worst] = items;
-  const hidden = items.length - shownMax;
-  return (
-    <Row tone={worst ? tones[worst.severity] : "good"} title={title} words={words}>
-      {worst === undefined ? (
-        <span class="muted">{t("check.none")}</span>
-      ) : (
-        <ul>
-          {items.slice(0, shownMax).map(({ kind, subject, href, count }) => (
-            <li>
-              <a href={innerPath(href)}>
-                {t(`attention.${kind}`)}: {subject}
-              </a>
-              {count > 1 ? <span class="muted"> {t("attention.more", { count: count - 1 })}</span> : null}
-            </li>
-          ))}
-          {hidden > 0 ? <li class="muted">{t("policies.more", { count: hidden })}</li> : null}
-        </ul>
-      )}
-    </Row>
   );
 }
 

@@ -42,7 +42,7 @@ export function regionForm(path: string, regionId: string): Attributes {
   };
 }
 
-function swapRegion(url: string, regionId: string): Attributes {
+export function swapRegion(url: string, regionId: string): Attributes {
   return {
     "hx-get": url,
     "hx-target": `#${regionId}`,

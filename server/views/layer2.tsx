@@ -1,9 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import type { AttentionItem, HistoryRow, Layer2Row, Page } from "#core/report/mod.ts";
+import type { HistoryRow, Layer2Row, Page, Problem } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import { AttentionList } from "./attention.tsx";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
@@ -13,6 +12,7 @@ import { HistoryList } from "./parts/history_list.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
+import { ProblemCards } from "./problems.tsx";
 
 const regionId = "layer2";
 
@@ -21,7 +21,7 @@ interface Layer2Props {
   /** Recent announcements and moves. */
   moves: readonly HistoryRow[];
   /** Conflicts and outages from all pages of the table. */
-  alarms: readonly AttentionItem[];
+  alarms: readonly Problem[];
   query: ListQuery;
   now: Instant;
   words: Words;
@@ -40,7 +40,12 @@ export function Layer2Region(props: Layer2Props) {
   const { rows, moves, alarms, query, now, words } = props;
   return (
     <div {...region(regionId, listPath("/layer2", query), ["layer2", "history"])} class="stack">
-      {alarms.length === 0 ? null : <AttentionList items={alarms} now={now} words={words} />}
+      {alarms.length === 0 ? null : (
+        <section aria-labelledby="attention-title">
+          <h2 id="attention-title">{words.t("overview.attention")}</h2>
+          <ProblemCards problems={alarms} now={now} words={words} />
+        </section>
+      )}
       {moves.length === 0 ? null : (
         <section aria-labelledby="timeline-title">
           <div class="title">

@@ -36,12 +36,11 @@ function wordOf(leadership: LeadershipView) {
   return leader === undefined ? "leadership.nobody" : "leadership.standby";
 }
 
-/** Shown on the overview if the replicas elect a leader. */
+/** Shown on the overview unless this controller is simply the leader. */
 export function LeadershipLine({ leadership, words }: LeadershipProps) {
   const { role, self, leader = "", problem } = leadership;
-  if (role === "sole") return null;
+  if (role === "sole" || role === "leader") return null;
   const sentence = {
-    leader: "leadership.isLeader",
     standby: leader === "" ? "leadership.isWithoutLeader" : "leadership.isStandby",
     alone: "leadership.isAlone",
     waiting: "leadership.isWaiting",

@@ -1,32 +1,37 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import type { HistoryRow, Overview } from "#core/report/mod.ts";
+import type { HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
-import { AttentionList } from "./attention.tsx";
-import { region } from "./hx.ts";
+import { largeRegionThrottleMs, region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { LeadershipLine } from "./leadership.tsx";
+import { NetworkMapView } from "./network/network_map.tsx";
+import { type WhatIf, WhatIfForm, WhatIfResult } from "./network/what_if.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
-import { LeaderBars } from "./parts/leader_bars.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
-import { SessionSummary } from "./parts/session_summary.tsx";
-import { historyPath, poolPath, servicesPath } from "./paths.ts";
+import { historyPath, poolPath, servicesPath, whatIfPath } from "./paths.ts";
 import { fullestFirst, sortPools } from "./pool_order.ts";
-import { SpeakerList } from "./speakers.tsx";
+import { ProblemCards } from "./problems.tsx";
 
 interface OverviewProps {
   overview: Overview;
+  map: NetworkMap | undefined;
+  /** The console can predict. */
+  canPredict: boolean;
+  /** Shown on the map instead of the present. */
+  whatIf: WhatIf | undefined;
   /** Recent announcements and moves. */
   moves: readonly HistoryRow[];
   now: Instant;
   words: Words;
 }
 
-const poolsShownMax = 12;
-const speakersShownMax = 12;
+const regionId = "overview";
+const poolsShownMax = 6;
+const manyServices = 1_000;
 
 export function OverviewPage(props: OverviewProps) {
   return (
@@ -37,36 +42,54 @@ export function OverviewPage(props: OverviewProps) {
   );
 }
 
-/** The whole page below its heading, most urgent first. */
-export function OverviewRegion({ overview, moves, now, words }: OverviewProps) {
-  const { attention, pools, sessions, speakers, leaders, leadership } = overview;
+/** The whole page below its heading. A prediction is expensive, so it is only renewed with the slow tick. */
+export function OverviewRegion(props: OverviewProps) {
+  const { overview, whatIf, now, words } = props;
+  const { problems, pools, services, leadership } = overview;
+  const everyMs = services.total > manyServices ? largeRegionThrottleMs : undefined;
+  const isNew = pools.length === 0 && services.assigned === 0;
   return (
-    <div {...region("overview", "/", topics)} class="stack">
-      <section aria-labelledby="attention-title">
-        <h2 id="attention-title">{words.t("overview.attention")}</h2>
-        <AttentionList items={attention} now={now} words={words} />
-      </section>
-      <Figures overview={overview} words={words} />
+    <div {...region(regionId, whatIfPath(whatIf), whatIf ? [] : topics, everyMs)} class="stack overview">
+      {isNew ? <NoPools words={words} /> : <Figures overview={overview} words={words} />}
       {leadership === undefined ? null : <LeadershipLine leadership={leadership} words={words} />}
-      <div class="columns">
-        <section aria-labelledby="pools-title">
-          <TitleLink id="pools-title" href="/pools" title={words.t("nav.pools")} words={words} />
-          <PoolGlance pools={pools} now={now} words={words} />
+      {problems.length === 0 ? null : (
+        <section id="problems" aria-labelledby="attention-title">
+          <h2 id="attention-title">{words.t("overview.attention")}</h2>
+          <ProblemCards problems={problems} now={now} words={words} />
         </section>
-        <section aria-labelledby="sessions-title">
-          <TitleLink id="sessions-title" href="/bgp" title={words.t("overview.sessions")} words={words} />
-          <SessionSummary sessions={sessions} now={now} words={words} />
-        </section>
-        <section aria-labelledby="leaders-title">
-          <TitleLink id="leaders-title" href="/layer2" title={words.t("overview.leaders")} words={words} />
-          <LeaderBars leaders={leaders} words={words} />
-        </section>
-        <section aria-labelledby="speakers-title">
-          <TitleLink id="speakers-title" href="/speakers" title={words.t("nav.speakers")} words={words} />
-          <SpeakerList speakers={speakers} limit={speakersShownMax} now={now} words={words} />
-        </section>
+      )}
+      {isNew ? null : <Network {...props} />}
+      {isNew ? null : <Glances {...props} />}
+    </div>
+  );
+}
+
+function Network({ overview, map, canPredict, whatIf, words }: OverviewProps) {
+  const shown = whatIf?.result.map ?? map;
+  if (!shown) return null;
+  const nodes = overview.speakers.filter(({ answers }) => answers).map(({ node }) => node);
+  return (
+    <section id="network" aria-labelledby="network-title" data-predicted={whatIf && ""}>
+      <div class="title">
+        <h2 id="network-title">
+          {whatIf ? words.t(`whatIf.title.${whatIf.event}`, { node: whatIf.node }) : words.t("network.title")}
+        </h2>
+        {canPredict ? <WhatIfForm nodes={nodes} whatIf={whatIf} regionId={regionId} words={words} /> : null}
       </div>
-      <section aria-labelledby="moves-title">
+      <NetworkMapView map={shown} words={words} />
+      <div role="status">{whatIf && <WhatIfResult whatIf={whatIf} words={words} />}</div>
+    </section>
+  );
+}
+
+function Glances({ overview, moves, now, words }: OverviewProps) {
+  return (
+    <div id="glances" class="columns">
+      <section aria-labelledby="pools-title">
+        <TitleLink id="pools-title" href="/pools" title={words.t("nav.pools")} words={words} />
+        <PoolGlance pools={overview.pools} now={now} words={words} />
+      </section>
+      <section aria-labelledby="moves-title" class="narrow">
         <TitleLink
           id="moves-title"
           href={historyPath({ group: "announcements" })}
@@ -90,44 +113,53 @@ function TitleLink({ id, href, title, words }: { id: string; href: string; title
   );
 }
 
-/** The numbers of the cluster in one line. */
-function Figures({ overview, words }: { overview: Overview; words: Words }) {
-  const { services, sessions, speakers, pools } = overview;
+/** What works, in one line. */
+function Figures({
+  overview: { services, sessions, speakers },
+  words,
+}: {
+  overview: Overview;
+  words: Words;
+}) {
+  const { t } = words;
+  const down = services.assigned - services.reachable;
   const up = sessions.filter((session) => session.state === "Established").length;
-  const answering = speakers.filter((speaker) => speaker.answers).length;
-  const used = pools.reduce((sum, pool) => sum + pool.ipv4.used + pool.ipv6.used, 0);
+  const working = speakers.filter(({ answers, failsCheck }) => answers && !failsCheck).length;
+  const drained = speakers.filter(({ isDraining }) => isDraining).length;
   return (
     <dl class="figures">
-      <Figure term={words.t("figures.services")} value={words.number(services.total)}>
-        <a href={servicesPath({ state: "pending" })}>
-          {words.t("figures.pending", { count: services.pending })}
-        </a>
+      <Figure term={t("figures.reachable")} of={[services.reachable, services.total]} words={words}>
+        {down > 0 && <a href={servicesPath({ sort: "state" })}>{t("figures.down", { count: down })}</a>}
+        {services.pending > 0 && (
+          <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
+        )}
       </Figure>
-      <Figure term={words.t("figures.addresses")} value={words.number(used)}>
-        {words.t("figures.pools", { count: pools.length })}
+      <Figure term={t("figures.nodes")} of={[working, speakers.length]} words={words}>
+        {drained > 0 && <a href="/speakers">{t("figures.drained", { count: drained })}</a>}
       </Figure>
-      <Figure
-        term={words.t("figures.sessions")}
-        value={`${words.number(up)} / ${words.number(sessions.length)}`}
-      >
-        {words.t("figures.established")}
-      </Figure>
-      <Figure
-        term={words.t("figures.speakers")}
-        value={`${words.number(answering)} / ${words.number(speakers.length)}`}
-      >
-        {words.t("figures.answering")}
-      </Figure>
+      {sessions.length > 0 && (
+        <Figure term={t("figures.sessions")} of={[up, sessions.length]} words={words} />
+      )}
     </dl>
   );
 }
 
-function Figure(props: { term: string; value: string; children?: unknown }) {
+interface FigureProps {
+  term: string;
+  of: readonly [part: number, all: number];
+  words: Words;
+  children?: unknown;
+}
+
+function Figure({ term, of: [part, all], words, children }: FigureProps) {
   return (
     <div>
-      <dt>{props.term}</dt>
+      <dt>{term}</dt>
       <dd>
-        <span class="figure">{props.value}</span> <span class="muted">{props.children}</span>
+        <span class="figure">
+          {words.number(part)} <small>/ {words.number(all)}</small>
+        </span>
+        {children}
       </dd>
     </div>
   );

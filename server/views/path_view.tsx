@@ -51,12 +51,14 @@ function isTaken({ steps }: { steps: readonly TraceStep[] }): boolean {
 
 function Stage({ stage, steps, isPassed, words }: StageProps) {
   const sorted = steps.toSorted((a, b) => weight[a.verdict] - weight[b.verdict]);
-  const rest = sorted.slice(stepsShownMax);
+  // The order of an election explains no fault.
+  const shown = sorted.filter(({ why }) => !why.code.match(/^announce\.(won|lost)$/)).slice(0, stepsShownMax);
+  const rest = sorted.filter((step) => !shown.includes(step));
   return (
     <li data-verdict={isPassed && !isPartlyBlocked(stage, steps) ? "chosen" : stageOutcome(steps, isPassed)}>
       <h3>{words.t(`path.${stage}`)}</h3>
       {steps.length === 0 ? <p class="muted">{words.t("path.notReached")}</p> : null}
-      <Steps steps={sorted.slice(0, stepsShownMax)} words={words} />
+      <Steps steps={shown} words={words} />
       {rest.length === 0 ? null : (
         <details>
           <summary>{words.t("path.more", { count: rest.length })}</summary>

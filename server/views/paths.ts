@@ -1,6 +1,6 @@
 /** All paths of the console, with names escaped for the URL. */
 
-import type { ServiceQuery } from "#core/report/mod.ts";
+import type { NodeEvent, ServiceQuery } from "#core/report/mod.ts";
 import type { ObjectName } from "../ports.ts";
 
 export function servicePath(namespace: string, name: string): string {
@@ -13,6 +13,11 @@ export function poolPath(name: string): string {
 
 export function speakerPath(node: string): string {
   return `/speakers/${encodeURIComponent(node)}`;
+}
+
+/** The overview, whose map shows the present or what would happen to a node. */
+export function whatIfPath(whatIf: { node: string; event: NodeEvent } | undefined): string {
+  return withQuery("/", new URLSearchParams(whatIf && { node: whatIf.node, if: whatIf.event }));
 }
 
 /** The page that shows a writable object. */

@@ -46,7 +46,12 @@ export function PeerPage(props: PeerProps) {
     <Frame
       peer={props.peer}
       words={props.words}
-      actions={<ObjectActions target={{ kind: "BGPPeer", name: props.peer }} words={props.words} />}
+      actions={
+        <>
+          <ObjectActions target={{ kind: "BGPPeer", name: props.peer }} words={props.words} />
+          <a href={`/setup/routers/${encodeURIComponent(props.peer)}`}>{props.words.t("router.link")}</a>
+        </>
+      }
     >
       <PeerRegion {...props} />
     </Frame>

@@ -1,11 +1,13 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { May } from "./actions/may.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
+import { ReserveForm } from "./actions/reserve_form.tsx";
 import { AddressMap, MapLegend } from "./chart/address_map.tsx";
-import { FreeAddresses } from "./free_addresses.tsx";
 import { HeldBack } from "./held_back.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
@@ -62,6 +64,11 @@ function Frame({ name, canAct, words, children }: PoolGoneProps & { canAct?: boo
       </nav>
       <Heading title={name}>
         {canAct ? <ObjectActions target={{ kind: "IPAddressPool", name }} words={words} /> : null}
+        {canAct ? (
+          <May verb="create" kind="IPAddressPool">
+            <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{words.t("setup.test")}</a>
+          </May>
+        ) : null}
       </Heading>
       {children}
     </>
@@ -85,8 +92,9 @@ export function PoolRegion(props: PoolProps) {
   );
 }
 
-/** The map and the free addresses, which for DHCP only the server knows. */
-function OwnRanges({ pool, canAct = false, words }: PoolProps) {
+/** The map, and a way to reserve a free address. For DHCP only the server knows those. */
+function OwnRanges({ pool, words }: PoolProps) {
+  const free = pool.cells.find(({ state }) => state === "free");
   return (
     <>
       <section aria-labelledby="map-title">
@@ -101,7 +109,7 @@ function OwnRanges({ pool, canAct = false, words }: PoolProps) {
           <p class="muted">{words.t("map.blocks", { size: words.count(pool.cellSize) })}</p>
         )}
       </section>
-      <FreeAddresses pool={pool} canAct={canAct} words={words} />
+      {free === undefined ? null : <ReserveForm pool={pool.name} address={free.first} words={words} />}
     </>
   );
 }

@@ -1,13 +1,16 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "../explanation.ts";
 import type { Words } from "../i18n/mod.ts";
-import { serviceMark } from "../service_state.ts";
+import { serviceMark, serviceState } from "../service_state.ts";
 import { ServiceActions } from "./actions/service_actions.tsx";
+import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
+import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
@@ -71,9 +74,6 @@ export function ServiceRegion({ service, pools, history, now, words }: ServicePr
   return (
     <div {...region(regionId, url, ["services", "layer2", "bgp", "history"])} class="stack">
       <ServiceFacts service={service} now={now} words={words} />
-      {pools === undefined ? null : (
-        <ServiceActions service={service} pools={pools} now={now} words={words} />
-      )}
       <section aria-labelledby="path-title">
         <div class="title">
           <h2 id="path-title">{words.t("path.title")}</h2>
@@ -82,8 +82,18 @@ export function ServiceRegion({ service, pools, history, now, words }: ServicePr
           </a>
         </div>
         <p class="summary">{summaryOf(service, words)}</p>
-        <PathView trace={service.trace} words={words} />
+        {service.map && service.addresses.length > 0 ? (
+          <NetworkMapView map={service.map} words={words} />
+        ) : null}
+        <details id="steps" class="steps" open={serviceState(service).key !== "announced"}>
+          <summary>{words.t("trial.why")}</summary>
+          <PathView trace={service.trace} words={words} />
+        </details>
       </section>
+      <TrafficCharts series={service.throughput} words={words} />
+      {pools === undefined ? null : (
+        <ServiceActions service={service} pools={pools} now={now} words={words} />
+      )}
       {history === undefined ? null : (
         <SubjectHistory
           rows={history}

@@ -2,6 +2,7 @@
 
 import type { Instant } from "#core/cluster/mod.ts";
 import type { ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
+import { whyPending } from "../explanation.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { region, regionLink } from "./hx.ts";
@@ -10,7 +11,6 @@ import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
-import { ReasonList } from "./parts/reason_list.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { sortedColumn } from "./parts/sorted_column.tsx";
 import { type Column, type ColumnWidth, Table } from "./parts/table.tsx";
@@ -184,23 +184,21 @@ function Row({ service, now, words }: { service: ServiceRow; now: Instant; words
         </a>
       </th>
       {state.key === "pending" ? (
-        <td colspan={3} class="why" data-label={t("column.why")}>
-          {service.pending === undefined ? (
-            t("service.beingDecided")
-          ) : (
-            <ReasonList why={service.pending} refusals={service.refusals} words={words} />
-          )}
-        </td>
+        <Why text={whyPending(service, words)} label={t("column.why")} columns={3} />
       ) : (
         <Assigned service={service} words={words} />
       )}
-      <td class="clip" title={service.ports.join(", ")} data-label={t("column.ports")}>
-        {service.ports.join(", ")}
-      </td>
-      <td class="number" data-label={t("column.endpoints")}>
-        {words.number(service.endpointsReady)}
-      </td>
-      <td data-label={t("column.policy")}>{service.externalTrafficPolicy}</td>
+      {state.key === "unannounced" ? null : (
+        <>
+          <td class="clip" title={service.ports.join(", ")} data-label={t("column.ports")}>
+            {service.ports.join(", ")}
+          </td>
+          <td class="number" data-label={t("column.endpoints")}>
+            {words.number(service.endpointsReady)}
+          </td>
+          <td data-label={t("column.policy")}>{service.externalTrafficPolicy}</td>
+        </>
+      )}
       <td class="number" data-label={t("column.age")}>
         <Age at={service.createdAt} now={now} words={words} />
       </td>
@@ -220,15 +218,26 @@ function Assigned({ service, words }: { service: ServiceRow; words: Words }) {
       <td class="clip" title={service.pool} data-label={t("column.pool")}>
         {service.pool === undefined ? "–" : <a href={poolPath(service.pool)}>{service.pool}</a>}
       </td>
-      <td data-label={t("column.announcer")}>
-        {service.announcers.length > 0 ? (
+      {service.announcers.length > 0 ? (
+        <td data-label={t("column.announcer")}>
           <AnnouncerList announcers={service.announcers} words={words} />
-        ) : (
-          <span class="why">
-            {service.pending === undefined ? t("announcer.nobody") : words.reason(service.pending)}
-          </span>
-        )}
-      </td>
+        </td>
+      ) : (
+        <Why
+          text={service.pending ? words.reason(service.pending) : t("announcer.nobody")}
+          label={t("column.why")}
+          columns={4}
+        />
+      )}
     </>
+  );
+}
+
+/** One line, because hundreds of rows may have the same reason. The Service's page has all of it. */
+function Why({ text, label, columns: span }: { text: string; label: string; columns: number }) {
+  return (
+    <td colspan={span} class="why clip" title={text} data-label={label}>
+      {text}
+    </td>
   );
 }

@@ -1,4 +1,5 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import { nodeAnnotations } from "#core/config/mod.ts";
@@ -6,13 +7,14 @@ import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
+import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Age } from "./parts/time.tsx";
-import { speakerPath } from "./paths.ts";
+import { speakerPath, whatIfPath } from "./paths.ts";
 import { SpeakerInterfaces } from "./speaker_interfaces.tsx";
 import { SpeakerMembers } from "./speaker_members.tsx";
 import { SpeakerRing } from "./speaker_ring.tsx";
@@ -121,6 +123,7 @@ export function SpeakerRegion({
           </ul>
         </section>
       )}
+      <TrafficCharts series={speaker.throughput} words={words} />
       <Maintenance speaker={speaker} canAct={canAct} hasDiagnostics={hasDiagnostics} words={words} />
       {history === undefined ? null : (
         <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} now={now} words={words} />
@@ -213,7 +216,7 @@ function Maintenance(props: MaintenanceProps) {
             change={change}
             label={words.t(isDraining ? "speaker.undrain" : "speaker.drainNow")}
           />
-          <a class="button" href={`${speakerPath(node)}/failure`}>
+          <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
             {words.t("speaker.whatIf")}
           </a>
           {hasDiagnostics ? (

@@ -8,7 +8,6 @@ import { Heading } from "./layout.tsx";
 import { Membership } from "./membership.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { Mark } from "./parts/mark.tsx";
-import { byName } from "./parts/order.ts";
 import { Pager } from "./parts/pager.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
@@ -193,39 +192,6 @@ export function SpeakerState({ speaker, now, words }: SpeakerProps) {
   );
 }
 
-/** For the overview: silent speakers first, one line each. */
-export function SpeakerList(props: { speakers: SpeakerRow[]; limit: number; now: Instant; words: Words }) {
-  const { speakers, limit, now, words } = props;
-  if (speakers.length === 0) return <NoSpeakers words={words} search="" />;
-  const sorted = silentFirst(speakers);
-  return (
-    <>
-      <ul class="lines">
-        {sorted.slice(0, limit).map((speaker) => (
-          <li>
-            <span class="clip" title={speaker.node}>
-              {speaker.node}
-            </span>
-            <div>
-              <SpeakerState speaker={speaker} now={now} words={words} />
-            </div>
-            <span class="number muted">
-              {speaker.answers
-                ? words.t("speakers.announces", { count: speaker.announcedLayer2 + speaker.announcedBgp })
-                : null}
-            </span>
-          </li>
-        ))}
-      </ul>
-      {sorted.length > limit ? (
-        <p class="more">
-          <a href="/speakers">{words.t("nodes.more", { count: sorted.length - limit })}</a>
-        </p>
-      ) : null}
-    </>
-  );
-}
-
 export function silentFirst(speakers: readonly SpeakerRow[]): SpeakerRow[] {
-  return speakers.toSorted((a, b) => Number(a.answers) - Number(b.answers) || byName(a.node, b.node));
+  return speakers.toSorted((a, b) => Number(a.answers) - Number(b.answers));
 }

@@ -12,10 +12,10 @@ export interface StripProps {
   words: Words;
 }
 
-/** The same on every page: what needs attention, how many Services have an address, and whether the page is live. */
+/** The same on every page: what needs attention, how many Services are reachable, and whether the page is live. */
 export function Strip({ overview, words }: StripProps) {
-  const { services, attention, leadership } = overview;
-  const alarms = attention.filter((item) => item.severity !== "info");
+  const { services, problems, leadership } = overview;
+  const alarms = problems.filter((item) => item.severity !== "info");
   const tone: Tone = alarms.length === 0 ? "good" : alarms.some(isCritical) ? "critical" : "warning";
   const alarm =
     alarms.length === 0 ? words.t("strip.calm") : words.t("strip.attention", { count: alarms.length });
@@ -25,7 +25,7 @@ export function Strip({ overview, words }: StripProps) {
         <Mark tone={tone} word={alarm} />
       </a>
       <a href="/services" class="number">
-        {words.t("strip.services", { assigned: services.assigned, total: services.total })}
+        {words.t("strip.services", { reachable: services.reachable, total: services.total })}
       </a>
       {leadership === undefined ? null : <LeadershipMark leadership={leadership} words={words} />}
       <span

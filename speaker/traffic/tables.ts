@@ -42,6 +42,7 @@ export class TrafficTables {
   #reading: Promise<void> | undefined;
   #readAt = -Infinity;
   #traffic: AddressTraffic[] = [];
+  #trafficAt: number | undefined;
   #state: NetAdminState;
 
   constructor(options: Options) {
@@ -62,8 +63,8 @@ export class TrafficTables {
     this.#install();
   }
 
-  state(): Pick<SpeakerState, "netAdmin" | "traffic"> {
-    return { netAdmin: this.#state, traffic: this.#traffic };
+  state(): Pick<SpeakerState, "netAdmin" | "traffic" | "trafficAt"> {
+    return { netAdmin: this.#state, traffic: this.#traffic, trafficAt: this.#trafficAt };
   }
 
   /** Brings the counters up to date. */
@@ -138,8 +139,8 @@ export class TrafficTables {
     try {
       const traffic: AddressTraffic[] = [];
       for (const table of tablesOf(installed)) traffic.push(...(await this.#list(table)).traffic);
-      if (isEqual(traffic, this.#traffic)) return;
-      this.#traffic = traffic;
+      // Unchanged counters are news too: the traffic has ended.
+      [this.#traffic, this.#trafficAt] = [traffic, this.#options.clock.now()];
       this.#options.changed("counters");
     } catch (error) {
       if (installed !== this.#installed || this.#installing || this.#stopped.signal.aborted) return;

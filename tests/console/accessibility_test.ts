@@ -35,7 +35,7 @@ const paths = [
 /** Pages that write or predict; the last two open by a button. */
 const actingPaths = [
   "/playground",
-  "/speakers/node1/failure",
+  "/?node=node1&if=fails",
   "/services/default/s1",
   "/pools/first",
   "/configuration",

@@ -88,7 +88,7 @@ const looks: [path: string, allowed: Role[]][] = [
   ["/layer2", clusterWide],
   ["/bgp", clusterWide],
   ["/speakers", clusterWide],
-  ["/speakers/node1/failure", clusterWide],
+  ["/?node=node1&if=fails", clusterWide],
   ["/configuration", clusterWide],
   ["/configuration/new/BGPPeer", clusterWide],
   ["/configuration/edit/L2Advertisement/all", clusterWide],

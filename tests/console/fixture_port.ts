@@ -52,14 +52,16 @@ export class FixturePort implements ConsolePort {
       for (const { node } of row.leaders) leaders.set(node, (leaders.get(node) ?? 0) + 1);
     }
     const pending = services.filter((service) => service.addresses.length === 0).length;
+    const reachable = services.filter((service) => service.announcers.length > 0).length;
     return {
       attention,
+      problems: attention,
       pools,
       sessions,
       speakers,
       leaders: [...leaders].map(([node, addresses]) => ({ node, addresses })),
       moves,
-      services: { total: services.length, assigned: services.length - pending, pending },
+      services: { total: services.length, assigned: services.length - pending, pending, reachable },
       issues,
       ...this.contact(),
     };

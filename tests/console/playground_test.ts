@@ -88,15 +88,15 @@ describe("predictions in the console", () => {
   });
 
   test("the failure of a node: where its addresses would move", async () => {
-    const text = await get("/speakers/node1/failure");
-    expect(text).toContain(t("failure.title", { node: "node1" }));
+    const text = await get("/?node=node1&if=fails");
+    expect(text).toContain(t("whatIf.title.fails", { node: "node1" }));
     const { rows } = layer2Page(console.loop.state, { search: "", page: 1, pageSize: 10 });
     const own = rows.filter(({ candidates }) => candidates[0]?.node === "node1");
     expect(own.length).toBeGreaterThan(0);
     for (const { address, services, candidates } of own) {
       expect(text).toContain(`${address} default/${services[0]?.name} ${candidates[1]?.node}`);
     }
-    expect(text).toContain(t("failure.bgp", { count: 6 }));
+    expect(text).toContain(t("whatIf.bgp", { count: 6 }));
   });
 
   test("nothing was written", async () => {

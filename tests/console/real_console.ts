@@ -134,7 +134,8 @@ export async function openRealConsole(
       ...reported,
     });
   };
-  const polls = new SpeakerPolls(context, fetch, async () => undefined);
+  // Without nodes the test sends the speakers' events itself.
+  const polls = nodes === 0 ? undefined : new SpeakerPolls(context, fetch, async () => undefined);
   await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));
   new Configuration(context).start("leader");
   const history = new HistoryRecorder(context, openHistory(undefined, log));

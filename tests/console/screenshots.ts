@@ -28,7 +28,7 @@ const acting: Record<string, string> = {
   playground: "/playground",
   service: "/services/default/s1",
   speaker: "/speakers/node1",
-  failure: "/speakers/node1/failure",
+  failure: "/?node=node1&if=fails",
   pool: "/pools/first",
   configuration: "/configuration",
   editor: "/configuration/edit/IPAddressPool/first",

@@ -7,9 +7,10 @@ import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
-import { leaderOf } from "./support/observe.ts";
+import { externalIp, leaderOf } from "./support/observe.ts";
+import { run } from "./support/run.ts";
 
-const lacking = missing("bird") ?? noBrowser;
+const lacking = missing("bird", "curl") ?? noBrowser;
 const vip = "192.168.1.240";
 /** Screenshots are kept here after the run. */
 const artifacts = join(import.meta.dir, "..", "..", ".artifacts");
@@ -89,7 +90,8 @@ describe.skipIf(lacking !== undefined)(
       await page.getByText(after).first().waitFor();
       await shot("layer2");
       await visit("Overview");
-      await page.getByText(before).first().waitFor();
+      await page.locator("#network-map .box", { hasText: `${before} down` }).waitFor();
+      await page.locator("#network-map .box", { hasText: `${vip} · from ${before}` }).waitFor();
       await shot("overview-speaker-silent");
       await cluster.sandbox("start", "speaker", before);
       expect(documents.length).toBe(visited);
@@ -108,6 +110,73 @@ describe.skipIf(lacking !== undefined)(
       expect(documents.length).toBe(visited);
       await shot("bgp");
     });
+
+    const request = async (address: string) =>
+      (await cluster.exec("client", ["curl", "-sS", "--max-time", "2", `http://${address}/`])).code === 0;
+    const mistypeAs = () =>
+      cluster.kubectl(
+        "-n",
+        "metallb-system",
+        "patch",
+        "bgppeer",
+        "router",
+        "--type=merge",
+        "-p",
+        '{"spec":{"peerASN":64777}}',
+      );
+
+    test("a wrong AS number is one card, and its remedy brings the Service back", async () => {
+      const address = await externalIp(cluster, "bgp-demo");
+      await visit("Overview");
+      await mistypeAs();
+      const cards = page.locator(".cards > li");
+      await cards
+        .filter({ hasText: "1 Service is down" })
+        .filter({ hasText: "says AS 64501, BGPPeer router says 64777" })
+        .waitFor();
+      expect(await cards.count()).toBe(1);
+      expect(await request(address)).toBe(false);
+      await shot("overview-wrong-as");
+      await page.getByRole("button", { name: "Use 64501" }).click();
+      await page.getByRole("button", { name: "Apply" }).click();
+      await eventually("the client gets an answer", () => request(address), 30_000);
+    });
+
+    test("metallb status has the same problem, and a command that mends it", async () => {
+      const address = await externalIp(cluster, "bgp-demo");
+      const env = { LANG: "C.UTF-8", KUBECONFIG: cluster.kubeconfig };
+      await mistypeAs();
+      const text = await eventually(
+        "status names the cause",
+        async () => {
+          const { stdout } = await run([process.execPath, join(import.meta.dir, "../../main.ts"), "status"], {
+            env,
+          });
+          return (
+            /node1, node2, node3.* says AS 64501.*\n +1 Service is down: default\/bgp-demo\n/.test(stdout) &&
+            stdout
+          );
+        },
+        30_000,
+      );
+      expect(text.match(/^ {2}✗/gm)).toHaveLength(1);
+      const [, ...words] = /Use 64501: (.*)/.exec(text)[1].split(" ");
+      await cluster.kubectl(...words.map((word) => word.replaceAll("'", "")));
+      await eventually("the client gets an answer", () => request(address), 30_000);
+    });
+
+    test("the map and the Service's page show the traffic that the speakers count", async () => {
+      await visit("Overview");
+      const box = page.locator("#network-map .box", { hasText: /default\/metallb-demo.*bit\/s/ });
+      await eventually(
+        "a rate on the map",
+        async () => (await request(vip)) && (await box.count()) > 0,
+        60_000,
+      );
+      await shot("overview");
+      await box.click();
+      await page.locator(".throughput", { hasText: /peak [1-9]/ }).waitFor({ timeout: 45_000 });
+    }, 120_000);
 
     test("the pool's map shows which Service holds an address", async () => {
       await visit("Pools");

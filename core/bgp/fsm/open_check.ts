@@ -147,6 +147,12 @@ function checkPeerAS({ localAS, peerAS: wanted }: SessionParameters, peerAS: num
   );
 }
 
+/** The AS number that the router gave, if this is the text of the error above. Speakers of every release report that text. */
+export function routerAsIn(errorText: string | undefined): number | undefined {
+  const [, number] = /the peer says it is AS (\d+);/.exec(errorText ?? "") ?? [];
+  return number === undefined ? undefined : Number(number);
+}
+
 /** RFC 4760 §8; a peer that offers no family uses IPv4 unicast. */
 function commonFamilies(
   { families }: SessionParameters,

@@ -211,6 +211,8 @@ export const speakerStateSchema = v.object({
   netAdmin: v.optional(netAdminSchema),
   /** With `--net-admin`: the addresses that had traffic on this node. */
   traffic: v.optional(list(addressTrafficSchema, addressesMax)),
+  /** When `traffic` was read. */
+  trafficAt: v.optional(instant),
   conflicts: v.optional(list(conflictSchema, addressesMax)),
   /** The API server has been away since then, and the speaker uses its last known state. */
   cachedSince: v.optional(instant),

@@ -78,6 +78,7 @@ export const announcementsTexts = {
   "conflict.probe":
     "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
   "conflict.two-nodes": "several nodes report that they announce the address: {nodes}",
+  "node.down": "the other speakers have lost node {node} too, so it is down or cut off",
   "ring.blocked":
     "node {node} receives nothing on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s; open the port between all nodes",
   "move.first": "announced for the first time",

@@ -2,6 +2,7 @@
 export const bgpTexts = {
   "bgp.session-down": "the BGP session with {peer} is not established",
   "bgp.session-failing": "the BGP session with {peer} is not established: {error}",
+  "bgp.other-as": "router {address} says AS {actual}, BGPPeer {peer} says {asked}",
   "bgp.queued": "the route is about to be sent to {peer}",
   "bgp.family-not-configured":
     "the session with {peer} carries no {family} routes; set dualStackAddressFamily: true on the BGPPeer to send both families",

@@ -3,6 +3,7 @@ import { announcementsTexts } from "./announcements.ts";
 import { bgpTexts } from "./bgp.ts";
 import { configurationTexts } from "./configuration.ts";
 import { predictionsTexts } from "./predictions.ts";
+import { remediesTexts } from "./remedies.ts";
 import { rightsTexts } from "./rights.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
@@ -17,6 +18,7 @@ export const reasonTexts = {
   ...bgpTexts,
   ...configurationTexts,
   ...predictionsTexts,
+  ...remediesTexts,
   ...rightsTexts,
   ...ruleTexts,
   ...statesTexts,

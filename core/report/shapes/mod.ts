@@ -6,6 +6,7 @@ export * from "./common.ts";
 export * from "./history.ts";
 export * from "./layer2.ts";
 export * from "./leadership.ts";
+export * from "./map.ts";
 export * from "./overview.ts";
 export * from "./pools.ts";
 export * from "./routes.ts";

@@ -28,30 +28,32 @@ export const findingSchema = about(
   } satisfies EntriesOf<ConfigFinding>),
 );
 
+const kinds = [
+  "speaker-silent",
+  "address-conflict",
+  "no-announcer",
+  "session-down",
+  "service-pending",
+  "pool-full",
+  "pool-nearly-full",
+  "pool-unadvertised",
+  "config-rejected",
+  "config-lint",
+  "ring-blocked",
+  "forbidden",
+  "pools-vanished",
+  "api-away",
+  "nftables",
+  "node-not-delivering",
+  "service-unanswered",
+  "no-graceful-restart",
+] as const;
+
 const attentionSchema = about(
   "Something that needs attention",
   v.object({
     severity: v.picklist(["critical", "warning", "info"]),
-    kind: v.picklist([
-      "speaker-silent",
-      "address-conflict",
-      "no-announcer",
-      "session-down",
-      "service-pending",
-      "pool-full",
-      "pool-nearly-full",
-      "pool-unadvertised",
-      "config-rejected",
-      "config-lint",
-      "ring-blocked",
-      "forbidden",
-      "pools-vanished",
-      "api-away",
-      "nftables",
-      "node-not-delivering",
-      "service-unanswered",
-      "no-graceful-restart",
-    ]),
+    kind: v.picklist(kinds),
     subject: about("Name of the Service, pool, node, session or object", text),
     why: v.optional(reasonSchema),
     text: v.optional(about("From outside, such as a BGP error or a configuration issue", text)),
@@ -64,6 +66,47 @@ const attentionSchema = about(
 );
 export type AttentionItem = v.InferOutput<typeof attentionSchema>;
 
+const remedySchema = about(
+  "A change that should end the problem. With neither `patch` nor `object`, the target has to be edited by hand",
+  v.object({
+    label: reasonSchema,
+    target: v.object({
+      kind: v.picklist([
+        "IPAddressPool",
+        "L2Advertisement",
+        "BGPAdvertisement",
+        "BGPPeer",
+        "BFDProfile",
+        "Community",
+        "Service",
+        "Node",
+      ]),
+      namespace: v.optional(about("Of a Service", text)),
+      name: text,
+    }),
+    patch: v.optional(about("A JSON merge patch of the target", v.record(v.string(), v.unknown()))),
+    object: v.optional(about("The target, which is to be created", v.record(v.string(), v.unknown()))),
+  }),
+);
+export type Remedy = v.InferOutput<typeof remedySchema>;
+
+const problemSchema = about(
+  "One cause, with its effect on Services",
+  v.object({
+    ...attentionSchema.entries,
+    kind: v.picklist([...kinds, "service-partial"]),
+    nodes: v.optional(about("Of a BGPPeer: the nodes whose sessions are down", v.array(text))),
+    effect: v.optional(
+      about(
+        "Numbers of Services, and the first by name",
+        v.object({ down: count, partial: count, waiting: count, services: v.array(text) }),
+      ),
+    ),
+    remedy: v.optional(remedySchema),
+  }),
+);
+export type Problem = v.InferOutput<typeof problemSchema>;
+
 /** Whether the data shown is live. */
 const contactSchema = v.object({
   api: about("Contact with the API server", v.object({ connected: flag, since: instant })),
@@ -74,13 +117,19 @@ const contactSchema = v.object({
 export type Contact = v.InferOutput<typeof contactSchema>;
 
 export const overviewSchema = v.object({
-  attention: about("Most urgent first", v.array(attentionSchema)),
+  problems: about("One for each cause, most harmful first", v.array(problemSchema)),
+  attention: about("Every sign of a problem, most urgent first", v.array(attentionSchema)),
   pools: v.array(poolSchema),
   sessions: v.array(sessionSchema),
   speakers: v.array(speakerSchema),
   leaders: about("Announced layer 2 addresses by node", v.array(v.object({ node: text, addresses: count }))),
   moves: v.array(moveSchema),
-  services: v.object({ total: count, assigned: count, pending: count }),
+  services: v.object({
+    total: count,
+    assigned: count,
+    pending: count,
+    reachable: about("Announced, and nothing is known that keeps clients from them", count),
+  }),
   issues: v.array(issueSchema),
   findings: v.optional(v.array(findingSchema)),
   ...contactSchema.entries,

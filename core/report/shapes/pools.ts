@@ -139,6 +139,7 @@ const cellSchema = about(
       "The last four occur only in cells of one address; `kept` is excluded, but in use",
       v.picklist(["free", "used", "shared", "avoided", "reserved", "cooling", "excluded", "kept"]),
     ),
+    down: v.optional(about("Addresses in use whose Services are not reachable", count)),
     holder: v.optional(v.object(serviceName)),
     reservedFor: v.optional(about("Whether or not the address is in use", v.array(v.object(serviceName)))),
     coolsUntil: v.optional(instant),

@@ -1,4 +1,5 @@
 import type { Reason } from "#core/reason/mod.ts";
+import type { NetworkMap } from "./map.ts";
 import type { ServiceDetail, ServiceRow } from "./services.ts";
 
 /** The state of one Service before and after a change. */
@@ -65,13 +66,20 @@ export interface AddressMove {
   why?: Reason;
 }
 
-export interface NodeFailure {
+export const nodeEvents = ["fails", "drained"] as const;
+export type NodeEvent = (typeof nodeEvents)[number];
+
+/** What would happen if a node failed, or was drained. */
+export interface NodeOutcome {
+  map: NetworkMap;
   /** Addresses without a new node first; at most 500. */
   moves: AddressMove[];
   total: number;
   takenBy: { node: string; addresses: number }[];
-  /** Services whose routes the node announces; `alone`: the first of those that only this node announces. */
-  bgp: { total: number; alone: string[] };
+  /** Addresses and routes of a drained node that no other can take. */
+  staying: number;
+  /** Services whose routes the node announces: those that other nodes keep reachable, and those that nobody would announce. */
+  bgp: { kept: number; lost: number };
   /** There are too many Services to check all of them. */
   isPartial?: true;
 }

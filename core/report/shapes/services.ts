@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { about, count, instant, reasonSchema, text, texts } from "#core/cluster/shapes/mod.ts";
 import { announcerSchema, type Column, pageOf, serviceName, traceStepSchema } from "./common.ts";
+import { networkMapSchema, trafficSchema } from "./map.ts";
 
 export const refusalSchema = about(
   "Why a pool has no address for the Service",
@@ -98,6 +99,8 @@ export const serviceDetailSchema = v.object({
   ),
   trace: about("Every step of the decision, in order", v.array(traceStepSchema)),
   events: v.array(eventSchema),
+  map: v.optional(networkMapSchema),
+  throughput: v.optional(trafficSchema),
 });
 export type ServiceDetail = v.InferOutput<typeof serviceDetailSchema>;
 

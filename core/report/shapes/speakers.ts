@@ -16,6 +16,7 @@ import {
   texts,
 } from "#core/cluster/shapes/mod.ts";
 import type { Column } from "./common.ts";
+import { trafficSchema } from "./map.ts";
 
 export const speakerSchema = v.object({
   node: text,
@@ -34,6 +35,7 @@ export const speakerSchema = v.object({
   membersBy: v.optional(
     about("By how it knows them", v.object({ ring: count, memberlist: count, pod: count })),
   ),
+  zone: v.optional(about("The label `topology.kubernetes.io/zone` of its Node", text)),
   isDraining: v.optional(about("Its Node has `metallb.io/drain`", flag)),
   connections: v.optional(
     about(
@@ -70,6 +72,7 @@ export const speakerDetailSchema = v.object({
     about("With `--net-admin`: for how long after a move it keeps connections", durationMs),
   ),
   traffic: v.optional(about("With `--net-admin`: its 20 busiest addresses", v.array(addressTrafficSchema))),
+  throughput: v.optional(trafficSchema),
   delivery: v.optional(deliverySchema),
 });
 export type SpeakerDetail = v.InferOutput<typeof speakerDetailSchema>;

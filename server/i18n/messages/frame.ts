@@ -36,7 +36,7 @@ export const en = {
 
   "strip.calm": "No problems",
   "strip.attention": "{count} needs attention|{count} need attention",
-  "strip.services": "{assigned} / {total} assigned",
+  "strip.services": "{reachable} / {total} reachable",
 
   "cached.since": "API server away since {since}",
   "cached.meaning":
@@ -50,7 +50,6 @@ export const en = {
   "leadership.shadow": "Shadow mode",
   "leadership.isShadow":
     "{self} (this controller) runs in shadow mode: it writes nothing. The page Shadow shows what it would do differently.",
-  "leadership.isLeader": "Leader: {self} (this controller)",
   "leadership.isStandby":
     "Leader: {leader}. This controller, {self}, is on standby. To see the leader's console: kubectl port-forward pod/{leader} 7472",
   "leadership.isWithoutLeader":
@@ -109,6 +108,9 @@ export const en = {
   "find.label": "Search (Ctrl K)",
   "find.title": "Search: {text}",
   "find.address": "Address",
+  "find.free": "Free",
+  "find.heldBack": "Held back",
+  "find.host": "Other host",
   "find.service": "Service",
   "find.pool": "Pool",
   "find.node": "Node",
@@ -154,7 +156,7 @@ export const ko: Record<keyof typeof en, string> = {
 
   "strip.calm": "이상 없음",
   "strip.attention": "확인 필요 {count}건",
-  "strip.services": "할당 {assigned} / {total}",
+  "strip.services": "{reachable} / {total} 연결 가능",
 
   "cached.since": "API 서버 연결 끊김: {since}부터",
   "cached.meaning":
@@ -168,7 +170,6 @@ export const ko: Record<keyof typeof en, string> = {
   "leadership.shadow": "섀도 모드",
   "leadership.isShadow":
     "현재 접속한 컨트롤러({self})는 섀도 모드로 동작하며 아무것도 쓰지 않습니다. 무엇이 달라지는지는 섀도 모드 페이지에서 볼 수 있습니다.",
-  "leadership.isLeader": "현재 접속한 컨트롤러({self})가 리더입니다",
   "leadership.isStandby":
     "현재 접속한 컨트롤러({self})는 스탠바이입니다. 리더: {leader}. 리더의 콘솔을 보려면: kubectl port-forward pod/{leader} 7472",
   "leadership.isWithoutLeader":
@@ -227,6 +228,9 @@ export const ko: Record<keyof typeof en, string> = {
   "find.label": "검색 (Ctrl K)",
   "find.title": "검색: {text}",
   "find.address": "주소",
+  "find.free": "남은 주소",
+  "find.heldBack": "할당 보류",
+  "find.host": "다른 호스트",
   "find.service": "서비스",
   "find.pool": "풀",
   "find.node": "노드",

@@ -32,6 +32,8 @@ export const en = {
   "bgp.matrix": "Sessions by node and peer",
   "bgp.prefixesShort": "{count} sent",
   "bgp.sessions": "Sessions",
+  "sessions.moreSearch":
+    "{count} more session; search for its node or peer|{count} more sessions; search for their node or peer",
   "bgp.peer": "Peer",
   "bgp.asn": "ASN, local → peer",
   "bgp.since": "For",
@@ -231,6 +233,7 @@ export const ko: Record<keyof typeof en, string> = {
   "bgp.matrix": "노드와 피어별 세션",
   "bgp.prefixesShort": "{count}개 전송",
   "bgp.sessions": "세션",
+  "sessions.moreSearch": "외 세션 {count}개. 노드나 피어 이름으로 검색하세요",
   "bgp.peer": "피어",
   "bgp.asn": "ASN, 로컬 → 피어",
   "bgp.since": "유지 시간",

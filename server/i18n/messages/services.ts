@@ -52,6 +52,11 @@ export const en = {
   "events.message": "Message",
   "events.source": "From",
   "events.count": "Count",
+
+  "throughput.title": "Traffic in the last {duration}",
+  "throughput.received": "Received",
+  "throughput.sent": "Sent",
+  "throughput.peak": "peak {rate}",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -108,4 +113,9 @@ export const ko: Record<keyof typeof en, string> = {
   "events.message": "메시지",
   "events.source": "출처",
   "events.count": "횟수",
+
+  "throughput.title": "최근 {duration}의 트래픽",
+  "throughput.received": "수신",
+  "throughput.sent": "송신",
+  "throughput.peak": "최대 {rate}",
 };

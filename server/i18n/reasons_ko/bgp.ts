@@ -3,6 +3,7 @@ import type { ReasonCode } from "#core/reason/mod.ts";
 export const bgpKo = {
   "bgp.session-down": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다",
   "bgp.session-failing": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다: {error}",
+  "bgp.other-as": "{address} 라우터의 AS 번호는 {actual}, BGPPeer {peer}에 설정된 번호는 {asked}입니다",
   "bgp.queued": "곧 {peer} 피어로 경로를 보냅니다",
   "bgp.family-not-configured":
     "{peer} 피어와의 세션은 {family} 경로를 주고받지 않습니다. 두 주소 체계를 모두 보내려면 BGPPeer에 dualStackAddressFamily: true를 설정하세요",

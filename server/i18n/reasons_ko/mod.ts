@@ -4,6 +4,7 @@ import { announcementsKo } from "./announcements.ts";
 import { bgpKo } from "./bgp.ts";
 import { configurationKo } from "./configuration.ts";
 import { predictionsKo } from "./predictions.ts";
+import { remediesKo } from "./remedies.ts";
 import { rightsKo } from "./rights.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
@@ -19,6 +20,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...bgpKo,
   ...configurationKo,
   ...predictionsKo,
+  ...remediesKo,
   ...rightsKo,
   ...rulesKo,
   ...statesKo,

@@ -19,7 +19,7 @@ export function layer2Page(): Hono<ConsoleEnv> {
     setCanonicalUrl(c, listPath("/layer2", query));
     const alarms = port
       .overview()
-      .attention.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
+      .problems.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
     const props = { rows, moves: movesOf(port, movesOnLayer2), alarms, query, now: port.now(), words };
     return show(c, {
       title: words.t("nav.layer2"),

@@ -16,7 +16,7 @@ import { speakerPages } from "./speakers.tsx";
 /** The pages: each route parses the query, reads from the port, and renders the page or a fragment. */
 export function pageRoutes({ actions, shadow, setup }: ConsoleOptions): Hono<ConsoleEnv> {
   return new Hono<ConsoleEnv>()
-    .route("/", overviewPages())
+    .route("/", overviewPages(actions))
     .route("/", poolPages())
     .route("/", servicePages(actions))
     .route("/", layer2Page())

@@ -1,19 +1,30 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
+import type { ActionPort } from "../../ports.ts";
 import { CachedBanner } from "../../views/cached_banner.tsx";
 import { OverviewPage, OverviewRegion } from "../../views/overview.tsx";
 import { Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv } from "../context.ts";
-import { isFragment, show } from "../show.tsx";
+import { parseWhatIf } from "../query.ts";
+import { isFragment, show, showMessage } from "../show.tsx";
 import { announcementsOf } from "./history_of.ts";
 
-const movesOnOverview = 10;
+const movesOnOverview = 4;
 
-export function overviewPages(): Hono<ConsoleEnv> {
+export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
-  app.get("/", (c) => {
+  app.get("/", async (c) => {
     const { words, port } = c.var;
+    const asked = parseWhatIf(c.req.query());
+    if (asked && !port.speaker?.(asked.node)) {
+      const sentences = [words.t("message.noSpeaker", { name: asked.node })];
+      return showMessage(c, { status: 404, title: words.t("message.notFoundTitle"), sentences });
+    }
     const props = {
+      whatIf: asked && actions && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
+      canPredict: actions !== undefined,
+      map: port.map?.(),
       overview: port.overview(),
       moves: announcementsOf(port, movesOnOverview),
       now: port.now(),

@@ -16,7 +16,9 @@ export function speakerPages(): Hono<ConsoleEnv> {
     const wanted = search.toLowerCase();
     const matching = port
       .speakers()
-      .filter(({ node, pod, address }) => `${node} ${pod} ${address}`.toLowerCase().includes(wanted));
+      .filter(({ node, pod, address, zone = "" }) =>
+        `${node} ${pod} ${address} ${zone}`.toLowerCase().includes(wanted),
+      );
     const speakers = pageOf(silentFirst(matching), page, pageSizeDefault);
     const query = { search, page: speakers.page };
     setCanonicalUrl(c, listPath("/speakers", query));

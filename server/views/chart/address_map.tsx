@@ -10,7 +10,7 @@ import type { MapCell } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { servicePath } from "../paths.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
-import { CellGlyph, CellShape } from "./cell_shape.tsx";
+import { CellGlyph, CellShape, type CellState } from "./cell_shape.tsx";
 
 /** Units of the drawing: a cell takes 9 of 10, the rest is the gap. */
 const pitch = 10;
@@ -54,7 +54,7 @@ function Line({ row, grid, words }: { row: CellRow; grid: CellGrid; words: Words
       ))}
       {grid.hasLabels
         ? row.cells.map((cell, index) => (
-            <text class={`cell-label-${cell.state}`} x={String(x(row, index) + 4)} y="5.9">
+            <text class={`cell-label-${stateOf(cell)}`} x={String(x(row, index) + 4)} y="5.9">
               {shortLabel(cell.first)}
             </text>
           ))
@@ -71,8 +71,12 @@ function Cell({ cell, left, words }: { cell: MapCell; left: number; words: Words
   if (cell.state === "free") return null;
   const drawn = (
     <>
-      <title>{cellTitle(cell, words)}</title>
-      {cell.size === "1" ? <CellShape state={cell.state} left={left} /> : <Block cell={cell} left={left} />}
+      <title>{[cellTitle(cell, words), ...downText(cell, words)].join(", ")}</title>
+      {cell.size === "1" ? (
+        <CellShape state={stateOf(cell)} left={left} />
+      ) : (
+        <Block cell={cell} left={left} />
+      )}
     </>
   );
   if (cell.holder === undefined) return <g>{drawn}</g>;
@@ -83,6 +87,14 @@ function Cell({ cell, left, words }: { cell: MapCell; left: number; words: Words
   );
 }
 
+function stateOf({ down, state }: MapCell): CellState {
+  return down ? "down" : state;
+}
+
+function downText({ down, size }: MapCell, { t }: Words): string[] {
+  return down ? [size === "1" ? t("map.down") : t("map.downCount", { count: down })] : [];
+}
+
 /** A block of many addresses, filled from below by the share in use. */
 function Block({ cell, left }: { cell: MapCell; left: number }) {
   if (cell.state === "avoided") return <CellShape state="avoided" left={left} />;
@@ -91,7 +103,13 @@ function Block({ cell, left }: { cell: MapCell; left: number }) {
   return (
     <>
       <CellShape state="free" left={left} />
-      <rect class="cell-full" x={left} y={String(side - height)} width="8" height={String(height)} />
+      <rect
+        class={cell.down ? "cell-full cell-down" : "cell-full"}
+        x={left}
+        y={String(side - height)}
+        width="8"
+        height={String(height)}
+      />
     </>
   );
 }
@@ -133,11 +151,21 @@ function utcText(at: number): string {
   return `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }
 
-const legend = ["free", "used", "shared", "reserved", "cooling", "excluded", "kept", "avoided"] as const;
+const legend = [
+  "free",
+  "used",
+  "down",
+  "shared",
+  "reserved",
+  "cooling",
+  "excluded",
+  "kept",
+  "avoided",
+] as const;
 
 /** Explains the shapes that occur on the map. */
 export function MapLegend({ cells, words }: MapProps) {
-  const present = new Set(cells.map((cell) => cell.state));
+  const present = new Set(cells.map(stateOf));
   return (
     <ul class="legend" aria-hidden="true">
       {legend

@@ -5,7 +5,7 @@
  */
 import type { MapCell } from "#core/report/mod.ts";
 
-export type CellState = MapCell["state"];
+export type CellState = MapCell["state"] | "down";
 
 const frame = (left: number) => `M${left} .5h8v8h-8z`;
 
@@ -16,6 +16,10 @@ const draws: Record<CellState, (left: number) => unknown> = {
   shared: (left) => <path class="cell-full" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-9z`} />,
   // Two corners are missing: in use, but not allocated again.
   kept: (left) => <path class="cell-full cell-late" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-5.5l-3.5-3.5z`} />,
+  // All corners are missing, as on a stop sign: in use, but not reachable.
+  down: (left) => (
+    <path class="cell-full cell-down" d={`M${left + 2} 0h4l2.5 2.5v4l-2.5 2.5h-4l-2.5-2.5v-4z`} />
+  ),
   // A dog-ear: reserved for a Service.
   reserved: (left) => (
     <>

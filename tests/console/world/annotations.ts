@@ -132,6 +132,7 @@ function addWaiting(world: World, pool: string): void {
     href: "/pools/pool-2",
     count: 1,
     waiting: 3,
+    effect: { down: 0, partial: 0, waiting: 3, services: [] },
   });
 }
 

@@ -1,14 +1,10 @@
-/** @jsxImportSource hono/jsx */
-
 import { Hono } from "hono";
 import { exampleService } from "../editor/fields.ts";
 import type { ActionPort, ConsolePort } from "../ports.ts";
-import { NodeFailurePage } from "../views/actions/node_failure.tsx";
 import { parseTrial } from "./change.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { notUnderstood } from "./readable_form.ts";
 import { RightsCache } from "./rights.ts";
-import { show } from "./show.tsx";
 import { showTrial } from "./trial.tsx";
 import { tokenOf, writeRoutes } from "./writes.tsx";
 
@@ -28,17 +24,6 @@ export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<Conso
   app.post("/playground", async (c) => {
     const trial = parseTrial(await c.req.parseBody({ all: true }));
     return trial ? await showTrial(c, actions, trial) : await notUnderstood(c);
-  });
-
-  app.get("/speakers/:node/failure", async (c) => {
-    const node = c.req.param("node");
-    if (!port.speaker?.(node)) return c.notFound();
-    const props = { node, failure: await actions.nodeFailure(node), words: c.var.words };
-    return await show(c, {
-      title: c.var.words.t("failure.title", { node }),
-      section: "speakers",
-      page: () => <NodeFailurePage {...props} />,
-    });
   });
 
   return app;

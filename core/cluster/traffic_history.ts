@@ -1,0 +1,108 @@
+import type { Instant, SpeakerState } from "./shapes/mod.ts";
+
+export const trafficStepMs = 10_000;
+const stepsShown = 60;
+/** Nodes read their counters at different times, so the newest steps are not complete yet. */
+const steps = stepsShown + 6;
+const keptMs = steps * trafficStepMs;
+
+/** Bytes of one node or address in each step: received, then sent. Step `n` is at `n % steps`. */
+interface Series {
+  readonly bytes: Float32Array;
+  newest: number;
+}
+
+interface Reading {
+  readonly at: Instant;
+  /** Bits per second in both directions since the reading before, by address. */
+  readonly rates: ReadonlyMap<string, number>;
+}
+
+/** The last ten minutes of traffic for each node and address, from the differences of the speakers' counters. */
+export class TrafficHistory {
+  /** By `node NAME` and by address. Only those with traffic. */
+  readonly #series = new Map<string, Series>();
+  readonly #readings = new Map<string, Reading>();
+  /** Nothing is known of the time before. */
+  #since = Number.POSITIVE_INFINITY;
+
+  /** `before` is the same speaker's previous report. */
+  add(
+    before: SpeakerState | undefined,
+    { node, startedAt, traffic = [], trafficAt: to }: SpeakerState,
+  ): void {
+    const from = before?.startedAt === startedAt ? before.trafficAt : undefined;
+    if (from === undefined || to === undefined || to <= from || to - from > keptMs) return;
+    const earlier = new Map(before?.traffic?.map((row) => [row.address, row]));
+    const rates = new Map<string, number>();
+    for (const { address, bytesReceived, bytesSent } of traffic) {
+      const last = earlier.get(address);
+      // Counters begin again when their table is replaced.
+      const isReset = !last || last.bytesReceived > bytesReceived || last.bytesSent > bytesSent;
+      const received = bytesReceived - (isReset ? 0 : last.bytesReceived);
+      const sent = bytesSent - (isReset ? 0 : last.bytesSent);
+      if (received + sent === 0) continue;
+      rates.set(address, ((received + sent) * 8_000) / (to - from));
+      for (const key of [address, `node ${node}`]) this.#spread(key, from, to, [received, sent]);
+    }
+    this.#since = Math.min(this.#since, from);
+    this.#readings.set(node, { at: to, rates });
+    for (const [key, { newest }] of this.#series) if (newest <= stepOf(to) - steps) this.#series.delete(key);
+    for (const [name, { at }] of this.#readings) if (at < to - keptMs) this.#readings.delete(name);
+  }
+
+  /** Bits per second by address, at the node's last reading. */
+  ratesOf(node: string): ReadonlyMap<string, number> | undefined {
+    return this.#readings.get(node)?.rates;
+  }
+
+  /**
+   * Bits per second in each step, oldest first, up to the last step that all of `reporting` have counted. Undefined until there
+   * are two.
+   */
+  seriesOf(
+    subject: { node: string } | { addresses: readonly string[] },
+    reporting: readonly string[],
+  ): { until: Instant; received: number[]; sent: number[] } | undefined {
+    const times = reporting.flatMap((node) => this.#readings.get(node)?.at ?? []);
+    if (times.length === 0) return undefined;
+    const end = stepOf(Math.min(...times));
+    const length = Math.min(stepsShown, end - stepOf(this.#since));
+    if (length < 2) return undefined;
+    const keys = "node" in subject ? [`node ${subject.node}`] : subject.addresses;
+    const all = keys.flatMap((key) => this.#series.get(key) ?? []);
+    const rates = (direction: number): number[] =>
+      Array.from({ length }, (_, index) => {
+        const step = end - length + index;
+        const bytes = all
+          .filter(({ newest }) => step <= newest && step > newest - steps)
+          .reduce((sum, series) => sum + (series.bytes[slotOf(step) + direction] ?? 0), 0);
+        return Math.round((bytes * 8_000) / trafficStepMs);
+      });
+    return { until: end * trafficStepMs, received: rates(0), sent: rates(1) };
+  }
+
+  #spread(key: string, from: Instant, to: Instant, amounts: readonly [number, number]): void {
+    const series = this.#series.get(key) ?? { bytes: new Float32Array(2 * steps), newest: stepOf(to) };
+    this.#series.set(key, series);
+    const { bytes } = series;
+    for (let step = Math.max(series.newest, stepOf(to) - steps) + 1; step <= stepOf(to); step++)
+      bytes.fill(0, slotOf(step), slotOf(step) + 2);
+    series.newest = Math.max(series.newest, stepOf(to));
+    for (let step = Math.max(stepOf(from), series.newest - steps + 1); step <= stepOf(to); step++) {
+      const overlapMs = Math.min(to, (step + 1) * trafficStepMs) - Math.max(from, step * trafficStepMs);
+      for (const [direction, amount] of amounts.entries()) {
+        const slot = slotOf(step) + direction;
+        bytes[slot] = (bytes[slot] ?? 0) + (amount * overlapMs) / (to - from);
+      }
+    }
+  }
+}
+
+function stepOf(at: Instant): number {
+  return Math.floor(at / trafficStepMs);
+}
+
+function slotOf(step: number): number {
+  return 2 * (((step % steps) + steps) % steps);
+}

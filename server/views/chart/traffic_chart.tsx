@@ -1,0 +1,46 @@
+/** @jsxImportSource hono/jsx */
+import type { TrafficSeries } from "#core/report/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+
+const height = 48;
+
+/** Received and sent bits per second side by side, each on its own scale. Nothing if no speaker counts. */
+export function TrafficCharts({ series, words }: { series: TrafficSeries | undefined; words: Words }) {
+  if (!series) return null;
+  const duration = words.duration(series.stepMs * series.sent.length);
+  return (
+    <section aria-labelledby="throughput-title">
+      <h2 id="throughput-title">{words.t("throughput.title", { duration })}</h2>
+      <div class="throughput">
+        <Chart label={words.t("throughput.received")} rates={series.received} words={words} />
+        <Chart label={words.t("throughput.sent")} rates={series.sent} words={words} />
+      </div>
+    </section>
+  );
+}
+
+function Chart({ label, rates, words }: { label: string; rates: readonly number[]; words: Words }) {
+  const peak = Math.max(...rates);
+  const points = rates.map(
+    (rate, step) => `${step} ${(height - 1 - (rate / (peak || 1)) * (height - 2)).toFixed(1)}`,
+  );
+  const width = rates.length - 1;
+  return (
+    <figure>
+      <figcaption>
+        <span class="muted">{label}</span> <strong class="number">{words.rate(rates.at(-1) ?? 0)}</strong>
+        <span class="muted number">{words.t("throughput.peak", { rate: words.rate(peak) })}</span>
+      </figcaption>
+      <svg
+        aria-hidden="true"
+        viewBox={`0 0 ${width} ${height}`}
+        preserveAspectRatio="none"
+        width="100%"
+        height={String(height)}
+      >
+        <path class="area" d={`M0 ${height}L${points.join("L")}V${height}z`} />
+        <path class="edge" d={`M${points.join("L")}`} />
+      </svg>
+    </figure>
+  );
+}

@@ -1,0 +1,96 @@
+/** The words and the link of a box on the map. */
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import type { MapBox } from "#core/report/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import type { Tone } from "../parts/mark.tsx";
+import { listPath, peerPath, servicePath, servicesPath, speakerPath } from "../paths.ts";
+
+export interface BoxText {
+  name: string;
+  /** Its state unless that is good, then its figures. */
+  details: string[];
+  tone: Tone;
+  href: string;
+}
+
+const tones: Record<MapBox["state"], Tone> = {
+  down: "critical",
+  silent: "critical",
+  failing: "critical",
+  waiting: "warning",
+  partial: "warning",
+  drained: "info",
+  good: "good",
+};
+
+export function boxText(box: MapBox, words: Words): BoxText {
+  const { name, details, href } = texts[box.kind](box, words);
+  const rate = box.bitsPerSecond === undefined ? undefined : words.rate(box.bitsPerSecond);
+  return {
+    name,
+    href,
+    tone: tones[box.state],
+    details: [...details, rate].filter((one) => typeof one === "string"),
+  };
+}
+
+type Texts = (
+  box: MapBox,
+  words: Words,
+) => { name: string; details: (string | false | undefined)[]; href: string };
+
+const serviceFilters = { down: "unannounced", waiting: "pending", partial: "partial" } as const;
+
+const texts: Record<MapBox["kind"], Texts> = {
+  router: ({ is, name, count, address, amount = 0, amountDown = 0 }, { t }) => ({
+    name: is === "one" ? t("network.router", { name }) : t("network.routers", { count }),
+    details:
+      amountDown > 0
+        ? [t("network.sessionsDown", { down: amountDown, count: amount })]
+        : [address, t("network.sessions", { count: amount })],
+    href: is === "one" ? peerPath(name) : "/bgp",
+  }),
+  lan: ({ is, name, count }, { t }) => ({
+    name: is === "one" ? "LAN" : t("network.lans", { count }),
+    details: [name || t("nav.layer2")],
+    href: "/layer2",
+  }),
+  node: (box, words) => {
+    const { state, amount } = box;
+    const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
+    const announces =
+      amount !== undefined && (amount > 0 || !isTroubled) && words.t("network.announces", { count: amount });
+    return nodeTexts(box, words, [isTroubled && words.t(`network.node.${state}`), announces]);
+  },
+  pods: (box, words) => nodeTexts(box, words, [words.t("network.pods", { count: box.amount ?? 0 })]),
+  service: ({ is, name, count, state, address, movedFrom }, { t }) => {
+    const trouble = state === "down" || state === "waiting" || state === "partial" ? state : undefined;
+    if (is === "one") {
+      const { namespace, name: own } = splitServiceKey(name);
+      const moved = movedFrom !== undefined && t("network.movedFrom", { node: movedFrom });
+      const details = [trouble && t(`network.service.${trouble}`), address, moved];
+      return { name, details, href: servicePath(namespace, own) };
+    }
+    const services = t("network.services", { count });
+    const pool = is === "group" ? t("network.pool", { name }) : t("network.otherPools");
+    return {
+      name: trouble === "waiting" ? t("network.noAddress") : pool,
+      details: [trouble ? t(`problems.${trouble}`, { count }) : services],
+      href: servicesPath({ search: name, state: trouble ? serviceFilters[trouble] : "all" }),
+    };
+  },
+};
+
+function nodeTexts(
+  { is, name, count }: MapBox,
+  { t }: Words,
+  details: (string | false)[],
+): ReturnType<Texts> {
+  if (is === "one") return { name, details, href: speakerPath(name) };
+  const nodes = t("nodes.count", { count });
+  return {
+    name: is === "group" ? `${name} · ${nodes}` : nodes,
+    details,
+    href: listPath("/speakers", { search: name }),
+  };
+}

@@ -1,0 +1,196 @@
+/** @jsxImportSource hono/jsx */
+/*
+ * The map as one SVG. Horizontal positions are shares of its width, so text keeps its size on every screen. Boxes and lines
+ * keep their ids from one refresh to the next, so the browser moves them and a failover can be followed with the eye.
+ */
+import type { MapBox, MapLine, NetworkMap } from "#core/report/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import { Mark } from "../parts/mark.tsx";
+import { boxText } from "./box_text.ts";
+
+interface MapProps {
+  map: NetworkMap;
+  words: Words;
+}
+
+/** In per cent of the width. */
+const columns = [
+  { name: "networks", left: 0, right: 18 },
+  { name: "nodes", left: 26, right: 45 },
+  { name: "services", left: 55, right: 78 },
+  { name: "pods", left: 86, right: 99.6 },
+] as const;
+/** In pixels. */
+const pitch = 54;
+const top = 24;
+
+interface Place {
+  box: MapBox;
+  left: number;
+  right: number;
+  middle: number;
+}
+
+export function NetworkMapView({ map, words }: MapProps) {
+  const rows = Math.max(1, ...columns.map(({ name }) => map[name].length));
+  const height = top + rows * pitch;
+  const places = new Map(
+    columns.flatMap(({ name, left, right }) =>
+      map[name].map((box, row, all) => {
+        const middle = top + (row + 0.5 + (rows - all.length) / 2) * pitch;
+        return [box.id, { box, left, right, middle }] as const;
+      }),
+    ),
+  );
+  // A line is drawn with the box that lights it up: a router, a LAN or a Service.
+  const linesOf = Map.groupBy(map.lines, ({ kind, from, to }) =>
+    kind === "layer2" || kind === "bgp" ? to : from,
+  );
+  const busiest = Math.max(0, ...map.lines.map(({ bitsPerSecond = 0 }) => bitsPerSecond));
+  return (
+    <div class="network">
+      {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be drawn in */}
+      <svg
+        id="network-map"
+        role="group"
+        aria-label={words.t("network.title")}
+        width="100%"
+        height={String(height)}
+      >
+        {columns.map(({ name, left }) => (
+          <text x={`${left}%`} dx="2" y="12">
+            {words.t(`network.column.${name}`)}
+          </text>
+        ))}
+        {Array.from(places.values(), ({ box, left, right, middle }) => (
+          <g id={`map:${box.id}`}>
+            <svg aria-hidden="true" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none">
+              {linesOf.get(box.id)?.map((line, _, all) => (
+                <Line line={line} siblings={all} places={places} busiest={busiest} />
+              ))}
+            </svg>
+            <foreignObject
+              x={`${left}%`}
+              y={String(middle - pitch / 2)}
+              width={`${(right - left).toFixed(1)}%`}
+              height={String(pitch)}
+            >
+              <Box box={box} words={words} />
+            </foreignObject>
+          </g>
+        ))}
+      </svg>
+      <Legend map={map} words={words} />
+      <details id="network-text">
+        <summary>{words.t("network.asText")}</summary>
+        <MapText map={map} words={words} />
+      </details>
+    </div>
+  );
+}
+
+function Box({ box, words }: { box: MapBox; words: Words }) {
+  const { name, details, tone, href } = boxText(box, words);
+  return (
+    <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
+      <Mark tone={tone} word={<bdi class="clip">{name}</bdi>} />{" "}
+      <span class="clip">{details.join(" · ")}</span>
+    </a>
+  );
+}
+
+interface LineProps {
+  line: MapLine;
+  siblings: readonly MapLine[];
+  places: ReadonlyMap<string, Place>;
+  /** The most bits per second on any line. */
+  busiest: number;
+}
+
+function Line({ line, siblings, places, busiest }: LineProps) {
+  const { kind, bitsPerSecond } = line;
+  const [from, to] = [places.get(line.from), places.get(line.to)];
+  if (!from || !to) return null;
+  const bend = (from.right + to.left) / 2;
+  // Layer 2 and BGP may join the same two boxes.
+  const shift = siblings.some((other) => other !== line && other.from === line.from && other.to === line.to)
+    ? kind === "bgp"
+      ? 4
+      : -4
+    : 0;
+  const [start, end] = [from.middle + shift, to.middle + shift];
+  // The only line of an address stays the same element, which swings to the new node.
+  const isOnly = kind === "layer2" && !siblings.some((other) => other !== line && other.kind === kind);
+  return (
+    <path
+      id={`line:${kind}:${isOnly ? "" : line.from}:${line.to}`}
+      data-kind={kind}
+      data-state={line.isDown ? "down" : line.isNew ? "new" : bitsPerSecond ? "busy" : undefined}
+      d={`M${from.right} ${start}C${bend} ${start} ${bend} ${end} ${to.left} ${end}`}
+      stroke-width={bitsPerSecond ? (2 + 4 * Math.sqrt(bitsPerSecond / busiest)).toFixed(1) : "1.25"}
+    />
+  );
+}
+
+const legend = [
+  { key: "layer2", kind: "layer2", isOn: ({ kind }) => kind === "layer2" || kind === "lan" },
+  { key: "bgp", kind: "bgp", isOn: ({ kind }) => kind === "bgp" || kind === "session" },
+  { key: "down", kind: "session", isOn: ({ isDown }) => isDown },
+  { key: "new", kind: "layer2", isOn: ({ isNew }) => isNew },
+  { key: "busy", kind: "layer2", isOn: ({ bitsPerSecond }) => bitsPerSecond },
+] as const satisfies readonly { key: string; kind: MapLine["kind"]; isOn(line: MapLine): unknown }[];
+
+function Legend({ map, words }: MapProps) {
+  return (
+    <ul class="legend" aria-hidden="true">
+      {legend
+        .filter(({ isOn }) => map.lines.some(isOn))
+        .map(({ key, kind }) => (
+          <li>
+            <svg aria-hidden="true" width="22" height="8">
+              <path
+                data-kind={kind}
+                data-state={key}
+                d="M0 4h22"
+                stroke-width={key === "busy" ? "5" : "1.5"}
+              />
+            </svg>
+            {words.t(`network.line.${key}`)}
+          </li>
+        ))}
+    </ul>
+  );
+}
+
+/** Each box with the boxes that its lines lead to. A narrow screen shows only this. */
+function MapText({ map, words }: MapProps) {
+  const texts = new Map(
+    columns.flatMap(({ name }) => map[name].map((box) => [box.id, boxText(box, words)] as const)),
+  );
+  const linesOf = Map.groupBy(map.lines, ({ from }) => from);
+  const leadsTo = (id: string): string[] =>
+    Array.from(
+      Map.groupBy(linesOf.get(id) ?? [], ({ kind, isDown }) => (isDown ? "down" : kind)),
+      ([kind, lines]) =>
+        [words.t(`network.to.${kind}`), lines.map(({ to }) => texts.get(to)?.name).join(", ")].join(" "),
+    );
+  return (
+    <dl>
+      {columns.map(({ name }) =>
+        map[name].length === 0 ? null : (
+          <div>
+            <dt>{words.t(`network.column.${name}`)}</dt>
+            {map[name].map((box) => (
+              <dd>
+                <Box box={box} words={words} />
+                {leadsTo(box.id).map((text) => (
+                  <div class="muted">{text}</div>
+                ))}
+              </dd>
+            ))}
+          </div>
+        ),
+      )}
+    </dl>
+  );
+}

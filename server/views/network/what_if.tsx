@@ -1,0 +1,142 @@
+/** @jsxImportSource hono/jsx */
+
+import { nodeAnnotations } from "#core/config/mod.ts";
+import { type AddressMove, type NodeEvent, type NodeOutcome, nodeEvents } from "#core/report/mod.ts";
+import type { Words } from "../../i18n/mod.ts";
+import { annotate } from "../../ports.ts";
+import { ChangeButton } from "../actions/change_button.tsx";
+import { regionLink, swapRegion } from "../hx.ts";
+import { Mark, type Tone } from "../parts/mark.tsx";
+import { ServiceLink } from "../parts/service_link.tsx";
+import { SpeakerLink } from "../parts/speaker_link.tsx";
+import { Table } from "../parts/table.tsx";
+
+export interface WhatIf {
+  node: string;
+  event: NodeEvent;
+  result: NodeOutcome;
+}
+
+interface FormProps {
+  nodes: readonly string[];
+  whatIf: WhatIf | undefined;
+  regionId: string;
+  words: Words;
+}
+
+/** Plays the failure or the drain of a node on the map. */
+export function WhatIfForm({ nodes, whatIf, regionId, words: { t } }: FormProps) {
+  if (nodes.length === 0) return null;
+  return (
+    <form
+      id="what-if"
+      class="what-if"
+      action="/#network"
+      method="get"
+      {...swapRegion("/", regionId)}
+      hx-push-url="true"
+    >
+      <label for="what-if-node">{t("whatIf.label")}</label>
+      <select id="what-if-node" name="node">
+        {nodes.map((node) => (
+          <option selected={node === whatIf?.node}>{node}</option>
+        ))}
+      </select>
+      {nodeEvents.map((event) => (
+        <button type="submit" name="if" value={event}>
+          {t(`whatIf.${event}`)}
+        </button>
+      ))}
+      {whatIf === undefined ? null : (
+        <a class="button" {...regionLink("/", regionId)}>
+          {t("whatIf.back")}
+        </a>
+      )}
+    </form>
+  );
+}
+
+/** The result in words, and where each address of the node would go. */
+export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }) {
+  const { t } = words;
+  const { node, event, result } = whatIf;
+  const { moves, total, isPartial } = result;
+  const drain = annotate({ kind: "Node", name: node }, nodeAnnotations.drain.patch("true"));
+  return (
+    <div class="calm verdicts">
+      {verdicts(result, words).map(([tone, word]) => (
+        <Mark tone={tone} word={word} />
+      ))}
+      <p class="muted">
+        {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
+      </p>
+      {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} words={words} />}
+      {event === "drained" ? (
+        <ChangeButton change={drain} label={t("speaker.drainNow")} about={node} />
+      ) : null}
+    </div>
+  );
+}
+
+function verdicts({ total, takenBy, staying, bgp }: NodeOutcome, { t }: Words): [Tone, string][] {
+  const moved = takenBy.reduce((sum, { addresses }) => sum + addresses, 0);
+  const takers = takenBy
+    .slice(0, 5)
+    .map(({ node, addresses }) => (addresses === moved ? node : `${node} (${addresses})`));
+  const nodes = [...takers, ...(takenBy.length > takers.length ? ["…"] : [])].join(", ");
+  const all: [Tone, number, string][] = [
+    ["critical", total - moved, t("whatIf.lost", { count: total - moved })],
+    ["critical", bgp.lost, t("whatIf.bgpLost", { count: bgp.lost })],
+    ["warning", staying, t("whatIf.staying", { count: staying })],
+    ["good", moved, t("whatIf.moved", { count: moved, nodes })],
+    ["good", bgp.kept, t("whatIf.bgp", { count: bgp.kept })],
+  ];
+  const found = all.filter(([, count]) => count > 0).map(([tone, , text]): [Tone, string] => [tone, text]);
+  return found.length > 0 ? found : [["idle", t("whatIf.none")]];
+}
+
+function Moves({ moves, hidden, words }: { moves: readonly AddressMove[]; hidden: number; words: Words }) {
+  const { t } = words;
+  return (
+    <details>
+      <summary>{t("whatIf.addresses")}</summary>
+      <Table
+        caption={t("whatIf.addresses")}
+        columns={[
+          { label: t("column.address"), width: 17 },
+          { label: t("column.service") },
+          { label: t("effects.after"), width: 21 },
+        ]}
+      >
+        {moves.map(({ address, services, to, why }) => (
+          <tr>
+            <th scope="row" class="address">
+              {address}
+            </th>
+            <td data-label={t("column.service")}>
+              {services.map((service) => {
+                const [namespace = "", name = ""] = service.split("/");
+                return (
+                  <div>
+                    <ServiceLink namespace={namespace} name={name} />
+                  </div>
+                );
+              })}
+            </td>
+            <td class="long" data-label={t("effects.after")}>
+              {to === undefined ? (
+                <>
+                  <Mark tone="critical" word={t("announcer.nobody")} />
+                  {why === undefined ? null : <p class="why">{words.reason(why)}</p>}
+                </>
+              ) : (
+                <SpeakerLink node={to} />
+              )}
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {hidden > 0 ? <p class="muted">{t("policies.more", { count: hidden })}</p> : null}
+    </details>
+  );
+}

@@ -1,0 +1,111 @@
+/** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import type { Problem, Remedy } from "#core/report/mod.ts";
+import type { Words } from "../i18n/mod.ts";
+import { effectTexts, problemTitle } from "../problem_text.ts";
+import { ChangeButton } from "./actions/change_button.tsx";
+import { May } from "./actions/may.tsx";
+import { Mark } from "./parts/mark.tsx";
+import { Quoted } from "./parts/quoted.tsx";
+import { ReasonList } from "./parts/reason_list.tsx";
+import { ServiceLink } from "./parts/service_link.tsx";
+import { Age } from "./parts/time.tsx";
+import { editPath, innerPath } from "./paths.ts";
+
+interface ProblemsProps {
+  problems: readonly Problem[];
+  now: Instant;
+  words: Words;
+}
+
+/** More cards would push the map off the screen, so they are folded. */
+const shownMax = 3;
+
+/** A card for each cause, most harmful first. */
+export function ProblemCards({ problems, now, words }: ProblemsProps) {
+  const cards = (some: readonly Problem[]) => (
+    <ul class="cards">
+      {some.map((problem) => (
+        <Card problem={problem} now={now} words={words} />
+      ))}
+    </ul>
+  );
+  const rest = problems.slice(shownMax);
+  return (
+    <>
+      {cards(problems.slice(0, shownMax))}
+      {rest.length === 0 ? null : (
+        <details id="more-problems" class="more-cards">
+          <summary>
+            <Mark
+              tone={rest[0]?.severity ?? "info"}
+              word={words.t("problems.more", { count: rest.length })}
+            />
+          </summary>
+          {cards(rest)}
+        </details>
+      )}
+    </>
+  );
+}
+
+function Card({ problem, now, words }: { problem: Problem; now: Instant; words: Words }) {
+  const { severity, why, text, refusals, since, effect, remedy, href } = problem;
+  const effects = effectTexts(problem, words);
+  const { title, subject } = problemTitle(problem, words);
+  const examples = effect?.services.filter((service) => service !== problem.subject) ?? [];
+  return (
+    <li data-severity={severity}>
+      <p class="card-head">
+        <Mark tone={severity} word={effects.join(" · ") || title} />
+        <span class="number muted">
+          {since === undefined ? null : <Age at={since} now={now} words={words} />}
+        </span>
+      </p>
+      <h3>
+        <a href={innerPath(href)}>
+          <span class="visually-hidden">{words.t(`severity.${severity}`)}: </span>
+          {effects.length > 0 && `${title}: `}
+          <bdi>{subject}</bdi>
+        </a>
+      </h3>
+      <div class="cause">
+        {why === undefined ? null : <ReasonList why={why} refusals={refusals} words={words} />}
+        {text === undefined ? null : (
+          <p class={why && "muted"}>
+            <Quoted text={text} />
+          </p>
+        )}
+      </div>
+      <div class="card-foot">
+        {remedy === undefined ? null : <RemedyButton remedy={remedy} about={subject} words={words} />}
+        {examples.length === 0 ? null : (
+          <span class="clip muted">
+            {examples.map((service) => (
+              <ServiceLink {...splitServiceKey(service)} />
+            ))}
+          </span>
+        )}
+      </div>
+    </li>
+  );
+}
+
+function RemedyButton({ remedy, about, words }: { remedy: Remedy; about: string; words: Words }) {
+  const { target, patch, object } = remedy;
+  const label = words.reason(remedy.label);
+  if (patch) return <ChangeButton change={{ what: "patch", target, patch }} label={label} about={about} />;
+  if (object) {
+    const text = JSON.stringify(object);
+    return <ChangeButton change={{ what: "create", kind: target.kind, text }} label={label} about={about} />;
+  }
+  return (
+    <May verb="patch" {...target}>
+      <a class="button" href={editPath(target)} aria-label={`${label}: ${about}`}>
+        {label}
+      </a>
+    </May>
+  );
+}
