@@ -1,5 +1,7 @@
 /** Access to the console, with accounts, roles and tokens as docs/installation.md creates them. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { resources } from "#k8s/mod.ts";
+import { annotate } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
 import { hasKubectl } from "./sandbox_api_support.ts";
 
@@ -63,6 +65,41 @@ describe.skipIf(!hasKubectl)(`access to the console${hasKubectl ? "" : " (needs 
       return (await get("/api/v1/overview", token)).status === 403;
     });
   }, 60_000);
+
+  test.each([
+    ["viewer", 403],
+    ["admin", 200],
+  ])(
+    "the role metallb-console-%s sees the cluster, and its changes get %d",
+    async (role, status) => {
+      await kubectl("apply", "-f", `${import.meta.dir}/../../k8s/manifests/base/console_roles.yaml`);
+      await kubectl("create", "serviceaccount", role);
+      await kubectl(
+        ...["create", "clusterrolebinding", role, `--clusterrole=metallb-console-${role}`],
+        `--serviceaccount=${ownNamespace}:${role}`,
+      );
+      const token = await kubectl("create", "token", role);
+      expect((await get("/pools", token)).status).toBe(200);
+      await cluster.client.create(resources.nodes, { metadata: { name: role } });
+      await cluster.service(role);
+      await cluster.pool(role, [`192.0.2.${status % 256}/32`]);
+      const changes = [
+        annotate({ kind: "Node", name: role }, { "metallb.io/drain": "true" }),
+        annotate({ kind: "Service", namespace: "default", name: role }, { "metallb.io/reserve": "true" }),
+        { what: "delete", target: { kind: "IPAddressPool", name: role } },
+      ];
+      const origin = `http://127.0.0.1:${cluster.controller?.port}`;
+      for (const change of changes) {
+        const answer = await fetch(`${origin}/preview`, {
+          method: "POST",
+          headers: { Origin: origin, Authorization: `Bearer ${token}` },
+          body: new URLSearchParams({ change: JSON.stringify(change) }),
+        });
+        expect([change, answer.status]).toEqual([change, status]);
+      }
+    },
+    60_000,
+  );
 
   test("the account of an ordinary Pod has no access, and the answer names the missing right", async () => {
     const token = await kubectl("create", "token", "some-pod");
