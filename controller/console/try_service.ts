@@ -1,10 +1,11 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { serviceKey } from "#core/ipam/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import type { ServiceTrial } from "#core/report/mod.ts";
 import { tryService } from "#core/report/mod.ts";
 import { resources, serviceView, type VersionedService } from "#k8s/mod.ts";
-import { invalid, readObject } from "./read_object.ts";
+import { faulty, invalid, readObject } from "./read_object.ts";
 
 /**
  * Predicts the result of creating a Service: its address, its announcers and its routes. Its Pods are assumed to run on
@@ -17,7 +18,7 @@ export function tryWrittenService(
   now: number,
 ): ServiceTrial {
   const unknown = podNodes.find((node) => !state.nodes.has(node));
-  if (unknown !== undefined) throw invalid(`there is no node "${unknown}"`);
+  if (unknown !== undefined) throw faulty("", reason("predict.no-node", { node: unknown }));
   const written = writtenService(state, text, now);
   // An existing Service keeps its identity and its status: only the edited parts change.
   const { uid, creationTimestampMs, clusterIPs, ingress } = state.book.view(serviceKey(written)) ?? written;

@@ -41,6 +41,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "address.outside-pools": { ranges: "ranges" },
   "announce.local-pref-conflict": { theirs: "plain" },
   "announce.lost-preference": { theirs: "plain" },
+  "bgp.other-as": { actual: "plain" },
   "dhcp.address-in-use": { other: "sentences" },
   "dhcp.address-of-pool": { other: "pool" },
   "external.other-pool": { own: "pool" },

@@ -55,7 +55,7 @@ export function LoginPage({ words, installation, next, error }: LoginProps) {
       </form>
       <div id="token-hint" class="hint">
         <p>{t("login.hint")}</p>
-        <pre tabindex={0}>
+        <pre>
           <code>{commands(installation)}</code>
         </pre>
         <p>{t("login.viewerHint", { role: `${installation.name}-console-viewer` })}</p>

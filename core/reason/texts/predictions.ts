@@ -27,5 +27,6 @@ export const predictionsTexts = {
     "node {node} neither keeps connections nor counts traffic ({problem}). With --net-admin its speaker needs the capability NET_ADMIN and a kernel with nftables",
   "connections.ebpf":
     "on node {node}, {proxy} takes the Services' packets in eBPF before nftables sees them, so --net-admin neither keeps connections nor counts traffic",
+  "predict.no-node": 'there is no node "{node}"',
   "predict.not-shown": "a part of the result cannot be predicted",
 } as const;

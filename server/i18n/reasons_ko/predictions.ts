@@ -25,5 +25,6 @@ export const predictionsKo = {
     "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem}). --net-admin을 쓰려면 스피커에 NET_ADMIN 권한과 nftables를 지원하는 커널이 필요합니다",
   "connections.ebpf":
     "{node} 노드에서는 {proxy}의 eBPF 프로그램이 nftables보다 먼저 서비스 패킷을 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
+  "predict.no-node": '"{node}" 노드가 없습니다',
   "predict.not-shown": "결과의 일부는 예측할 수 없습니다",
 } as const satisfies Partial<Record<ReasonCode, string>>;
