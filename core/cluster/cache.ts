@@ -1,4 +1,4 @@
-import type { ClusterState } from "./state.ts";
+import type { ClusterState, ServiceRecord } from "./state.ts";
 
 /** Caches a function of the state until one of the named revisions changes; by default until the next event. */
 export function cachedByRevision<Value>(
@@ -24,6 +24,19 @@ export function cachedByService<Value>(
     const isSpread = state.config.l2Advertisements.some(({ policy }) => policy?.isSpread);
     const revision = isSpread ? state.revisions.any : Math.max(state.revisions.facts, record.revision);
     return cached(cache, record, revision, () => derive(state, service));
+  };
+}
+
+/** Caches a function of one Service's own record, decision and announcers, until one of these changes. */
+export function cachedByRecord<Value>(
+  derive: (state: ClusterState, record: ServiceRecord) => Value,
+): (state: ClusterState, record: ServiceRecord) => Value {
+  const cache = new WeakMap<ServiceRecord, Cached<Value>>();
+  return (state, record) => {
+    const known = cache.get(record);
+    return known?.revision === record.revision
+      ? known.value
+      : cached(cache, record, record.revision, () => derive(state, record));
   };
 }
 

@@ -2,7 +2,7 @@
 
 export { AllocatedAddresses } from "./allocated_addresses.ts";
 export { whyDown } from "./announcers.ts";
-export { cachedByRevision, cachedByService } from "./cache.ts";
+export { cachedByRecord, cachedByRevision, cachedByService } from "./cache.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
 export { EndpointHistory } from "./endpoint_history.ts";

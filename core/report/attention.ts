@@ -182,10 +182,11 @@ function unannounced(state: ClusterState): Sign[] {
   const all = troubles(state).filter((trouble) => trouble.state === "unannounced");
   const byCause = Map.groupBy(all, ({ why }) => why?.code);
   return [...byCause].flatMap(([code, found]) => {
-    const group = found.flatMap(({ services }) => services);
+    const total = found.reduce((sum, { services }) => sum + services.length, 0);
+    const first = found.flatMap(({ services }) => services.slice(0, foldAbove));
     // Without endpoints there is nothing to deliver to: a problem of the workload, not of the network.
     const severity = code === "announce.no-endpoints" ? "warning" : "critical";
-    const [shown, count] = group.length > foldAbove ? [group.slice(0, 1), group.length] : [group, 1];
+    const [shown, count] = total > foldAbove ? [first.slice(0, 1), total] : [first, 1];
     return shown.map(({ key: subject, since }) => {
       return { severity, kind: "no-announcer", subject, why: whyUnannounced(state, subject), since, count };
     });

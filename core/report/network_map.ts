@@ -1,39 +1,14 @@
 /* The way of the traffic as four columns: routers and LANs, nodes, Services, and the nodes of their Pods. */
-import {
-  type ClusterState,
-  cachedByRevision,
-  isDraining,
-  sameEach,
-  trafficStepMs,
-} from "#core/cluster/mod.ts";
-import { answeringFor, missingOf, routingNodes } from "./announcements.ts";
+
+import { type ClusterState, cachedByRevision, isDraining, trafficStepMs } from "#core/cluster/mod.ts";
+import { missingOf } from "./announcements.ts";
 import { failingNodes } from "./delivery.ts";
 import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, type Thing } from "./map_boxes.ts";
+import { type MapService, mapServices, type Predicted } from "./map_services.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import { deadNodes, sessionRows, silentSpeakers } from "./speakers.ts";
-import { unreachableServices } from "./troubles.ts";
-
-/** The nodes that announce a Service. */
-export interface Announcers {
-  readonly layer2: readonly string[];
-  readonly bgp: readonly string[];
-}
-
-/** A predicted state, and the Services whose announcers differ in it. */
-export interface Predicted {
-  readonly state: ClusterState;
-  readonly changed: ReadonlyMap<string, Announcers>;
-}
-
-interface Service extends Thing, Announcers {
-  readonly movedFrom: string | undefined;
-}
-
-/** A move is marked for this long. */
-const movedMs = 60_000;
-const none: readonly string[] = [];
 
 /** The whole cluster. */
 export const networkMap: (state: ClusterState) => NetworkMap = cachedByRevision((state) =>
@@ -42,19 +17,17 @@ export const networkMap: (state: ClusterState) => NetworkMap = cachedByRevision(
 
 /** The same with a predicted change. All that the change leaves alone is as the speakers report it. */
 export function predictedMap(state: ClusterState, predicted?: Predicted): NetworkMap {
-  const keys = Object.values((predicted?.state ?? state).byStatus).flatMap((all) =>
-    Array.from(all, ({ key }) => key),
-  );
-  return draw(state, servicesOf(state, keys, predicted), predicted?.state ?? state);
+  return draw(state, mapServices(state, Object.values(state.byStatus), predicted), predicted?.state ?? state);
 }
 
 /** One Service's part, from the routers to its Pods; undefined if there is no such Service. */
 export function serviceMap(state: ClusterState, key: string): NetworkMap | undefined {
-  const [service] = state.services.get(key)?.status ? servicesOf(state, [key]) : [];
+  const record = state.services.get(key);
+  const [service] = record?.status ? mapServices(state, [[record]]) : [];
   if (!service) return undefined;
   const nodes = new Set([
-    ...service.layer2,
-    ...service.bgp,
+    ...service.announcers.layer2,
+    ...service.announcers.bgp,
     ...missingOf(state, key).map(({ node }) => node),
   ]);
   const advertisements = state.config.bgpAdvertisements.filter(({ pools }) => pools.has(service.group));
@@ -78,39 +51,6 @@ export function trafficOf(
   return series && { ...series, stepMs: trafficStepMs };
 }
 
-function servicesOf(state: ClusterState, keys: readonly string[], predicted?: Predicted): Service[] {
-  const { groups, book } = predicted?.state ?? state;
-  const unreachable = unreachableServices(state);
-  const moves = new Map(
-    (predicted ? [] : state.speakers.moves.list(Number.POSITIVE_INFINITY))
-      .filter(({ at, from, to }) => from && to && from !== to && state.now.wall - at < movedMs)
-      .reverse()
-      .map((move) => [move.address, move]),
-  );
-  return keys.map((name) => {
-    const addresses = groups.addressesOf(name);
-    const own = state.groups.addressesOf(name);
-    const current =
-      own.length === 1
-        ? answeringFor(state, own[0] as string)
-        : own.flatMap((one) => answeringFor(state, one));
-    const changed = predicted?.changed.get(name);
-    const [layer2, bgp] = [changed?.layer2 ?? current, changed?.bgp ?? routingNodes(state, name)];
-    const move = moves.get(addresses[0] ?? "");
-    const [from, to] = changed ? [current[0], layer2[0]] : [move?.from, move?.to];
-    const isDown = layer2.length + bgp.length === 0 || unreachable.has(name);
-    const isPartial = !changed && state.services.get(name)?.status === "partial";
-    return {
-      name,
-      group: (addresses.length > 0 && book.announced(name)?.pool) || "",
-      state: addresses.length === 0 ? "waiting" : isDown ? "down" : isPartial ? "partial" : "good",
-      layer2,
-      bgp,
-      movedFrom: from !== to && to === layer2[0] && to !== undefined ? from : undefined,
-    };
-  });
-}
-
 /** What a Service's own map shows of the cluster. */
 interface Part {
   readonly nodes: ReadonlySet<string>;
@@ -132,7 +72,7 @@ class Lines {
 }
 
 /** `shown` is the state itself, or a prediction. */
-function draw(state: ClusterState, all: readonly Service[], shown: ClusterState, part?: Part): NetworkMap {
+function draw(state: ClusterState, all: readonly MapService[], shown: ClusterState, part?: Part): NetworkMap {
   const lines = new Lines();
   const nodeThings = nodesOf(state, shown);
   const nodes = intoBoxes(
@@ -141,7 +81,7 @@ function draw(state: ClusterState, all: readonly Service[], shown: ClusterState,
   );
   const nodeBoxes = boxesByName(nodes);
   const services = intoBoxes("service", all);
-  for (const filled of services) connectService(shown, filled, nodeBoxes, lines);
+  for (const filled of services) connectService(filled, nodeBoxes, lines);
   if (shown === state) addTraffic(state, services, nodeBoxes, lines);
   return {
     networks: networks(state, shown, nodeBoxes, lines, part),
@@ -175,45 +115,26 @@ function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
   });
 }
 
-/** Neighbours mostly have the same BGP announcers, so these are looked up once for each run. */
 function connectService(
-  shown: ClusterState,
-  { box, things }: Filled<Service>,
+  { box, things }: Filled<MapService>,
   nodeBoxes: ReadonlyMap<string, MapBox>,
   lines: Lines,
 ): void {
   const boxesOf = (nodes: readonly string[]): Set<MapBox> =>
     new Set(nodes.flatMap((node) => nodeBoxes.get(node) ?? []));
-  const answering = new Map<MapBox, boolean>();
-  let [run, routing, length] = [none, new Set<MapBox>(), 0];
-  const endRun = (): void => {
-    for (const from of routing) {
-      from.amount = (from.amount ?? 0) + length;
-      lines.between(from, box, "bgp");
-    }
-  };
-  for (const { layer2, bgp, movedFrom } of things) {
-    if (!sameEach(run, bgp, Object.is)) {
-      endRun();
-      [run, routing, length] = [bgp, boxesOf(bgp), 0];
-    }
-    length++;
-    for (const from of layer2.length === 1 ? [nodeBoxes.get(layer2[0] as string)] : boxesOf(layer2)) {
-      if (!from) continue;
-      if (!routing.has(from)) from.amount = (from.amount ?? 0) + 1;
-      answering.set(from, answering.get(from) || movedFrom !== undefined);
-    }
+  for (const [{ layer2, bgp }, all] of Map.groupBy(things, ({ announcers }) => announcers)) {
+    const [answering, routing] = [boxesOf(layer2), boxesOf(bgp)];
+    const isNew = all.some(({ movedFrom }) => movedFrom !== undefined) || undefined;
+    for (const from of routing) lines.between(from, box, "bgp");
+    for (const from of answering) lines.between(from, box, "layer2").isNew ??= isNew;
+    for (const from of answering.union(routing)) from.amount = (from.amount ?? 0) + all.length;
   }
-  endRun();
-  for (const [from, isNew] of answering) lines.between(from, box, "layer2").isNew = isNew || undefined;
-  if (box.is !== "one") return;
-  box.address = shown.groups.addressesOf(box.name)[0];
-  box.movedFrom = things[0]?.movedFrom;
+  if (box.is === "one") Object.assign(box, { address: things[0]?.address, movedFrom: things[0]?.movedFrom });
 }
 
 function addTraffic(
   { speakers, groups }: ClusterState,
-  services: readonly Filled<Service>[],
+  services: readonly Filled<MapService>[],
   nodeBoxes: ReadonlyMap<string, MapBox>,
   lines: Lines,
 ): void {
@@ -229,7 +150,8 @@ function addTraffic(
     }
     for (const [to, rate] of sums) {
       const line = lines.all.get(`${from.id} ${to.id} layer2`) ?? lines.all.get(`${from.id} ${to.id} bgp`);
-      for (const each of [from, to, line ?? { bitsPerSecond: 0 }])
+      // Other nodes get only the delivery check.
+      for (const each of line ? [from, to, line] : [])
         each.bitsPerSecond = (each.bitsPerSecond ?? 0) + Math.round(rate);
     }
   }
@@ -294,25 +216,19 @@ function lansOf(state: ClusterState, part: Part | undefined): (Thing & { nodes: 
 /** The Pods that serve the Services, by the nodes that they run on. */
 function pods(
   shown: ClusterState,
-  services: readonly Filled<Service>[],
+  services: readonly Filled<MapService>[],
   nodes: readonly Thing[],
   lines: Lines,
 ): MapBox[] {
   const hosts = new Map<string, { pods: Set<string>; behind: Set<MapBox> }>();
   for (const { box, things } of services)
-    for (const { name } of things) {
-      const { endpoints = [] } = shown.services.get(name) ?? {};
-      // A Pod of a dual-stack Service is listed for each family.
-      const isIpv6 = endpoints[0]?.addresses[0]?.includes(":");
-      for (const { nodeName, canServe, addresses } of endpoints) {
-        const address = addresses[0];
-        if (!canServe || nodeName === undefined || address?.includes(":") !== isIpv6) continue;
-        const host = hosts.get(nodeName) ?? { pods: new Set(), behind: new Set() };
-        hosts.set(nodeName, host);
-        host.pods.add(address as string);
+    for (const service of things)
+      for (const { node, address } of service.pods) {
+        const host = hosts.get(node) ?? { pods: new Set(), behind: new Set() };
+        if (host.pods.size === 0) hosts.set(node, host);
+        host.pods.add(address);
         host.behind.add(box);
       }
-    }
   const down = new Set(nodes.filter(({ state }) => state === "down").map(({ name }) => name));
   const things = Array.from(hosts, ([name, host]) => {
     return {

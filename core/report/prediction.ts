@@ -19,7 +19,8 @@ import { connectionsAfterMove } from "./connections.ts";
 import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
-import { type Announcers, predictedMap } from "./network_map.ts";
+import type { Announcers } from "./map_services.ts";
+import { predictedMap } from "./network_map.ts";
 import { clusterOf } from "./nodes.ts";
 import type { NetworkMap } from "./shapes/map.ts";
 import type {

@@ -1,8 +1,8 @@
 /* The Services that do not work, in groups with one cause. Ten thousand may have the same, so each is looked at once. */
 import {
   type ClusterState,
+  cachedByRecord,
   cachedByRevision,
-  cachedByService,
   graceMs,
   type ServiceRecord,
 } from "#core/cluster/mod.ts";
@@ -69,7 +69,8 @@ const outsideTheNetwork = cachedByRevision(
   ["facts", "settled", "addresses"],
 );
 
-const whyPartial = cachedByService((state, service) => missingOf(state, service)[0]?.why);
+const whyPartial = cachedByRecord((state, { key }) => missingOf(state, key)[0]?.why);
+const poolOf = cachedByRecord(({ book }, { key }) => book.announced(key)?.pool);
 
 /** In the order in which the Services got their status. */
 export const troubles: (state: ClusterState) => readonly Trouble[] = cachedByRevision((state) => {
@@ -92,12 +93,12 @@ export const troubles: (state: ClusterState) => readonly Trouble[] = cachedByRev
   const unreachable = unreachableServices(state);
   for (const record of byStatus.unannounced)
     if (hasLasted(record))
-      add("unannounced", record, whyUnannounced(state, record.key), book.announced(record.key)?.pool);
+      add("unannounced", record, whyUnannounced(state, record.key), poolOf(state, record));
   for (const [key, why] of unreachable)
     add("unreachable", services.get(key) as ServiceRecord, why, book.announced(key)?.pool);
   for (const record of byStatus.partial)
     if (hasLasted(record) && !unreachable.has(record.key))
-      add("partial", record, whyPartial(state, record.key), book.announced(record.key)?.pool);
+      add("partial", record, whyPartial(state, record), poolOf(state, record));
   for (const record of byStatus.pending) {
     const { pending, trace = [] } = book.decision(record.key) ?? {};
     add("pending", record, pending, fullPools(trace)[0]);

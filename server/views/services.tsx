@@ -136,7 +136,7 @@ interface ServiceColumn {
 }
 
 const columns: readonly ServiceColumn[] = [
-  { label: "column.state", sort: "state", width: 10 },
+  { label: "column.state", sort: "state", width: 11 },
   { label: "column.service", sort: "name" },
   { label: "column.address", sort: "address", width: 11 },
   { label: "column.pool", sort: "pool", width: 11 },

@@ -94,7 +94,14 @@ function Box({ box, words }: { box: MapBox; words: Words }) {
   return (
     <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
       <Mark tone={tone} word={<bdi class="clip">{name}</bdi>} />{" "}
-      <span class="clip">{details.join(" · ")}</span>
+      <span class="clip">
+        {details.map((text, index) => (
+          <>
+            {index > 0 && " · "}
+            <span>{text}</span>
+          </>
+        ))}
+      </span>
     </a>
   );
 }

@@ -1,0 +1,111 @@
+/* The Services as the map needs them. It looks at all of them after every change, so each is only derived when it changes. */
+import { type ClusterState, cachedByRecord, type ServiceRecord } from "#core/cluster/mod.ts";
+import { answeringFor, routingNodes } from "./announcements.ts";
+import type { Thing } from "./map_boxes.ts";
+import { unreachableServices } from "./troubles.ts";
+
+/** The nodes that announce a Service. */
+export interface Announcers {
+  readonly layer2: readonly string[];
+  readonly bgp: readonly string[];
+}
+
+/** A predicted state, and the Services whose announcers differ in it. */
+export interface Predicted {
+  readonly state: ClusterState;
+  readonly changed: ReadonlyMap<string, Announcers>;
+}
+
+export interface MapService extends Thing {
+  readonly address: string | undefined;
+  /** Services with the same announcers mostly have the same object here. */
+  readonly announcers: Announcers;
+  readonly pods: readonly { node: string; address: string }[];
+  readonly movedFrom?: string;
+}
+
+/** A move is marked for this long. */
+const movedMs = 60_000;
+const sharedMax = 4_096;
+const states = { pending: "waiting", unannounced: "down", partial: "partial", announced: "good" } as const;
+
+const shared = new Map<string, Announcers>();
+
+function sharedAnnouncers(announcers: Announcers): Announcers {
+  const key = `${announcers.layer2} ${announcers.bgp}`;
+  if (shared.size >= sharedMax) shared.clear();
+  if (!shared.has(key)) shared.set(key, announcers);
+  return shared.get(key) as Announcers;
+}
+
+const reported = cachedByRecord((state, { key, status = "pending", endpoints }): MapService => {
+  const addresses = state.groups.addressesOf(key);
+  const layer2 = addresses.flatMap((address) => answeringFor(state, address));
+  return {
+    name: key,
+    group: (addresses.length > 0 && state.book.announced(key)?.pool) || "",
+    state: states[status],
+    address: addresses[0],
+    announcers: sharedAnnouncers({ layer2, bgp: routingNodes(state, key) }),
+    pods: podsOf(endpoints),
+  };
+});
+
+/** A Pod of a dual-stack Service is listed for each family, so only one family counts. */
+function podsOf(endpoints: ServiceRecord["endpoints"]): MapService["pods"] {
+  const isIpv6 = endpoints[0]?.addresses[0]?.includes(":");
+  return endpoints.flatMap(({ nodeName: node, canServe, addresses: [address] }) =>
+    canServe && node !== undefined && address !== undefined && address.includes(":") === isIpv6
+      ? { node, address }
+      : [],
+  );
+}
+
+export function mapServices(
+  state: ClusterState,
+  records: readonly Iterable<ServiceRecord>[],
+  predicted?: Predicted,
+): MapService[] {
+  const unreachable = unreachableServices(state);
+  const moves = predicted ? new Map<string, never>() : recentMoves(state);
+  const all: MapService[] = [];
+  for (const some of records)
+    for (const record of some) {
+      let service = predicted ? afterChange(state, record, predicted) : reported(state, record);
+      if (unreachable.size > 0 && unreachable.has(record.key)) service = { ...service, state: "down" };
+      const move = moves.size > 0 ? moves.get(record.key) : undefined;
+      all.push(
+        move && service.announcers.layer2.includes(move.to) ? { ...service, movedFrom: move.from } : service,
+      );
+    }
+  return all;
+}
+
+/** The last one of each Service. */
+function recentMoves({ speakers, groups, now }: ClusterState): Map<string, { from: string; to: string }> {
+  const moves = new Map<string, { from: string; to: string }>();
+  for (const { at, address, from, to } of speakers.moves.list(Number.POSITIVE_INFINITY).reverse())
+    if (from && to && from !== to && now.wall - at < movedMs)
+      for (const service of groups.holdersOf(address)) moves.set(service, { from, to });
+  return moves;
+}
+
+function afterChange(
+  state: ClusterState,
+  record: ServiceRecord,
+  { state: after, changed }: Predicted,
+): MapService {
+  const current = {
+    ...reported(state, record),
+    pods: podsOf(after.services.get(record.key)?.endpoints ?? []),
+  };
+  const next = changed.get(record.key);
+  if (!next) return current;
+  const [from, to] = [current.announcers.layer2[0], next.layer2[0]];
+  return {
+    ...current,
+    state: next.layer2.length + next.bgp.length === 0 ? "down" : "good",
+    announcers: sharedAnnouncers(next),
+    movedFrom: to !== undefined && from !== to ? from : undefined,
+  };
+}
