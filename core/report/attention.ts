@@ -2,6 +2,7 @@ import {
   type ClusterState,
   type ComponentName,
   cachedByRevision,
+  compareNames,
   effectOfMissingRight,
   graceMs,
   type MissingRight,
@@ -168,7 +169,7 @@ function conflicts(state: ClusterState): Sign[] {
     ...[...state.contested]
       .filter(([, since]) => state.hasLasted(since, graceMs.twoAnnouncers))
       .map(([address, since]) => {
-        const nodes = announcers.answeringFor(address).sort().join(", ");
+        const nodes = announcers.answeringFor(address).sort(compareNames).join(", ");
         return line(address, reason("conflict.two-nodes", { nodes }), since);
       }),
     ...announcers

@@ -1,9 +1,7 @@
 import type { BgpRouteGroup, SpeakerState } from "#core/cluster/mod.ts";
+import { compareNames } from "#core/cluster/mod.ts";
 import { compareAddress, parsePrefix } from "#core/net/mod.ts";
 import type { PeerRoute, PeerRoutes } from "./shapes/routes.ts";
-
-/** Sorts node2 before node10. */
-const { compare: byName } = new Intl.Collator("en", { numeric: true });
 
 /**
  * The routes for one BGPPeer, merged from the speakers that answer: nodes that send a prefix with the same attributes
@@ -12,7 +10,7 @@ const { compare: byName } = new Intl.Collator("en", { numeric: true });
 export function peerRoutes(states: Iterable<SpeakerState>, peer: string): PeerRoutes {
   const all = [...states]
     .filter(({ sessions }) => sessions.some((session) => session.peer === peer))
-    .sort((a, b) => byName(a.node, b.node));
+    .sort((a, b) => compareNames(a.node, b.node));
   const services = servicesByPrefix(all);
   const found: Entry[] = [];
   /** Entries by attributes, then by prefix. */

@@ -1,9 +1,9 @@
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import { compareNames } from "#core/cluster/mod.ts";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import type { Page, PeerRoute, SessionPast } from "#core/report/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import { sessionPasts } from "../session_past.ts";
-import { byName } from "../views/parts/order.ts";
 import type { RouteQuery } from "../views/paths.ts";
 import { pageOf } from "./query.ts";
 
@@ -48,7 +48,7 @@ function sorted(
 ): PeerRoute[] {
   const found = rows.slice();
   if (sort === "state") found.sort((a, b) => weights[a.state] - weights[b.state]);
-  if (sort === "service") found.sort((a, b) => byName(a.services[0] ?? "", b.services[0] ?? ""));
+  if (sort === "service") found.sort((a, b) => compareNames(a.services[0] ?? "", b.services[0] ?? ""));
   return descending ? found.reverse() : found;
 }
 
@@ -69,5 +69,5 @@ export function peerSessions(port: ConsolePort, peer: string, hours: number): Pe
       const past = pasts[index];
       return past ? [{ ...session, past }] : [];
     })
-    .sort((a, b) => isUp(a) - isUp(b) || b.past.downMs - a.past.downMs || byName(a.node, b.node));
+    .sort((a, b) => isUp(a) - isUp(b) || b.past.downMs - a.past.downMs || compareNames(a.node, b.node));
 }

@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 import { type Context, Hono } from "hono";
+import { compareNames } from "#core/cluster/mod.ts";
 import { targetOf } from "../editor/edit_text.ts";
 import { emptyText, isFormKind } from "../editor/fields.ts";
 import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Owner, Refusal } from "../ports.ts";
@@ -8,7 +9,6 @@ import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.ts
 import { PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
-import { byName } from "../views/parts/order.ts";
 import { editPath, objectPath } from "../views/paths.ts";
 import {
   type AddressRequest,
@@ -169,7 +169,7 @@ async function showAddressForm(
   const target = targetOfRequest(request);
   const { namespace = "", name } = target;
   const isSeen = c.var.port.service(namespace, name) !== undefined;
-  const pools = isSeen ? actions.poolsFor(namespace, name).sort(byName) : [];
+  const pools = isSeen ? actions.poolsFor(namespace, name).sort(compareNames) : [];
   c.header("HX-Replace-Url", objectPath(target));
   return await show(c, {
     title: name,

@@ -1,5 +1,5 @@
+import { compareNames } from "#core/cluster/mod.ts";
 import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
-import { byName } from "./parts/order.ts";
 import type { PoolQuery } from "./paths.ts";
 
 /** The share that new Services cannot get, of the fuller family; a pool without addresses counts as full. */
@@ -14,7 +14,7 @@ function familyShare({ total, used, reserved = 0, cooling = 0 }: PoolCounts): nu
 
 const orders: Record<PoolQuery["sort"], (a: PoolSummary, b: PoolSummary) => number> = {
   use: (a, b) => shareTaken(b) - shareTaken(a),
-  name: (a, b) => byName(a.name, b.name),
+  name: (a, b) => compareNames(a.name, b.name),
   services: (a, b) => b.serviceCount - a.serviceCount,
 };
 
@@ -25,7 +25,7 @@ export function sortPools(pools: readonly PoolSummary[], query: PoolQuery): Pool
     `${name} ${ranges.join(" ")}`.toLowerCase().includes(wanted),
   );
   const direction = query.descending ? -1 : 1;
-  return found.sort((a, b) => direction * (orders[query.sort](a, b) || byName(a.name, b.name)));
+  return found.sort((a, b) => direction * (orders[query.sort](a, b) || compareNames(a.name, b.name)));
 }
 
 export const fullestFirst: PoolQuery = { search: "", sort: "use", descending: false };

@@ -5,11 +5,13 @@
  * bun tests/console/screenshots.ts [part of a file name]   # into .artifacts/console/
  * ```
  */
+
 import { mkdirSync } from "node:fs";
 import { serve } from "#server/mod.ts";
 import { openBrowser } from "./browser.ts";
 import { goodToken } from "./fixture_port.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
+import { openScene } from "./scenes.ts";
 import { serveConsole } from "./served.ts";
 import { emptyWorld, largeSize, makeAnnotatedWorld, makeWorld, smallSize, type World } from "./world/mod.ts";
 
@@ -62,7 +64,8 @@ const browser = await openBrowser();
 try {
   // The argument may begin with the name of a scene.
   const [first = ""] = wanted.split("-");
-  const isWanted = (scene: string) => !(first in scenes || first === "acting") || first === scene;
+  const isWanted = (scene: string) =>
+    !(first in scenes || first === "acting" || first === "map") || first === scene;
   for (const [scene, makeScene] of Object.entries(scenes)) {
     if (!isWanted(scene)) continue;
     const world = makeScene();
@@ -71,6 +74,7 @@ try {
     await served.stop();
   }
   if (isWanted("acting")) await photographActing();
+  if (isWanted("map")) await photographMaps();
 } finally {
   await browser.close();
 }
@@ -86,6 +90,26 @@ async function photographActing(): Promise<void> {
   await served.stop();
   stop();
   api.close();
+}
+
+/** `map-3-broken-wide-en-light-overview.png` is the picture in the README. */
+async function photographMaps(): Promise<void> {
+  for (const [nodes, services] of [
+    [1, 3],
+    [3, 6],
+    [50, 298],
+  ]) {
+    const { origin, close, ...scene } = await openScene({ nodes, services });
+    const paths = { overview: "/", service: "/services/shop/web", whatif: "/?node=edge-1&if=fails" };
+    const common = { origin, token: realToken, paths };
+    scene.countTraffic();
+    await photograph({ ...common, scene: `map-${nodes}-healthy`, now: Date.now() });
+    if (nodes > 1) scene.fail("edge-2");
+    if (nodes !== 3) await scene.setPeerAs(64777);
+    if (nodes !== 3) await Bun.sleep(6_000);
+    await photograph({ ...common, scene: `map-${nodes}-broken`, now: Date.now() });
+    await close();
+  }
 }
 
 interface Scene {

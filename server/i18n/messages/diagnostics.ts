@@ -6,7 +6,6 @@ export const en = {
     "These objects are not in force. Where an earlier version was accepted, that version still is. All other objects are in force.",
   "configuration.none": "All objects are in force",
   "configuration.object": "Object",
-  "configuration.path": "Field",
   "configuration.message": "Problem",
   "configuration.findings": "In force, with warnings",
   "configuration.findingsHint":
@@ -66,8 +65,6 @@ export const en = {
   "check.again": "Check again",
   "check.what": "Check",
   "check.found": "Result",
-  "check.none": "No problems",
-  "check.cluster": "API server",
   "check.proxy.fine": "Only announcers answer ARP",
   "check.proxy.everywhere":
     "It runs in IPVS mode without strictARP, so every node answers ARP for every address. To fix it: metallb strictarp enable",
@@ -91,7 +88,6 @@ export const ko: Record<keyof typeof en, string> = {
     "아래 오브젝트는 적용되지 않았습니다. 이전에 승인된 버전이 있으면 그 버전이 계속 적용됩니다. 다른 오브젝트는 모두 적용되었습니다.",
   "configuration.none": "모든 오브젝트가 적용되었습니다",
   "configuration.object": "오브젝트",
-  "configuration.path": "필드",
   "configuration.message": "오류 내용",
   "configuration.findings": "적용되었지만 확인이 필요한 설정",
   "configuration.findingsHint":
@@ -149,8 +145,6 @@ export const ko: Record<keyof typeof en, string> = {
   "check.again": "다시 점검",
   "check.what": "항목",
   "check.found": "결과",
-  "check.none": "이상 없음",
-  "check.cluster": "API 서버",
   "check.proxy.fine": "광고 노드만 ARP에 응답합니다",
   "check.proxy.everywhere":
     "IPVS 모드인데 strictARP가 꺼져 있어 모든 노드가 모든 주소의 ARP에 응답합니다. 해결: metallb strictarp enable",

@@ -100,8 +100,6 @@ export const en = {
   "whatIf.bgpLost":
     "{count} Service would lose its last BGP route|{count} Services would lose their last BGP route",
   "whatIf.addresses": "Where each address goes",
-
-  "leaders.addresses": "{count} address|{count} addresses",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -202,6 +200,4 @@ export const ko: Record<keyof typeof en, string> = {
   "whatIf.bgp": "서비스 {count}개는 다른 노드의 BGP 경로로 계속 연결됩니다",
   "whatIf.bgpLost": "서비스 {count}개가 마지막 BGP 경로를 잃습니다",
   "whatIf.addresses": "주소별 이동 내역",
-
-  "leaders.addresses": "주소 {count}개",
 };

@@ -26,9 +26,6 @@ export const en = {
   "pools.priority": "priority {priority}",
   "pools.refuseMore": "and {count} more pool|and {count} more pools",
   "pools.avoidsBuggy": "without .0 and .255",
-  "pools.none": "There is no address pool yet",
-  "pools.noneHint":
-    "Services of type LoadBalancer wait until there is one. Choose addresses of your network that nothing else uses:",
 
   "policies.title": "Policies set by annotations",
   "policies.quota": "Quota per namespace",
@@ -95,10 +92,6 @@ export const en = {
   "map.heldCell": "{address}: in use",
   "map.blockCell": "{address}: {used} of {total} in use",
   "map.blocks": "Each cell stands for {size} addresses, and is filled by the share in use.",
-
-  "free.title": "Free addresses",
-  "free.reserve": "Reserve",
-  "free.for": "for Service",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -129,9 +122,6 @@ export const ko: Record<keyof typeof en, string> = {
   "pools.priority": "우선순위 {priority}",
   "pools.refuseMore": "외 풀 {count}개",
   "pools.avoidsBuggy": ".0과 .255 제외",
-  "pools.none": "아직 주소 풀이 없습니다",
-  "pools.noneHint":
-    "풀이 생길 때까지 LoadBalancer 서비스는 대기합니다. 네트워크에서 사용하지 않는 주소로 풀을 만드세요.",
 
   "policies.title": "애너테이션으로 설정한 정책",
   "policies.quota": "네임스페이스별 쿼터",
@@ -198,8 +188,4 @@ export const ko: Record<keyof typeof en, string> = {
   "map.heldCell": "{address}: 사용 중",
   "map.blockCell": "{address}: {total}개 중 {used}개 사용 중",
   "map.blocks": "한 칸은 주소 {size}개이며, 사용 비율만큼 채워집니다.",
-
-  "free.title": "할당 가능한 주소",
-  "free.reserve": "예약할 주소",
-  "free.for": "대상 서비스",
 };

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import { compareNames } from "#core/cluster/mod.ts";
 import { BgpPage, type BgpProps, BgpRegion } from "../../views/bgp.tsx";
-import { byName } from "../../views/parts/order.ts";
 import { type ListQuery, listPath, peerPath, routesPath } from "../../views/paths.ts";
 import { PeerGone, PeerGonePage, PeerPage, PeerRegion } from "../../views/peer.tsx";
 import type { ConsoleEnv } from "../context.ts";
@@ -68,10 +68,16 @@ function matrixOf(
   const matching = all.filter(({ node, peer, address, state }) =>
     `${node} ${peer} ${address} ${state}`.toLowerCase().includes(wanted),
   );
-  const nodes = pageOf([...new Set(matching.map((one) => one.node))].sort(byName), query.page, nodesPerPage);
+  const nodes = pageOf(
+    [...new Set(matching.map((one) => one.node))].sort(compareNames),
+    query.page,
+    nodesPerPage,
+  );
   const shown = new Set(nodes.rows);
   const sessions = matching.filter((one) => shown.has(one.node));
   const addresses = new Map(sessions.map((one) => [one.peer, one.address]));
-  const peers = [...addresses].sort(([a], [b]) => byName(a, b)).map(([name, address]) => ({ name, address }));
+  const peers = [...addresses]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([name, address]) => ({ name, address }));
   return { nodes, peers, sessions, query: { search: query.search, page: nodes.page } };
 }

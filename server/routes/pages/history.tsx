@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { compareNames } from "#core/cluster/mod.ts";
 import { HistoryPage, HistoryRegion } from "../../views/history.tsx";
-import { byName } from "../../views/parts/order.ts";
 import { historyPath } from "../../views/paths.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { clampPage, parseHistoryQuery } from "../query.ts";
@@ -21,7 +21,7 @@ export function historyPage(): Hono<ConsoleEnv> {
     const url = historyPath(query);
     setCanonicalUrl(c, url);
     const nodes = port.speakers().map(({ node }) => node);
-    const props = { history, query, nodes: nodes.sort(byName), now: port.now(), words };
+    const props = { history, query, nodes: nodes.sort(compareNames), now: port.now(), words };
     return show(c, {
       title: words.t("nav.history"),
       section: "history",

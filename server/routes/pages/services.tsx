@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { compareNames } from "#core/cluster/mod.ts";
 import type { ActionPort } from "../../ports.ts";
-import { byName } from "../../views/parts/order.ts";
 import { servicePath, servicesPath } from "../../views/paths.ts";
 import { ServiceGone, ServiceGonePage, ServicePage, ServiceRegion } from "../../views/service.tsx";
 import { ServicesPage, ServicesRegion } from "../../views/services.tsx";
@@ -51,7 +51,7 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
       now: port.now(),
       words,
       history: historyOf(port, subject),
-      pools: actions?.poolsFor(namespace, name).sort(byName),
+      pools: actions?.poolsFor(namespace, name).sort(compareNames),
     };
     return show(c, {
       ...view,

@@ -1,10 +1,10 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import { compareNames } from "#core/cluster/mod.ts";
 import { type FormValues, fieldName } from "../../editor/edit_text.ts";
 import type { Field } from "../../editor/fields.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
-import { byName } from "../parts/order.ts";
 import { FieldError } from "./refusal.tsx";
 
 interface FieldProps {
@@ -37,7 +37,7 @@ export function FieldRow({ field, values, objects, errors, words }: FieldProps) 
   const named = objects
     .filter(({ kind }) => kind === field.of)
     .map((one) => one.name)
-    .sort(byName);
+    .sort(compareNames);
   const options = [
     ...new Set([...(type === "flag" ? ["true", "false"] : (field.choices ?? named)), ...given]),
   ];

@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
+import { compareNames } from "#core/cluster/mod.ts";
 import { type FormKind, formKinds } from "../../editor/fields.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
-import { byName } from "../parts/order.ts";
 import { Table } from "../parts/table.tsx";
 import { editPath, objectPath, peerPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
@@ -12,7 +13,7 @@ import { May, may } from "./may.tsx";
 export function ObjectList({ objects, words }: { objects: readonly ObjectName[]; words: Words }) {
   const { t } = words;
   const sorted = formKinds.flatMap((kind) =>
-    objects.filter((one) => one.kind === kind).toSorted((a, b) => byName(a.name, b.name)),
+    objects.filter((one) => one.kind === kind).toSorted((a, b) => compareNames(a.name, b.name)),
   );
   const creatable = formKinds.filter((kind) => may("create", { kind }));
   const hasActions = sorted.some((target) => may("patch", target) || may("delete", target));

@@ -6,10 +6,10 @@
  */
 
 import type { Instant } from "#core/cluster/mod.ts";
+import { compareNames } from "#core/cluster/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import { byName } from "../parts/order.ts";
 
 const laneHeight = 22;
 const lanesMax = 10;
@@ -107,7 +107,7 @@ function busiestNodes(moves: readonly Move[]): string[] {
     .sort((a, b) => b[1] - a[1])
     .slice(0, lanesMax)
     .map(([node]) => node)
-    .sort(byName);
+    .sort(compareNames);
 }
 
 /** The shortest window that shows every move, or the longest available one. */
