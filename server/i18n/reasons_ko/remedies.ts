@@ -1,7 +1,7 @@
 import type { ReasonCode } from "#core/reason/mod.ts";
 
 export const remediesKo = {
-  "remedy.edit": "편집",
+  "remedy.edit": "수정",
   "remedy.add-addresses": "주소 추가",
   "remedy.use-as": "{actual} 사용",
   "remedy.exclude": "{addresses} 제외",

@@ -171,15 +171,17 @@ function Legend({ map, words }: MapProps) {
 
 /** Each box with the boxes that its lines lead to. A narrow screen shows only this. */
 function MapText({ map, words }: MapProps) {
-  const texts = new Map(
-    columns.flatMap(({ name }) => map[name].map((box) => [box.id, boxText(box, words)] as const)),
-  );
+  const boxes = columns.flatMap(({ name }) => map[name]);
+  const namesOf = (lines: readonly MapLine[]): string =>
+    boxes
+      .filter(({ id }) => lines.some(({ to }) => to === id))
+      .map((box) => (box.is === "group" ? box.name : boxText(box, words).name))
+      .join(", ");
   const linesOf = Map.groupBy(map.lines, ({ from }) => from);
   const leadsTo = (id: string): string[] =>
     Array.from(
       Map.groupBy(linesOf.get(id) ?? [], ({ kind, isDown }) => (isDown ? "down" : kind)),
-      ([kind, lines]) =>
-        [words.t(`network.to.${kind}`), lines.map(({ to }) => texts.get(to)?.name).join(", ")].join(" "),
+      ([kind, lines]) => `${words.t(`network.to.${kind}`)} ${namesOf(lines)}`,
     );
   return (
     <dl>
