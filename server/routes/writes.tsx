@@ -22,7 +22,7 @@ import type { ConsoleEnv } from "./context.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { notUnderstood } from "./readable_form.ts";
 import { render, show } from "./show.tsx";
-import { showTrial, visibleEffects } from "./trial.tsx";
+import { showTrial } from "./trial.tsx";
 
 type C = Context<ConsoleEnv>;
 type Form = Record<string, unknown>;
@@ -74,8 +74,8 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     if (form.cancel !== undefined) return await showAgain(c, actions, form, change, undefined);
     const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
     if (!tried.ok) return await showAgain(c, actions, form, change, tried.refusal);
-    const { target, effects } = tried.value;
-    const preview = { ...tried.value, effects: visibleEffects(effects, c.var.session?.identity.namespaces) };
+    const preview = tried.value;
+    const { target } = preview;
     return await show(c, {
       title: `${target.kind} ${target.name}`,
       section: sectionOf(target),

@@ -1,9 +1,11 @@
 /** Every write of the console, by users with different rights, on a running controller and a real API server. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type ResourceType, resources } from "#k8s/mod.ts";
-import { type Change, type WritableKind, words } from "#server/mod.ts";
+import { type Change, serve, type WritableKind, words } from "#server/mod.ts";
 import { annotate } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { FormClient } from "./form_client.ts";
+import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
 const { t } = words("en");
 const clusterRoles = rbac("clusterroles", "ClusterRole");
@@ -314,6 +316,19 @@ describe("writing in the console", () => {
     const change = { what: "patch", target: web, patch: { metadata: { name: "other" } } };
     expect((await send("/preview", { change: JSON.stringify(change) }, "services")).status).toBe(422);
   });
+});
+
+test("a peer's page has Edit", async () => {
+  const size = { services: 1, nodes: 1, hasBgp: true };
+  const api = await fillCluster(size);
+  const { app, stop } = await openRealConsole(api, size, size.services);
+  const served = await serve(app, { hostname: "127.0.0.1", port: 0 });
+  const admin = await FormClient.login(`http://127.0.0.1:${served.port}`, realToken);
+  const { html } = await admin.open("/bgp/router");
+  await served.stop();
+  stop();
+  api.close();
+  expect(html).toContain('href="/configuration/edit/BGPPeer/router"');
 });
 
 function rbac(plural: string, kind: string): ResourceType {

@@ -215,6 +215,16 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
       await page.locator("#reserve-for-error").getByText("namespace/name").waitFor();
     });
 
+    test("Cancel leads back to the Service that was tried", async () => {
+      await page.goto(`${origin}/playground`);
+      await page.getByLabel("Name", { exact: true }).fill("tried");
+      await page.getByLabel("Name", { exact: true }).press("Enter");
+      await page.getByRole("heading", { name: "default/tried" }).waitFor();
+      await click("Create it…");
+      await click("Cancel");
+      expect(await page.getByLabel("Name", { exact: true }).inputValue()).toBe("tried");
+    });
+
     test("Back keeps the address that was to be pinned", async () => {
       await page.goto(`${origin}/services/default/web`);
       const pin = page.getByLabel("Pin address");

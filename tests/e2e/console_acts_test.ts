@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { words } from "#server/mod.ts";
 import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { FormClient } from "../console/form_client.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { demo } from "./support/manifests.ts";
@@ -166,6 +167,43 @@ describe.skipIf(lacking !== undefined)(
       await apply();
       await cluster.kubectl("create", "service", "loadbalancer", "later", "--tcp=80:80");
       await page.locator("tr", { hasText: "192.168.1.243" }).filter({ hasText: "later" }).first().waitFor();
+    });
+
+    test("a reader sees the pages without their controls", async () => {
+      await cluster.kubectl("create", "serviceaccount", "reader");
+      await cluster.kubectl(
+        "create",
+        "clusterrole",
+        "reader",
+        "--verb=get,list",
+        "--resource=services,nodes,ipaddresspools",
+      );
+      await cluster.kubectl(
+        "create",
+        "clusterrolebinding",
+        "reader",
+        "--clusterrole=reader",
+        "--serviceaccount=default:reader",
+      );
+      const reader = await FormClient.login(
+        origin(),
+        (await cluster.kubectl("create", "token", "reader")).trim(),
+      );
+      const paths = [
+        "/speakers/node1",
+        "/pools/first",
+        "/services/default/metallb-demo",
+        "/configuration",
+        "/configuration/edit/IPAddressPool/first",
+      ];
+      for (const path of paths) {
+        const { status, html } = await reader.open(path);
+        expect([path, status, html.match(/method="post"|>Edit<|configuration\/new/g)]).toEqual([
+          path,
+          200,
+          null,
+        ]);
+      }
     });
 
     test("a deletion has a preview, too", async () => {

@@ -194,9 +194,7 @@ function EffectTable({
   const showMore = t("effects.showMore", { count: folded.length });
   return (
     <div>
-      <h3>
-        {title} <span class="muted">{words.number(rows.length)}</span>
-      </h3>
+      <h3>{title}</h3>
       {table(rows.slice(0, rowsInSightMax), title)}
       {folded.length === 0 ? null : (
         <details>

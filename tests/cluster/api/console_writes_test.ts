@@ -1,5 +1,6 @@
 /** Rights, conflicts and errors of the console's forms, with the answers of a real API server. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { grantsOf } from "#controller/console/user_rights.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import { connectKubernetes, resources } from "#k8s/mod.ts";
 import { FormClient } from "../../console/form_client.ts";
@@ -68,10 +69,20 @@ describe.skipIf(lacking !== undefined)(`the console's forms${lacking ? ` (needs 
   });
 
   test("a RoleBinding gives no right on Nodes", async () => {
-    const rules = async (user: string) =>
-      await kubectl(`auth can-i --list -n - --as=system:serviceaccount:default:${user}`);
-    expect(await rules("admin")).toContain("*.*");
-    expect(await rules("local")).not.toContain("*.*");
+    const connection = await connectKubernetes({
+      userAgent: "test",
+      kubeconfig: plane.kubeconfig,
+      namespace,
+    });
+    const mayDrain = async (user: string) => {
+      const grants = await grantsOf(
+        connection.as((await kubectl(`create token ${user}`)).trim()),
+        undefined,
+        { Node: resources.nodes },
+      );
+      return grants.some(({ verbs }) => verbs.includes("patch"));
+    };
+    expect([await mayDrain("admin"), await mayDrain("local")]).toEqual([true, false]);
   });
 
   test("other fields merge, and the same field is a conflict that names kubectl", async () => {
