@@ -188,7 +188,7 @@ describe("writing in the console", () => {
         redirect: "manual",
       });
       // No speaker runs here, so a node has no page.
-      const isSeen = answer.status === 200 || (path.startsWith("/speakers/") && answer.status === 404);
+      const isSeen = answer.status === 200 || (path.includes("node=") && answer.status === 404);
       expect([role, isSeen]).toEqual([role, allowed.includes(role)]);
     }
     expect((await fetch(origin + path, { redirect: "manual" })).status).toBeOneOf([303, 401]);

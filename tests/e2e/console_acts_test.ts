@@ -140,6 +140,7 @@ describe.skipIf(lacking !== undefined)(
       await page.goto(`${origin()}/speakers/${node}`);
       await shoot("node");
       await page.getByRole("link", { name: "What if this node fails?" }).click();
+      await page.locator("summary", { hasText: words("en").t("whatIf.addresses") }).click();
       const row = page.locator("tr", { hasText: "metallb-demo" });
       await row.waitFor();
       await shoot("failure");
