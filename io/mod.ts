@@ -33,7 +33,7 @@ export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { everyEtherType, PacketSocket } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
-export { countConntrack, listNftTable, runNft } from "./programs.ts";
+export { countConntrack, listIp, listNftTable, runIp, runNft } from "./programs.ts";
 export { RateLimit } from "./rate_limit.ts";
 export { routerFilter } from "./router_filter.ts";
 export { preferShortSlices } from "./scheduling.ts";

@@ -6,7 +6,8 @@ const limitMs = 30_000;
  * of its complaint if it is missing or fails.
  */
 async function* outputOf([name = "", ...args]: readonly string[], input = ""): AsyncGenerator<string> {
-  const path = Bun.which(name, { PATH: `${process.env.PATH ?? ""}:/usr/sbin:/sbin` });
+  // The image has Debian's `ip` in /usr/libexec; the one in its PATH only reads.
+  const path = Bun.which(name, { PATH: `/usr/libexec:${process.env.PATH ?? ""}:/usr/sbin:/sbin` });
   if (path === null) throw new Error(`${name} is not installed`);
   const child = Bun.spawn([path, ...args], {
     stdin: input === "" ? "ignore" : Buffer.from(input),
@@ -31,6 +32,17 @@ export async function runNft(script: string): Promise<void> {
 /** A table such as `ip filter`, as JSON. */
 export async function listNftTable(table: string): Promise<string> {
   return (await Array.fromAsync(outputOf(["nft", "--json", "list", "table", ...table.split(" ")]))).join("");
+}
+
+/** Runs `ip` commands, one in each line. A command that fails does not stop the others, but the first failure is thrown. */
+export async function runIp(batchScript: string, family?: "-4" | "-6"): Promise<void> {
+  if (batchScript === "") return;
+  await Array.fromAsync(outputOf(["ip", ...(family ? [family] : []), "-force", "-batch", "-"], batchScript));
+}
+
+/** What `ip` shows, as JSON with numbers in place of names: `listIp("-6", "route", "show")`. Needs no capability. */
+export async function listIp(...args: readonly string[]): Promise<string> {
+  return (await Array.fromAsync(outputOf(["ip", "-json", "-N", ...args]))).join("");
 }
 
 /** Counts lines of the conntrack table, which may be too large to hold. */

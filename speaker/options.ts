@@ -64,6 +64,8 @@ export interface SpeakerOptions extends DeliverySettings {
   gratuitousRefresh?: string;
   /** For how long after a move connections are kept; undefined without `--net-admin`. */
   keepConnectionsMs?: number;
+  /** The protocol number of the routes and rules that the speaker installs. Default: 109. */
+  routeProtocol?: number;
   loadBalancerClass: string;
   ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */

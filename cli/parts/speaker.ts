@@ -114,6 +114,16 @@ export function speakerCommand(version: string): Command {
         .default(3_600_000, "1h")
         .argParser(keepConnectionsMs),
     )
+    .addOption(
+      flag(
+        "--route-protocol <number>",
+        "with --net-admin: the protocol number that marks the speaker's routes and rules",
+        "METALLB_ROUTE_PROTOCOL",
+      )
+        .default(109)
+        // The kernel keeps 0 to 4 for itself and for the admin.
+        .argParser(wholeNumber(5, 255)),
+    )
     .option("--record-only", "compute and show everything, but announce nothing; needs no privileges", false)
     .action((flags, command: Command) =>
       startPart(command, async () => {
@@ -134,6 +144,13 @@ function keepConnectionsMs(text: string): number {
   throw new InvalidArgumentError(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
 }
 
+const wholeNumber =
+  (min: number, max: number) =>
+  (text: string): number => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}, not "${text}".`);
+  };
+
 function standInMs(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 0 && ms <= 600_000) return Math.round(ms);
@@ -144,6 +161,7 @@ interface Own {
   standInTime: number;
   netAdmin: boolean;
   keepConnections: number;
+  routeProtocol: number;
   mlBindport: number;
   mlWanConfig: boolean;
   deliveryCheck: boolean;
@@ -171,6 +189,7 @@ export function speakerStart(flags: Flags, version: string) {
     ignoreExcludeLabel: flags.ignoreExcludeLb,
     recordOnly: flags.recordOnly,
     keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
+    routeProtocol: flags.routeProtocol,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
     checksDelivery: flags.deliveryCheck,

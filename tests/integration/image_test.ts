@@ -55,7 +55,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     ]);
   });
 
-  test("the image has the program, nft, conntrack, their libraries and no shell", async () => {
+  test("the image has the program, nft, conntrack, ip, their libraries and no shell", async () => {
     const files = (await Bun.$`find . -type f`.cwd(root).quiet().text()).trim().split("\n");
     expect(files).toContain("./usr/bin/metallb");
     const others = files.filter((file) => !/\/lib(64)?\/|\/copyright$/.test(file)).sort();
@@ -64,6 +64,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
       "./etc/nsswitch.conf",
       "./etc/passwd",
       "./usr/bin/metallb",
+      "./usr/libexec/ip",
       "./usr/sbin/conntrack",
       "./usr/sbin/nft",
     ]);
@@ -83,6 +84,10 @@ describe.skipIf(lacking !== undefined)(title, () => {
 
   test.each(["nft", "conntrack"])("%s has its libraries", async (name) => {
     expect(await inside(`/usr/sbin/${name} --version`)).toMatch(/ v\d+\.\d+/);
+  });
+
+  test("Debian's ip has its libraries", async () => {
+    expect(await inside("/usr/libexec/ip -json -N link show lo")).toContain('"ifname":"lo"');
   });
 
   test("the programs that guides use exist: kubectl exec POD -- wget …, ip addr", async () => {

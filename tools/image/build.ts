@@ -1,6 +1,6 @@
 /**
  * `./run image [--platform linux/amd64,linux/arm64] [FILE]` builds the container image without a container engine: an OCI
- * archive with the compiled program, its C library, nft and conntrack, and an SBOM. `--root DIRECTORY` only writes the image's files, for the
+ * archive with the compiled program, its C library, nft, conntrack and ip, and an SBOM. `--root DIRECTORY` only writes the image's files, for the
  * Dockerfile.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,10 +1,15 @@
-/** Debian's `nft` and `conntrack`, which a speaker with `--net-admin` runs. */
+/** Debian's `nft`, `conntrack` and `ip`, which a speaker with `--net-admin` runs. */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ImagePlatform } from "./platform.ts";
 
-export const programPackages = ["nftables", "conntrack"] as const;
-const programs = ["usr/sbin/nft", "usr/sbin/conntrack"];
+export const programPackages = ["nftables", "conntrack", "iproute2"] as const;
+/** The path in the package, and the one in the image. In PATH, `ip` is the built-in one, which only reads. */
+const programs = {
+  "usr/sbin/nft": "usr/sbin/nft",
+  "usr/sbin/conntrack": "usr/sbin/conntrack",
+  "bin/ip": "usr/libexec/ip",
+};
 
 export interface PackageVersion {
   readonly name: string;
@@ -18,8 +23,8 @@ export interface PackageVersion {
 export function addDebianPrograms(root: string, unpacked: string, platform: ImagePlatform): PackageVersion[] {
   const folders = readdirSync(unpacked).sort();
   const used = new Set<string>();
-  const add = (path: string): void => {
-    if (existsSync(join(root, path))) return;
+  const add = (path: string, target = path): void => {
+    if (existsSync(join(root, target))) return;
     // Debian moves its libraries from /lib to /usr/lib.
     const [found] = folders.flatMap((folder) =>
       [path, join("usr", path)]
@@ -28,14 +33,14 @@ export function addDebianPrograms(root: string, unpacked: string, platform: Imag
     );
     if (!found) return;
     used.add(found.folder);
-    copy(found.file, join(root, path));
+    copy(found.file, join(root, target));
     // `ldd` cannot read a program for another architecture, but the names of its libraries are in the file.
     for (const [name] of readFileSync(found.file, "latin1").matchAll(/(?<=\0)lib[\w+-]+\.so\.\d+(?=\0)/g))
       add(join(platform.libraries, name));
   };
-  for (const path of programs) {
-    add(path);
-    if (!existsSync(join(root, path))) throw new Error(`The packages in ${unpacked} do not have /${path}`);
+  for (const [path, target] of Object.entries(programs)) {
+    add(path, target);
+    if (!existsSync(join(root, target))) throw new Error(`The packages in ${unpacked} do not have /${path}`);
   }
   return [...used].sort().map((folder) => {
     const [name = "", version = ""] = folder.split("_");

@@ -29,9 +29,9 @@ export function foreignSysroot({ architecture }: ImagePlatform): Promise<string>
   });
 }
 
-/** A directory with a folder for each package that `nft` and `conntrack` need. */
+/** A directory with a folder for each package that `nft`, `conntrack` and `ip` need. */
 export function debianPrograms({ architecture }: ImagePlatform): Promise<string> {
-  const names = programPackages.join(" and ");
+  const names = programPackages.join(", ");
   return downloaded(`${programPackages.join("-")}-${architecture}`, (into) => {
     console.log(`Fetching Debian's ${names} for ${architecture} …`);
     const trouble = unpackWithDependencies(programPackages, architecture, into);
