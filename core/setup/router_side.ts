@@ -1,4 +1,4 @@
-import { type ClusterState, compareText, peersOf } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, peersOf } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import { type Family, formatAddress, parseAddress } from "#core/net/mod.ts";
 
@@ -39,7 +39,7 @@ export function routerSide(state: ClusterState, name: string): RouterSide | unde
 
 function neighborsOf({ nodes, config }: ClusterState, name: string): Neighbor[] {
   return [...nodes.values()]
-    .sort((a, b) => compareText(a.name, b.name))
+    .sort((a, b) => compareNames(a.name, b.name))
     .flatMap((node): Neighbor | [] => {
       const peer = peersOf(node, config.peers).find((one) => one.name === name);
       if (!peer?.peerAddress) return [];
