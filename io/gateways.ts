@@ -42,7 +42,8 @@ function format(bytes: Uint8Array | undefined): string[] {
   return address ? [formatAddress(address)] : [];
 }
 
-function readText(path: string): string {
+/** Empty if the file cannot be read. */
+export function readText(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {

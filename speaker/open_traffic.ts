@@ -1,6 +1,6 @@
 import { sleep } from "#clock/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
-import { announcedAddresses, KubeError, resources, speakerSelector } from "#k8s/mod.ts";
+import { announcedAddresses, KubeError, type KubeObject, resources, speakerSelector } from "#k8s/mod.ts";
 import type { Connection } from "./options.ts";
 import { TrafficTables } from "./traffic/mod.ts";
 
@@ -46,5 +46,25 @@ export async function isUninstalled({ options, client, namespace, clock }: Conne
   } catch (error) {
     // An uninstall also deletes the speakers' account and rights.
     return error instanceof KubeError && (error.code === 401 || error.code === 403);
+  }
+}
+
+/**
+ * Stricter than {@link isUninstalled}: all speakers are also deleted at once by a restart of a cluster's only one. Then
+ * the controller stays, which is the Pod with their image.
+ */
+export async function isGoneForGood(connection: Connection): Promise<boolean> {
+  if (!(await isUninstalled(connection))) return false;
+  const { options, client, namespace } = connection;
+  const imageOf = (pod?: KubeObject): unknown => Object(pod?.spec).containers?.[0]?.image;
+  try {
+    const signal = AbortSignal.timeout(answerLimitMs / 2);
+    const pods = (await Array.fromAsync(client.pages(resources.pods, { namespace, signal }))).flatMap(
+      ({ items }) => items,
+    );
+    const own = imageOf(pods.find(({ metadata }) => metadata.name === options.podName));
+    return !pods.some((pod) => !pod.metadata.deletionTimestamp && imageOf(pod) === own);
+  } catch {
+    return true;
   }
 }

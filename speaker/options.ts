@@ -1,4 +1,5 @@
 import type { DeliverySettings } from "#core/speaker/mod.ts";
+import type { ReturnNumbers } from "#core/traffic/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
@@ -66,6 +67,8 @@ export interface SpeakerOptions extends DeliverySettings {
   keepConnectionsMs?: number;
   /** The protocol number of the routes and rules that the speaker installs. Default: 109. */
   routeProtocol?: number;
+  /** For `metallb.io/return-via`; undefined without `--net-admin`. */
+  returnNumbers?: Omit<ReturnNumbers, "protocol">;
   loadBalancerClass: string;
   ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */

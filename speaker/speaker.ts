@@ -1,5 +1,5 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import { Speaker } from "#core/speaker/mod.ts";
+import { Speaker, type SpeakerEvent } from "#core/speaker/mod.ts";
 import { createLogger } from "#io/mod.ts";
 import {
   ApiContact,
@@ -17,13 +17,14 @@ import { Inbox, runLoop } from "./loop.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import { openDataPlane } from "./open_data_plane.ts";
 import { openMemberlist } from "./open_memberlist.ts";
-import { isUninstalled } from "./open_traffic.ts";
+import { isGoneForGood, isUninstalled } from "./open_traffic.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { Prober } from "./probe.ts";
 import { ringSecret } from "./ring_secret.ts";
 import { serveSpeaker } from "./serving.ts";
 import { contactState, Version } from "./status.ts";
+import { ReturnPaths } from "./traffic/mod.ts";
 
 /** Time for other nodes to take this node's addresses; they need a fraction of it. */
 const handoverGraceMs = 1_500;
@@ -51,14 +52,19 @@ export async function runSpeaker(
 
   const speaker = new Speaker({ ...options, hasDataPlane: dataPlane !== undefined }, kernelTables);
   const inbox = new Inbox();
-  const outputs = openOutputs(connection, { dataPlane, gossip }, speaker, inbox.send);
-  const configuration = new SpeakerConfiguration(connection, inbox.send);
+  const returnPaths = new ReturnPaths(connection, () => outputs.bgp.sessions());
+  const send = (event: SpeakerEvent): void => {
+    inbox.send(event);
+    returnPaths.see(event);
+  };
+  const outputs: Outputs = openOutputs(connection, { dataPlane, gossip }, speaker, send);
+  const configuration = new SpeakerConfiguration(connection, send);
   metrics.watch(speaker, outputs.bgp);
   if (outputs.traffic) metrics.watchTraffic(outputs.traffic);
   await outputs.traffic?.start();
   const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
-  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, inbox.send);
+  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);
 
   const startedAt = clock.now();
   const served = await serveSpeaker(connection, {
@@ -66,6 +72,7 @@ export async function runSpeaker(
       ...stateOf(options, speaker, outputs),
       ...contactState(contact),
       startedAt,
+      returnPath: returnPaths.state,
       issues: [...configuration.issues],
     }),
     beforeScrape: async () => outputs.traffic?.refresh(),
@@ -90,6 +97,7 @@ export async function runSpeaker(
         leave(speaker, outputs, inbox),
         connection.recorder.flush(),
         outputs.traffic?.stop(() => isUninstalled(connection)),
+        returnPaths.stop(() => isGoneForGood(connection)),
       ]);
       inbox.close();
       await Promise.all([loop, served.stop()]);

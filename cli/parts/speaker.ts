@@ -124,6 +124,35 @@ export function speakerCommand(version: string): Command {
         // The kernel keeps 0 to 4 for itself and for the admin.
         .argParser(wholeNumber(5, 255)),
     )
+    .addOption(
+      flag(
+        "--return-table <number>",
+        "for metallb.io/return-via: the routing tables after this one are the speaker's",
+        "METALLB_RETURN_TABLE",
+      )
+        .default(10_900)
+        // 253 to 255 are the kernel's.
+        .argParser(wholeNumber(256, 2_000_000_000)),
+    )
+    .addOption(
+      flag(
+        "--return-rule-priority <number>",
+        "for metallb.io/return-via: the speaker's rules have this priority and the next",
+        "METALLB_RETURN_RULE_PRIORITY",
+      )
+        .default(30_900)
+        // Between the rules for the tables local and main.
+        .argParser(wholeNumber(1, 32_764)),
+    )
+    .addOption(
+      flag(
+        "--return-mark-mask <bits>",
+        "for metallb.io/return-via: the bits of a packet's mark that are the speaker's",
+        "METALLB_RETURN_MARK_MASK",
+      )
+        .default(0x3f, "0x3f")
+        .argParser(markMask),
+    )
     .option("--record-only", "compute and show everything, but announce nothing; needs no privileges", false)
     .action((flags, command: Command) =>
       startPart(command, async () => {
@@ -151,6 +180,16 @@ const wholeNumber =
     throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}, not "${text}".`);
   };
 
+const kubeProxyMarks = 0xc000;
+
+function markMask(text: string): number {
+  const mask = /^(0x[\da-f]+|\d+)$/i.test(text) ? Number(text) : 0;
+  if (mask < 2 ** 32 && /^1{4,}0*$/.test(mask.toString(2)) && (mask & kubeProxyMarks) === 0) return mask;
+  throw new InvalidArgumentError(
+    `It is four or more adjacent bits of 32, without kube-proxy's 0xc000, such as 0x3f, not "${text}".`,
+  );
+}
+
 function standInMs(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 0 && ms <= 600_000) return Math.round(ms);
@@ -162,6 +201,9 @@ interface Own {
   netAdmin: boolean;
   keepConnections: number;
   routeProtocol: number;
+  returnTable: number;
+  returnRulePriority: number;
+  returnMarkMask: number;
   mlBindport: number;
   mlWanConfig: boolean;
   deliveryCheck: boolean;
@@ -190,6 +232,10 @@ export function speakerStart(flags: Flags, version: string) {
     recordOnly: flags.recordOnly,
     keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
     routeProtocol: flags.routeProtocol,
+    returnNumbers:
+      flags.netAdmin && !flags.recordOnly
+        ? { table: flags.returnTable, priority: flags.returnRulePriority, markMask: flags.returnMarkMask }
+        : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
     checksDelivery: flags.deliveryCheck,

@@ -37,3 +37,16 @@ test.each(["soon", "500ms", "169h", "-1s"])(
     expect(stderr).toContain(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
   },
 );
+
+test.each([
+  ["--route-protocol=4", "a whole number from 5 to 255"],
+  ["--return-table=254", "a whole number from 256"],
+  ["--return-rule-priority=32766", "a whole number from 1 to 32764"],
+  ["--return-mark-mask=0x7", "four or more adjacent bits"],
+  ["--return-mark-mask=0xf0f", "four or more adjacent bits"],
+  ["--return-mark-mask=0xf000", "without kube-proxy's 0xc000"],
+])("%s is refused with what is allowed", async (flag, allowed) => {
+  const { code, stderr } = await run("speaker", "--node-name=node1", flag);
+  expect(code).not.toBe(0);
+  expect(stderr).toContain(allowed);
+});

@@ -76,6 +76,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
   const summary: Partial<SpeakerState> = {
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
     netAdmin: report.netAdmin,
+    returnPath: report.returnPath,
     delivery: report.delivery,
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },

@@ -105,6 +105,14 @@ export function reportOf(speaker: ReportingSpeaker | undefined): SpeakerState | 
 function factsOf(speaker: ReportingSpeaker | undefined): unknown {
   const state = reportOf(speaker);
   const members = state?.members.map((member) => `${member.node} ${member.state}`).join();
-  const reported = state && [state.facts, state.flags, state.issues, state.gateways, members];
+  const reported = state && [
+    state.facts,
+    state.flags,
+    state.issues,
+    state.gateways,
+    state.returnPath,
+    !state.netAdmin,
+    members,
+  ];
   return speaker && [speaker.pod.ignoresExcludeLabel, reported];
 }

@@ -27,6 +27,7 @@ export {
   parseRequestedAddresses,
   type Reservation,
 } from "./annotations/lists.ts";
+export { formatGateway, type Gateway, parseGateway } from "./annotations/return_via.ts";
 export * from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
 export type { L2Policy } from "./l2_policy.ts";
@@ -35,6 +36,7 @@ export {
   annotationFindings,
   type ConfigFinding,
   concernsService,
+  interfaceTo,
   type LintFacts,
   lint,
   mayResolveItself,
@@ -56,6 +58,7 @@ export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from 
 export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts";
 export { parseRange, whyNoAddress } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
+export { bgpAdvertisementsOf, isSentTo, peersOfPool } from "./return_peers.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
 export { readStored, textsOf } from "./stored_json.ts";

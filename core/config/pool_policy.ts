@@ -2,6 +2,7 @@ import {
   type AddressRange,
   compareAddress,
   compareRange,
+  familyNames,
   formatAddress,
   formatRange,
   type IpAddress,
@@ -10,8 +11,10 @@ import {
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
 import { type Annotated, type Annotation, hasAny } from "./annotations/annotation.ts";
 import type { NamespaceQuota, Reservation } from "./annotations/lists.ts";
+import { formatGateway, type ReturnVia } from "./annotations/return_via.ts";
 import { poolAnnotations } from "./annotations/table.ts";
 import { quote, type Report } from "./field_reader.ts";
+import type { DhcpSource } from "./pool_leases.ts";
 import { inPrefix, type PrefixSource } from "./pool_prefix.ts";
 
 /** What a pool's annotations say about who gets its addresses. */
@@ -27,6 +30,7 @@ export interface PoolPolicy {
   /** Undefined if it is not written, which means release. */
   readonly onRemoval?: "keep" | "release";
   readonly ignoresLoadBalancerIp?: true;
+  readonly returnVia?: ReturnVia;
   readonly announcesExternalIps?: true;
   /** The external IPs that the controller has allowed; absent unless the pool announces them. */
   readonly announcedExternal?: readonly Reservation[];
@@ -36,6 +40,7 @@ interface PoolRanges {
   readonly ranges: readonly AddressRange[];
   /** If it is set, only the host part of an IPv6 address in an annotation counts. */
   readonly prefix?: PrefixSource;
+  readonly dhcp?: DhcpSource;
 }
 
 const {
@@ -48,6 +53,7 @@ const {
   ignoreLoadBalancerIp,
   announcedExternal,
   recorded,
+  returnVia,
 } = poolAnnotations;
 
 /** Undefined for a pool without any of our annotations. */
@@ -68,6 +74,7 @@ export function parsePoolPolicy(
     ...settings,
     reservations: addresses.reservations(settings.excluded),
     recorded: addresses.recorded(recorded),
+    returnVia: addresses.returnVia(settings.excluded),
     reuseAfterMs: read(reuseAfter),
     ignoresLoadBalancerIp: read(ignoreLoadBalancerIp) || undefined,
     ...(read(externalIps) === "announce" && {
@@ -124,6 +131,21 @@ class AddressReader {
       }
     }
     return [...byService.values()];
+  }
+
+  returnVia(excluded: readonly AddressRange[]): ReturnVia | undefined {
+    const via = returnVia.check(this.#metadata, "pool", this.#report);
+    // The ranges of such a pool come from the network, and must not make it invalid.
+    if (typeof via !== "object" || this.#pool.prefix || this.#pool.dhcp) return via;
+    for (const each of via) {
+      const { address } = each;
+      const gateway = formatGateway(each);
+      if (!this.#all.some(({ first }) => first.family === address.family))
+        this.#reject(returnVia, "rule.return-via-family", { gateway, family: familyNames[address.family] });
+      else if (contains(this.#all, address) && !contains(excluded, address))
+        this.#reject(returnVia, "rule.return-via-inside", { gateway });
+    }
+    return via;
   }
 
   /** Entries that no longer fit the pool are dropped; the controller then writes its annotation again. */

@@ -15,6 +15,7 @@ import {
 } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
 import { clusterOf } from "./nodes.ts";
+import { returnSteps } from "./return_paths.ts";
 
 /**
  * Every decision about a Service in order: the allocator's, the advertisements that select it, what each node can do,
@@ -27,6 +28,7 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
     advertisementSteps,
     layer2Steps,
     bgpSteps,
+    returnSteps,
     missingSteps,
     deliverySteps,
     conflictSteps,

@@ -102,7 +102,12 @@ export function networksOf(state: ClusterState): Map<string, NodeNetwork> | unde
   if (now.wall - speakers.deletedAt < graceMs.speakerStart) return undefined;
   const networks = new Map<string, NodeNetwork>();
   for (const { node, state: last, addedAt } of speakers.all()) {
-    if (last?.facts) networks.set(node, parseFacts(last.facts));
+    if (last?.facts)
+      networks.set(node, {
+        ...parseFacts(last.facts),
+        hasNetAdmin: !!last.netAdmin,
+        returnPath: last.returnPath,
+      });
     else if (now.wall - addedAt < graceMs.firstReport || clusterOf(state).living.has(node)) return undefined;
   }
   return networks.size > 0 ? networks : undefined;

@@ -1,13 +1,16 @@
-import type { LabelSelector, Pool, PoolPolicy } from "#core/config/mod.ts";
+import { formatGateway, type LabelSelector, type Pool, type PoolPolicy } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { formatAddress, formatRange } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { PoolAllocation, PoolPolicies } from "./shapes/pools.ts";
 
 /** The policies that the pool's annotations set, for the console. */
-export function poolPolicies({ policy, prefix, dhcp }: Pool): PoolPolicies | undefined {
+export function poolPolicies({ policy, prefix, dhcp }: Pool, inUse: Reason[] = []): PoolPolicies | undefined {
   if (!policy && !prefix && !dhcp) return undefined;
+  const via = policy?.returnVia;
   return {
     ...(policy && allocationPolicies(policy)),
+    ...(via && { returnVia: { gateways: via === "peer" ? [via] : via.map(formatGateway), inUse } }),
     ...(prefix && {
       prefix: {
         interface: prefix.interface,

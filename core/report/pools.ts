@@ -3,6 +3,7 @@ import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { announcersOf } from "./announcements.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
+import { gatewaysInUse } from "./return_paths.ts";
 import type { PoolCounts, PoolDetail, PoolSummary } from "./shapes/pools.ts";
 import { unreachableServices } from "./troubles.ts";
 
@@ -58,7 +59,7 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
         kept,
       };
     }),
-    policies: poolPolicies(use.pool),
+    policies: poolPolicies(use.pool, gatewaysInUse(state, name)),
   };
 }
 

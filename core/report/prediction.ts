@@ -22,6 +22,7 @@ import { lintFindings } from "./findings.ts";
 import type { Announcers } from "./map_services.ts";
 import { predictedMap } from "./network_map.ts";
 import { clusterOf } from "./nodes.ts";
+import { returnEffects } from "./return_paths.ts";
 import type { NetworkMap } from "./shapes/map.ts";
 import type {
   AddressMove,
@@ -104,6 +105,7 @@ export class Prediction {
       refused: refused.slice(0, limit),
       sessions,
       routes: routeEffects(this.#compared),
+      replies: returnEffects(this.before.config, this.after.config)?.slice(0, limit),
       connections: distinct.length > 0 ? distinct.slice(0, limit) : undefined,
       unknown: [...new Map(unknown.map((why) => [JSON.stringify(why), why])).values()].slice(0, limit),
       more: [addresses, announcers, refused].reduce(

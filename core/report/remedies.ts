@@ -22,6 +22,10 @@ const byReason: Partial<Record<Reason["code"], Mend>> = {
     const target = onlyL2Advertisement(state, pool);
     return target && { label: reason("remedy.require-route"), target, patch };
   },
+  "lint.rp-filter-bgp": (_, target) => {
+    const patch = annotating(poolAnnotations.returnVia.patch("peer"));
+    return { label: reason("remedy.return-via-peer"), target, patch };
+  },
   "lint.interface-missing": useEveryInterface,
   "lint.subnet-on-other-interface": useEveryInterface,
   "annotation.misspelt": renameAnnotation,

@@ -107,9 +107,15 @@ export function deadNodes(state: ClusterState): Set<string> {
 /** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
 export const sessionRows: (state: ClusterState) => BgpSessionRow[] = cachedByRevision((state) => {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
-  for (const { node, sessions, bfd = [] } of state.speakers.announcers.states())
+  for (const { node, sessions, bfd = [], returnPath } of state.speakers.announcers.states())
     for (const session of sessions)
-      rows.push({ node, ...session, bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)) });
+      rows.push({
+        node,
+        ...session,
+        bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)),
+        returnPools: returnPath?.gateways?.find((each) => each.peer === session.peer && each.interface)
+          ?.pools,
+      });
   return rows.sort((a, b) => compareNames(a.node, b.node) || compareNames(a.peer, b.peer));
 });
 

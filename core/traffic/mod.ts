@@ -12,4 +12,14 @@
 export { gatewayTo } from "./gateway.ts";
 export { type FoundRules, isConnectionTo, parseListing } from "./listing.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
+export { type NextHop, type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
+export {
+  type ByFamily,
+  parseRouting,
+  type ReturnNumbers,
+  type Routing,
+  returnRules,
+  returnTable,
+  routingScript,
+} from "./return_rules.ts";
 export { type AddressRule, noRules, rulesScript, type TrafficRules, tablesOf } from "./rules.ts";

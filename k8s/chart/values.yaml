@@ -192,6 +192,12 @@ speaker:
   netAdmin: false
   # New, with netAdmin: for how long after a move connections are kept (0s: not at all); empty: 1h.
   keepConnections: ""
+  # New, with netAdmin: the protocol number of the speaker's routes and rules; empty: 109.
+  routeProtocol:
+  # New, for metallb.io/return-via: routing tables, rule priority and mark bits; empty: 10900, 30900 and 0x3f.
+  returnTable:
+  returnRulePriority:
+  returnMarkMask:
   # Do not announce on interfaces of Pods and containers (ConfigMap <fullname>-excludel2).
   excludeInterfaces:
     enabled: true

@@ -108,6 +108,7 @@ function Facts({ sessions, words }: PeerProps) {
   const { t, number } = words;
   const distinct = (values: readonly string[]) => [...new Set(values)];
   const up = sessions.filter(({ state }) => state === "Established").length;
+  const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
   return (
     <dl class="facts">
       <div>
@@ -136,6 +137,14 @@ function Facts({ sessions, words }: PeerProps) {
           {number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
         </dd>
       </div>
+      {returnPools.length === 0 ? null : (
+        <div>
+          <dt>{t("peer.returnPools")}</dt>
+          <dd>
+            <FirstNames names={returnPools} />
+          </dd>
+        </div>
+      )}
     </dl>
   );
 }

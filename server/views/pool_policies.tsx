@@ -17,7 +17,15 @@ interface PoliciesProps {
 /** The settings from the pool's annotations, each with its annotation. */
 export function Policies({ policies, now, words }: PoliciesProps) {
   const { t } = words;
-  const { quota, reuseAfterMs, onRemoval, excluded = [], reservations = [], externalIps } = policies;
+  const {
+    quota,
+    reuseAfterMs,
+    onRemoval,
+    excluded = [],
+    reservations = [],
+    externalIps,
+    returnVia,
+  } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
   return (
@@ -62,6 +70,21 @@ export function Policies({ policies, now, words }: PoliciesProps) {
               items={externalIps.length > 0 ? externalIps.map(reservationLine) : [t("policies.noneYet")]}
               words={words}
             />
+          </Policy>
+        )}
+        {returnVia === undefined ? null : (
+          <Policy term={t("policies.returnVia")} annotation="return-via">
+            <div class="address">{returnVia.gateways.join(", ")}</div>
+            <div class="muted">
+              <Listed
+                items={
+                  returnVia.inUse.length > 0
+                    ? returnVia.inUse.map((why) => words.reason(why))
+                    : [t("policies.returnUnused")]
+                }
+                words={words}
+              />
+            </div>
           </Policy>
         )}
         {policies.ignoresLoadBalancerIp ? (

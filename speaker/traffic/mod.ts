@@ -1,2 +1,4 @@
-/** The speaker's nftables tables: installs what core decides, and reads the counters. */
+/** The speaker's nftables tables and return paths: installs what core decides, and reads the counters. */
+
+export { ReturnPaths } from "./return_paths.ts";
 export { TrafficTables } from "./tables.ts";

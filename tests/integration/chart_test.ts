@@ -140,6 +140,19 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(names((await render({ fullnameOverride: "edge" })).objects)).toContain("DaemonSet/edge-speaker");
   });
 
+  test.each([0x3f0000, "0x3f0000"])("large numbers reach the speaker as whole numbers: %p", async (mask) => {
+    const speaker = {
+      routeProtocol: 110,
+      returnTable: 2_000_000,
+      returnRulePriority: 7,
+      returnMarkMask: mask,
+    };
+    const { objects } = await render({ speaker });
+    expect(JSON.stringify(objects.find(({ kind }) => kind === "DaemonSet"))).toContain(
+      `"--route-protocol=110","--return-table=2000000","--return-rule-priority=7","--return-mark-mask=${mask}"`,
+    );
+  });
+
   test.each([false, true])(
     "speaker.netAdmin=%p gives the capability and the flag together",
     async (netAdmin) => {

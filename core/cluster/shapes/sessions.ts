@@ -1,5 +1,16 @@
 import * as v from "valibot";
-import { about, count, durationMs, family, flag, instant, list, reasonSchema, text } from "./fields.ts";
+import {
+  about,
+  addressesMax,
+  count,
+  durationMs,
+  family,
+  flag,
+  instant,
+  list,
+  reasonSchema,
+  text,
+} from "./fields.ts";
 
 const messageCountsSchema = v.object({
   opens: count,
@@ -106,6 +117,10 @@ export const sessionSchema = v.object({
   ),
   /** The controller takes it from `bfd` of the speaker's state. */
   bfdSession: v.optional(bfdSessionSchema),
+  /** The controller takes it from `returnPath` of the speaker's state. */
+  returnPools: v.optional(
+    about("Pools whose replies leave by this peer (`metallb.io/return-via`)", list(text, addressesMax)),
+  ),
   vrf: v.optional(about("Absent in the default VRF", text)),
   isWaiting: v.optional(about("An unnumbered peer whose address is not known yet", flag)),
   families: v.optional(

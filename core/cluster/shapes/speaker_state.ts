@@ -19,6 +19,7 @@ import {
   text,
 } from "./fields.ts";
 import { moveSchema } from "./moves.ts";
+import { returnPathSchema } from "./return_path.ts";
 import { bfdSessionSchema, sessionSchema } from "./sessions.ts";
 import { addressTrafficSchema, netAdminSchema } from "./traffic.ts";
 
@@ -209,6 +210,7 @@ export const speakerStateSchema = v.object({
   /** Its DHCP clients send the identifier and the host name that the controller has stored. */
   readsDhcpIdentity: v.optional(flag),
   netAdmin: v.optional(netAdminSchema),
+  returnPath: v.optional(returnPathSchema),
   /** With `--net-admin`: the addresses that had traffic on this node. */
   traffic: v.optional(list(addressTrafficSchema, addressesMax)),
   /** When `traffic` was read. */

@@ -10,6 +10,7 @@
 import { limits } from "../limits.ts";
 import { type Annotation, annotation, type Translated } from "./annotation.ts";
 import * as lists from "./lists.ts";
+import { returnVia } from "./return_via.ts";
 import {
   addressCountUpTo,
   anyText,
@@ -218,6 +219,15 @@ export const poolAnnotations = {
     help: {
       en: "[`spec.loadBalancerIP`](small_sites.md#another-tool-writes-loadbalancerip) of the pool's Services has no effect",
       ko: "이 풀을 쓰는 서비스의 [`spec.loadBalancerIP`](small_sites.ko.md#다른-도구가-loadbalancerip를-쓸-때)를 무시",
+    },
+  }),
+  returnVia: annotation("return-via", {
+    value: returnVia,
+    example: "10.20.0.1",
+    label: { en: "Gateway for replies", ko: "응답 게이트웨이" },
+    help: {
+      en: "[replies from the pool's addresses](several_networks.md) leave by this gateway, or by the BGP peers, in place of the default route. Needs NET_ADMIN",
+      ko: "[풀의 주소에서 나가는 응답](several_networks.ko.md)을 기본 경로 대신 이 게이트웨이나 BGP 피어로 보냄. NET_ADMIN이 필요",
     },
   }),
   recorded: annotation("reserved-by-services", {

@@ -18,18 +18,24 @@ import { annotatedObjects, lintAnnotations } from "./annotations.ts";
 import { lintPolicies } from "./policies.ts";
 import { lintPools } from "./pools.ts";
 import { lintReach } from "./reach.ts";
+import { lintReturnPaths } from "./return_path.ts";
 import { lintServices } from "./services.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
 
 export { annotationFindings } from "./annotations.ts";
 export { concernsService } from "./concerns.ts";
 export { networkCodes, unreachableCodes } from "./reach.ts";
+export { interfaceTo } from "./return_path.ts";
 export type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
 
 /** In the order of kinds and names that the configuration has; each path of an object once for each reason. */
 export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
   const objects = annotatedObjects(config, facts);
-  const ofPools = [...lintPools(config, facts), ...lintReach(config, facts)];
+  const ofPools = [
+    ...lintPools(config, facts),
+    ...lintReach(config, facts),
+    ...lintReturnPaths(config, facts),
+  ];
   const keyOf = ({ name, path, why }: ConfigFinding): string => `${name} ${path} ${why.code}`;
   const known = new Set(ofPools.map(keyOf));
   const findings = [
@@ -57,6 +63,7 @@ const ofMissingObjects: ReadonlySet<string> = new Set([
   "lint.no-pool",
   "lint.peer-missing",
   "lint.bgp-inside-subnet",
+  "lint.return-no-peer",
 ]);
 
 /** Whether an object that is applied at the same time can end the finding. */

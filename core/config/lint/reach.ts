@@ -27,6 +27,13 @@ export const networkCodes: ReadonlySet<string> = new Set<ReasonCode>([
   "lint.interface-missing",
   "lint.bgp-inside-subnet",
   "lint.subnet-edge",
+  "lint.return-outside-subnets",
+  "lint.return-no-right",
+  "lint.return-rules-fail",
+  "lint.return-gateway-silent",
+  "lint.return-peer-unusable",
+  "lint.rp-filter",
+  "lint.rp-filter-bgp",
 ]);
 
 /** Findings about a pool that say why clients may not reach its Services. */
@@ -229,7 +236,7 @@ function named(subnets: readonly Subnet[]): string {
   return shortened(sorted.map((subnet) => `${subnet.interface} ${formatPrefix(subnet.prefix)}`));
 }
 
-function listed(names: readonly string[]): string {
+export function listed(names: readonly string[]): string {
   return shortened([...new Set(names)].sort());
 }
 

@@ -38,6 +38,20 @@ export interface NodeNetwork {
   readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
   /** The node may have more. */
   readonly isTruncated: boolean;
+  /** Its speaker runs with `--net-admin`. */
+  readonly hasNetAdmin?: boolean;
+  /** As its speaker reports it. */
+  readonly returnPath?: {
+    readonly strictInterfaces?: readonly string[];
+    readonly gateways?: readonly {
+      readonly address: string;
+      readonly interface?: string;
+      readonly peer?: string;
+      readonly isSilent?: boolean;
+      readonly pools: readonly string[];
+    }[];
+    readonly problem?: string;
+  };
 }
 
 export interface ServiceFacts {

@@ -4,6 +4,7 @@ import { bgpTexts } from "./bgp.ts";
 import { configurationTexts } from "./configuration.ts";
 import { predictionsTexts } from "./predictions.ts";
 import { remediesTexts } from "./remedies.ts";
+import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
@@ -19,6 +20,7 @@ export const reasonTexts = {
   ...configurationTexts,
   ...predictionsTexts,
   ...remediesTexts,
+  ...returnPathsTexts,
   ...rightsTexts,
   ...ruleTexts,
   ...statesTexts,

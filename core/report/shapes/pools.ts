@@ -6,6 +6,7 @@ import {
   flag,
   instant,
   leaseSchema,
+  reasonSchema,
   text,
   texts,
 } from "#core/cluster/shapes/mod.ts";
@@ -106,6 +107,12 @@ const policiesSchema = about(
       about(
         "The announced addresses of spec.externalIPs",
         v.array(v.object({ ...serviceName, addresses: texts })),
+      ),
+    ),
+    returnVia: v.optional(
+      about(
+        "`gateways` as written, or `peer`; `inUse` as the speakers report it",
+        v.object({ gateways: texts, inUse: v.array(reasonSchema) }),
       ),
     ),
     prefix: v.optional(prefixSchema),

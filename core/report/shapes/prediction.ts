@@ -49,6 +49,8 @@ export interface Effects {
   routes: RouteEffect[];
   /** Those that are cut come first. Absent if no address moves. */
   connections?: ConnectionEffect[];
+  /** The new way of each pool whose replies take another. Absent if there is none. */
+  replies?: Reason[];
   /** What cannot be predicted. The lists assume that it goes well. */
   unknown: Reason[];
   /** Affected Services that are not listed. */

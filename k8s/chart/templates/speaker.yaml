@@ -92,6 +92,18 @@ spec:
             {{- with .Values.speaker.keepConnections }}
             - --keep-connections={{ . }}
             {{- end }}
+            {{- with .Values.speaker.routeProtocol }}
+            - --route-protocol={{ int64 . }}
+            {{- end }}
+            {{- with .Values.speaker.returnTable }}
+            - --return-table={{ int64 . }}
+            {{- end }}
+            {{- with .Values.speaker.returnRulePriority }}
+            - --return-rule-priority={{ int64 . }}
+            {{- end }}
+            {{- with .Values.speaker.returnMarkMask }}
+            - --return-mark-mask={{ kindIs "string" . | ternary . (int64 .) }}
+            {{- end }}
             {{- include "metallb.metricsArgs" (dict "root" . "component" "speaker") | nindent 12 }}
           env:
             - name: METALLB_NODE_NAME

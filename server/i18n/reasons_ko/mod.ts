@@ -5,6 +5,7 @@ import { bgpKo } from "./bgp.ts";
 import { configurationKo } from "./configuration.ts";
 import { predictionsKo } from "./predictions.ts";
 import { remediesKo } from "./remedies.ts";
+import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
@@ -21,6 +22,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...configurationKo,
   ...predictionsKo,
   ...remediesKo,
+  ...returnPathsKo,
   ...rightsKo,
   ...rulesKo,
   ...statesKo,

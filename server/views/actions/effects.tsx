@@ -25,11 +25,12 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
     sessions,
     routes,
     connections = [],
+    replies = [],
     unknown,
     more,
     isPartial,
   } = effects;
-  const isEmpty = [addresses, announcers, refused, sessions, routes, unknown].every(
+  const isEmpty = [addresses, announcers, refused, sessions, routes, replies, unknown].every(
     ({ length }) => length === 0,
   );
   return (
@@ -66,6 +67,15 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
                 word={`${t(areKept ? "effects.kept" : "effects.cut")}:`}
               />{" "}
               {words.reason(why)}
+            </li>
+          ))}
+        </ul>
+      )}
+      {replies.length === 0 ? null : (
+        <ul class="calm">
+          {replies.map((why) => (
+            <li>
+              <Mark tone="idle" word={`${t("effects.replies")}:`} /> {words.reason(why)}
             </li>
           ))}
         </ul>

@@ -1,0 +1,23 @@
+import * as v from "valibot";
+import { about, addressesMax, flag, list, text } from "./fields.ts";
+
+const gatewaySchema = v.object({
+  address: text,
+  interface: v.optional(about("Absent if the node cannot use it as a next hop", text)),
+  peer: v.optional(about("Name of the BGPPeer", text)),
+  isSilent: v.optional(about("It does not answer ARP or NDP", flag)),
+  pools: list(text, addressesMax),
+});
+export type ReturnGateway = v.InferOutput<typeof gatewaySchema>;
+
+export const returnPathSchema = about(
+  "How replies leave the node",
+  v.object({
+    strictInterfaces: v.optional(
+      about("Those with strict `rp_filter` that no default route uses", list(text, 4_096)),
+    ),
+    gateways: v.optional(about("Of `metallb.io/return-via`", list(gatewaySchema, 4_096))),
+    problem: v.optional(about("Why the rules for these gateways are not in place", text)),
+  }),
+);
+export type ReturnPathState = v.InferOutput<typeof returnPathSchema>;

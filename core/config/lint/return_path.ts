@@ -1,0 +1,120 @@
+/** Findings about the way back from a pool's addresses (docs/several_networks.md). */
+import { maskAddress, type Prefix, prefixContains, prefixToRange, rangesOverlap } from "#core/net/mod.ts";
+import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
+import { formatGateway, type Gateway } from "../annotations/return_via.ts";
+import { poolAnnotations } from "../annotations/table.ts";
+import { bgpAdvertisementsOf, isSentTo, peersOfPool } from "../return_peers.ts";
+import { matchesAnySelector } from "../selector.ts";
+import type { Config, NodeLabels, Pool } from "../types.ts";
+import { listed } from "./reach.ts";
+import type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
+
+interface Node extends NodeLabels {
+  readonly network: NodeNetwork;
+}
+
+/** What one node finds. The reason names all nodes that find the same. */
+type Found = readonly [code: ReasonCode, params: Readonly<Record<string, string>>];
+
+export function lintReturnPaths(config: Config, { nodes = [], networks }: LintFacts): ConfigFinding[] {
+  const known = nodes.flatMap((node): Node[] => {
+    const network = networks?.get(node.name);
+    return network ? [{ ...node, network }] : [];
+  });
+  const strict = known.filter(({ network: { interfaces, returnPath } }) =>
+    interfaces.some(({ name }) => returnPath?.strictInterfaces?.includes(name)),
+  );
+  return config.pools.flatMap((pool) => {
+    const via = pool.policy?.returnVia;
+    const reasons = [
+      ...(via === "peer" && peersOfPool(config, pool.name).length === 0
+        ? [reason("lint.return-no-peer")]
+        : []),
+      ...(typeof via === "object" ? via.flatMap((gateway) => outsideSubnets(gateway, known)) : []),
+      ...byNodes(via ? known : [], (node) => faults(config, pool, node)),
+      ...byNodes(strict, (node) => droppedRequests(config, pool, node)),
+    ];
+    const { path } = poolAnnotations.returnVia;
+    return reasons.map((why): ConfigFinding => {
+      return { severity: "warning", kind: "IPAddressPool", name: pool.name, path, why };
+    });
+  });
+}
+
+function byNodes(nodes: readonly Node[], find: (node: Node) => Found[]): Reason[] {
+  const all = nodes.flatMap((node) => find(node).map((found) => ({ node: node.name, found })));
+  return [...Map.groupBy(all, ({ found }) => JSON.stringify(found)).values()].flatMap((same) =>
+    same
+      .slice(0, 1)
+      .map(({ found: [code, params] }) =>
+        reason(code, { ...params, nodes: listed(same.map(({ node }) => node)) }),
+      ),
+  );
+}
+
+/** The interface by which a node reaches the gateway without a router. */
+export function interfaceTo(
+  { address, zone }: Gateway,
+  interfaces: NodeNetwork["interfaces"],
+): string | undefined {
+  // DHCPv6 assigns a /128; the link's /64 comes from router advertisements (RFC 5942).
+  const contains = (own: Prefix): boolean =>
+    prefixContains(own.length === 128 ? maskAddress(own.address, 64) : own, address);
+  return interfaces.find(({ name, connected }) => (zone ? name === zone : connected.some(contains)))?.name;
+}
+
+function outsideSubnets(gateway: Gateway, nodes: readonly Node[]): Reason[] {
+  const text = formatGateway(gateway);
+  // A speaker also uses interfaces on which it does not announce.
+  const mayReach = ({ network: { interfaces, isTruncated, returnPath } }: Node): boolean =>
+    isTruncated ||
+    interfaceTo(gateway, interfaces) !== undefined ||
+    (returnPath?.gateways ?? []).some((each) => each.address === text && each.interface !== undefined);
+  return nodes.length === 0 || nodes.some(mayReach)
+    ? []
+    : [reason("lint.return-outside-subnets", { gateway: text })];
+}
+
+function faults(config: Config, pool: Pool, { labels, network }: Node): Found[] {
+  const { hasNetAdmin, returnPath, interfaces } = network;
+  const via = pool.policy?.returnVia ?? [];
+  const gateways = returnPath?.gateways?.filter(({ pools }) => pools.includes(pool.name)) ?? [];
+  const isConcerned =
+    via === "peer"
+      ? bgpAdvertisementsOf(config, pool.name, labels).length > 0
+      : via.some((gateway) => interfaceTo(gateway, interfaces));
+  if (isConcerned && hasNetAdmin === false) return [["lint.return-no-right", {}]];
+  if (returnPath?.problem !== undefined && (isConcerned || gateways.length > 0))
+    return [["lint.return-rules-fail", { problem: returnPath.problem }]];
+  return gateways.flatMap(({ address: gateway, interface: name, peer, isSilent }): Found[] => {
+    if (isSilent) return [["lint.return-gateway-silent", { gateway }]];
+    return peer !== undefined && name === undefined ? [["lint.return-peer-unusable", { peer }]] : [];
+  });
+}
+
+/** Requests arrive in the pool's subnet at layer 2, and from the peers over BGP. `rp_filter` is for IPv4 only. */
+function droppedRequests(config: Config, pool: Pool, { labels, network }: Node): Found[] {
+  const ranges = pool.ranges.filter(({ first }) => first.family === "ipv4");
+  const via = pool.policy?.returnVia;
+  if (ranges.length === 0 || via === "peer" || via?.some(({ address }) => address.family === "ipv4"))
+    return [];
+  const strict = network.interfaces.filter(({ name }) =>
+    network.returnPath?.strictInterfaces?.includes(name),
+  );
+  const routed = bgpAdvertisementsOf(config, pool.name, labels);
+  const [byPeer] = config.peers
+    .filter(({ name, nodeSelectors }) => isSentTo(routed, name) && matchesAnySelector(nodeSelectors, labels))
+    .flatMap(({ peerAddress: address, interface: link }) =>
+      address
+        ? (interfaceTo({ address }, strict) ?? [])
+        : strict.flatMap(({ name }) => (name === link ? name : [])),
+    );
+  if (byPeer !== undefined) return [["lint.rp-filter-bgp", { interface: byPeer }]];
+  const isAnnounced = config.l2Advertisements.some(
+    ({ pools, nodeSelectors }) => pools.has(pool.name) && matchesAnySelector(nodeSelectors, labels),
+  );
+  const own = strict.find(({ connected }) =>
+    connected.some((subnet) => ranges.some((range) => rangesOverlap(range, prefixToRange(subnet)))),
+  );
+  return isAnnounced && own ? [["lint.rp-filter", { interface: own.name }]] : [];
+}
