@@ -119,10 +119,14 @@ for (const type of ["click", "keydown"]) {
 // Back fetches a page again, so the input of the form that was sent from it is put in again. It is kept in memory only.
 let sent;
 let isGoingBack = false;
-document.addEventListener("submit", ({ target: form }) => {
-  if (!form.id || form.method !== "post") return;
-  sent = { path: location.pathname, id: form.id, input: new FormData(form), source: form.dataset.edited };
-}, true);
+document.addEventListener(
+  "submit",
+  ({ target: form }) => {
+    if (!form.id || form.method !== "post") return;
+    sent = { path: location.pathname, id: form.id, input: new FormData(form), source: form.dataset.edited };
+  },
+  true,
+);
 document.addEventListener("htmx:before:history:restore", () => {
   isGoingBack = true;
 });

@@ -1,5 +1,6 @@
 import type { SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
+import type { AcceptedRoutes } from "./accepted_routes.ts";
 import type { BgpSpeaker } from "./bgp/mod.ts";
 import type { BgpStatuses } from "./bgp_status/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
@@ -20,6 +21,7 @@ export interface Outputs {
   readonly gossip?: Gossip;
   readonly bgp: BgpSpeaker;
   readonly routes: Routes;
+  readonly accepted: AcceptedRoutes;
   readonly dhcp: DhcpPools;
   readonly servingChecks: ServingChecks;
   readonly l2Statuses: L2Statuses;

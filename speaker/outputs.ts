@@ -2,6 +2,7 @@ import { addressCount } from "#core/config/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
 import { ownPod, sharedValue } from "#k8s/mod.ts";
+import { AcceptedRoutes } from "./accepted_routes.ts";
 import type { Outputs } from "./actions.ts";
 import { BgpSpeaker } from "./bgp/mod.ts";
 import { openBgpStatuses } from "./bgp_status/mod.ts";
@@ -32,11 +33,13 @@ export function openOutputs(
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));
 
   const bgpStatuses = openBgpStatuses({ ...api, options });
+  const accepted = new AcceptedRoutes(connection);
   const bgp = new BgpSpeaker({
     nodeName: node,
     onChange(sessions) {
       send({ type: "bgp-sessions", sessions });
       bgpStatuses?.sessions(sessions);
+      accepted.set(bgp.imports());
     },
     log: (level, peer, message) => log[level](message, { protocol: "bgp", peer }),
   });
@@ -69,6 +72,7 @@ export function openOutputs(
     gossip,
     bgp,
     routes,
+    accepted,
     dhcp,
     servingChecks,
     l2Statuses,

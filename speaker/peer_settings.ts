@@ -25,6 +25,7 @@ export function peerSettings(peers: readonly BgpPeer[]): PeerSettings[] {
       password: peer.password,
       vrf: peer.vrf,
       bfdProfile: peer.bfdProfile,
+      routeImport: peer.routeImport,
       dualStackAddressFamily: peer.dualStackAddressFamily || undefined,
       enableGracefulRestart: peer.enableGracefulRestart || undefined,
     };

@@ -88,5 +88,6 @@ function engineRoute(route: MergedRoute): Route {
     prefix: route.prefix,
     communities: route.communities.flatMap((text) => parseCommunity(text) ?? []),
     localPref: route.localPref,
+    steering: route.steering,
   };
 }

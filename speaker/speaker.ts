@@ -93,8 +93,10 @@ export async function runSpeaker(
     async stop() {
       if (ended.signal.aborted) return;
       ended.abort();
+      const left = leave(speaker, outputs, inbox);
       await Promise.all([
-        leave(speaker, outputs, inbox),
+        left,
+        outputs.accepted.stop(left, () => isUninstalled(connection)),
         connection.recorder.flush(),
         outputs.traffic?.stop(() => isUninstalled(connection)),
         returnPaths.stop(() => isGoneForGood(connection)),
@@ -139,7 +141,7 @@ async function connectCluster(
 function stateOf(
   options: SpeakerOptions,
   speaker: Speaker,
-  { bgp, dhcp, gossip, traffic, version }: Outputs,
+  { bgp, accepted, dhcp, gossip, traffic, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
   const {
     nodeName: node,
@@ -159,6 +161,7 @@ function stateOf(
     ...speaker.state(),
     ...traffic?.state(),
     sessions: bgp.sessionsWithRoutes(),
+    accepted: accepted.state(),
     dhcp: dhcp.reports(),
     readsDhcpIdentity: true,
     memberlist: gossip?.state(),

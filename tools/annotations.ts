@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import {
   type Annotation,
+  bgpAnnotations,
   commonAnnotations,
   configurationStateAnnotations,
   l2Annotations,
@@ -70,6 +71,11 @@ const sections: readonly Section[] = [
       en: "All but `metallb.io/interfaces` are [extras](layer2.md#annotations) of the election: they apply only while every live speaker is one of this product.",
       ko: "`metallb.io/interfaces` 외에는 선출의 [추가 기준](layer2.ko.md#애너테이션)이며, 살아 있는 스피커가 모두 이 제품의 스피커일 때만 적용됩니다.",
     },
+  },
+  {
+    title: kind("BGPAdvertisement"),
+    annotations: Object.values(bgpAnnotations),
+    note: { en: "See [steering](bgp.md#steering).", ko: "[트래픽 유도](bgp.ko.md#트래픽-유도)를 보세요." },
   },
   { title: kind("BGPPeer"), annotations: Object.values(peerAnnotations) },
   {

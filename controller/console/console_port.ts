@@ -69,6 +69,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       if (routes.rows.length > 0) knownRoutes(state).set(peer, routes);
       return routes;
     },
+    acceptedRoutes: (peer) => report.acceptedRoutes(state, peer),
     speakers: () => report.speakerRows(state),
     speaker(node) {
       const detail = report.speakerDetail(state, node);

@@ -78,6 +78,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
     netAdmin: report.netAdmin,
     returnPath: report.returnPath,
     delivery: report.delivery,
+    accepted: report.accepted?.map(({ peer, problem }) => ({ peer, problem, installed: 0, routes: [] })),
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
     conflicts: report.conflicts

@@ -38,6 +38,7 @@ export {
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
+  podsByNode,
   readyNodes,
   selectsPool,
   servingNodes,

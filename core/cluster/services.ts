@@ -15,6 +15,18 @@ export function readyNodes(endpoints: readonly EndpointView[]): Set<string> {
   return servingNodes(endpoints.filter(({ isTerminating }) => !isTerminating));
 }
 
+/** The number of Pods that serve on each node. A dual-stack Service lists each Pod for both families. */
+export function podsByNode(endpoints: readonly EndpointView[]): Map<string, number> {
+  const [ipv4, ipv6] = [new Map<string, number>(), new Map<string, number>()];
+  for (const endpoint of endpoints) {
+    const { nodeName: node, count = 1, isIpv6 } = endpoint;
+    const counts = isIpv6 ? ipv6 : ipv4;
+    if (isServing(endpoint) && node !== undefined) counts.set(node, (counts.get(node) ?? 0) + count);
+  }
+  for (const [node, count] of ipv6) ipv4.set(node, Math.max(count, ipv4.get(node) ?? 0));
+  return ipv4;
+}
+
 export function hasEndpoint({ endpoints }: AnnouncedService): boolean {
   return endpoints.some(isServing);
 }

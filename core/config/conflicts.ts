@@ -10,11 +10,9 @@ import type { Report } from "./field_reader.ts";
 import { selectsPool } from "./parse_advertisement.ts";
 import { rangeInPrefix } from "./pool_prefix.ts";
 import { RangeClaims } from "./range_claims.ts";
+import { type Disagreement, disagreement } from "./route_settings.ts";
 import { matchesAnySelector } from "./selector.ts";
 import type { BgpAdvertisement, BgpPeer, LabelSelector, NodeLabels, Pool } from "./types.ts";
-
-/** The usual value for iBGP peers if none is configured (RFC 4271 §5.1.5 has no default). */
-const localPrefUnset = 100;
 
 /**
  * The objects accepted so far; checks whether another one conflicts with them. Each check names the accepted object.
@@ -69,15 +67,21 @@ export class ObjectsInForce {
       }
     }
     this.#checkPoolEcho(pool, ads, report);
-    const areEqual = new Set(ads.map(preference)).size < 2;
+    const areEqual = ads.every((ad) => !disagreement(ad, ads[0] ?? ad));
     const clash = !areEqual && firstClash(ads, (a, b) => this.#disagree(a, b) && !lengthsDiffer(a, b, pool));
     if (!clash) return;
     const [a, b] = clash;
+    const { setting, ours, theirs } = disagreement(a, b) as Disagreement;
+    if (setting !== "localPref") {
+      const params = { first: a.name, second: b.name, pool: pool.name, setting, ours, theirs };
+      report("metadata", "pool.steering-conflict", reason("rule.advertisement-steering-conflict", params));
+      return;
+    }
     const sentence = reason("rule.pool-local-pref-conflict", {
       first: a.name,
       second: b.name,
-      firstLocalPref: preference(a),
-      secondLocalPref: preference(b),
+      firstLocalPref: ours,
+      secondLocalPref: theirs,
     });
     report("metadata", "pool.local-pref-conflict", sentence);
   }
@@ -120,7 +124,7 @@ export class ObjectsInForce {
         );
       }
     }
-    this.#checkLocalPref(ad, pools, report);
+    this.#checkRouteSettings(ad, pools, report);
     const pool = this.#echoPeers.length > 0 ? pools.find(({ ranges }) => ranges.some(isIpv6)) : undefined;
     const peer = pool && this.#echoPeers.find((each) => reaches(ad, each));
     if (!pool || !peer) return;
@@ -132,8 +136,8 @@ export class ObjectsInForce {
     report("spec.peers", "advertisement.echo-ipv6", sentence);
   }
 
-  /** Two advertisements that would send one prefix to one peer from one node must have the same LOCAL_PREF. */
-  #checkLocalPref(ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
+  /** Two advertisements that would send one prefix to one peer from one node must agree on its attributes. */
+  #checkRouteSettings(ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
     // With serviceSelectors the Service decides whether both apply; that is checked when routes are made.
     if (ad.serviceSelectors.length > 0) return;
     const rivals = new Set(this.#selectingAds.filter((other) => this.#disagree(ad, other)));
@@ -145,20 +149,30 @@ export class ObjectsInForce {
     for (const other of rivals) {
       const pool = pools.find((each) => selectsPool(other, each) && !lengthsDiffer(ad, other, each));
       if (!pool) continue;
+      const { setting, path, ours, theirs } = disagreement(ad, other) as Disagreement;
+      if (setting !== "localPref") {
+        const params = { first: ad.name, second: other.name, pool: pool.name, setting, ours, theirs };
+        report(
+          path,
+          "advertisement.steering-conflict",
+          reason("rule.advertisement-steering-conflict", params),
+        );
+        return;
+      }
       const sentence = reason("rule.advertisement-local-pref-conflict", {
-        localPref: preference(ad),
-        otherLocalPref: preference(other),
+        localPref: ours,
+        otherLocalPref: theirs,
         otherAdvertisement: other.name,
         pool: pool.name,
       });
-      report("spec.localPref", "advertisement.local-pref-conflict", sentence);
+      report(path, "advertisement.local-pref-conflict", sentence);
       return;
     }
   }
 
   #disagree(a: BgpAdvertisement, b: BgpAdvertisement): boolean {
     return (
-      preference(a) !== preference(b) &&
+      disagreement(a, b) !== undefined &&
       a.serviceSelectors.length === 0 &&
       b.serviceSelectors.length === 0 &&
       (a.peers.length === 0 || b.peers.length === 0 || a.peers.some((peer) => b.peers.includes(peer))) &&
@@ -274,10 +288,6 @@ function firstClash<T>(all: readonly T[], clash: (a: T, b: T) => boolean): [T, T
     }
   }
   return undefined;
-}
-
-function preference({ localPref }: BgpAdvertisement): number {
-  return localPref ?? localPrefUnset;
 }
 
 function reaches({ peers }: BgpAdvertisement, { name }: BgpPeer): boolean {

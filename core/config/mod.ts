@@ -28,6 +28,7 @@ export {
   type Reservation,
 } from "./annotations/lists.ts";
 export { formatGateway, type Gateway, parseGateway } from "./annotations/return_via.ts";
+export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
 export type { L2Policy } from "./l2_policy.ts";
@@ -59,6 +60,7 @@ export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts"
 export { parseRange, whyNoAddress } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { bgpAdvertisementsOf, isSentTo, peersOfPool } from "./return_peers.ts";
+export { disagreement } from "./route_settings.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
 export { readStored, textsOf } from "./stored_json.ts";

@@ -1,5 +1,5 @@
 import { reason } from "#core/reason/mod.ts";
-import { l2Annotations } from "./annotations/table.ts";
+import { bgpAnnotations, l2Annotations } from "./annotations/table.ts";
 import { parseCommunity } from "./community.ts";
 import type { FieldReader } from "./field_reader.ts";
 import { parseL2Policy } from "./l2_policy.ts";
@@ -59,6 +59,9 @@ export function parseBgpAdvertisement(
     ...(localPref !== undefined && { localPref }),
     communities: parseCommunities(spec, aliases),
     peers: spec.uniqueTexts("peers"),
+    asPathPrepend: bgpAnnotations.asPathPrepend.check(metadata, "advertisement", spec.report) || undefined,
+    med: bgpAnnotations.med.check(metadata, "advertisement", spec.report),
+    isWeighted: bgpAnnotations.weightByEndpoints.check(metadata, "advertisement", spec.report) || undefined,
   };
 }
 

@@ -54,7 +54,7 @@ export function parsePeer(
     ebgpMultiHop,
     ...(vrf && { vrf }),
     dualStackAddressFamily: spec.flag("dualStackAddressFamily", false),
-    ...parsePeerAnnotations(metadata, { enableGracefulRestart, ebgpMultiHop }, spec.report),
+    ...parsePeerAnnotations(metadata, { enableGracefulRestart, ebgpMultiHop, vrf }, spec.report),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { AddressRange, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { RouteFilter } from "./annotations/route_filters.ts";
 import type { L2Policy } from "./l2_policy.ts";
 import type { DhcpSource } from "./pool_leases.ts";
 import type { PoolPolicy } from "./pool_policy.ts";
@@ -138,6 +139,16 @@ export interface BgpAdvertisement extends Advertisement {
   readonly communities: readonly CommunityText[];
   /** BGPPeer names; an empty list means every peer. */
   readonly peers: readonly string[];
+  /** Set by annotation, like the fields below. Absent at their defaults. */
+  readonly asPathPrepend?: number;
+  readonly med?: number;
+  readonly isWeighted?: true;
+}
+
+/** `metallb.io/accept-routes` and its limit. */
+export interface RouteImport {
+  readonly filters: readonly RouteFilter[];
+  readonly limit: number;
 }
 
 export interface BgpPeer {
@@ -168,6 +179,7 @@ export interface BgpPeer {
   readonly isTtlSecured?: boolean;
   readonly gracefulShutdownMs?: number;
   readonly longLivedStaleSeconds?: number;
+  readonly routeImport?: RouteImport;
 }
 
 export interface BfdProfile {

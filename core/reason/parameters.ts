@@ -40,6 +40,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "address.other-pool": { actual: "pool" },
   "address.outside-pools": { ranges: "ranges" },
   "announce.local-pref-conflict": { theirs: "plain" },
+  "announce.steering-conflict": { setting: "plain", theirs: "plain" },
   "announce.lost-preference": { theirs: "plain" },
   "bgp.other-as": { actual: "plain" },
   "dhcp.address-in-use": { other: "sentences" },

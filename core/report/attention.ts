@@ -15,6 +15,7 @@ import { whyConflict } from "./expected.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { fullPools, poolRefusals } from "./pool_refusals.ts";
 import { poolRows } from "./pools.ts";
+import { importProblems } from "./routing.ts";
 import type { AttentionItem, Problem } from "./shapes/overview.ts";
 import type { PoolCounts, PoolSummary } from "./shapes/pools.ts";
 import { deadNodes, membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
@@ -93,6 +94,7 @@ const sources: readonly ((state: ClusterState) => Sign[])[] = [
   sessionsDown,
   failingRules,
   withoutGracefulRestart,
+  routesNotInstalled,
   poolProblems,
   waitingServices,
   configurationProblems,
@@ -228,6 +230,13 @@ function withoutGracefulRestart({ speakers }: ClusterState): Sign[] {
       return { severity: "warning", kind: "no-graceful-restart", subject: peer, why, href: "/bgp" };
     },
   );
+}
+
+function routesNotInstalled(state: ClusterState): Sign[] {
+  return importProblems(state).map(({ peer, why, nodes }) => {
+    const [subject, href] = [`${peer} (${namedNodes(nodes)})`, `/bgp/${encodeURIComponent(peer)}`];
+    return { severity: "warning", kind: "routes-not-installed", subject, why, href };
+  });
 }
 
 /** The oldest first; `since` is the time of its creation. */

@@ -66,6 +66,7 @@ function seenByRouter({
   nodeSelectors: _,
   connectTimeMs: __,
   gracefulShutdownMs: ___,
+  routeImport: ____,
   ...settings
 }: BgpPeer): object {
   return settings;

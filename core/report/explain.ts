@@ -16,6 +16,7 @@ import {
 import { lintFindings } from "./findings.ts";
 import { clusterOf } from "./nodes.ts";
 import { returnSteps } from "./return_paths.ts";
+import { routingSteps } from "./routing.ts";
 
 /**
  * Every decision about a Service in order: the allocator's, the advertisements that select it, what each node can do,
@@ -26,6 +27,7 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
   if (!decision) return [];
   const stages = [
     advertisementSteps,
+    routingSteps,
     layer2Steps,
     bgpSteps,
     returnSteps,

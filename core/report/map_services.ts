@@ -1,5 +1,5 @@
 /* The Services as the map needs them. It looks at all of them after every change, so each is only derived when it changes. */
-import { type ClusterState, cachedByRecord, type ServiceRecord } from "#core/cluster/mod.ts";
+import { type ClusterState, cachedByRecord, podsByNode, type ServiceRecord } from "#core/cluster/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
 import { unreachableServices } from "./troubles.ts";
@@ -20,7 +20,8 @@ export interface MapService extends Thing {
   readonly address: string | undefined;
   /** Services with the same announcers mostly have the same object here. */
   readonly announcers: Announcers;
-  readonly pods: readonly { node: string; address: string }[];
+  /** Their number by node. */
+  readonly pods: readonly (readonly [node: string, count: number])[];
   readonly movedFrom?: string;
 }
 
@@ -47,19 +48,9 @@ const reported = cachedByRecord((state, { key, status = "pending", endpoints }):
     state: states[status],
     address: addresses[0],
     announcers: sharedAnnouncers({ layer2, bgp: routingNodes(state, key) }),
-    pods: podsOf(endpoints),
+    pods: [...podsByNode(endpoints)],
   };
 });
-
-/** A Pod of a dual-stack Service is listed for each family, so only one family counts. */
-function podsOf(endpoints: ServiceRecord["endpoints"]): MapService["pods"] {
-  const isIpv6 = endpoints[0]?.addresses[0]?.includes(":");
-  return endpoints.flatMap(({ nodeName: node, canServe, addresses: [address] }) =>
-    canServe && node !== undefined && address !== undefined && address.includes(":") === isIpv6
-      ? { node, address }
-      : [],
-  );
-}
 
 export function mapServices(
   state: ClusterState,
@@ -97,7 +88,7 @@ function afterChange(
 ): MapService {
   const current = {
     ...reported(state, record),
-    pods: podsOf(after.services.get(record.key)?.endpoints ?? []),
+    pods: [...podsByNode(after.services.get(record.key)?.endpoints ?? [])],
   };
   const next = changed.get(record.key);
   if (!next) return current;

@@ -29,6 +29,7 @@ export { contactOf, overview } from "./overview.ts";
 export { peerRoutes } from "./peer_routes.ts";
 export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, Prediction } from "./prediction.ts";
+export { acceptedRoutes } from "./routing.ts";
 export { countByStatus, serviceDetail, servicePage } from "./services.ts";
 export type { Page, Topic } from "./shapes/common.ts";
 export {
@@ -66,7 +67,7 @@ export type {
   TrialRoute,
 } from "./shapes/prediction.ts";
 export { nodeEvents } from "./shapes/prediction.ts";
-export type { PeerRoute, PeerRoutes, SessionPast, SessionPeriod } from "./shapes/routes.ts";
+export type { AcceptedRoutes, PeerRoute, PeerRoutes, SessionPast, SessionPeriod } from "./shapes/routes.ts";
 export type {
   MissingAnnouncement,
   PoolRefusal,

@@ -220,13 +220,13 @@ function pods(
   nodes: readonly Thing[],
   lines: Lines,
 ): MapBox[] {
-  const hosts = new Map<string, { pods: Set<string>; behind: Set<MapBox> }>();
+  const hosts = new Map<string, { pods: number; behind: Set<MapBox> }>();
   for (const { box, things } of services)
     for (const service of things)
-      for (const { node, address } of service.pods) {
-        const host = hosts.get(node) ?? { pods: new Set(), behind: new Set() };
-        if (host.pods.size === 0) hosts.set(node, host);
-        host.pods.add(address);
+      for (const [node, count] of service.pods) {
+        const host = hosts.get(node) ?? { pods: 0, behind: new Set() };
+        if (host.pods === 0) hosts.set(node, host);
+        host.pods += count;
         host.behind.add(box);
       }
   const down = new Set(nodes.filter(({ state }) => state === "down").map(({ name }) => name));
@@ -240,6 +240,6 @@ function pods(
   });
   return intoBoxes("pods", things).map(({ box, things: all }) => {
     for (const from of all.flatMap(({ behind }) => [...behind])) lines.between(from, box, "pods");
-    return { ...box, amount: all.reduce((sum, host) => sum + host.pods.size, 0) };
+    return { ...box, amount: all.reduce((sum, host) => sum + host.pods, 0) };
   });
 }

@@ -97,16 +97,17 @@ function servicesByPrefix(states: readonly SpeakerState[]): Map<string, string[]
   return found;
 }
 
-function attributesOf({ state, why, communities, localPref }: BgpRouteGroup): string {
-  return JSON.stringify([state, why, communities, localPref]);
+function attributesOf({ state, why, communities, localPref, steering }: BgpRouteGroup): string {
+  return JSON.stringify([state, why, communities, localPref, steering]);
 }
 
 function toRow(peer: string, { prefix, group, senders }: Entry, services: string[] = []): PeerRoute {
-  const { state, why, communities, localPref } = group;
+  const { state, why, communities, localPref, steering } = group;
   return {
     ...{ peer, prefix, services, state, communities },
     ...(why && { why }),
     ...senders,
+    steering,
     ...(localPref !== undefined && { localPref }),
   };
 }

@@ -23,6 +23,7 @@ import type { Announcers } from "./map_services.ts";
 import { predictedMap } from "./network_map.ts";
 import { clusterOf } from "./nodes.ts";
 import { returnEffects } from "./return_paths.ts";
+import { importEffects } from "./routing.ts";
 import type { NetworkMap } from "./shapes/map.ts";
 import type {
   AddressMove,
@@ -95,6 +96,7 @@ export class Prediction {
       ...sessions.flatMap(({ after, why }) => (after === "unknown" && why ? why : [])),
       ...this.#compared.flatMap((one) => this.#unknownInterfaces(one)),
       ...this.#unknownAddresses(moved),
+      ...importEffects(this.before, this.after),
     ];
     const connections = this.#compared.flatMap((one) => this.#connectionEffects(one));
     const distinct = [...new Map(connections.map((each) => [JSON.stringify(each), each])).values()];
@@ -260,7 +262,15 @@ function placementOf(state: ClusterState, service: string): Placement {
       Array.from(routes, ([key, all]) => [
         key,
         all
-          .map(({ node, route }) => [node.name, node.isDraining, route.localPref, route.communities].join())
+          .map(({ node, route }) =>
+            [
+              node.name,
+              node.isDraining,
+              route.localPref,
+              route.communities,
+              JSON.stringify(route.steering),
+            ].join(),
+          )
           .join(),
       ]),
     ),

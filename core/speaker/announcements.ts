@@ -261,6 +261,7 @@ export class Announcements {
       this.#layer2.nextDeadline(),
       this.#history.next,
       this.#proofs.next,
+      this.#routes.nextBatchAtMs,
       ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
     ].filter((at) => at !== undefined);
     const next = Math.min(...moments);
@@ -280,9 +281,10 @@ export class Announcements {
     const isBgpInUse =
       this.#bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
     for (const key of isBgpInUse ? this.#marked : []) {
-      const change = this.#routes.set(key, this.#bgp(key, node, nowMs));
+      const change = this.#routes.set(key, this.#bgp(key, node, nowMs), nowMs);
       if (change) routes.push(change);
     }
+    for (const change of this.#routes.takeBatch(nowMs)) routes.push(change);
     for (const key of touched) this.#marked.add(key);
     const layer2 = this.#layer2.decide(this.#marked, this.#leftAddresses);
     this.#marked.clear();

@@ -27,6 +27,7 @@ const announcedSchema = v.object({
     type: text,
     loadBalancerClass: text,
     externalIPs: v.nullish(v.array(v.string())),
+    clusterIPs: v.nullish(v.array(v.string())),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     healthCheckNodePort: v.nullish(v.number()),
     ports: v.nullish(
@@ -69,6 +70,9 @@ export function announcedServiceView(object: KubeObject): ServiceView {
     annotations: isAnnounced ? ownAnnotations(metadata.annotations) : nothing,
     type: isLoadBalancer ? "LoadBalancer" : sharedText(spec.type ?? "ClusterIP"),
     clusterIPs: none,
+    clusterIpBlocks: spec.clusterIPs
+      ? sharedValue(spec.clusterIPs.map((text) => text.replace(/[\da-f]+$/, "0")))
+      : undefined,
     ipFamilies: none,
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
@@ -106,10 +110,18 @@ const someAddress: readonly string[] = ["(not kept)"];
 function byNode({ namespace, name, service, endpoints }: EndpointSliceView): EndpointSliceView {
   const serving = new Map<string | undefined, EndpointView>();
   for (const { canServe, addresses, nodeName, isTerminating } of endpoints) {
-    if (!canServe || addresses.length === 0 || (isTerminating && serving.has(nodeName))) continue;
-    serving.set(nodeName, sharedValue({ addresses: someAddress, nodeName, canServe, isTerminating }));
+    const known = serving.get(nodeName);
+    if (!canServe || addresses.length === 0 || (isTerminating && known && !known.isTerminating)) continue;
+    const count = known && known.isTerminating === isTerminating ? (known.count ?? 1) + 1 : undefined;
+    const isIpv6 = addresses[0]?.includes(":") || undefined;
+    serving.set(nodeName, { addresses: someAddress, nodeName, canServe, isTerminating, count, isIpv6 });
   }
-  return { namespace, name, service, endpoints: sharedValue([...serving.values()].sort(byNodeName)) };
+  return {
+    namespace,
+    name,
+    service,
+    endpoints: sharedValue(Array.from(serving.values(), (each) => sharedValue(each)).sort(byNodeName)),
+  };
 }
 
 function byNodeName({ nodeName: a = "~" }: EndpointView, { nodeName: b = "~" }: EndpointView): number {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { podsByNode } from "#core/cluster/mod.ts";
 import { labelValue } from "../names.ts";
 import type { KubeObject } from "../types.ts";
 import {
@@ -325,6 +326,9 @@ describe("what a speaker keeps", () => {
       [undefined, true],
     ]);
     expect(view.endpoints.every(({ addresses }) => addresses.length > 0)).toBe(true);
+    expect([...podsByNode(view.endpoints)]).toEqual([["node1", 2]]);
+    const ipv6 = announcedSliceView({ metadata, endpoints: [endpoint("node1", true, ["fd00::1"])] });
+    expect([...podsByNode([...view.endpoints, ...ipv6.endpoints])]).toEqual([["node1", 2]]);
   });
 
   test("a node's endpoints count as terminating if all of them are", () => {

@@ -77,6 +77,7 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
     spec("aggregationLengthV6", "number", { unset: "128" }),
     spec("localPref", "number", { unset: "100" }),
     spec("communities", "lines", { unset: "65535:65282" }),
+    ...annotationFields("BGPAdvertisement"),
   ],
   BGPPeer: [
     spec("peerAddress", "text", { unset: "192.168.1.1", isUsual }),
@@ -87,6 +88,7 @@ export const fields: Readonly<Record<EditorKind, readonly Field[]>> = {
     spec("ebgpMultiHop", "flag", { unset: "false" }),
     spec("bfdProfile", "choice", { of: "BFDProfile" }),
     { path: ["spec", "passwordSecret", "name"], type: "text", unset: "router-password" },
+    ...annotationFields("BGPPeer"),
   ],
   BFDProfile: [
     spec("receiveInterval", "number", { unset: "300", isUsual }),

@@ -1,6 +1,7 @@
 import type { BgpSessionRow, Instant, Move } from "#core/cluster/mod.ts";
 import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
 import type {
+  AcceptedRoutes,
   Contact,
   HistoryPage,
   HistoryQuery,
@@ -37,6 +38,7 @@ export interface ConsolePort {
   sessions(): BgpSessionRow[];
   /** The routes for a BGPPeer's router and their state. */
   peerRoutes?(peer: string): PeerRoutes;
+  acceptedRoutes?(peer: string): AcceptedRoutes | undefined;
   speakers(): SpeakerRow[];
   speaker?(node: string): SpeakerDetail | undefined;
   membership?(): MembershipSummary;

@@ -301,7 +301,7 @@ describe("a BGP peer", () => {
   test("lists its routes as the router gets them, and why some are missing", async () => {
     const text = seen((await page("/bgp/router")).html);
     expect(text).toContain(
-      "Sent 192.168.1.240/32 shop/web-1 node1, node3 192.168.1.11, 192.168.1.13 64512:100 65535:65281 200",
+      "Sent 192.168.1.240/32 shop/web-1 node1, node3 192.168.1.11, 192.168.1.13 64512:100 65535:65281 local preference 200",
     );
     expect(text).toMatch(/Withheld 192.168.1.242\/32 search\/metrics-4 the node has no IPv6 address/);
   });

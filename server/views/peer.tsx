@@ -1,9 +1,11 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
-import type { PeerRoute } from "#core/report/mod.ts";
+import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
+import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { Bfd } from "./bfd.tsx";
 import { SessionStrip } from "./chart/session_strip.tsx";
@@ -36,6 +38,7 @@ export interface PeerProps {
   /** At least one. */
   sessions: readonly PeerSession[];
   routes: RoutePage;
+  accepted: AcceptedRoutes | undefined;
   query: RouteQuery;
   now: Instant;
   words: Words;
@@ -100,6 +103,7 @@ export function PeerRegion(props: PeerProps) {
       <Facts {...props} />
       <Sessions {...props} />
       <Routes {...props} />
+      <AcceptedRouteList accepted={props.accepted} words={props.words} />
     </div>
   );
 }
@@ -327,7 +331,7 @@ function RouteTable({ peer, rows, query, words }: RouteTableProps) {
         { label: t("column.node"), width: 12 },
         { label: t("peer.nextHops"), width: 15 },
         { label: t("peer.communities"), width: 15 },
-        { label: t("peer.localPref"), width: 8, isNumber: true },
+        { label: t("peer.attributes"), width: 14 },
       ]}
     >
       {rows.map((route) => (
@@ -340,6 +344,13 @@ function RouteTable({ peer, rows, query, words }: RouteTableProps) {
 function RouteRow({ route, words }: { route: PeerRoute; words: Words }) {
   const { t } = words;
   const { prefix, services, state, why, nodes, nextHops, communities, localPref } = route;
+  const { asPathPrepend, med, weight } = route.steering ?? {};
+  const attributes = [
+    localPref !== undefined && t("trial.localPref", { value: localPref }),
+    asPathPrepend !== undefined && t("route.prepend", { count: asPathPrepend }),
+    med !== undefined && t("route.med", { value: String(med) }),
+    weight !== undefined && t("route.weight", { value: weight }),
+  ];
   return (
     <tr data-state={state}>
       <td>
@@ -369,9 +380,7 @@ function RouteRow({ route, words }: { route: PeerRoute; words: Words }) {
       <td class="address" data-label={t("peer.communities")}>
         {communities.join(" ") || "–"}
       </td>
-      <td class="number" data-label={t("peer.localPref")}>
-        {localPref ?? "–"}
-      </td>
+      <td data-label={t("peer.attributes")}>{attributes.filter(Boolean).join(", ") || "–"}</td>
     </tr>
   );
 }

@@ -9,10 +9,12 @@
  * ```
  */
 export type { Dial, Dialed } from "./dial.ts";
+export { restartTimeSeconds } from "./settings.ts";
 export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
 export type {
   BgpSpeakerOptions,
   MessageCounters,
+  PeerImport,
   PeerMetrics,
   PeerSettings,
   RouteDelivery,

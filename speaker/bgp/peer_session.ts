@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import { ReceivedRoutes } from "#core/bgp/accepted/mod.ts";
 import {
   AdjRibIn,
   AdjRibOut,
@@ -28,7 +29,7 @@ import {
 } from "./next_hops.ts";
 import { type AcceptsPassword, rotatePassword } from "./password_rotation.ts";
 import { oversizedText, PeerProblems, type Problem } from "./peer_problems.ts";
-import { bgpIdentifier, liveParameters, sessionParameters } from "./settings.ts";
+import { bgpIdentifier, liveParameters, restartTimeSeconds, sessionParameters } from "./settings.ts";
 import { lowTtlText } from "./silence.ts";
 import type { PeerSettings, PeerTarget } from "./types.ts";
 
@@ -45,6 +46,7 @@ const turnUpdates = 128;
 export class PeerSession implements PairOwner {
   readonly journal = new Journal();
   readonly ribIn = new AdjRibIn();
+  readonly received: ReceivedRoutes;
   readonly ribOut: AdjRibOut;
   readonly traffic = { sent: 0, received: 0 };
   readonly #problems: PeerProblems;
@@ -72,6 +74,8 @@ export class PeerSession implements PairOwner {
   ) {
     this.#settings = settings;
     this.ribOut = replaced?.ribOut ?? new AdjRibOut();
+    this.received = replaced?.received ?? new ReceivedRoutes();
+    this.received.setImport(settings.routeImport);
     this.#problems = new PeerProblems(dependencies.clock, (text) => dependencies.log("warn", text));
     const parameters = sessionParameters(settings, dependencies.nodeName, dependencies.hasRestarted);
     const fresh = newSession(parameters, dependencies.clock.steady());
@@ -131,12 +135,33 @@ export class PeerSession implements PairOwner {
     this.#settings = settings;
     if (settings.bfdProfile === undefined) this.#bfd = undefined;
     this.#fsm.adjust(liveParameters(settings));
+    if (!Bun.deepEquals(settings.routeImport, before.routeImport)) {
+      this.received.setImport(settings.routeImport);
+      if (settings.routeImport) this.#askForRoutes();
+    }
     const isRekeyed = settings.password !== before.password;
     const isUp = this.#main.state.state === "Established";
     if (isRekeyed && isUp) this.#rotate();
     else if (!isUp && (isRekeyed || settings.connection !== before.connection)) {
       this.#startAnew("Other Configuration Change");
     }
+  }
+
+  checkReceived(): void {
+    const now = this.dependencies.clock.steady();
+    this.received.tick(now);
+    // A new session would withdraw our routes, which costs more than the missing ones.
+    if (this.state.negotiated?.routeRefresh && this.received.takeRefresh(now)) this.#askForRoutes();
+  }
+
+  /** RFC 2918. A router that cannot send its routes again gets a new session. */
+  #askForRoutes(): void {
+    const { state, negotiated } = this.state;
+    if (state !== "Established" || !negotiated) return;
+    if (!negotiated.routeRefresh) this.#startAnew("Other Configuration Change");
+    else
+      for (const { afi, safi } of negotiated.families)
+        this.#main.send({ type: "ROUTE-REFRESH", afi, safi, subtype: 0 });
   }
 
   /** Sets the address of an unnumbered peer's router. */
@@ -290,9 +315,15 @@ export class PeerSession implements PairOwner {
         this.#end = undefined;
         this.ribOut.close();
         this.ribIn.clear();
+        this.received.sessionDown(
+          action.restart,
+          this.dependencies.clock.steady(),
+          restartTimeSeconds * 1_000,
+        );
         break;
       case "update":
         this.ribIn.receive(action.message);
+        this.received.receive(action.message);
         this.dependencies.changed();
         break;
       case "refresh":
@@ -360,6 +391,7 @@ export class PeerSession implements PairOwner {
   #up({ local, state }: FsmDriver, negotiated: Negotiated): void {
     if (!local) throw new Error("Cannot be Established before a connection");
     this.#end = local;
+    this.received.sessionUp(state.parameters.localAS, negotiated);
     const nextHops = this.#nextHops(local, negotiated);
     this.ribOut.open({ ...negotiated, localAS: state.parameters.localAS, nextHops, messageLengthMax });
     this.scheduleFlush();

@@ -64,6 +64,7 @@ function sessionKey({
   connectTimeMs: _connectTime,
   connection: _connection,
   gracefulShutdownMs: _shutdown,
+  routeImport: _import,
   ...peer
 }: PeerSettings): string {
   const fields = Object.entries(peer).filter(([, value]) => value !== undefined);

@@ -11,7 +11,7 @@ import type { AcceptsPassword } from "./password_rotation.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
-import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
+import type { BgpSpeakerOptions, PeerImport, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
 
@@ -147,6 +147,23 @@ export class BgpSpeaker {
   /** Like sessions(), with the routes of each peer. The cost grows with the number of routes. */
   sessionsWithRoutes(): Omit<BgpSessionRow, "node">[] {
     return [...this.#sessions.values()].map((each) => ({ ...sessionRow(each), routes: routeGroups(each) }));
+  }
+
+  imports(): PeerImport[] {
+    return [...this.#sessions.values()]
+      .filter(({ settings }) => settings.routeImport)
+      .map((session) => {
+        const { settings, received, address } = session;
+        const { name: peer, interface: device, enableGracefulRestart: isGraceful = false } = settings;
+        return {
+          peer,
+          received,
+          address,
+          interface: device,
+          isGraceful,
+          tick: () => session.checkReceived(),
+        };
+      });
   }
 
   metrics(): PeerMetrics[] {

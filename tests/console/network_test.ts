@@ -157,7 +157,10 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     scene.countTraffic();
     await page.goto(`${scene.origin}/services/edge/ingress`);
     expect(await boxes("router")).toEqual(["Router tor 10.20.0.1 · 3 sessions"]);
-    expect([await boxes("lan"), await boxes("pods")]).toEqual([[], ["edge-1 1 Pod", "edge-3 1 Pod"]]);
+    expect([await boxes("lan"), await boxes("pods")]).toEqual([
+      [],
+      ["edge-1 1 endpoint", "edge-3 1 endpoint"],
+    ]);
     await page.goto(`${scene.origin}/services/shop/web`);
     expect([await boxes("router"), await boxes("lan")]).toEqual([[], ["LAN 10.20.0.0/16"]]);
     await page.getByText("Step by step").click();

@@ -15,6 +15,7 @@ import {
 import { checkLimits } from "./resources.ts";
 import { checkRights } from "./rights.ts";
 import { findingTexts } from "./texts.ts";
+import { checkToReceive } from "./to_receive.ts";
 import { installedIn } from "./workload.ts";
 
 /** Finds the changes when this program replaces MetalLB. Reads the cluster by get and list only. */
@@ -41,6 +42,7 @@ export function findingsOf(facts: UpgradeFacts): Finding[] {
     ...checkRing(facts, installed),
     ...checkWebhooks(facts),
     ...checkFrr(facts, installed),
+    ...checkToReceive(facts),
     ...checkConfiguration(facts, installed),
     ...checkProxy(facts),
     ...checkNeighbours(facts, installed),

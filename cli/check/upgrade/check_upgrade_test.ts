@@ -462,3 +462,25 @@ describe("a Helm release", () => {
     ]);
   });
 });
+
+test("toReceive of frr-k8s becomes the annotation of the BGPPeer with that router", () => {
+  const receiving = (address, allowed) => ({ address, toReceive: { allowed } });
+  const frr = (...neighbors) => ({
+    metadata: { name: "mine", namespace },
+    spec: { bgp: { routers: [{ neighbors }] } },
+  });
+  const peer = metallbObject("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "fd00::1" });
+  const findings = found({
+    configuration: { ...configuration, peers: [peer] },
+    frrConfigurations: [
+      frr(receiving("fd00:0::1", { prefixes: [{ prefix: "10.0.0.0/8", ge: 16, le: 24 }] }), {
+        address: "10.0.0.3",
+      }),
+      frr(receiving("fd00::1", { prefixes: [{ prefix: "::/0" }] }), receiving("10.0.0.2", { mode: "all" })),
+    ],
+  }).filter(({ code }) => code.startsWith("frr.to-receive"));
+  expect(findings.map(({ values }) => values.command ?? values.annotation)).toEqual([
+    `kubectl -n ${namespace} annotate bgppeer tor metallb.io/accept-routes="10.0.0.0/8 ge 16 le 24, ::/0"`,
+    'metallb.io/accept-routes="0.0.0.0/0 le 32, ::/0 le 128"',
+  ]);
+});

@@ -373,6 +373,28 @@ export const findingTexts = {
       "다른 포트나 노드에서 frr-k8s를 계속 쓰거나 오브젝트를 지우세요. 한 노드에서 BGP 스피커 두 개가 179 포트를 함께 쓸 수 없습니다",
     ],
   },
+  "frr.to-receive": {
+    severity: "act",
+    en: [
+      "frr-k8s installs routes from {neighbour} (toReceive). Ours does that by an annotation, with --net-admin",
+      "run: {command}",
+    ],
+    ko: [
+      "frr-k8s가 {neighbour}에서 받은 경로를 설치합니다(toReceive). 새 버전은 애너테이션과 --net-admin으로 설치합니다",
+      "실행하세요: {command}",
+    ],
+  },
+  "frr.to-receive-no-peer": {
+    severity: "act",
+    en: [
+      "frr-k8s installs routes from {neighbour} (toReceive), and no BGPPeer has that router",
+      "create a BGPPeer for it with the annotation {annotation}, and run the speakers with --net-admin",
+    ],
+    ko: [
+      "frr-k8s가 {neighbour}에서 받은 경로를 설치하는데(toReceive), 그 라우터의 BGPPeer가 없습니다",
+      "{annotation} 애너테이션을 붙인 BGPPeer를 만들고 스피커를 --net-admin으로 실행하세요",
+    ],
+  },
   "frr.subchart": {
     severity: "act",
     en: [

@@ -8,7 +8,7 @@ import {
   type SubcodeName,
 } from "../codec/mod.ts";
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
-import type { Context, FsmAction, Session, StateName, Step } from "./session.ts";
+import type { Context, FsmAction, Restart, Session, StateName, Step } from "./session.ts";
 import { enter, openHoldTimeMs } from "./steps.ts";
 import { withJitter } from "./timers.ts";
 import { withheldAfter } from "./withheld.ts";
@@ -22,11 +22,16 @@ export function stop(session: Session, event: StopEvent, context: Context): Step
   const notification = isConnected && !isSilent ? ceaseNotification(event.cease, event.text) : undefined;
   const { negotiated: _, ...rest } = session;
   const idle = enter(rest, "Idle", context.now, { timers: {}, ConnectRetryCounter: 0, oscillations: 0 });
-  return [idle, leave(session, notification)];
+  return [idle, leave(session, notification, isSilent ? "own" : undefined)];
 }
 
 /** The session failed and is tried again after a pause. `text` is the reason. */
-function fail(session: Session, text: string, context: Context, notification?: NotificationMessage): Step {
+function fail(
+  session: Session,
+  text: string,
+  context: Context,
+  { notification, restart }: { notification?: NotificationMessage; restart?: Restart },
+): Step {
   const { now } = context;
   const wasUp = session.state === "Established";
   const ConnectRetryCounter = wasStable(session, now) ? 1 : session.ConnectRetryCounter + 1;
@@ -43,7 +48,7 @@ function fail(session: Session, text: string, context: Context, notification?: N
     // After a session, offer all capabilities again: the router may return with another version.
     ...(withheld && !wasUp && { withheld }),
   };
-  return [failed, leave(session, notification)];
+  return [failed, leave(session, notification, restart)];
 }
 
 /** DampPeerOscillations: the pause doubles with each failure, up to the longest. */
@@ -64,7 +69,8 @@ export function tcpErrorText(session: Session, reason: string): string {
 
 /** The TCP connection failed or was lost. */
 export function failByTcp(session: Session, reason: string, context: Context): Step {
-  return fail(session, tcpErrorText(session, reason), context);
+  const restart = session.negotiated?.gracefulRestart ? "peer" : undefined;
+  return fail(session, tcpErrorText(session, reason), context, { restart });
 }
 
 function failByNotification(
@@ -73,14 +79,18 @@ function failByNotification(
   context: Context,
   notification?: NotificationMessage,
 ): Step {
-  return fail({ ...session, lastNotification }, lastNotification, context, notification);
+  return fail({ ...session, lastNotification }, lastNotification, context, { notification });
 }
 
-function leave(session: Session, notification: NotificationMessage | undefined): FsmAction[] {
+function leave(
+  session: Session,
+  notification: NotificationMessage | undefined,
+  restart: Restart | undefined,
+): FsmAction[] {
   const actions: FsmAction[] = [];
   if (notification) actions.push({ type: "send", message: notification });
   if (session.state !== "Idle" && session.state !== "Active") actions.push({ type: "disconnect" });
-  if (session.state === "Established") actions.push({ type: "sessionDown" });
+  if (session.state === "Established") actions.push({ type: "sessionDown", restart });
   return actions;
 }
 

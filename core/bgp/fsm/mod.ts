@@ -21,6 +21,7 @@ export {
   type Negotiated,
   newSession,
   nextDeadline,
+  type Restart,
   type Session,
   type SessionParameters,
   type StateName,

@@ -1,3 +1,4 @@
+import type { Family } from "#core/net/mod.ts";
 import {
   type AddressFamily,
   AS_TRANS,
@@ -9,6 +10,7 @@ import {
   describeCapability,
   encodeCapability,
   familyName,
+  familyOf,
   ipv4Unicast,
   ipv6Unicast,
   type OpenMessage,
@@ -121,9 +123,18 @@ export function negotiate(offer: OpenOffer, bgpIdentifier: number, open: OpenMes
     families: commonFamilies(parameters, ours, theirs),
     extendedNextHop: both("ExtendedNextHop") && offersExtendedNextHop(theirs),
     gracefulRestart: both("GracefulRestart"),
+    ...(both("GracefulRestart") && { peerRestart: peerRestartOf(theirs) }),
     ...hostNameOf(theirs),
     capabilities: inBoth(ours, theirs),
   };
+}
+
+function peerRestartOf(theirs: readonly Capability[]): Negotiated["peerRestart"] {
+  // RFC 4724 §3: of several, the last one counts.
+  const { restartTimeSeconds = 0, families = [] } = capabilityValues(theirs, "GracefulRestart").at(-1) ?? {};
+  const named = (all: typeof families): Family[] => all.flatMap((each) => familyOf(each) ?? []);
+  const preserved = named(families.filter(({ forwardingPreserved }) => forwardingPreserved));
+  return { timeMs: restartTimeSeconds * 1_000, families: named(families), preserved };
 }
 
 function checkPeerAS({ localAS, peerAS: wanted }: SessionParameters, peerAS: number): void {

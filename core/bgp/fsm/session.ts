@@ -1,3 +1,4 @@
+import type { Family } from "#core/net/mod.ts";
 import type { AddressFamily, BgpMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
 import { expired, nextTimer, type Timers } from "./timers.ts";
@@ -59,6 +60,12 @@ export interface Negotiated {
   readonly extendedNextHop: boolean;
   /** The peer keeps our routes if the connection ends without a NOTIFICATION (RFC 4724). */
   readonly gracefulRestart: boolean;
+  /** With `gracefulRestart`: for how long and in which families its routes stay if it restarts, and where it has kept forwarding. */
+  readonly peerRestart?: {
+    readonly timeMs: number;
+    readonly families: readonly Family[];
+    readonly preserved: readonly Family[];
+  };
   /** The peer's host name (FQDN capability). */
   readonly peerHostName?: string;
   /** Texts of the capabilities that both sides have. */
@@ -101,8 +108,8 @@ export type FsmAction =
   | { readonly type: "disconnect" }
   /** Established starts: send the routes. */
   | { readonly type: "sessionUp"; readonly negotiated: Negotiated }
-  /** Established ends: discard the routes that were sent and received. */
-  | { readonly type: "sessionDown" }
+  /** Established ends: discard the routes that were sent, and unless it is a restart those received. */
+  | { readonly type: "sessionDown"; readonly restart?: Restart }
   | { readonly type: "update"; readonly message: Extract<BgpMessage, { type: "UPDATE" }> }
   /** The peer requests all routes of a family again. */
   | { readonly type: "refresh"; readonly family: AddressFamily; readonly isFramed: boolean };
@@ -148,3 +155,6 @@ export function nextDeadline(session: Session): number | undefined {
 export function expiredTimers(session: Session, now: number): Event[] {
   return expired(session.timers, now).map((name) => ({ type: `${name}_Expires` as const }));
 }
+
+/** The side whose graceful restart (RFC 4724) ends a session. */
+export type Restart = "own" | "peer";

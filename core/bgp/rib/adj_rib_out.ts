@@ -20,7 +20,7 @@ import {
   withdrawal,
 } from "./packing.ts";
 import { Refreshes } from "./refreshes.ts";
-import type { Route } from "./route.ts";
+import type { Route, Steering } from "./route.ts";
 import { type PrefixKey, prefixKey } from "./route.ts";
 
 /**
@@ -39,6 +39,7 @@ export interface RouteGroup {
   /** As sent; without a session, as configured. */
   readonly communities: readonly Community[];
   readonly localPref?: number;
+  readonly steering?: Steering;
   /** Empty without a session, and if no next hop is sent. */
   readonly nextHops: readonly IpAddress[];
   readonly count: number;
@@ -125,7 +126,7 @@ export class AdjRibOut {
   }
 
   #described(set: AttributeSet): Omit<RouteGroup, "state" | "count" | "prefixes"> {
-    const { family, communities, largeCommunities, localPref } = set.policy;
+    const { family, communities, largeCommunities, localPref, steering } = set.policy;
     const sent = this.#context && set.attributes(this.#context);
     const preference = sent ? sent.LOCAL_PREF : localPref;
     const standard = (sent ? sent.COMMUNITIES : communities) ?? [];
@@ -133,6 +134,9 @@ export class AdjRibOut {
       family,
       communities: [...standard.map((value) => ({ kind: "standard" as const, value })), ...largeCommunities],
       ...(preference !== undefined && { localPref: preference }),
+      ...(steering && {
+        steering: this.#context?.isExternal === false ? { ...steering, asPathPrepend: undefined } : steering,
+      }),
       nextHops: (this.#context && nextHopsOf(set.policy, this.#context)) ?? [],
     };
   }

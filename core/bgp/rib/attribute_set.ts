@@ -84,6 +84,7 @@ function isSamePolicy(a: Route, b: Route): boolean {
     (a.communities === b.communities || a.communities.length + b.communities.length === 0) &&
     a.nextHop === b.nextHop &&
     a.localPref === b.localPref &&
+    a.steering === b.steering &&
     a.prefix.address.family === b.prefix.address.family
   );
 }

@@ -1,12 +1,13 @@
 import { type Family, formatAddress, type IpAddress } from "#core/net/mod.ts";
 import {
   type AddressFamily,
+  AS_TRANS,
   type CodecContext,
   formatCommunity,
   type LargeCommunity,
   type PathAttributes,
 } from "../codec/mod.ts";
-import type { Route } from "./route.ts";
+import type { Route, Steering } from "./route.ts";
 
 /** Session properties that the attributes depend on. */
 export interface ExportContext extends CodecContext {
@@ -40,20 +41,23 @@ export interface Policy {
   readonly family: Family;
   readonly nextHop?: IpAddress;
   readonly localPref?: number;
+  readonly steering?: Steering;
   /** Ascending, without repetition. */
   readonly communities: readonly number[];
   readonly largeCommunities: readonly LargeCommunity[];
 }
 
-export function policyKey({ prefix, nextHop, localPref, communities }: Route): string {
+export function policyKey({ prefix, nextHop, localPref, steering, communities }: Route): string {
   const { family } = prefix.address;
-  if (communities.length === 0 && nextHop === undefined && localPref === undefined) return family;
+  if (communities.length === 0 && nextHop === undefined && localPref === undefined && !steering)
+    return family;
+  const steered = [steering?.asPathPrepend, steering?.med, steering?.weight].join();
   const names = [...new Set(communities.map(formatCommunity))].sort();
-  return [family, nextHop ? formatAddress(nextHop) : "", localPref ?? "", ...names].join(" ");
+  return [family, nextHop ? formatAddress(nextHop) : "", localPref ?? "", steered, ...names].join(" ");
 }
 
 export function policyOf(route: Route, key: string): Policy {
-  const { nextHop, localPref, communities, prefix } = route;
+  const { nextHop, localPref, steering, communities, prefix } = route;
   const standard = new Set<number>();
   const large = new Map<string, LargeCommunity>();
   for (const community of communities) {
@@ -65,6 +69,7 @@ export function policyOf(route: Route, key: string): Policy {
     family: prefix.address.family,
     ...(nextHop && { nextHop }),
     ...(localPref !== undefined && { localPref }),
+    steering,
     communities: [...standard].sort((a, b) => a - b),
     largeCommunities: [...large.values()].sort(compareLarge),
   };
@@ -103,12 +108,27 @@ export function exportAttributes(policy: Policy, context: ExportContext): PathAt
   const localPref = gracefulShutdown ? 0 : (policy.localPref ?? defaultLocalPref);
   const hops = nextHopsOf(policy, context);
   const NEXT_HOP = isMultiprotocol(policy.family, hops) ? undefined : hops?.[0];
+  const { asPathPrepend = 0, med, weight } = policy.steering ?? {};
   return {
     ORIGIN: "IGP",
-    AS_PATH: isExternal ? [{ type: "AS_SEQUENCE", asns: [localAS] }] : [],
+    AS_PATH: isExternal ? [{ type: "AS_SEQUENCE", asns: Array(1 + asPathPrepend).fill(localAS) }] : [],
     ...(NEXT_HOP && { NEXT_HOP }),
+    ...(med !== undefined && { MULTI_EXIT_DISC: med }),
+    ...(weight !== undefined && { EXTENDED_COMMUNITIES: [linkBandwidth(localAS, weight)] }),
     ...(!isExternal && { LOCAL_PREF: localPref }),
     ...(communities.length > 0 && { COMMUNITIES: communities }),
     ...(policy.largeCommunities.length > 0 && { LARGE_COMMUNITY: policy.largeCommunities }),
   };
+}
+
+/**
+ * draft-ietf-idr-link-bandwidth: type, subtype 4, an AS of two octets, and bytes per second as a float. The type is the
+ * transitive one, which FRR sends too.
+ */
+function linkBandwidth(localAS: number, megabitsPerSecond: number): Uint8Array {
+  const view = new DataView(new ArrayBuffer(8));
+  view.setUint16(0, 0x0004);
+  view.setUint16(2, localAS > 0xffff ? AS_TRANS : localAS);
+  view.setFloat32(4, megabitsPerSecond * 125_000);
+  return new Uint8Array(view.buffer);
 }

@@ -1,6 +1,15 @@
 import type { IpAddress, Prefix } from "#core/net/mod.ts";
 import type { Community } from "../codec/mod.ts";
 
+/** Attributes that make routers prefer a path, or share traffic unequally. */
+export interface Steering {
+  /** How many more times external peers get our AS. */
+  readonly asPathPrepend?: number;
+  readonly med?: number;
+  /** Sent as link bandwidth, in Mbit/s. */
+  readonly weight?: number;
+}
+
 /** A route that this speaker originates, as it is announced to a peer. */
 export interface Route {
   readonly prefix: Prefix;
@@ -8,6 +17,7 @@ export interface Route {
   readonly nextHop?: IpAddress;
   /** Sent to internal peers only (RFC 4271 §5.1.5); default 100. */
   readonly localPref?: number;
+  readonly steering?: Steering;
   /** A set: order and duplicates do not matter. */
   readonly communities: readonly Community[];
 }

@@ -1,7 +1,8 @@
 /** The routes that a node announces for Services, and which peers were sent them. */
 
+export { NodeRoutes } from "./node_routes.ts";
 export type { PeerDelivery } from "./route_record.ts";
 export { BgpRecords } from "./route_records.ts";
 export { type MergedRoute, RouteTable } from "./route_table.ts";
-export { announceBgp, NodeRoutes } from "./service_routes.ts";
+export { announceBgp } from "./service_routes.ts";
 export type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";

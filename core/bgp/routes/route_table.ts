@@ -1,16 +1,18 @@
 import { formatPrefix, type Prefix } from "#core/net/mod.ts";
+import type { Steering } from "../rib/mod.ts";
 import type { BgpRoute, RouteChange } from "./types.ts";
 
 /** A peer's route for one prefix, merged from all its Services. */
 export interface MergedRoute {
   readonly prefix: Prefix;
   readonly localPref?: number;
+  readonly steering?: Steering;
   readonly communities: readonly string[];
 }
 
 /**
  * All routes of a node by prefix. Several Services may have the same prefix (a shared address, an aggregate). As in
- * MetalLB their communities are merged, and the highest localPref counts. The prefix is removed with the last of them.
+ * MetalLB their communities are merged, and of other attributes the highest counts. The prefix is removed with the last of them.
  */
 export class RouteTable {
   readonly #byPrefix = new Map<string, { prefix: Prefix; routes: Map<string, BgpRoute[]> }>();
@@ -50,6 +52,7 @@ export class RouteTable {
       prefix: entry.prefix,
       communities: [...new Set(routes.flatMap((route) => route.communities))].sort(),
       ...(localPrefs.length > 0 ? { localPref: Math.max(...localPrefs) } : {}),
+      steering: mergedSteering(routes),
     };
   }
 
@@ -61,6 +64,15 @@ export class RouteTable {
   servicesOf(prefix: string): string[] {
     return [...(this.#byPrefix.get(prefix)?.routes.keys() ?? [])].sort();
   }
+}
+
+function mergedSteering(routes: readonly BgpRoute[]): Steering | undefined {
+  if (routes.length === 1 || routes.every(({ steering }) => !steering)) return routes[0]?.steering;
+  const highest = (name: keyof Steering): number | undefined => {
+    const values = routes.flatMap(({ steering }) => steering?.[name] ?? []);
+    return values.length > 0 ? Math.max(...values) : undefined;
+  };
+  return { asPathPrepend: highest("asPathPrepend"), med: highest("med"), weight: highest("weight") };
 }
 
 function goesTo(route: BgpRoute, peer: string): boolean {

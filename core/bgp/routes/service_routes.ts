@@ -4,15 +4,16 @@ import {
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
+  podsByNode,
   readyNodes,
-  sameEach,
   whyAddressIsForeign,
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
-import { type BgpAdvertisement, matchesAnySelector } from "#core/config/mod.ts";
+import { type BgpAdvertisement, disagreement, matchesAnySelector } from "#core/config/mod.ts";
 import { maskAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
+import type { Steering } from "../rib/mod.ts";
+import type { BgpAnnouncement, BgpRoute } from "./types.ts";
 
 /**
  * The routes that a node announces for a Service: one per address and matching advertisement, or why there are none.
@@ -32,7 +33,7 @@ export function announceBgp(
   const here = ads.filter((ad) => matchesAnySelector(ad.nodeSelectors, node.labels));
   const blocked =
     whyNotAdvertised(service, ads.length, here.length, node) ??
-    localPrefConflict(service, here) ??
+    settingConflict(service, here) ??
     whyNodeIsExcluded(node, ignoreExcludeLabel) ??
     whyAddressIsForeign(service.owners, node.name) ??
     whyNoEndpoint(service, node);
@@ -51,7 +52,7 @@ export function announceBgp(
     successors.has(name) && (!failsCheck || node.failsCheck === true);
   if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
     return { routes: [], blocked: reason("announce.endpoint-terminating", { node: node.name }) };
-  return { routes: here.flatMap((ad) => routesOf(service, ad)) };
+  return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };
 }
 
 function whyNotAdvertised(
@@ -65,34 +66,24 @@ function whyNotAdvertised(
   return undefined;
 }
 
-/** The value that a router uses if localPref is not set (RFC 4271 leaves it to the speaker; 100 is usual). */
-const localPrefUnset = 100;
-
-/**
- * Two advertisements that would set different preferences for one prefix at one peer. As in MetalLB, neither is used.
- */
-function localPrefConflict(service: AnnouncedService, ads: readonly BgpAdvertisement[]): Reason | undefined {
+/** Two advertisements that would give one prefix different attributes at one peer. As in MetalLB, neither is used. */
+function settingConflict(service: AnnouncedService, ads: readonly BgpAdvertisement[]): Reason | undefined {
   if (ads.length < 2) return undefined;
   const addresses = service.view.ingress.flatMap((text) => parseAddress(text) ?? []);
-  for (const [index, ad] of ads.entries()) {
-    const ours = ad.localPref ?? localPrefUnset;
-    const other = ads.slice(index + 1).find((each) => {
-      const isSamePeer = (peers: readonly string[]) =>
+  for (const [index, ad] of ads.entries())
+    for (const other of ads.slice(index + 1)) {
+      const { peers } = other;
+      const isSamePeer =
         peers.length === 0 || ad.peers.length === 0 || peers.some((peer) => ad.peers.includes(peer));
-      return (
-        (each.localPref ?? localPrefUnset) !== ours &&
-        isSamePeer(each.peers) &&
-        addresses.some(({ family }) => lengthFor(family, ad) === lengthFor(family, each))
-      );
-    });
-    if (!other) continue;
-    return reason("announce.local-pref-conflict", {
-      first: ad.name,
-      second: other.name,
-      ours,
-      theirs: other.localPref ?? localPrefUnset,
-    });
-  }
+      const isSamePrefix = addresses.some(({ family }) => lengthFor(family, ad) === lengthFor(family, other));
+      const found = isSamePeer && isSamePrefix ? disagreement(ad, other) : undefined;
+      if (!found) continue;
+      const { setting, ours, theirs } = found;
+      const params = { first: ad.name, second: other.name, ours, theirs };
+      return setting === "localPref"
+        ? reason("announce.local-pref-conflict", params)
+        : reason("announce.steering-conflict", { ...params, setting });
+    }
   return undefined;
 }
 
@@ -111,7 +102,7 @@ function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | und
   return undefined;
 }
 
-function routesOf(service: AnnouncedService, ad: BgpAdvertisement): BgpRoute[] {
+function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: string): BgpRoute[] {
   const routes: BgpRoute[] = [];
   for (const text of service.view.ingress) {
     const address = parseAddress(text);
@@ -122,37 +113,26 @@ function routesOf(service: AnnouncedService, ad: BgpAdvertisement): BgpRoute[] {
       peers: ad.peers,
       communities: ad.communities,
       localPref: ad.localPref,
+      steering: steeringOf(service, ad, node),
     });
   }
   return routes;
 }
 
-/** The routes of each Service on this node, as last decided. */
-export class NodeRoutes {
-  readonly #routes = new Map<string, readonly BgpRoute[]>();
-
-  get isEmpty(): boolean {
-    return this.#routes.size === 0;
-  }
-
-  /** Stores the result and returns the change, if there is one. */
-  set(service: string, { routes: after, blocked }: BgpAnnouncement): RouteChange | undefined {
-    const before = this.#routes.get(service) ?? [];
-    if (sameEach(before, after, sameRoute)) return undefined;
-    if (after.length > 0) this.#routes.set(service, after);
-    else this.#routes.delete(service);
-    return { service, before, after, blocked };
-  }
-}
-
-function sameRoute(a: BgpRoute, b: BgpRoute): boolean {
-  const isSameText = (one: string, other: string) => one === other;
-  return (
-    a.prefix.length === b.prefix.length &&
-    a.prefix.address.value === b.prefix.address.value &&
-    a.prefix.address.family === b.prefix.address.family &&
-    a.localPref === b.localPref &&
-    sameEach(a.peers, b.peers, isSameText) &&
-    sameEach(a.communities, b.communities, isSameText)
+function steeringOf(
+  { view, endpoints }: AnnouncedService,
+  { asPathPrepend, med, isWeighted }: BgpAdvertisement,
+  node: string,
+): Steering | undefined {
+  const isByPods = isWeighted && view.externalTrafficPolicy === "Local";
+  if (!isByPods) return (asPathPrepend ?? med) === undefined ? undefined : { asPathPrepend, med };
+  const ready = podsByNode(
+    endpoints.filter(({ nodeName, isTerminating }) => nodeName === node && !isTerminating),
   );
+  // A node whose Pods are all terminating announces until another has taken over.
+  return {
+    asPathPrepend,
+    med,
+    weight: ready.get(node) ?? 1,
+  };
 }

@@ -1,5 +1,6 @@
 import type { Prefix } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { Steering } from "../rib/mod.ts";
 
 /** The route that a node announces for one address because of one advertisement. */
 export interface BgpRoute {
@@ -8,6 +9,7 @@ export interface BgpRoute {
   /** BGPPeer names; empty means every peer of the node. */
   readonly peers: readonly string[];
   readonly localPref?: number;
+  readonly steering?: Steering;
   readonly communities: readonly string[];
 }
 

@@ -34,11 +34,36 @@ export const routeGroupSchema = about(
     nextHops: about("Empty without a session. A link-local one can follow the global one", list(text, 64)),
     communities: list(text),
     localPref: v.optional(about("Sent to internal peers only", count)),
+    steering: v.optional(
+      v.object({
+        asPathPrepend: v.optional(about("Sent to external peers only", count)),
+        med: v.optional(count),
+        weight: v.optional(about("Ready Pods on the node, sent as link bandwidth", count)),
+      }),
+    ),
     count,
     prefixes: about("The first 1,000", list(text, 1_000)),
   }),
 );
 export type BgpRouteGroup = v.InferOutput<typeof routeGroupSchema>;
+
+export const receivedRouteSchema = v.object({
+  prefix: text,
+  why: v.optional(reasonSchema),
+  nextHop: v.optional(about("Of an installed route; a refused one has `why`", text)),
+  isStale: v.optional(about("It is kept during a graceful restart", flag)),
+});
+
+export const acceptedSchema = about(
+  "What a node does with the routes of a BGPPeer that has `metallb.io/accept-routes`",
+  v.object({
+    peer: text,
+    installed: count,
+    problem: v.optional(reasonSchema),
+    routes: about("The first of the installed routes, and of the refused ones", list(receivedRouteSchema)),
+  }),
+);
+export type AcceptedState = v.InferOutput<typeof acceptedSchema>;
 
 const bfdState = v.picklist(["AdminDown", "Down", "Init", "Up"]);
 const bfdIncident = v.object({ at: instant, why: text });

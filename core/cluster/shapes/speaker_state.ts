@@ -20,7 +20,7 @@ import {
 } from "./fields.ts";
 import { moveSchema } from "./moves.ts";
 import { returnPathSchema } from "./return_path.ts";
-import { bfdSessionSchema, sessionSchema } from "./sessions.ts";
+import { acceptedSchema, bfdSessionSchema, sessionSchema } from "./sessions.ts";
 import { addressTrafficSchema, netAdminSchema } from "./traffic.ts";
 
 const movesMax = 10_000;
@@ -197,6 +197,7 @@ export const speakerStateSchema = v.object({
   sessions: list(v.omit(sessionSchema, ["node"])),
   /** A change of the counters alone does not end a long poll. Absent: a speaker without BFD. */
   bfd: v.optional(list(bfdSessionSchema)),
+  accepted: v.optional(list(acceptedSchema)),
   members: list(memberSchema, nodesMax),
   moves: list(moveSchema, movesMax),
   /** The message says more than a reason that only a newer speaker knows, so the reason is not read. */

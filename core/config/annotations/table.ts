@@ -7,10 +7,12 @@
  * poolAnnotations.reuseAfter.check(metadata, "pool", report); // milliseconds; a wrong value is reported, and reads as 0
  * ```
  */
+
 import { limits } from "../limits.ts";
 import { type Annotation, annotation, type Translated } from "./annotation.ts";
 import * as lists from "./lists.ts";
 import { returnVia } from "./return_via.ts";
+import { routeFilters } from "./route_filters.ts";
 import {
   addressCountUpTo,
   anyText,
@@ -21,6 +23,7 @@ import {
   interfaceName,
   oneOf,
   poolName,
+  wholeNumber,
 } from "./values.ts";
 
 /** An annotation that the product writes. Whoever stores something there also parses it. */
@@ -311,6 +314,37 @@ export const l2Annotations = {
   }),
 };
 
+export const bgpAnnotations = {
+  asPathPrepend: annotation("as-path-prepend", {
+    value: wholeNumber(0, 10),
+    default: "0",
+    example: "2",
+    label: { en: "AS path prepends", ko: "AS 경로 프리펜드" },
+    help: {
+      en: "external peers get the node's AS this many more times, and prefer other paths",
+      ko: "외부 피어에 노드의 AS를 이 횟수만큼 더 보내 다른 경로를 우선하게 함",
+    },
+  }),
+  med: annotation("med", {
+    value: wholeNumber(0, 0xffff_ffff),
+    example: "50",
+    label: { en: "MED", ko: "MED 값" },
+    help: {
+      en: "of the paths from one AS, routers prefer that with the lowest MED",
+      ko: "같은 AS에서 온 경로 중 MED가 가장 작은 것을 라우터가 우선",
+    },
+  }),
+  weightByEndpoints: annotation("weight-by-endpoints", {
+    value: flag("rule.annotation-flag"),
+    default: "false",
+    label: { en: "Weight by Pods", ko: "파드 수로 가중치" },
+    help: {
+      en: "under `Local`, each node sends its number of ready Pods as link bandwidth, so that routers give every Pod the same share",
+      ko: "`Local`에서 노드마다 준비된 파드 수를 링크 대역폭으로 보내, 라우터가 모든 파드에 같은 몫을 주게 함",
+    },
+  }),
+};
+
 /** RFC 9494 §3.1: 24 bits of seconds. */
 const staleSecondsMax = 0xff_ffff;
 
@@ -346,6 +380,23 @@ export const peerAnnotations = {
     help: {
       en: "with `enableGracefulRestart`: the router may keep the routes this much longer, as a last resort (RFC 9494)",
       ko: "`enableGracefulRestart`와 함께 사용. 다른 경로가 없으면 라우터가 이 시간만큼 경로를 더 유지할 수 있음(RFC 9494)",
+    },
+  }),
+  acceptRoutes: annotation("accept-routes", {
+    value: routeFilters,
+    example: "10.0.0.0/8 le 24, 0.0.0.0/0",
+    label: { en: "Routes to accept", ko: "받을 경로" },
+    help: {
+      en: "nodes install the [router's routes](bgp.md#routes-from-the-router) that match. Needs `--net-admin`",
+      ko: "조건에 맞는 [라우터의 경로](bgp.ko.md#라우터에서-받는-경로)를 노드에 설치. `--net-admin` 필요",
+    },
+  }),
+  acceptRoutesLimit: annotation("accept-routes-limit", {
+    value: wholeNumber(1, 10_000),
+    default: "1000",
+    help: {
+      en: "a node takes at most this many matching routes from the peer",
+      ko: "노드가 이 피어에서 받는, 조건에 맞는 경로의 최대 개수",
     },
   }),
   v1beta1Spec: keptFields("v1beta1"),
@@ -432,7 +483,7 @@ export const annotationsOfKind: ReadonlyMap<string, readonly Annotation[]> = new
   ["IPAddressPool", [...Object.values(poolAnnotations), ...ofConfiguration]],
   ["L2Advertisement", [...Object.values(l2Annotations), ...ofConfiguration]],
   ["BGPPeer", [...Object.values(peerAnnotations), ...ofConfiguration]],
-  ["BGPAdvertisement", ofConfiguration],
+  ["BGPAdvertisement", [...Object.values(bgpAnnotations), ...ofConfiguration]],
   ["BFDProfile", ofConfiguration],
   ["Community", ofConfiguration],
 ]);

@@ -81,6 +81,18 @@ export function inAnyCase<Value>(type: ValueType<Value>): ValueType<Value> {
   return { ...type, parse: (text, reject, name) => type.parse(text.trim().toLowerCase(), reject, name) };
 }
 
+export function wholeNumber(least: number, most: number): ValueType<number> {
+  return {
+    allowed: { en: `\`${least}\` to \`${most}\``, ko: `\`${least}\`~\`${most}\`` },
+    parse(written, reject) {
+      const text = written.trim();
+      if (text === "") return undefined;
+      if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+      return rejected(reject, reason("rule.annotation-number", { text: quote(text), least, most }));
+    },
+  };
+}
+
 export function addressCountUpTo(most: number): ValueType<number> {
   return {
     allowed: { en: `\`1\` to \`${most}\``, ko: `\`1\`~\`${most}\`` },

@@ -14,6 +14,8 @@ export interface ServiceView {
   /** Further addresses that kube-proxy serves if they are announced; absent if there are none. */
   readonly externalIPs?: readonly string[];
   readonly clusterIPs: readonly string[];
+  /** Speakers keep these instead: the cluster IPs with 0 as their last part, which many Services share. */
+  readonly clusterIpBlocks?: readonly string[];
   readonly ipFamilies: readonly string[];
   readonly ipFamilyPolicy: "SingleStack" | "PreferDualStack" | "RequireDualStack";
   readonly externalTrafficPolicy: "Cluster" | "Local";
@@ -46,6 +48,9 @@ export interface EndpointView {
   readonly canServe: boolean;
   /** It serves, but is no longer ready: its Pod is being deleted. */
   readonly isTerminating?: true;
+  /** Caches keep one entry for each node of a slice: the number of endpoints that it stands for, if that is not 1. */
+  readonly count?: number;
+  readonly isIpv6?: true;
 }
 
 /** The fields of a Node (core/v1) that announcements need. */

@@ -6,6 +6,7 @@ import { predictionsTexts } from "./predictions.ts";
 import { remediesTexts } from "./remedies.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
+import { routingTexts } from "./routing.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
 import { statesTexts } from "./states.ts";
@@ -22,6 +23,7 @@ export const reasonTexts = {
   ...remediesTexts,
   ...returnPathsTexts,
   ...rightsTexts,
+  ...routingTexts,
   ...ruleTexts,
   ...statesTexts,
   ...schemaTexts,

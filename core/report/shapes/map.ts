@@ -14,7 +14,9 @@ const boxSchema = about(
     count: about("How many it stands for", count),
     state: v.picklist(["down", "silent", "failing", "waiting", "partial", "drained", "good"]),
     address: v.optional(about("Of a single router or Service", text)),
-    amount: v.optional(about("Of routers: sessions. Of nodes: Services that they announce. Or Pods", count)),
+    amount: v.optional(
+      about("Of routers: sessions. Of nodes: Services that they announce. Of Pods: their endpoints", count),
+    ),
     amountDown: v.optional(about("Sessions that are down", count)),
     movedFrom: v.optional(
       about("Its address was on this node a moment ago, or is before the predicted change", text),

@@ -47,6 +47,7 @@ const kinds = [
   "node-not-delivering",
   "service-unanswered",
   "no-graceful-restart",
+  "routes-not-installed",
 ] as const;
 
 const attentionSchema = about(

@@ -5,6 +5,8 @@ import {
   count,
   durationMs,
   instant,
+  reasonSchema,
+  receivedRouteSchema,
   routeGroupSchema,
   sessionSchema,
   text,
@@ -12,7 +14,7 @@ import {
 } from "#core/cluster/shapes/mod.ts";
 import { type Column, pageOf } from "./common.ts";
 
-const { state, why, nextHops, communities, localPref } = routeGroupSchema.entries;
+const { state, why, nextHops, communities, localPref, steering } = routeGroupSchema.entries;
 
 export const routeSchema = about(
   "A prefix for a peer, with the nodes that send it alike",
@@ -26,6 +28,7 @@ export const routeSchema = about(
     nextHops,
     communities,
     localPref,
+    steering,
   }),
 );
 export type PeerRoute = v.InferOutput<typeof routeSchema>;
@@ -40,6 +43,9 @@ export const routeColumns: readonly Column<PeerRoute>[] = [
   "communities",
   "localPref",
   "why",
+  ["asPathPrepend", (row) => row.steering?.asPathPrepend],
+  ["med", (row) => row.steering?.med],
+  ["weight", (row) => row.steering?.weight],
 ];
 
 export const routePageSchema = v.object({
@@ -52,6 +58,21 @@ export const routePageSchema = v.object({
 
 /** All routes for one peer, ordered by prefix. */
 export type PeerRoutes = Pick<v.InferOutput<typeof routePageSchema>, "rows" | "unlisted">;
+
+export const acceptedRoutesSchema = about(
+  "The routes that nodes take from a BGPPeer",
+  v.object({
+    filter: about("`metallb.io/accept-routes`", text),
+    limit: count,
+    installed: about("On the node that has the most", count),
+    problems: v.array(reasonSchema),
+    rows: about(
+      "Refused ones first. A node lists up to 50 of either kind",
+      v.array(v.object({ ...receivedRouteSchema.entries, nodes: texts })),
+    ),
+  }),
+);
+export type AcceptedRoutes = v.InferOutput<typeof acceptedRoutesSchema>;
 
 export const sessionColumns: readonly Column<BgpSessionRow>[] = [
   "node",

@@ -7,6 +7,7 @@ import { predictionsKo } from "./predictions.ts";
 import { remediesKo } from "./remedies.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
+import { routingKo } from "./routing.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
 import { statesKo } from "./states.ts";
@@ -24,6 +25,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...remediesKo,
   ...returnPathsKo,
   ...rightsKo,
+  ...routingKo,
   ...rulesKo,
   ...statesKo,
   ...schemaKo,

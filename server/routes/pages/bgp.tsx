@@ -48,7 +48,15 @@ export function bgpPages(): Hono<ConsoleEnv> {
     const routes = findRoutes(port, { ...requested, peer });
     const query = { ...requested, hours, page: routes.page };
     setCanonicalUrl(c, peerPath(peer, query));
-    const props = { peer, sessions, routes, query, now: port.now(), words };
+    const props = {
+      peer,
+      sessions,
+      routes,
+      accepted: port.acceptedRoutes?.(peer),
+      query,
+      now: port.now(),
+      words,
+    };
     return show(c, {
       ...view,
       apiPath: `/api/v1${routesPath(peer, query)}`,

@@ -1,0 +1,70 @@
+/** Translates `toReceive` of frr-k8s to the annotation `metallb.io/accept-routes`. */
+import * as v from "valibot";
+import { peerAnnotations } from "#core/config/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import type { UpgradeFacts } from "./facts.ts";
+import { type Finding, finding } from "./finding.ts";
+
+const target = { address: v.optional(v.string()), interface: v.optional(v.string()) };
+const neighbourSchema = v.object({
+  ...target,
+  toReceive: v.optional(
+    v.object({
+      allowed: v.optional(
+        v.object({
+          mode: v.optional(v.string()),
+          prefixes: v.optional(
+            v.array(v.object({ prefix: v.string(), ge: v.optional(v.number()), le: v.optional(v.number()) })),
+          ),
+        }),
+      ),
+    }),
+  ),
+});
+const configurationSchema = v.object({
+  spec: v.object({
+    bgp: v.object({ routers: v.array(v.object({ neighbors: v.optional(v.array(neighbourSchema), []) })) }),
+  }),
+});
+const peerSchema = v.object({ spec: v.object({ peerAddress: target.address, interface: target.interface }) });
+
+/** One finding for each neighbour that receives routes. frr-k8s merges the lists of all objects, and so does this. */
+export function checkToReceive({
+  frrConfigurations = [],
+  configuration,
+  namespace,
+}: UpgradeFacts): Finding[] {
+  const neighbours = frrConfigurations.flatMap((object) => {
+    const read = v.safeParse(configurationSchema, object);
+    return read.success ? read.output.spec.bgp.routers.flatMap(({ neighbors }) => neighbors) : [];
+  });
+  const byNeighbour = Map.groupBy(neighbours, (each) => nameOf(each.address, each.interface));
+  return [...byNeighbour].flatMap(([neighbour, all]) => {
+    const filter = [...new Set(all.flatMap(entriesOf))].join(", ");
+    if (filter === "") return [];
+    const annotation = `${peerAnnotations.acceptRoutes.name}="${filter}"`;
+    const peers = configuration.peers.filter(({ stored }) => {
+      const read = v.safeParse(peerSchema, stored);
+      return read.success && nameOf(read.output.spec.peerAddress, read.output.spec.interface) === neighbour;
+    });
+    if (peers.length === 0) return finding("frr.to-receive-no-peer", { neighbour, annotation });
+    const names = peers
+      .filter(({ metadata }) => !peerAnnotations.acceptRoutes.text(metadata))
+      .map(({ metadata }) => metadata.name);
+    const command = `kubectl -n ${namespace} annotate bgppeer ${names.join(" ")} ${annotation}`;
+    return names.length === 0 ? [] : finding("frr.to-receive", { neighbour, command });
+  });
+}
+
+function nameOf(address = "", device = ""): string {
+  const parsed = parseAddress(address);
+  return parsed ? formatAddress(parsed) : device || address;
+}
+
+function entriesOf({ toReceive }: v.InferOutput<typeof neighbourSchema>): string[] {
+  const { mode, prefixes = [] } = toReceive?.allowed ?? {};
+  if (mode === "all") return ["0.0.0.0/0 le 32", "::/0 le 128"];
+  return prefixes.map(({ prefix, ge, le }) =>
+    [prefix, ge && `ge ${ge}`, le && `le ${le}`].filter(Boolean).join(" "),
+  );
+}

@@ -1,0 +1,62 @@
+import { sameEach } from "#core/cluster/mod.ts";
+import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
+
+/** Changes of weights are collected for this long, so that a rollout sends the router few UPDATEs. */
+export const weightBatchMs = 5_000;
+
+/** The routes of each Service on this node, as last decided. */
+export class NodeRoutes {
+  readonly #routes = new Map<string, readonly BgpRoute[]>();
+  /** Services whose weight has changed, and nothing else. */
+  readonly #batch = new Map<string, readonly BgpRoute[]>();
+  #batchAtMs = 0;
+
+  get isEmpty(): boolean {
+    return this.#routes.size === 0;
+  }
+
+  /** When {@link takeBatch} has something. */
+  get nextBatchAtMs(): number | undefined {
+    return this.#batch.size > 0 ? this.#batchAtMs : undefined;
+  }
+
+  /** Stores the result and returns the change, if there is one that cannot wait. */
+  set(service: string, { routes: after, blocked }: BgpAnnouncement, nowMs: number): RouteChange | undefined {
+    const before = this.#routes.get(service) ?? [];
+    if (this.#batch.size === 0) this.#batchAtMs = nowMs + weightBatchMs;
+    this.#batch.delete(service);
+    if (!sameEach(before, after, isSameExceptWeight)) return this.#store({ service, before, after, blocked });
+    if (!sameEach(before, after, (a, b) => a.steering?.weight === b.steering?.weight))
+      this.#batch.set(service, after);
+    return undefined;
+  }
+
+  takeBatch(nowMs: number): RouteChange[] {
+    if (nowMs < this.#batchAtMs) return [];
+    const changes = Array.from(this.#batch, ([service, after]) =>
+      this.#store({ service, before: this.#routes.get(service) ?? [], after }),
+    );
+    this.#batch.clear();
+    return changes;
+  }
+
+  #store(change: RouteChange): RouteChange {
+    if (change.after.length > 0) this.#routes.set(change.service, change.after);
+    else this.#routes.delete(change.service);
+    return change;
+  }
+}
+
+function isSameExceptWeight(a: BgpRoute, b: BgpRoute): boolean {
+  return (
+    a.prefix.length === b.prefix.length &&
+    a.prefix.address.value === b.prefix.address.value &&
+    a.prefix.address.family === b.prefix.address.family &&
+    a.localPref === b.localPref &&
+    a.steering?.asPathPrepend === b.steering?.asPathPrepend &&
+    a.steering?.med === b.steering?.med &&
+    !a.steering?.weight === !b.steering?.weight &&
+    sameEach(a.peers, b.peers, Object.is) &&
+    sameEach(a.communities, b.communities, Object.is)
+  );
+}
