@@ -3,6 +3,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
+import { resources } from "#k8s/mod.ts";
 import { eventually } from "../integration/harness/eventually.ts";
 import { type Browser, noBrowser, openBrowser } from "./browser.ts";
 import { macOf, openScene, routerAs } from "./scenes.ts";
@@ -131,6 +132,14 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     await eventually("the BGPPeer", () => scene.state.config.peers[0].peerASN === routerAs);
     scene.report();
     await page.locator("#strip", { hasText: "298 / 298 reachable" }).waitFor();
+  });
+
+  test("a remedy can also create an object", async () => {
+    await open();
+    await scene.api.client.remove(resources.bgpAdvertisements, "public", "metallb-system");
+    await page.getByRole("button", { name: "Announce over BGP: public" }).click();
+    await page.getByRole("button", { name: "Apply" }).click();
+    await eventually("the advertisement", () => scene.state.config.bgpAdvertisements[0]?.pools.has("public"));
   });
 
   test("200 nodes and 2,000 addresses are a few boxes, and no page is wider than the screen", async () => {
