@@ -41,7 +41,7 @@ test("explain, the pool and the sessions say where replies go", () => {
     explain(state, "default/web")
       .map(({ why }) => reasonText(why))
       .slice(-2),
-  ).toEqual(['replies from pool "lan" leave by the established ones of these BGPPeers: tor', inUse]);
+  ).toEqual(['replies from pool "lan" leave by these BGPPeers while their sessions are up: tor', inUse]);
   expect(poolDetail(state, "lan")?.policies?.returnVia?.inUse.map(reasonText)).toEqual([inUse]);
   expect(sessionRows(state).map(({ returnPools }) => returnPools)).toEqual([["lan"], ["lan"]]);
 });

@@ -1,6 +1,7 @@
 /** docs/several_networks.md: replies find their way back to a client behind a second network. */
 import { afterAll, describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
+import { whileHolding } from "../e2e/support/held_connections.ts";
 import { until } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { webImage } from "./harness/images.ts";
@@ -144,6 +145,7 @@ onCluster(
 
     test("without a firewall, replies take the default route and arrive", async () => {
       await removeSecondNetwork();
+      await setRpFilter(0);
       await addSecondNetwork();
       await startEdgeRouter("BIRD");
       await provideImage();
@@ -227,6 +229,26 @@ onCluster(
         }
         await setRpFilter(0);
       });
+    });
+
+    test("with strict rp_filter, connections survive a drain", async () => {
+      await setRpFilter(1);
+      const addresses = addressesIn("second").slice(0, 2);
+      await untilAnswering(everyAddress);
+      const macOf = async (address: string): Promise<string | undefined> =>
+        /lladdr (\S+)/.exec(await shellOn("edge", `ip neighbour show ${address}`))?.[1];
+      const macs = await Promise.all(addresses.map(macOf));
+      const first = (await shellOn("node1", "ip link show eth1")).includes(macs[0] ?? "") ? "node1" : "node2";
+      const command = (_: string, ...argv: string[]): string[] =>
+        cluster.command("router", "nsenter", "--net=/run/netns/remote", ...argv);
+      const held = await whileHolding({ command }, addresses, 50, async () => {
+        await cluster.kubectl("annotate", "node", first, "metallb.io/drain=true");
+        for (const [at, address] of addresses.entries())
+          await until(`${address} moves`, async () => (await macOf(address)) !== macs[at]);
+        await untilAnswering(addresses);
+      }).finally(() => cluster.kubectl("annotate", "node", first, "metallb.io/drain-"));
+      expect(Object.values(held)).toMatchObject(addresses.map(() => ({ connections: 50, cut: 0 })));
+      await setRpFilter(0);
     });
 
     test("what another program removes comes back, also after the interface was down", async () => {

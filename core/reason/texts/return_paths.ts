@@ -22,7 +22,8 @@ export const returnPathsTexts = {
   "lint.rp-filter-bgp":
     "on {nodes}, requests from the router arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface. Set metallb.io/return-via to peer",
   "return.via-gateway": 'replies from pool "{pool}" leave by {gateway} on every node that has its subnet',
-  "return.via-peers": 'replies from pool "{pool}" leave by the established ones of these BGPPeers: {peers}',
+  "return.via-peers":
+    'replies from pool "{pool}" leave by these BGPPeers while their sessions are up: {peers}',
   "return.by-routes": 'replies from pool "{pool}" follow the nodes\' own routes',
   "return.in-use": "replies leave by {gateway} on {nodes}",
   "remedy.return-via-peer": "Reply through the peers",
