@@ -75,6 +75,26 @@ onCluster("traffic on real nodes", () => {
     );
   });
 
+  test("accept-routes without NET_ADMIN is a finding, and the addresses stay announced", async () => {
+    const annotate = (change: string) =>
+      cluster.kubectl(
+        "-n",
+        "metallb-system",
+        "annotate",
+        "bgppeer",
+        "ipv4",
+        `metallb.io/accept-routes${change}`,
+      );
+    await annotate("=172.30.0.0/16 le 24");
+    await until("status says so", async () =>
+      (await terminal().tryRun("metallb status")).stdout.includes(
+        "runs without --net-admin, so it installs no route",
+      ),
+    );
+    for (const address of all()) await untilAnswered(address);
+    await annotate("-");
+  });
+
   test("while the API server is away every request is answered, and afterwards a new Service is", async () => {
     const watched = [...(addresses.get("layer2-local") ?? []), ...(addresses.get("bgp-cluster") ?? [])];
     const results = await during(watched, async () => {
