@@ -66,6 +66,15 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
   };
   const startFrr = () => Frr.start(lan.station("client").namespace, frrConfiguration);
 
+  /** Until FRR sends this many times as much to one node as to the other. */
+  function untilWeighted(ratio) {
+    return eventually(`weights of 1 to ${ratio}`, async () => {
+      const { stdout } = await lan.run("client", "ip", "route", "show", `${vip}/32`);
+      const weights = [...stdout.matchAll(/weight (\d+)/g)].map(([, weight]) => Number(weight));
+      return weights.length === 2 && Math.round(Math.max(...weights) / Math.min(...weights)) === ratio;
+    });
+  }
+
   async function deploy(node, replicas) {
     const labels = { app: "web", node };
     const spec = {
@@ -118,11 +127,7 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
 
   test("with weights, 1 and 3 Pods on two nodes get 25 and 75 % of 2,000 connections from FRR", async () => {
     await annotate("bgpadvertisement", "bgp", "weight-by-endpoints=true");
-    await eventually("FRR has weighted next hops", async () => {
-      const { stdout } = await lan.run("client", "ip", "route", "show", `${vip}/32`);
-      const weights = [...stdout.matchAll(/weight (\d+)/g)].map(([, weight]) => Number(weight));
-      return weights.length === 2 && Math.round(Math.max(...weights) / Math.min(...weights)) === 3;
-    });
+    await untilWeighted(3);
     // BIRD shows the community as integers: the floats 125,000 and 375,000 bytes per second.
     expect(await birdc("show", "route", "all")).toMatch(
       /(?=.*0x4, 64500, 1207182336)(?=.*0x4, 64500, 1219959552)/s,
@@ -139,6 +144,8 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     expect(counts[0] + counts[1]).toBe(2_000);
     // Five points are more than five standard deviations.
     expect(Math.abs(counts[0] - 500)).toBeLessThanOrEqual(100);
+    await deploy("node2", 2);
+    await untilWeighted(2);
   });
 
   test.each([
@@ -192,7 +199,7 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
         .join("; "),
     };
     const map = await (await fetch(new URL("/api/v1/map", cluster.loginUrl), { headers })).json();
-    expect(map.pods.map(({ name, amount }) => `${name} ${amount}`)).toEqual(["node1 1", "node2 3"]);
+    expect(map.pods.map(({ name, amount }) => `${name} ${amount}`)).toEqual(["node1 1", "node2 2"]);
     const expected = [
       `Installed 172.30.1.0/24 ${frrAt} node1, node2, node3`,
       "Refused 172.31.0.0/24 metallb.io/accept-routes does not match it",
