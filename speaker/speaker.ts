@@ -96,7 +96,7 @@ export async function runSpeaker(
       const left = leave(speaker, outputs, inbox);
       await Promise.all([
         left,
-        outputs.accepted.stop(left, () => isUninstalled(connection)),
+        outputs.accepted.stop(left, () => isGoneForGood(connection)),
         connection.recorder.flush(),
         outputs.traffic?.stop(() => isUninstalled(connection)),
         returnPaths.stop(() => isGoneForGood(connection)),

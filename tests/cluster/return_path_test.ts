@@ -319,8 +319,21 @@ onCluster(
       );
     });
 
+    test("routes that are accepted from the router also show the way back", async () => {
+      await unannotate();
+      expect(await answering(everyAddress)).toEqual([]);
+      const patch = {
+        metadata: { annotations: { "metallb.io/accept-routes": "172.30.0.0/24, fd00:30::/64" } },
+        spec: { enableGracefulRestart: true },
+      };
+      await own("patch", "bgppeer", "frr-ipv4", "frr-ipv6", "--type=merge", "-p", JSON.stringify(patch));
+      await untilAnswering(everyAddress);
+    });
+
     test("an uninstall leaves nothing on the nodes", async () => {
-      expect(await installed()).toContain("metallb_return");
+      await returnVia("second", gateways);
+      await until("the rules are there", async () => (await installed()).includes("metallb_return"));
+      expect(await installed()).toMatch(/172\.30\.0\.0\/24 .*proto 109/);
       await terminal().run("kubectl delete -k k8s/manifests/with-net-admin");
       await until("nothing is left", async () => (await installed()) === "");
     });

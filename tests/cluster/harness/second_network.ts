@@ -77,6 +77,7 @@ const bird = (family: keyof ByFamily, range: string): string => `
 protocol kernel { merge paths; ${family} { export where source = RTS_BGP; }; }
 protocol bgp { local as 64502; neighbor range ${range} as 64500; dynamic name "${family}_"; ${family} { import all; export none; }; }`;
 
+/** No `listen range`: FRR 8.4 may send nothing to a dynamic neighbour that reconnects at once. */
 const frr = `
 router bgp 64502
  bgp router-id ${edge.ipv4}
@@ -86,15 +87,18 @@ router bgp 64502
  neighbor four remote-as 64500
  neighbor six peer-group
  neighbor six remote-as 64500
- bgp listen range 10.20.0.0/24 peer-group four
- bgp listen range fd00:20::/64 peer-group six
+ neighbor four passive
+ neighbor six passive
+${nodes.map((_, at) => ` neighbor 10.20.0.1${at + 1} peer-group four\n neighbor fd00:20::1${at + 1} peer-group six`).join("\n")}
  address-family ipv4 unicast
   neighbor four activate
+  network 172.30.0.0/24
  address-family ipv6 unicast
   neighbor six activate
+  network fd00:30::/64
 `;
 
-/** AS 64502 on the edge accepts AS 64500. */
+/** AS 64502 on the edge accepts AS 64500. FRR also offers the remote client's networks. */
 export async function startEdgeRouter(router: "BIRD" | "FRR"): Promise<void> {
   const start = (name: string, ...argv: string[]): Promise<void> =>
     cluster.startDaemon(`edge-${name}`, "router", ["ip", "netns", "exec", "edge", ...argv]);
