@@ -13,7 +13,7 @@ import {
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { configurationStateAnnotations } from "#core/config/mod.ts";
-import { clusterOf, silentSpeakers } from "#core/report/mod.ts";
+import { clusterOf, deadNodes, silentSpeakers } from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
 export const reportsAnnotation: string = configurationStateAnnotations.speakerReports.name;
@@ -47,9 +47,15 @@ type PublishedSpeaker = PublishedReports["speakers"][string];
 /** The annotation's value. If there are too many speakers, those that fit are listed, and the silent ones first. */
 export function publishedReports(state: ClusterState, by: string): string {
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
+  const untold = deadNodes(state);
   const all = state.speakers.all().flatMap((speaker): [string, PublishedSpeaker][] => {
     const { pod, node, state: last } = speaker;
-    if (!speaker.silent) return last ? [[pod.name, summaryOf(state, last)]] : [];
+    if (!speaker.silent) {
+      if (!last) return [];
+      // One witness is enough for each node that is down.
+      const members = last.members.filter((member) => member.state === "dead" && untold.delete(member.node));
+      return [[pod.name, summaryOf(state, { ...last, members })]];
+    }
     // MetalLB's speakers never answer, but they write status objects.
     const isMetallb = !last && clusterOf(state).living.has(node);
     return silent.has(node) && !isMetallb ? [[pod.name, { silent: speaker.silent }]] : [];
@@ -75,6 +81,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
   const parsed = clusterOf(state).electorate.node(node)?.facts;
   const summary: Partial<SpeakerState> = {
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
+    members: report.members,
     netAdmin: report.netAdmin,
     returnPath: report.returnPath,
     delivery: report.delivery,

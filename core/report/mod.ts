@@ -87,6 +87,13 @@ export type {
   ShadowReport,
 } from "./shapes/shadow.ts";
 export type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
-export { membership, sessionRows, silentSpeakers, speakerDetail, speakerRows } from "./speakers.ts";
+export {
+  deadNodes,
+  membership,
+  sessionRows,
+  silentSpeakers,
+  speakerDetail,
+  speakerRows,
+} from "./speakers.ts";
 export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";
 export { tryService } from "./trial.ts";

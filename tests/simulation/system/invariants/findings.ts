@@ -3,7 +3,7 @@ import { statusData, statusText } from "#cli/inspect/status_text.ts";
 import { translatorFor } from "#cli/inspect/texts.ts";
 import { readCluster } from "#controller/mod.ts";
 import type { AttentionItem } from "#core/report/mod.ts";
-import { words } from "#server/mod.ts";
+import { problemTitle, words } from "#server/mod.ts";
 import { adminToken } from "../world/api.ts";
 import { processWithToken } from "../world/pod.ts";
 import type { World } from "../world/world.ts";
@@ -30,20 +30,24 @@ export async function checkFindings({ pods, scheduler, controlPlane }: World): P
   for (const { component, url, name } of pods) {
     if (component !== "controller") continue;
     const headers = { Authorization: `Bearer ${adminToken}` };
-    const { attention } = await (await fetch(`${url}/api/v1/overview`, { headers })).json();
+    const { attention, problems } = await (await fetch(`${url}/api/v1/overview`, { headers })).json();
     const wrong = difference(status.map(lineOf), attention.map(lineOf));
     if (wrong) fail(`compared with the API of ${name}, status ${wrong}`);
     const login = await fetch(`${url}/login?token=${adminToken}`);
     const page = await (
       await fetch(`${url}/`, { headers: { Cookie: login.headers.getSetCookie().join("; ") } })
     ).text();
-    const shown = [...page.matchAll(/<strong>([^<]*)<\/strong> <span class="subject">([^<]*)/g)].map(
-      ([, ...line]) => line.join(),
-    );
+    const cards = Array.from(page.matchAll(/<li data-severity="\w+">(.*?)<\/h3>/g), ([, html]) => html);
+    const titles = problems.map((problem) => problemTitle(problem, words("en")));
+    const shown = cards.map((html, index) => {
+      const title = titles[index]?.title ?? "";
+      return `${html.includes(Bun.escapeHTML(title).replace("&#x27;", "&#39;")) ? title : "?"},${/<bdi>([^<]*)/.exec(html)?.[1]}`;
+    });
     const other = difference(
       shown,
-      attention.map(({ kind, subject }) => `${words("en").t(`attention.${kind}`)},${subject}`),
+      titles.map(({ title, subject }) => `${title},${subject}`),
     );
+    if (attention.length > 0 && problems.length === 0) fail(`${name} has findings, but no card`);
     if (other) fail(`compared with its API, the page of ${name} ${other}`);
   }
 }
