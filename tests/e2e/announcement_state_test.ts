@@ -63,7 +63,12 @@ describe.skipIf(lacking !== undefined)(title, () => {
     });
     expect(stdout).toContain("Services of type LoadBalancer: 2, announced 2, not announced 0, waiting 0");
     expect(stdout).toContain("Nothing needs attention.");
-    expect((await api<Overview>("/overview")).services).toEqual({ total: 2, assigned: 2, pending: 0 });
+    expect((await api<Overview>("/overview")).services).toEqual({
+      total: 2,
+      assigned: 2,
+      pending: 0,
+      reachable: 2,
+    });
     // The shipped alert for pending Services uses these.
     const metrics = await (await fetch(new URL("/metrics", cluster.loginUrl))).text();
     expect(metrics).toMatch(/^metallb_controller_services_pending 0$/m);
@@ -80,7 +85,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(JSON.stringify(row.pending)).toContain("eth9");
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /not announced +default\/metallb-demo .*\(eth9\)/.test(stdout);
+      return code === 1 && /\(eth9\).*\n +1 Service is down: default\/metallb-demo/.test(stdout);
     });
     const { stdout } = await metallb("explain", "default/metallb-demo");
     expect(stdout).not.toMatch(/✓ announcer/);
@@ -141,9 +146,8 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(rows.filter(({ kind }) => kind === "moved").length).toBeLessThanOrEqual(1);
     await eventually("status names the cause", async () => {
       const { stdout } = await metallb("status");
-      return (
-        stdout.includes("not announced  default/local") && stdout.includes(`no live speaker on node ${node}`)
-      );
+      const card = `Speaker does not answer: ${node}.*\n +1 Service is down: default/local`;
+      return new RegExp(card).test(stdout);
     });
     await cluster.sandbox("start", "speaker", node);
     await eventually("it is announced again", async () => (await service("local")).announcers.length === 1);
@@ -165,7 +169,10 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(metrics).toMatch(/^metallb_controller_services\{state="partial"\} 1$/m);
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /announced in part +default\/bgp-demo .*session with second/.test(stdout);
+      return (
+        code === 1 &&
+        /BGP session is down: second.*\n +1 Service lacks a path: default\/bgp-demo/.test(stdout)
+      );
     });
     expect((await metallb("explain", "default/bgp-demo")).stdout).toContain("announced in part only");
     // Only one node has a router as its peer; the others lack nothing.
@@ -194,7 +201,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(row.missing?.map(({ node }) => node).sort()).toEqual(["node1", "node2", "node3"]);
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /not announced +default\/bgp-demo .*session with router/.test(stdout);
+      return code === 1 && /router says 64999\n +1 Service is down: default\/bgp-demo/.test(stdout);
     });
     const { stdout } = await metallb("explain", "default/bgp-demo");
     expect(stdout).toMatch(/✗ announcer +node1 .*session with router/);
