@@ -71,7 +71,11 @@ export class BgpRecords {
   list(): AddressRecord[] {
     return [...this.#records.values()].map(({ prefix, state, why, since, peers }) => {
       const services = [...(this.#services.get(prefix) ?? [])].sort();
-      const missing = peers.filter((each) => each.state !== "sent");
+      // With one BGPPeer for each family, the peer of the other family lacks nothing.
+      const missing = peers.filter(
+        (each) =>
+          each.state !== "sent" && !(state === "announced" && each.why?.code === "bgp.family-not-configured"),
+      );
       return {
         ...{ address: prefix, protocol: "bgp", services, state, why, since },
         peers: peers.flatMap((each) => (each.state === "sent" ? each.peer : [])),

@@ -28,6 +28,17 @@ describe("BgpRecords", () => {
     ).toEqual(peers.map((each) => each.peer).sort());
   });
 
+  test("a peer of the other family lacks the route only if no peer has it", () => {
+    const why = reason("bgp.family-not-configured", { peer: "six", family: "IPv4" });
+    const lacking = (state: PeerDelivery["state"]) => {
+      const records = new BgpRecords("node1");
+      const peers = [peer(state), { peer: "six", state: "withheld", why } as const];
+      records.setService("shop/web", [{ prefix, peers }], { now: 1 });
+      return records.list()[0]?.missingPeers?.map((each) => each.peer);
+    };
+    expect([lacking("sent"), lacking("down")]).toEqual([undefined, ["tor", "six"]]);
+  });
+
   test("reports when the first router has the route, when the last one lost it, and when it is back", () => {
     const records = new BgpRecords("node1");
     const at = (now: number, state: PeerDelivery["state"]) =>
