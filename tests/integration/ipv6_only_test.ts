@@ -104,7 +104,7 @@ describe.skipIf(lacking !== undefined)(`an IPv6 cluster${lacking ? ` (${lacking}
   test(
     "console, metrics and webhooks are served",
     async () => {
-      expect(await get("speaker", "http://[fd00::2]:7472/login")).toEndWith("200");
+      expect(await get("speaker", "http://[fd00::2]:7472/services")).toEndWith("200");
       expect(await get("speaker", "http://[fd00::2]:7472/metrics")).toContain("metallb_build_info");
       expect(await get("controller", "http://[fd00::1]:7472/metrics")).toContain("metallb_build_info");
       const webhook = "https://[fd00::2]:9443/convert";
