@@ -28,9 +28,7 @@ export function remoteCommand(options: RemoteCommandOptions, start: () => Promis
 
   return {
     open(socket) {
-      // As kubelets do: an empty message on the lowest channel means that the connection is open.
-      const first = options.stdout ? channel.stdout : options.stderr ? channel.stderr : channel.error;
-      void socket.send(Uint8Array.of(first));
+      // Kubelets first send an empty message. It can reach kubectl before its channels exist, which prints an error.
       void run(socket);
     },
     message(bytes) {
