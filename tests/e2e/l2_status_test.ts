@@ -170,10 +170,12 @@ metadata:
     test("deleting the Service removes its status and its series", async () => {
       await cluster.kubectl("delete", "service", "metallb-demo");
       await eventually("no status is left", async () => (await statuses()).length === 0, 30_000);
-      for (const node of nodes) {
-        const { stdout } = await speakerMetrics(node);
-        expect(stdout).not.toContain(`ip="${vip}"`);
-      }
+      // The traffic counters go when the speaker next reads them from the kernel.
+      for (const node of nodes)
+        await eventually(`${node} has no series of the address`, async () => {
+          const { stdout } = await speakerMetrics(node);
+          return !stdout.includes(`ip="${vip}"`);
+        });
     }, 60_000);
 
     function speakerMetrics(node: string) {
