@@ -39,6 +39,15 @@ const advertisedWithout = (node: string) =>
 const drain = (node: NodeName, isDrained: boolean) =>
   cluster.kubectl("annotate", "node", node, isDrained ? "metallb.io/drain=true" : "metallb.io/drain-");
 
+/** The client takes its ports from below the usual range meanwhile. */
+async function withFreshPorts<Result>(work: () => Promise<Result>): Promise<Result> {
+  const file = "/proc/sys/net/ipv4/ip_local_port_range";
+  const use = (range: string) => cluster.exec("client", "sh", "-c", `echo ${range} > ${file}`);
+  const usual = (await cluster.exec("client", "cat", file)).trim();
+  await use("20000 20199");
+  return work().finally(() => use(usual));
+}
+
 /** The sums of all nodes' metrics. */
 async function counters(address: string): Promise<Record<string, number>> {
   const sums: Record<string, number> = {};
@@ -125,7 +134,8 @@ onCluster("planned moves with NET_ADMIN", () => {
         await using onFirst = await holdConnections(cluster, addresses, connections);
         await drain(first, true);
         await untilOn(second);
-        await using onSecond = await holdConnections(cluster, addresses, 50);
+        // The first node still remembers the ports of our closed requests, and would not pass these on.
+        await using onSecond = await withFreshPorts(() => holdConnections(cluster, addresses, 50));
         await apply(advertisedWithout(second));
         await untilOn(third);
         await until("status counts the connections of the drained node", async () =>
