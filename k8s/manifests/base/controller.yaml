@@ -31,7 +31,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: controller
-          image: localhost/metallb-ts:0.2.0
+          image: localhost/metallb-ts:0.3.0
           # args holds only flags, as in MetalLB, so that a patch can replace it.
           command: [/usr/bin/metallb, controller]
           args: [--port=7472, --log-level=info]

@@ -30,7 +30,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: speaker
-          image: localhost/metallb-ts:0.2.0
+          image: localhost/metallb-ts:0.3.0
           # args holds only flags, as in MetalLB, so that a patch can replace it.
           command: [/usr/bin/metallb, speaker]
           args: [--port=7472, --log-level=info]

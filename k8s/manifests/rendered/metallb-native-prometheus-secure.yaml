@@ -2689,7 +2689,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.2.0
+        image: localhost/metallb-ts:0.3.0
         livenessProbe:
           failureThreshold: 3
           httpGet:
@@ -2809,7 +2809,7 @@ spec:
           value: memberlist
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
-        image: localhost/metallb-ts:0.2.0
+        image: localhost/metallb-ts:0.3.0
         livenessProbe:
           failureThreshold: 3
           httpGet:
