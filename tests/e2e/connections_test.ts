@@ -1,6 +1,6 @@
 /** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { lacking, type Served, StoryEnvironment } from "./stories/environment.ts";
+import { lacking, type Served, StoryEnvironment } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
 import { run } from "./support/run.ts";

@@ -1,7 +1,7 @@
 /** Compares the addresses in the speakers' `GET /api/v1/state` with the nodes that answer on the network. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import { lacking, StoryEnvironment } from "./stories/environment.ts";
+import { lacking, StoryEnvironment } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService } from "./support/manifests.ts";
 import { must } from "./support/run.ts";

@@ -3,7 +3,7 @@
  * them.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
-import { lacking, StoryEnvironment } from "./stories/environment.ts";
+import { lacking, StoryEnvironment } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 
 describe.skipIf(lacking !== undefined)(
