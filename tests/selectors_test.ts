@@ -1,5 +1,5 @@
 /**
- * Failure story 32: a webhook's Service with an incomplete selector sends reviews to other Pods. Every
+ * A webhook's Service with an incomplete selector sends reviews to other Pods. Every
  * selector of Pods in the manifests and in the chart has the application and the component, and in the chart
  * also the release.
  */
@@ -117,7 +117,5 @@ function checkSelectors(source: keyof typeof sources): void {
   });
 }
 
-describe("story 32: selectors of Pods in k8s/manifests", () => checkSelectors("k8s/manifests"));
-describe.skipIf(!hasHelm)(`story 32: selectors of Pods in k8s/chart${needsHelm}`, () =>
-  checkSelectors("k8s/chart"),
-);
+describe("selectors of Pods in k8s/manifests", () => checkSelectors("k8s/manifests"));
+describe.skipIf(!hasHelm)(`selectors of Pods in k8s/chart${needsHelm}`, () => checkSelectors("k8s/chart"));

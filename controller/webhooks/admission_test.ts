@@ -135,7 +135,7 @@ describe("admission, through the webhook", () => {
     ["a pool apart from others", "IPAddressPool", { addresses: ["203.0.113.0/24"] }],
     ["a peer", "BGPPeer", peer],
     [
-      "E205 a second peer of one address on other nodes",
+      "a second peer of one address on other nodes",
       "BGPPeer",
       { ...peer, peerAddress: "198.51.100.2", nodeSelectors: [{ matchLabels: { rack: "b" } }] },
     ],
@@ -152,56 +152,56 @@ describe("admission, through the webhook", () => {
 
   test.each<[string, string, unknown, string, RegExp]>([
     [
-      "E200 an overlapping range",
+      "an overlapping range",
       "IPAddressPool",
       { addresses: ["192.0.2.10-192.0.2.20"] },
       "spec.addresses[0]",
       /overlaps 192\.0\.2\.0\/24 of the older IPAddressPool "lan"/,
     ],
     [
-      "E201 an aggregate wider than the pool",
+      "an aggregate wider than the pool",
       "BGPAdvertisement",
       { aggregationLength: 20 },
       "spec.aggregationLength",
       /20 is shorter than 192\.0\.2\.0\/24/,
     ],
     [
-      "E202 serviceSelectors with an aggregate",
+      "serviceSelectors with an aggregate",
       "BGPAdvertisement",
       { aggregationLength: 24, serviceSelectors: [{ matchLabels: { a: "b" } }] },
       "spec.aggregationLength",
       /cannot go with spec\.serviceSelectors/,
     ],
     [
-      "E203 an unparsable peer address",
+      "an unparsable peer address",
       "BGPPeer",
       { ...peer, peerAddress: "300.0.0.1" },
       "spec.peerAddress",
       /not an IP address/,
     ],
     [
-      "E204 a second peer of one address on a common node",
+      "a second peer of one address on a common node",
       "BGPPeer",
       { ...peer, peerAddress: "198.51.100.2", nodeSelectors: [{ matchLabels: { rack: "a" } }] },
       "spec.peerAddress",
       /is the peer of the older BGPPeer "tor" already/,
     ],
     [
-      "E206 a bad community value",
+      "a bad community value",
       "Community",
       { communities: [{ name: "x", value: "99999:1" }] },
       "spec.communities[0].value",
       /not a number from 0 to 65535/,
     ],
     [
-      "E207 a bad large marker",
+      "a bad large marker",
       "Community",
       { communities: [{ name: "x", value: "lar:1:2:3" }] },
       "spec.communities[0].value",
       /four parts begin with "large"/,
     ],
     [
-      "E210 an alias twice in one object",
+      "an alias twice in one object",
       "Community",
       {
         communities: [
@@ -213,7 +213,7 @@ describe("admission, through the webhook", () => {
       /already defined at/,
     ],
     [
-      "E210, E211 an alias of another object",
+      "an alias of another object",
       "Community",
       { communities: [{ name: "one", value: "large:1:1:1" }] },
       "spec.communities[0].name",
@@ -243,7 +243,7 @@ describe("admission, through the webhook", () => {
     expect(status?.details.causes[0]?.message).not.toStartWith(field);
   });
 
-  test("E200, E208 validates an update like a creation, and ignores the object's own old version", async () => {
+  test("validates an update like a creation, and ignores the object's own old version", async () => {
     stored.pools.push(configOf("IPAddressPool", "wan", { addresses: ["203.0.113.0/24"] }));
     const [old, wider] = [{ addresses: ["203.0.113.0/24"] }, { addresses: ["203.0.113.0/25"] }];
     expect((await update("IPAddressPool", "wan", old, wider)).allowed).toBe(true);
@@ -255,7 +255,7 @@ describe("admission, through the webhook", () => {
   });
 
   test.each(["BFDProfile", "IPAddressPool", "BGPPeer", "BGPAdvertisement", "L2Advertisement", "Community"])(
-    "E213–E218 denies a %s in another namespace, and says in which it belongs",
+    "denies a %s in another namespace, and says in which it belongs",
     async (kind) => {
       const { allowed, status } = await create(kind, "new", {}, { namespace: "default" });
       expect(allowed).toBe(false);
@@ -283,7 +283,7 @@ describe("admission, through the webhook", () => {
     expect(wrong.allowed).toBe(false);
   });
 
-  test("E212 denies deletion of a BFDProfile while a BGPPeer uses it", async () => {
+  test("denies deletion of a BFDProfile while a BGPPeer uses it", async () => {
     const { allowed, status } = await ask("DELETE", { kind: "BFDProfile", name: "fast", old: {} });
     expect([allowed, status?.code]).toEqual([false, 403]);
     expect(status?.message).toContain('BGPPeer "tor"');

@@ -295,7 +295,7 @@ const rejected: Row[] = [
     "BGPPeer peer0 metadata.name name.duplicate",
   ],
   [
-    "BGPPeer: one address twice on a common node (E204)",
+    "BGPPeer: one address twice on a common node",
     { ...peers(peer, { ...peer, ...rack("a") }), nodes },
     "BGPPeer peer1 spec.peerAddress peer.same-target",
   ],
@@ -378,7 +378,7 @@ const accepted: [clause: string, resources: Partial<ConfigResources>][] = [
   ],
   ["an unnumbered peer", peers({ ...peer, peerAddress: "", interface: "eth0" })],
   [
-    "one address on different nodes (E205)",
+    "one address on different nodes",
     { ...peers({ ...peer, ...rack("a") }, { ...peer, ...rack("b") }), nodes },
   ],
   [

@@ -127,7 +127,7 @@ describe("elect()", () => {
     expect(elect([service()], [l2()], [node("iris1")]).winner).toBe("iris1");
   });
 
-  test("externalTrafficPolicy Local wants a serving endpoint on the node (E003)", () => {
+  test("externalTrafficPolicy Local wants a serving endpoint on the node", () => {
     const local = service({ externalTrafficPolicy: "Local" }, [endpoint("iris2"), endpoint("iris3", false)]);
     const election = elect([local], [l2()]);
     expect(election.winner).toBe("iris2");
@@ -152,7 +152,7 @@ describe("elect()", () => {
     });
   });
 
-  test("candidates are restricted to nodes in at least one advertisement (E040, E049)", () => {
+  test("candidates are restricted to nodes in at least one advertisement", () => {
     const ads = [
       l2({ name: "a", nodeSelectors: [host("iris2")] }),
       l2({ name: "b", nodeSelectors: [host("iris3")] }),
@@ -162,7 +162,7 @@ describe("elect()", () => {
     expect(election.ranking.find((row) => row.node === "iris1")?.why.code).toBe("announce.node-not-selected");
   });
 
-  test("one advertisement selects no node, the other another Service: there is no announcer (E050)", () => {
+  test("one advertisement selects no node, the other another Service: there is no announcer", () => {
     const ads = [
       l2({ name: "a", nodeSelectors: [host("nowhere")] }),
       l2({ name: "b", serviceSelectors: [{ matchLabels: { app: "other" }, matchExpressions: [] }] }),
@@ -183,7 +183,7 @@ describe("elect()", () => {
     expect(elect([service()], [...restricted, l2({ name: "c" })]).interfaces).toEqual([]);
   });
 
-  test("Services that share an address have one winner, even if each alone would choose another (story 5)", () => {
+  test("Services that share an address have one winner, even if each alone would choose another", () => {
     const one = service({ name: "one", externalTrafficPolicy: "Local" }, [
       endpoint("iris1"),
       endpoint("iris2"),

@@ -326,7 +326,7 @@ describe("RouteTable", () => {
   });
 });
 
-describe("story 18: with metallb.io/endpoint-delay", () => {
+describe("with metallb.io/endpoint-delay", () => {
   const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
   const policy = {
     failbackAfterMs: 0,

@@ -151,7 +151,7 @@ describe("extras of the election", () => {
       /spread-elsewhere/,
     ],
   ])(
-    "story 17, 30: the first of the order is passed over for %s, and the reason says so",
+    "the first of the order is passed over for %s, and the reason says so",
     (_, members, advertisement, group, winner, why) => {
       const election = elect(members, advertisement, group);
       expect(election.winner).toBe(winner);
@@ -198,7 +198,7 @@ describe("extras of the election", () => {
     expect(elect(members, advertisement, group).winner).toBe(first);
   });
 
-  test("story 12: the last candidate is never dropped, whatever its state", () => {
+  test("the last candidate is never dropped, whatever its state", () => {
     for (const alone of [
       { isDraining: true },
       { facts: facts({ isAnswering: false, interfaces: [] }) },

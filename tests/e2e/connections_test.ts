@@ -1,15 +1,15 @@
 /** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { lacking, type Served, StoryEnvironment } from "./failover/environment.ts";
+import { FailoverEnvironment, lacking, type Served } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
 import { run } from "./support/run.ts";
 
 describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+  let env: FailoverEnvironment;
   let web: Served;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
     web = await env.serve("web");
   }, 90_000);
   afterAll(() => env?.stop());

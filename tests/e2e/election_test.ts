@@ -22,7 +22,7 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
       return leader !== undefined && is(leader) && leader;
     });
 
-  test("story 6: draining the announcer's node moves the address without a gap", async () => {
+  test("draining the announcer's node moves the address without a gap", async () => {
     natural = await leads("a node announces", () => true);
     const asking = cluster.exec("client", [
       "arping",
@@ -47,7 +47,7 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
     expect(await announced(cluster, vip)).toEqual([backup]);
   }, 60_000);
 
-  test("story 30: with failback never the address stays when the drained node returns, and moves when the policy is removed", async () => {
+  test("with failback never the address stays when the drained node returns, and moves when the policy is removed", async () => {
     const backup = await leads("the backup announces", (leader) => leader !== natural);
     await cluster.kubectl(
       "annotate",

@@ -85,7 +85,7 @@ describe.skipIf(lacking !== undefined)(
       expect(events.length).toBe(1);
     }, 60_000);
 
-    test("nothing is written while nothing changes: no status, no event (story 21)", async () => {
+    test("nothing is written while nothing changes: no status, no event", async () => {
       const before = [await statuses(), await serviceEvents(cluster, "metallb-demo")];
       // Acts like another controller that rewrites objects without a real change.
       for (let round = 0; round < 3; round++)
@@ -145,7 +145,7 @@ metadata:
       }
     }, 60_000);
 
-    test("after a takeover there is one status and one series, the new announcer's, and two events (story 22)", async () => {
+    test("after a takeover there is one status and one series, the new announcer's, and two events", async () => {
       await cluster.sandbox("kill", "speaker", leader);
       const next = await eventually(
         "another node announces",

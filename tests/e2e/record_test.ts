@@ -1,7 +1,7 @@
 /** Compares the addresses in the speakers' `GET /api/v1/state` with the nodes that answer on the network. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import { lacking, StoryEnvironment } from "./failover/environment.ts";
+import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService } from "./support/manifests.ts";
 import { must } from "./support/run.ts";
@@ -11,10 +11,10 @@ const nodes = ["node1", "node2", "node3"];
 describe.skipIf(lacking !== undefined)(
   `the record of addresses${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
-    let env: StoryEnvironment;
+    let env: FailoverEnvironment;
     let token: string;
     beforeAll(async () => {
-      env = await StoryEnvironment.start();
+      env = await FailoverEnvironment.start();
       token = await env.cluster.kubectl("config", "view", "--raw", "-o", "jsonpath={.users[0].user.token}");
     }, 90_000);
     afterEach(() => env?.cleanUp(), 30_000);

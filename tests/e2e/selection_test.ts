@@ -1,17 +1,14 @@
-/**
- * MetalLB's own end-to-end scenarios for layer 2 by their numbers (E001 to E059), where no other test covers
- * them.
- */
+/** MetalLB's own end-to-end scenarios for layer 2, where no other test covers them. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
-import { lacking, StoryEnvironment } from "./failover/environment.ts";
+import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 
 describe.skipIf(lacking !== undefined)(
   `choice of the announcer${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
-    let env: StoryEnvironment;
+    let env: FailoverEnvironment;
     beforeAll(async () => {
-      env = await StoryEnvironment.start();
+      env = await FailoverEnvironment.start();
     }, 90_000);
     afterEach(async () => {
       await env?.cleanUp();
@@ -21,13 +18,13 @@ describe.skipIf(lacking !== undefined)(
 
     /** The pool's only advertisement. */
     async function advertise(spec: object): Promise<void> {
-      await env.cluster.kubectl("delete", "l2advertisements", "-A", "-l", "story");
+      await env.cluster.kubectl("delete", "l2advertisements", "-A", "-l", "temporary");
       await applyAdvertisement({ name: "example" }, spec);
     }
 
     /** One more, until the next {@link advertise}. */
     const beside = (name: string, spec: object) =>
-      applyAdvertisement({ name, labels: { story: "test" } }, spec);
+      applyAdvertisement({ name, labels: { temporary: "true" } }, spec);
 
     async function applyAdvertisement(metadata: object, spec: object): Promise<void> {
       await env.applyObject({
@@ -49,8 +46,8 @@ describe.skipIf(lacking !== undefined)(
     const label = (node: string, ...labels: string[]) =>
       env.cluster.kubectl("label", "node", node, ...labels);
 
-    test("E005, E006: NetworkUnavailable or the exclude label moves the announcement away and back", async () => {
-      const { address, announcer } = await env.serve("e005");
+    test("NetworkUnavailable or the exclude label moves the announcement away and back", async () => {
+      const { address, announcer } = await env.serve("excluded");
       const unavailable = (status: "True" | "False") => {
         const conditions = [{ type: "NetworkUnavailable", status, reason: "Test", message: "" }];
         const patch = JSON.stringify({ status: { conditions } });
@@ -68,44 +65,44 @@ describe.skipIf(lacking !== undefined)(
       await eventually("it answers", async () => (await env.lan.answerer(address)) === announcer);
     }, 60_000);
 
-    test("E018: a Service of another loadBalancerClass gets no address", async () => {
+    test("a Service of another loadBalancerClass gets no address", async () => {
       await env.applyObject({
         apiVersion: "v1",
         kind: "Service",
-        metadata: { name: "e018", labels: { story: "test" } },
+        metadata: { name: "other-class", labels: { temporary: "true" } },
         spec: { type: "LoadBalancer", loadBalancerClass: "example.com/foo", ports: [{ port: 80 }] },
       });
       // A later Service of our class gets an address, so the controller has skipped the other one.
-      await env.serve("e018-ours");
+      await env.serve("our-class");
       expect(
-        await env.cluster.kubectl("get", "service", "e018", "-o", "jsonpath={.status.loadBalancer}"),
+        await env.cluster.kubectl("get", "service", "other-class", "-o", "jsonpath={.status.loadBalancer}"),
       ).toBe("{}");
     }, 60_000);
 
-    test("E039, E041: the announcement follows nodeSelectors, and a label brings it back", async () => {
-      const { address } = await env.serve("e039");
+    test("the announcement follows nodeSelectors, and a label brings it back", async () => {
+      const { address } = await env.serve("by-node");
       for (const node of ["node1", "node2", "node3"]) {
         await advertise(onNode(node));
         await env.announcer(address, (announcer) => announcer === node);
       }
-      await advertise({ nodeSelectors: [{ matchLabels: { e041: "yes" } }] });
+      await advertise({ nodeSelectors: [{ matchLabels: { announces: "yes" } }] });
       await eventually("no node announces", async () => (await env.announced(address)).length === 0);
       expect(await env.lan.answerers(address)).toEqual([]);
-      await label("node2", "e041=yes");
+      await label("node2", "announces=yes");
       await env.announcer(address, (announcer) => announcer === "node2");
-      await label("node2", "e041-");
+      await label("node2", "announces-");
     }, 60_000);
 
-    test("E045: no node answers on an interface that does not exist, and an event gives the reason", async () => {
+    test("no node answers on an interface that does not exist, and an event gives the reason", async () => {
       await advertise({ interfaces: ["wlan7"] });
-      await env.apply("e045");
+      await env.apply("no-interface");
       await eventually("the event is there", async () =>
-        (await env.events("e045", "announceFailed")).some((message) => message.includes("wlan7")),
+        (await env.events("no-interface", "announceFailed")).some((message) => message.includes("wlan7")),
       );
       const address = await env.cluster.kubectl(
         "get",
         "service",
-        "e045",
+        "no-interface",
         "-o",
         "jsonpath={.status.loadBalancer.ingress[0].ip}",
       );
@@ -114,9 +111,9 @@ describe.skipIf(lacking !== undefined)(
       await eventually("it is answered", () => env.lan.answerer(address));
     }, 60_000);
 
-    test("E042 to E047: the advertisements' interfaces decide which node answers on which segment", async () => {
+    test("the advertisements' interfaces decide which node answers on which segment", async () => {
       await env.lan.addSegment();
-      const { name, address, announcer } = await env.serve("e042");
+      const { name, address, announcer } = await env.serve("by-interface");
       const answered = async (first: string[], second: string[]) => {
         await eventually(`${first.join() || "nobody"} and ${second.join() || "nobody"} answer`, async () => {
           const asked = await Promise.all([
@@ -150,17 +147,17 @@ describe.skipIf(lacking !== undefined)(
       await answered([], [`${other}/eth1`]);
     }, 60_000);
 
-    test("E048: an advertisement with serviceSelectors announces the Services with the label, and follows the label", async () => {
+    test("an advertisement with serviceSelectors announces the Services with the label, and follows the label", async () => {
       await advertise({ serviceSelectors: [{ matchLabels: { tier: "web" } }] });
-      const { name, address } = await env.serve("e048", { labels: { tier: "web" } });
+      const { name, address } = await env.serve("by-label", { labels: { tier: "web" } });
       await env.cluster.kubectl("label", "service", name, "tier=db", "--overwrite");
       await eventually("no node announces", async () => (await env.announced(address)).length === 0);
       await env.cluster.kubectl("label", "service", name, "tier=web", "--overwrite");
       await env.announcer(address);
     }, 60_000);
 
-    test("E052, E055 to E058: preferences move the announcement among the candidates, and weights add up", async () => {
-      const { address, announcer: natural } = await env.serve("e052");
+    test("preferences move the announcement among the candidates, and weights add up", async () => {
+      const { address, announcer: natural } = await env.serve("preferred");
       const [first = "", second = ""] = ["node1", "node2", "node3"].filter((node) => node !== natural);
       const announces = (node: string) => env.announcer(address, (announcer) => announcer === node);
       await label(first, "prefer-a=yes");

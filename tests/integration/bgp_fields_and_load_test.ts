@@ -1,4 +1,4 @@
-/** Failure stories of BGP that need no cluster; the others are in tests/e2e/stories. */
+/** No field of a BGPPeer is ignored, and sessions stay up under load. Neither needs a cluster. */
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { parse } from "yaml";
 import { type ConfigResources, parseConfig } from "#core/config/mod.ts";
@@ -10,7 +10,7 @@ import { cannotRun } from "./harness/netns_pair.ts";
 
 setDefaultTimeout(60_000);
 
-describe("story 19: a password, or any field, that is silently ignored", () => {
+describe("no password or other field is silently ignored", () => {
   const base = { myASN: 64_512, peerASN: 64_513, peerAddress: "192.0.2.1" };
   const secrets = [{ name: "key", type: "kubernetes.io/basic-auth", password: "hidden" }];
   const bfdProfiles = [resource("BFDProfile", "fast", {})];
@@ -59,7 +59,7 @@ describe("story 19: a password, or any field, that is silently ignored", () => {
    */
   const withoutEffect = ["disableMP"];
 
-  test("story 19: every field of a BGPPeer has an effect", async () => {
+  test("every field of a BGPPeer has an effect", async () => {
     const file = `${import.meta.dir}/../../k8s/crds/bgppeers.yaml`;
     const { versions } = parse(await Bun.file(file).text()).spec as {
       versions: {
@@ -84,7 +84,7 @@ describe("story 19: a password, or any field, that is silently ignored", () => {
     ["over more than one hop, from a source address", { ebgpMultiHop: true, sourceAddress: "192.0.2.9" }],
     ["with BFD and graceful restart", { bfdProfile: "fast", enableGracefulRestart: true }],
     ["over IPv6 with both families", { peerAddress: "2001:db8::1", dualStackAddressFamily: true }],
-  ])("story 19: a password works %s, inline or from a Secret", (_, more) => {
+  ])("a password works %s, inline or from a Secret", (_, more) => {
     for (const key of [{ password: "hidden" }, { passwordSecret: { name: "key" } }]) {
       const { config, issues } = parsePeer({ ...base, ...more, ...key });
       expect(issues).toEqual([]);
@@ -102,7 +102,7 @@ describe("story 19: a password, or any field, that is silently ignored", () => {
     ["no text", { password: 12_345 }, "12345 is not text"],
     ["given twice", { password: "a", passwordSecret: { name: "key" } }, "allowed is one of them"],
     ["in a Secret that is not there", { passwordSecret: { name: "gone" } }, 'there is no Secret "gone"'],
-  ])("story 19: a password that is %s rejects the BGPPeer with the reason", (_, key, text) => {
+  ])("a password that is %s rejects the BGPPeer with the reason", (_, key, text) => {
     const { config, issues } = parsePeer({ ...base, ...key });
     expect(config.peers).toEqual([]);
     expect(issues.map(({ message }) => message).join()).toContain(text);
@@ -110,7 +110,7 @@ describe("story 19: a password, or any field, that is silently ignored", () => {
 });
 
 const reason = cannotRun("bird");
-const group = reason ? `BGP stories with BIRD: skipped, ${reason}` : "BGP stories with BIRD";
+const group = reason ? `BGP under load with BIRD: skipped, ${reason}` : "BGP under load with BIRD";
 
 describe.skipIf(reason !== undefined)(group, () => {
   /** Our address and the router's; BIRD allows one session per address pair. */
@@ -164,7 +164,7 @@ describe.skipIf(reason !== undefined)(group, () => {
   const routes = async () =>
     (await lab.router.routeCount("master4")) + (await lab.router.routeCount("master6"));
 
-  test("story 26: 450 routes to four peers come and go while the process is busy, and no keepalive is late", async () => {
+  test("450 routes to four peers come and go while the process is busy, and no keepalive is late", async () => {
     const configuration = `router id 10.99.0.3; protocol device {} ${pairs.map(protocol).join("\n")}`;
     await lab.startRouter((namespace) => Bird.start(namespace, configuration));
     await lab.startSpeaker(peers);

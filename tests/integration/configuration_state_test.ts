@@ -107,7 +107,7 @@ const tor = { myASN: 64512, peerASN: 64513, peerAddress: "192.0.2.1" };
 const at = (peerAddress: string) => ({ ...tor, peerAddress });
 
 describe("ConfigurationState", () => {
-  test("each component reports Valid, with MetalLB's names, labels, conditions, managers and owners (E224)", async () => {
+  test("each component reports Valid, with MetalLB's names, labels, conditions, managers and owners", async () => {
     await results(valid);
     const expected = [
       ["controller", "controller-0", { "metallb.io/component-type": "controller" }, "poolReconciler"],
@@ -181,7 +181,7 @@ describe("ConfigurationState", () => {
     await results(valid);
   });
 
-  test("a BGPPeer with a Secret of the wrong type affects only the node that it selects (E219, E227)", async () => {
+  test("a BGPPeer with a Secret of the wrong type affects only the node that it selects", async () => {
     const secret = (type: string) =>
       create(resources.secrets, {
         metadata: { name: "tor", namespace },
@@ -205,7 +205,7 @@ describe("ConfigurationState", () => {
     expect(states).not.toContain("hidden");
   });
 
-  test("speakers report a missing BFDProfile and an unknown alias until they exist (E220, E222)", async () => {
+  test("speakers report a missing BFDProfile and an unknown alias until they exist", async () => {
     const speakersInvalid = { ...valid, "speaker-node0": "Invalid", "speaker-node1": "Invalid" };
     await configure(resources.bgpPeers, "fast", { ...at("192.0.2.2"), bfdProfile: "quick" });
     await results(speakersInvalid);
@@ -219,7 +219,7 @@ describe("ConfigurationState", () => {
     await results(valid);
   });
 
-  test("a node label that makes two peers of one address meet makes only that node Invalid, until it is removed (E225)", async () => {
+  test("a node label that makes two peers of one address meet makes only that node Invalid, until it is removed", async () => {
     const label = (place: string | null) =>
       client.patch(resources.nodes, { name: "node1" }, "merge", { metadata: { labels: { place } } });
     const on = (place: string) => ({ ...at("192.0.2.4"), nodeSelectors: [{ matchLabels: { place } }] });
@@ -236,7 +236,7 @@ describe("ConfigurationState", () => {
     await results(valid);
   });
 
-  test("a deleted state is written again, Invalid or Valid (E226, E228)", async () => {
+  test("a deleted state is written again, Invalid or Valid", async () => {
     const removeAll = async () => {
       for (const name of Object.keys(valid))
         await client.remove(resources.configurationStates, name, namespace);

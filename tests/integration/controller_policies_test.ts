@@ -184,7 +184,7 @@ describe("pool policies on a sandbox API", () => {
     expect(await cluster.addressesOf("after-hole")).toEqual(["10.6.0.1"]);
   });
 
-  test("story 24: all pools are lost with their CRD, and every Service keeps its address until they are restored", async () => {
+  test("all pools are lost with their CRD, and every Service keeps its address until they are restored", async () => {
     const { items } = await cluster.client.list(resources.ipAddressPools);
     const definitionName = "ipaddresspools.metallb.io";
     const definition = await cluster.client.get(resources.customResourceDefinitions, definitionName);

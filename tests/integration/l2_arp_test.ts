@@ -114,7 +114,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     expect(node.counters(vip)?.gratuitous).toBe(10);
   }, 60_000);
 
-  test("after the burst an address is announced again at the configured interval (story 16)", async () => {
+  test("after the burst an address is announced again at the configured interval", async () => {
     const node = await start("node1", { wrapper: ["env", "MLBT_REFRESH_MS=500"] });
     const seen = await capture();
     const ownedAt = Date.now();

@@ -1,4 +1,4 @@
-/** Failure stories of the Kubernetes edge on virtual time, with the real controller and a real speaker. */
+/** Failed writes, other controllers' Services and deleted objects, with a real controller and speaker on virtual time. */
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { KubeError, type ResourceType, resources } from "#k8s/mod.ts";
 import { ownNamespace, VirtualCluster } from "./virtual/mod.ts";
@@ -33,7 +33,7 @@ async function started(...services: string[]) {
 const announced = () => [...cluster.dataPlane.owned].sort();
 const writesOf = (what: string) => cluster.writes.filter((write) => write.what === what);
 
-describe("story 13: a status write that fails for good", () => {
+describe("a status write that fails for good", () => {
   test.each([
     [403, "Forbidden"],
     [409, "Conflict"],
@@ -91,7 +91,7 @@ describe("story 13: a status write that fails for good", () => {
   );
 });
 
-describe("story 23: Services of other controllers", () => {
+describe("Services of other controllers", () => {
   const foreign = { loadBalancerClass: "example.com/other" };
   const status = { loadBalancer: { ingress: [{ ip: "203.0.113.9" }] } };
 
@@ -146,7 +146,7 @@ describe("story 23: Services of other controllers", () => {
   });
 });
 
-describe("story 24: the CRDs are deleted by an upgrade", () => {
+describe("the CRDs are deleted by an upgrade", () => {
   const bothAddresses = ["192.168.1.240", "192.168.1.241"];
 
   async function deleteDefinitions(): Promise<void> {

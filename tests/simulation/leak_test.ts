@@ -1,5 +1,5 @@
 /**
- * Failure story 29: nothing is left of deleted objects. The benchmark `churn` prints the slope of the memory
+ * Nothing is left of deleted objects. The benchmark `churn` prints the slope of the memory
  * of real processes; this test counts what they hold after everything was deleted.
  */
 import { heapStats } from "bun:jsc";
@@ -54,7 +54,7 @@ async function series(): Promise<string[]> {
     .filter((line) => line !== "" && !line.startsWith("#") && !line.includes("api_duration_seconds"));
 }
 
-test("story 29: after everything is deleted, nothing of it is held, shown or counted", async () => {
+test("after everything is deleted, nothing of it is held, shown or counted", async () => {
   const before = await series();
   await round(0);
   expect(cluster.dataPlane.owned.size).toBe(0);
@@ -70,7 +70,7 @@ test("story 29: after everything is deleted, nothing of it is held, shown or cou
   expect(await cluster.metric("controller", "metallb_controller_services_pending")).toBe(0);
 }, 60_000);
 
-test("story 29: no table, closure or promise is left after six rounds", async () => {
+test("no table, closure or promise is left after six rounds", async () => {
   // Plain objects are not counted: the API runs in the same process, and keeps the last 20,000 changes for
   // watches.
   const kinds = ["Map", "Set", "Function", "Promise", "AbortController"] as const;

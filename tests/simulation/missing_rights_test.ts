@@ -1,5 +1,5 @@
 /**
- * Failure story 25: removes every right of k8s/manifests/base/rbac.yaml in turn, with the sandbox API's own
+ * Removes every right of k8s/manifests/base/rbac.yaml in turn, with the sandbox API's own
  * RBAC. Nothing crashes, everything that does not need the right continues, the right is named, and all
  * recovers when it is back.
  */
@@ -106,7 +106,7 @@ async function provoke({ part, verb, resource }: Right): Promise<void> {
   }
 }
 
-describe("story 25: without the right", () => {
+describe("without the right", () => {
   const rights = accounts.rights();
 
   test("every right is removed in this test, or used in another", () => {

@@ -1,7 +1,7 @@
 /**
- * Failure story 21: an hour of steady state, with 1,000 Services whose EndpointSlices another controller rewrites every
+ * An hour of steady state, with 1,000 Services whose EndpointSlices another controller rewrites every
  * ten seconds, on virtual time. MLBT_QUIET_SHARE is the part of them that is rewritten in each round, all in turn; 1
- * is the story word for word (`bun run test:long`).
+ * rewrites all of them every time (`bun run test:long`).
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { defaultLeaseMs } from "#k8s/lease/mod.ts";
@@ -25,7 +25,7 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(() => cluster.stop());
 
-test("story 21: an hour of endpoint churn without a real change writes nothing and announces nothing", async () => {
+test("an hour of endpoint churn without a real change writes nothing and announces nothing", async () => {
   expect(await cluster.addressOf("svc-999")).toBeDefined();
   expect(cluster.dataPlane.owned.size).toBeGreaterThan(services / 6);
   const { bursts, releases } = cluster.dataPlane;

@@ -160,7 +160,7 @@ describe("lint() of advertisements", () => {
     expect(found({ pools: [lan], l2Advertisements: [ad] }, { nodes: [] })).toEqual([]);
   });
 
-  test("story 27: an aggregate over Services with externalTrafficPolicy Local is reported, with the solution", () => {
+  test("an aggregate over Services with externalTrafficPolicy Local is reported, with the solution", () => {
     const pool = object("IPAddressPool", "wan", { addresses: ["203.0.113.0/24"] });
     const aggregate = (length: number) => ({
       pools: [pool],

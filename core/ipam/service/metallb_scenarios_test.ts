@@ -21,7 +21,7 @@ describe("MetalLB's own scenarios", () => {
   const v6 = pool("v6", ["2001:db8:6::1-2001:db8:6::9"]);
   const dual = pool("w-dual", ["10.2.0.1-10.2.0.9", "2001:db8:2::1-2001:db8:2::9"]);
 
-  test("E022: sharing follows policy and selector, and the one that did not change keeps the address", () => {
+  test("sharing follows policy and selector, and the one that did not change keeps the address", () => {
     const book = running([pool("p", ["10.0.0.1-10.0.0.2"])]);
     const shared = (name: string, port: number, options: Partial<ServiceView> = {}) =>
       view(name, {
@@ -47,7 +47,7 @@ describe("MetalLB's own scenarios", () => {
     expect(holders()).toEqual(["s1", "s2"]);
   });
 
-  test("E030: a label on a namespace opens its pool to new Services, and moves no old one", () => {
+  test("a label on a namespace opens its pool to new Services, and moves no old one", () => {
     const team = { matchLabels: { team: "a" }, matchExpressions: [] };
     const book = running([
       v4,
@@ -62,7 +62,7 @@ describe("MetalLB's own scenarios", () => {
     expect(state(book)).toEqual({ s1: "10.4.0.1 (v4)", s2: "10.4.0.3 (v4)", s3: "10.4.0.2 (v4)" });
   });
 
-  test("E034: when a pool gets a second family, PreferDualStack gets a second address and keeps the first", () => {
+  test("when a pool gets a second family, PreferDualStack gets a second address and keeps the first", () => {
     const book = running([v4]);
     expect(events(apply(book, view("s1", dualStack)))).toEqual([
       's1: Normal IPAllocated: Assigned IP ["10.4.0.1"]',
@@ -75,7 +75,7 @@ describe("MetalLB's own scenarios", () => {
     expect(state(book)).toEqual({ s1: "10.4.0.1 2001:db8:4::1 (v4)" });
   });
 
-  test("E035: RequireDualStack on a pool of one family has nothing; PreferDualStack has the address again", () => {
+  test("RequireDualStack on a pool of one family has nothing; PreferDualStack has the address again", () => {
     const book = running([v4]);
     apply(book, view("s1", dualStack));
     apply(book, view("s1", { ...dualStack, ipFamilyPolicy: "RequireDualStack" }));
@@ -84,7 +84,7 @@ describe("MetalLB's own scenarios", () => {
     expect(state(book)).toEqual({ s1: "10.4.0.1 (v4)" });
   });
 
-  test("E036: a Service with one address does not jump to a new pool that has both", () => {
+  test("a Service with one address does not jump to a new pool that has both", () => {
     const book = running([v6]);
     apply(book, view("s1", dualStack));
     settleWrites(book, book.setPools([v6, dual]));
@@ -93,7 +93,7 @@ describe("MetalLB's own scenarios", () => {
   });
 
   test.each(["PreferDualStack", "RequireDualStack"] as const)(
-    "E037: where a pool loses a family, %s takes both from another pool that has both",
+    "where a pool loses a family, %s takes both from another pool that has both",
     (ipFamilyPolicy) => {
       const edited = pool("a-dual", ["10.1.0.1/32", "2001:db8:1::1/128"]);
       const book = running([edited]);

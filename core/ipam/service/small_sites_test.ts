@@ -1,4 +1,4 @@
-/** The stories of docs/small_sites.md, from the pool as it is written to the decisions. */
+/** The examples of docs/small_sites.md, from the pool as it is written to the decisions. */
 
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";

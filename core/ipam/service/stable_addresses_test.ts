@@ -18,11 +18,11 @@ import {
 import { ServiceBook } from "./service_book.ts";
 import type { ServiceView } from "./types.ts";
 
-describe("failure stories of bare-metal load balancers", () => {
+describe("addresses through restarts, deletions and changes of pools", () => {
   const one = pool("one", ["10.0.0.1/32"]);
   const two = pool("two", ["10.0.0.1-10.0.0.2"]);
 
-  test("1: a restart with pending Services moves no Service, in any order of delivery", () => {
+  test("a restart with pending Services moves no Service, in any order of delivery", () => {
     const book = running([two]);
     const pinned = view("s3", asks({ loadBalancerIPs: "10.0.0.2" }));
     // s3 holds .2, s4 holds .1, and two older Services wait.
@@ -36,7 +36,7 @@ describe("failure stories of bare-metal load balancers", () => {
     }
   });
 
-  test("1: nothing is given, cleared or written before all caches are complete", () => {
+  test("nothing is given, cleared or written before all caches are complete", () => {
     const book = new ServiceBook();
     const held = written(view("s2"), { ...running([one]).upsert(view("s2"))[0] } as never);
     const decisions = [
@@ -55,7 +55,7 @@ describe("failure stories of bare-metal load balancers", () => {
     ]);
   });
 
-  test("1: two Services with one address in their status: the one that requests it keeps it, else the older", () => {
+  test("two Services with one address in their status: the one that requests it keeps it, else the older", () => {
     const status = { ingress: ["10.0.0.1"] };
     const pinned = view("s9", { ...status, ...asks({ loadBalancerIPs: "10.0.0.1" }) });
     const services = [view("s1", status), view("s2", status), pinned];
@@ -95,7 +95,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(book)).toEqual({ web: "203.0.113.9 (new)" });
   });
 
-  test("2: deleting one Service does not move another whose status is late", () => {
+  test("deleting one Service does not move another whose status is late", () => {
     const book = running([pool("p", ["10.0.0.2-10.0.0.9"])]);
     apply(book, view("a1"));
     const late = view("b2");
@@ -107,7 +107,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(book)).toEqual({ b2: "10.0.0.3 (p)" });
   });
 
-  test("3: after an edit of a pool its holders are settled before waiting Services are served", () => {
+  test("after an edit of a pool its holders are settled before waiting Services are served", () => {
     const book = running([two]);
     apply(book, view("s3"), view("s4"), view("s1"), view("s2"));
     const edits: [string[], string, string][] = [
@@ -128,7 +128,7 @@ describe("failure stories of bare-metal load balancers", () => {
     ]);
   });
 
-  test("20: a released address goes to the oldest waiting Service, not to the last one that asked", () => {
+  test("a released address goes to the oldest waiting Service, not to the last one that asked", () => {
     const book = running([one]);
     apply(book, view("s5"), view("s3"), view("s1"), view("s4"), view("s2"));
     expect(book.pendingInOrder()).toEqual(["s1", "s2", "s3", "s4"].map((name) => `default/${name}`));
@@ -145,7 +145,7 @@ describe("failure stories of bare-metal load balancers", () => {
     }
   });
 
-  test("20: a Service that waits for one address, or for a port of it, gets it when the holder is deleted", () => {
+  test("a Service that waits for one address, or for a port of it, gets it when the holder is deleted", () => {
     const book = running([two]);
     const shared = (port: number, policy: "Cluster" | "Local" = "Cluster"): Partial<ServiceView> => ({
       ...asks({ "allow-shared-ip": "key", loadBalancerIPs: "10.0.0.2" }),
@@ -176,7 +176,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(book)).toEqual({ s4: "10.0.0.2 (two)" });
   });
 
-  test("20: several Services that wait for one address get its new holder as the reason", () => {
+  test("several Services that wait for one address get its new holder as the reason", () => {
     const book = running([two]);
     const wants = asks({ loadBalancerIPs: "10.0.0.1" });
     apply(book, view("s1", wants), view("s2", wants), view("s3", wants), view("s4", wants));
@@ -188,12 +188,12 @@ describe("failure stories of bare-metal load balancers", () => {
     });
   });
 
-  test("31: a cold start with two addresses of one family keeps the first", () => {
+  test("a cold start with two addresses of one family keeps the first", () => {
     const book = restart([two], [view("s1", { ingress: ["10.0.0.2", "10.0.0.1"] })]);
     expect(state(book)).toEqual({ s1: "10.0.0.2 (two)" });
   });
 
-  test("33: changing the type releases the address in one step, and the next Service gets it", () => {
+  test("changing the type releases the address in one step, and the next Service gets it", () => {
     for (const type of ["ClusterIP", "NodePort", "ExternalName"]) {
       const book = running([one]);
       apply(book, view("s1"), view("s2"));
@@ -220,7 +220,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(restart(pools, overwritten))).toEqual({ s1: "10.0.0.1 (one)" });
   });
 
-  test("33: Services of a deleted pool move, or have a reason why not", () => {
+  test("Services of a deleted pool move, or have a reason why not", () => {
     const book = running([one, pool("spare", ["10.9.0.1/32"])]);
     apply(book, view("s1", asks({ "address-pool": "one" })), view("s2"));
     settleWrites(book, book.setPools([pool("spare", ["10.9.0.1/32"])]));
@@ -236,7 +236,7 @@ describe("failure stories of bare-metal load balancers", () => {
     ]);
   });
 
-  test("3: a shrinking pool with on-removal keep moves no Service, and each gets one event", () => {
+  test("a shrinking pool with on-removal keep moves no Service, and each gets one event", () => {
     const keep = policy({ onRemoval: "keep" });
     const book = running([pool("two", ["10.0.0.1-10.0.0.2"], keep)]);
     apply(book, view("s1"), view("s2"), view("s3"));
@@ -254,7 +254,7 @@ describe("failure stories of bare-metal load balancers", () => {
     }
   });
 
-  test("33: Services of a deleted pool with on-removal keep stay served, even after a restart", () => {
+  test("Services of a deleted pool with on-removal keep stay served, even after a restart", () => {
     const keep = policy({ onRemoval: "keep" });
     const spare = pool("spare", ["10.9.0.1/32"]);
     const book = running([pool("one", ["10.0.0.1/32"], keep), spare]);
@@ -273,7 +273,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(restarted.view("default/s1")).toMatchObject({ annotations: {}, ingress: [] });
   });
 
-  test("20: an address that has cooled down goes to the oldest pending Service", () => {
+  test("an address that has cooled down goes to the oldest pending Service", () => {
     const book = running([pool("one", ["10.0.0.1/32"], policy({ reuseAfterMs: 600_000 }))]);
     book.tick(1_000_000);
     apply(book, view("s3"), view("s2"), view("s1"));
@@ -288,7 +288,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(book.nextDeadline()).toBeUndefined();
   });
 
-  test("20: an address from a late status that is released in the same step goes to a waiting Service", () => {
+  test("an address from a late status that is released in the same step goes to a waiting Service", () => {
     const book = running([two]);
     apply(book, view("s3"));
     settleWrites(book, book.setPools([]));
@@ -300,7 +300,7 @@ describe("failure stories of bare-metal load balancers", () => {
     expect(state(book)).toMatchObject({ s9: "10.0.0.1 (one)" });
   });
 
-  describe("24: all pools are lost with their kind", () => {
+  describe("all pools are lost with their kind", () => {
     const pools = [one, pool("b", ["10.1.0.1/32"]), pool("c", ["10.2.0.1/32"])];
     const names = new Set(pools.map(({ name }) => name));
     const none = new Set<string>();

@@ -2,14 +2,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { AnswerLog } from "../support/answer_log.ts";
 import { eventually } from "../support/eventually.ts";
 import { l2Advertisement } from "../support/manifests.ts";
-import { lacking, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(
   `a node that comes back${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
-    let env: StoryEnvironment;
+    let env: FailoverEnvironment;
     beforeAll(async () => {
-      env = await StoryEnvironment.start();
+      env = await FailoverEnvironment.start();
     }, 90_000);
     afterEach(async () => {
       await env?.cleanUp();

@@ -6,10 +6,11 @@ import { announced, externalIp, leaderOf, serviceEvents } from "../support/obser
 import { run } from "../support/run.ts";
 import { Witness } from "../support/witness.ts";
 
-/** Why the stories cannot run here. */
+/** Why these tests cannot run here. */
 export const lacking = missing("arping", "curl", "tcpdump");
 
-const storyLabel = { story: "test" };
+/** Marks the Services that `cleanUp` deletes. */
+const temporaryLabel = { temporary: "true" };
 
 export interface Served {
   readonly name: string;
@@ -27,8 +28,8 @@ export interface ServiceOptions {
   families?: "RequireDualStack";
 }
 
-/** A sandbox with a pool, an advertisement and one witness, shared by several stories. */
-export class StoryEnvironment {
+/** A sandbox with a pool, an advertisement and one witness, shared by the tests of a file. */
+export class FailoverEnvironment {
   readonly lan: ClusterLan;
 
   private constructor(
@@ -39,10 +40,10 @@ export class StoryEnvironment {
     this.lan = new ClusterLan(cluster, nodes);
   }
 
-  static async start(nodes = 3): Promise<StoryEnvironment> {
+  static async start(nodes = 3): Promise<FailoverEnvironment> {
     const cluster = await TestCluster.start({ flags: ["--nodes", `${nodes}`] });
     const witness = await Witness.start(new ClusterLan(cluster, nodes), "client");
-    const env = new StoryEnvironment(cluster, witness, nodes);
+    const env = new FailoverEnvironment(cluster, witness, nodes);
     await cluster.apply(firstPool);
     await cluster.apply(l2Advertisement);
     await env.deploy("demo", {});
@@ -78,7 +79,7 @@ export class StoryEnvironment {
     await this.applyObject({
       apiVersion: "v1",
       kind: "Service",
-      metadata: { name, annotations, labels: { ...labels, ...storyLabel } },
+      metadata: { name, annotations, labels: { ...labels, ...temporaryLabel } },
       spec: {
         type: "LoadBalancer",
         selector: { app },
@@ -125,10 +126,10 @@ export class StoryEnvironment {
     return speaker.pid;
   }
 
-  /** Cleans up after a story, also a failed one: links up, speakers running, no Services of stories. */
+  /** Cleans up after a test, also a failed one: links up, speakers running, its Services deleted. */
   async cleanUp(): Promise<void> {
     this.cluster.freeze(false);
-    await this.cluster.kubectl("delete", "service", "-l", "story", "--ignore-not-found");
+    await this.cluster.kubectl("delete", "service", "-l", "temporary", "--ignore-not-found");
     for (const { role, port } of this.lan.stations)
       if (role === "node") await this.lan.bridge("link", "set", port, "master", "br0", "up");
     for (const [node, { state }] of await this.#speakers())

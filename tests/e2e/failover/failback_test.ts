@@ -2,14 +2,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { l2Advertisement } from "../support/manifests.ts";
-import { lacking, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
 
-const statusNodes = 'jsonpath={.items[?(@.status.serviceName=="story30")].status.node}';
+const statusNodes = 'jsonpath={.items[?(@.status.serviceName=="staying")].status.node}';
 
-describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+describe.skipIf(lacking !== undefined)(`failback and drain${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
   }, 90_000);
   afterEach(async () => {
     await env?.cleanUp();
@@ -26,11 +26,11 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.cluster.apply(annotated);
   }
 
-  test("story 17: a node that comes back takes no address until it was stable for the configured time", async () => {
+  test("a node that comes back takes no address until it was stable for the configured time", async () => {
     await failback("4s");
     // The speakers have just started. Until all are stable, the address may move by itself.
     await Bun.sleep(4_000);
-    const { address, announcer } = await env.serve("story17");
+    const { address, announcer } = await env.serve("delayed");
     await env.cluster.sandbox("kill", "speaker", announcer);
     const deputy = await env.announcer(address, (node) => node !== announcer);
     const startedAt = Date.now();
@@ -45,9 +45,9 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     expect(deputy).not.toBe(announcer);
   }, 60_000);
 
-  test("story 30: with failback never a returning node does not take the address back", async () => {
+  test("with failback never a returning node does not take the address back", async () => {
     await failback("never");
-    const { address, announcer } = await env.serve("story30");
+    const { address, announcer } = await env.serve("staying");
     await env.cluster.sandbox("kill", "speaker", announcer);
     const deputy = await env.announcer(address, (node) => node !== announcer);
     // The ServiceL2Status names the announcer; it is written a moment after the takeover.
@@ -66,7 +66,7 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     expect(await env.lan.answerer(address)).toBe(deputy);
   }, 60_000);
 
-  test("story 30: a drained node hands over without a gap, and a cluster of drained nodes keeps announcing (story 12)", async () => {
+  test("a drained node hands over without a gap, and a cluster of drained nodes keeps announcing", async () => {
     const { address, announcer } = await env.serve("drained");
     const drain = (node: string, value: string) =>
       env.cluster.kubectl("annotate", "node", node, `metallb.io/drain${value}`, "--overwrite");
@@ -83,10 +83,10 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.announcer(address, (node) => node === announcer);
   }, 60_000);
 
-  test("story 17: a node that fails repeatedly is elected last until it has been stable", async () => {
+  test("a node that fails repeatedly is elected last until it has been stable", async () => {
     const { address, announcer } = await env.serve("flapping");
     const isFirst = (node: string) => node === announcer;
-    // Losses in earlier stories count, too: after at most three the node is damped.
+    // Losses in earlier tests count, too: after at most three the node is damped.
     for (let loss = 1; loss <= 3; loss++) {
       await env.cluster.sandbox("kill", "speaker", announcer);
       await env.announcer(address, (node) => !isFirst(node));

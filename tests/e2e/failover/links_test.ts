@@ -2,18 +2,18 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { arpSockets, blockReceive } from "../support/block_receive.ts";
 import { eventually } from "../support/eventually.ts";
 import { firstPool } from "../support/manifests.ts";
-import { lacking, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
 
-describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
-  test("story 8: a speaker notices that its ARP responder receives nothing, and replaces it", async () => {
-    const { address, announcer } = await env.serve("story8");
+  test("a speaker notices that its ARP responder receives nothing, and replaces it", async () => {
+    const { address, announcer } = await env.serve("deaf");
     const pid = await env.speakerPid(announcer);
     const before = arpSockets(pid);
     expect(before.length).toBeGreaterThan(0);
@@ -25,8 +25,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await eventually("it answers again", async () => (await env.lan.answerer(address)) === announcer);
   }, 60_000);
 
-  test("story 9: a node whose announcing link lost its carrier gives the address up at once", async () => {
-    const { address, announcer } = await env.serve("story9");
+  test("a node whose announcing link lost its carrier gives the address up at once", async () => {
+    const { address, announcer } = await env.serve("carrier");
     const since = Date.now();
     await env.cluster.sandbox("cut", "--carrier", announcer);
     // The node still reaches the API, so only its own link state makes it stop.
@@ -44,8 +44,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     );
   }, 60_000);
 
-  test("story 14: an interface that is deleted and created again under its name answers with its new MAC", async () => {
-    const { address, announcer } = await env.serve("story14");
+  test("an interface that is deleted and created again under its name answers with its new MAC", async () => {
+    const { address, announcer } = await env.serve("recreated");
     const station = env.lan.station(announcer);
     const mac = "02:00:00:00:14:14";
     await env.lan.replug(announcer, mac);
@@ -59,8 +59,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     });
   }, 60_000);
 
-  test("story 15: an interface that is a slave or down sends no extra answer: one reply to a request", async () => {
-    const { address, announcer } = await env.serve("story15");
+  test("an interface that is a slave or down sends no extra answer: one reply to a request", async () => {
+    const { address, announcer } = await env.serve("one-reply");
     const { namespace } = env.lan.station(announcer);
     // Two more ports of the LAN on the node: one is the slave of a bridge that is down, the other is down
     // itself.
@@ -84,11 +84,11 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
       await env.lan.run(announcer, "ip", "link", "del", device);
   }, 60_000);
 
-  test("story 28: the announcer joins the solicited-node group of each address, and leaves it with the last", async () => {
+  test("the announcer joins the solicited-node group of each address, and leaves it with the last", async () => {
     await env.cluster.apply(
       firstPool.replace("  - 192.168.1.240-192.168.1.250", "$&\n  - fd00:1::240-fd00:1::250"),
     );
-    const { name, announcer } = await env.serve("story28", { families: "RequireDualStack" });
+    const { name, announcer } = await env.serve("dual-stack", { families: "RequireDualStack" });
     const path = "jsonpath={.status.loadBalancer.ingress[1].ip}";
     const address = await env.cluster.kubectl("get", "service", name, "-o", path);
     expect(await env.announced(address)).toEqual([announcer]);

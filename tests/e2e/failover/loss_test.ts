@@ -1,17 +1,17 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
-import { lacking, type Served, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking, type Served } from "./environment.ts";
 
-describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
-  test("story 22: after a failover one speaker exports the gauge, and an event reports the loss", async () => {
-    const { name, address, announcer } = await env.serve("story22");
+  test("after a failover one speaker exports the gauge, and an event reports the loss", async () => {
+    const { name, address, announcer } = await env.serve("gauge");
     await env.cluster.sandbox("kill", "speaker", announcer);
     const deputy = await env.announcer(address, (node) => node !== announcer);
     await eventually("the loss is reported", async () => {
@@ -29,8 +29,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await eventually("no node exports it", async () => (await env.announced(address)).length === 0);
   }, 60_000);
 
-  test("story 10: after any sequence of changes nodes answer for exactly the addresses they own", async () => {
-    const names = ["story10a", "story10b", "story10c", "story10d"];
+  test("after any sequence of changes nodes answer for exactly the addresses they own", async () => {
+    const names = ["a", "b", "c", "d"];
     const served: Served[] = [];
     for (const name of names) served.push(await env.serve(name));
     const [a, b, c, d] = served as [Served, Served, Served, Served];
@@ -45,16 +45,16 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await consistent(a, d);
     await env.cluster.sandbox("start", "controller");
     await env.cluster.kubectl("patch", "service", c.name, "-p", '{"spec":{"type":"LoadBalancer"}}');
-    const again = await env.serve("story10e");
+    const again = await env.serve("e");
     const back = await env.serve(c.name);
     await consistent(a, d, again, back);
     await env.delete(...names, again.name);
     await consistent();
   }, 90_000);
 
-  test("story 11: without the API server announcers continue, and a failed node is replaced", async () => {
-    const kept = await env.serve("story11a");
-    const lost = await env.serve("story11b");
+  test("without the API server announcers continue, and a failed node is replaced", async () => {
+    const kept = await env.serve("kept");
+    const lost = await env.serve("lost");
     const pid = await env.speakerPid(lost.announcer);
     env.cluster.freeze(true);
     try {
@@ -78,8 +78,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await consistent(kept, lost);
   }, 60_000);
 
-  test("story 12: cordoned nodes keep announcing, even if all are cordoned", async () => {
-    const { address, announcer } = await env.serve("story12");
+  test("cordoned nodes keep announcing, even if all are cordoned", async () => {
+    const { address, announcer } = await env.serve("cordoned");
     const since = Date.now();
     await env.cluster.kubectl("cordon", "node1", "node2", "node3");
     await Bun.sleep(1_500);
@@ -112,9 +112,9 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
 });
 
 test.skipIf(lacking !== undefined)(
-  `story 12: a cluster of one node announces, cordoned too${lacking ? ` (needs ${lacking})` : ""}`,
+  `a cluster of one node announces, cordoned too${lacking ? ` (needs ${lacking})` : ""}`,
   async () => {
-    const alone = await StoryEnvironment.start(1);
+    const alone = await FailoverEnvironment.start(1);
     try {
       const { address } = await alone.serve("alone");
       await alone.cluster.kubectl("cordon", "node1");

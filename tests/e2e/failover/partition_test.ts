@@ -1,20 +1,20 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
-import { lacking, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
 
-/** Time for a busy machine where the story allows seconds. */
+/** The announcement takes seconds at most; the rest is for a busy machine. */
 const patienceMs = 10_000;
 
-describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+describe.skipIf(lacking !== undefined)(`one announcer${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
-  test("story 4: after a partition one node answers, and announces itself again", async () => {
-    const { address, announcer } = await env.serve("story4");
+  test("after a partition one node answers, and announces itself again", async () => {
+    const { address, announcer } = await env.serve("partitioned");
     await env.cluster.sandbox("cut", announcer);
     const deputy = await eventually("another node answers", async () => {
       const answerer = await env.lan.answerer(address);
@@ -41,12 +41,12 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     });
   }, 60_000);
 
-  test("story 5: an address that two Services share has one announcer, whatever happens to the pods of one", async () => {
+  test("an address that two Services share has one announcer, whatever happens to the pods of one", async () => {
     await env.deploy("one", { "kubernetes.io/hostname": "node1" });
     await env.deploy("two", { "kubernetes.io/hostname": "node2" });
-    const annotations = { "metallb.io/allow-shared-ip": "story5" };
-    const first = await env.serve("story5a", { app: "one", annotations });
-    const second = await env.serve("story5b", {
+    const annotations = { "metallb.io/allow-shared-ip": "shared" };
+    const first = await env.serve("shared-a", { app: "one", annotations });
+    const second = await env.serve("shared-b", {
       app: "two",
       port: 8080,
       annotations: { ...annotations, "metallb.io/loadBalancerIPs": first.address },
@@ -55,8 +55,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     const assigned = `announcing from node "${first.announcer}" with protocol "layer2"`;
     await eventually("both events name the same node", async () => {
       const messagesOfBoth = [
-        await env.events("story5a", "nodeAssigned"),
-        await env.events("story5b", "nodeAssigned"),
+        await env.events("shared-a", "nodeAssigned"),
+        await env.events("shared-b", "nodeAssigned"),
       ];
       return messagesOfBoth.every((messages) => messages.includes(assigned));
     });
@@ -64,7 +64,7 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.cluster.kubectl("delete", "pod", "-l", "app=two", "--wait=true");
     await env.cluster.kubectl("rollout", "status", "deployment/two", "--timeout=20s");
     await env.cluster.kubectl("scale", "deployment/one", "--replicas=0");
-    await env.delete("story5a");
+    await env.delete("shared-a");
     expect(new Set(await env.lan.answerers(first.address, 10))).toEqual(new Set([first.announcer]));
     const others = env.witness
       .since(since)

@@ -1,22 +1,22 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
-import { lacking, StoryEnvironment } from "./environment.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
 
-/** The story allows a second; a machine with a load of 20 gets three. */
+/** The goal is a second; a machine with a load of 20 gets three. */
 const gapMaxMs = 3_000;
 
-describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  let env: StoryEnvironment;
+describe.skipIf(lacking !== undefined)(`an address that moves${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await StoryEnvironment.start();
+    env = await FailoverEnvironment.start();
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
-  test("story 6: a rolling update from node to node with externalTrafficPolicy Local loses no request", async () => {
+  test("a rolling update from node to node with externalTrafficPolicy Local leaves no long gap", async () => {
     await env.deploy("roll", { "kubernetes.io/hostname": "node1" });
-    const { address } = await env.serve("story6", { app: "roll", policy: "Local" });
+    const { address } = await env.serve("rolling", { app: "roll", policy: "Local" });
     expect(await env.announced(address)).toEqual(["node1"]);
     const pinged = await whilePinging(env.lan, address, async () => {
       for (const node of ["node2", "node3", "node1"]) {
@@ -30,22 +30,22 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.cluster.kubectl("delete", "deployment", "roll");
   }, 60_000);
 
-  test("story 6: one of two Services on an address is deleted, and the address stays answered", async () => {
-    const annotations = { "metallb.io/allow-shared-ip": "story6" };
-    const { address, announcer } = await env.serve("story6a", { annotations });
-    await env.serve("story6b", {
+  test("one of two Services on an address is deleted, and the address stays answered", async () => {
+    const annotations = { "metallb.io/allow-shared-ip": "shared" };
+    const { address, announcer } = await env.serve("shared-a", { annotations });
+    await env.serve("shared-b", {
       annotations: { ...annotations, "metallb.io/loadBalancerIPs": address },
       port: 8080,
     });
     const pinged = await whilePinging(env.lan, address, async () => {
-      await env.delete("story6b");
+      await env.delete("shared-b");
       await Bun.sleep(500);
     });
     expect(pinged).toMatchObject({ failed: 0 });
     expect(new Set(await env.lan.answerers(address, 5))).toEqual(new Set([announcer]));
   }, 60_000);
 
-  test("story 18: a node with its first local endpoint takes the address only after the delay", async () => {
+  test("a node with its first local endpoint takes the address only after the delay", async () => {
     const vip = "192.168.1.249";
     const order = ["node1", "node2", "node3"].toSorted((a, b) => {
       const digest = (node: string) => new Bun.CryptoHasher("sha256").update(`${node}#${vip}`).digest();
@@ -57,7 +57,7 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.cluster.kubectl("annotate", ...ad, `metallb.io/endpoint-delay=${delayMs / 1_000}s`);
     await env.deploy("late", { "kubernetes.io/hostname": third });
     const annotations = { "metallb.io/loadBalancerIPs": vip };
-    const { announcer } = await env.serve("story18", { app: "late", policy: "Local", annotations });
+    const { announcer } = await env.serve("delayed", { app: "late", policy: "Local", annotations });
     expect(announcer).toBe(third);
     const labels = { app: "late", wave: "second" };
     const startedAt = performance.now();
@@ -89,8 +89,8 @@ describe.skipIf(lacking !== undefined)(`failure stories${lacking ? ` (needs ${la
     await env.cluster.kubectl("delete", "deployment", "late", "later");
   }, 60_000);
 
-  test("story 30: an address returns to its node without a gap", async () => {
-    const { address, announcer } = await env.serve("story30b");
+  test("an address returns to its node without a gap", async () => {
+    const { address, announcer } = await env.serve("returning");
     await env.cluster.sandbox("kill", "speaker", announcer);
     await env.announcer(address, (node) => node !== announcer);
     const pinged = await whilePinging(env.lan, address, async () => {

@@ -1,4 +1,4 @@
-/** Failure stories of BGP in a whole cluster, with BIRD as its router. */
+/** BGP and BFD sessions of a whole cluster under churn, with BIRD as its router. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
@@ -39,12 +39,12 @@ spec:
     spec: { containers: [{ name: web, image: nginx, ports: [{ containerPort: 80 }] }] }
 `;
 
-describe.skipIf(lacking !== undefined)(`stories of BGP${lacking ? ` (needs ${lacking})` : ""}`, () => {
+describe.skipIf(lacking !== undefined)(`sessions under churn${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
   let client: KubeClient;
   beforeAll(async () => {
     cluster = await TestCluster.start({ flags: ["--nodes", `${nodes.length}`] });
-    client = (await connectKubernetes({ kubeconfig: cluster.kubeconfig, userAgent: "story" })).client;
+    client = (await connectKubernetes({ kubeconfig: cluster.kubeconfig, userAgent: "sessions-test" })).client;
     const [file] = [...new Bun.Glob("**/bird.conf").scanSync(cluster.stateDirectory)];
     const path = `${cluster.stateDirectory}/${file}`;
     const bfd = 'protocol bfd { interface "*" { interval 100 ms; multiplier 10; }; }';
@@ -66,7 +66,7 @@ describe.skipIf(lacking !== undefined)(`stories of BGP${lacking ? ` (needs ${lac
   }, 120_000);
   afterAll(() => cluster?.stop());
 
-  test("story 7: 1,000 changes of Services and of Nodes reset no BGP session and no BFD session", async () => {
+  test("1,000 changes of Services and of Nodes reset no BGP session and no BFD session", async () => {
     const before = await standing();
     expect(before.filter(({ line }) => line.includes("Established"))).toHaveLength(nodes.length);
     const downsBefore = await ofAll("metallb_bfd_session_down_events");
@@ -79,11 +79,11 @@ describe.skipIf(lacking !== undefined)(`stories of BGP${lacking ? ` (needs ${lac
       await client.create(resources.services, { apiVersion: "v1", kind: "Service", metadata, spec });
     });
     await routesInBird(services);
-    await cluster.kubectl("label", "nodes", "--all", "story=seven");
+    await cluster.kubectl("label", "nodes", "--all", "churn=true");
     // With the policy Local a node announces by its own endpoints: the router gets the same route again, or
     // nothing.
     await each(names, (name) => patch(name, { spec: { externalTrafficPolicy: "Local" } }));
-    await cluster.kubectl("annotate", "nodes", "--all", "story=seven");
+    await cluster.kubectl("annotate", "nodes", "--all", "churn=true");
     // Half of them lose their endpoints, and with them their routes.
     await each(names, (name, at) => patch(name, { spec: { selector: { app: at % 2 ? "web" : "none" } } }));
     await routesInBird(services / 2);
