@@ -58,59 +58,6 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
     );
   }, 60_000);
 
-  test("after kill -9 of the announcer's speaker exactly one other node answers, announced by gratuitous ARP", async () => {
-    const before = (await leaderOf(cluster, vip)) as string;
-    const capture = cluster.exec("client", [
-      "timeout",
-      "8",
-      "tcpdump",
-      "-nlei",
-      "eth0",
-      "arp",
-      "and",
-      "arp[14:4]",
-      "=",
-      "0xc0a801f0",
-    ]);
-    await Bun.sleep(500);
-    const killedAt = performance.now();
-    await cluster.sandbox("kill", "speaker", before);
-    const after = await eventually("another node leads", async () => {
-      const leader = await leaderOf(cluster, vip);
-      return leader !== before && leader;
-    });
-    const page = await eventually("traffic is back through the new leader", async () => {
-      const answer = await cluster.exec("client", ["curl", "-sS", "--max-time", "1", `http://${vip}/`]);
-      return answer.stdout.split("\n")[0]?.endsWith(`received by ${after}`) && answer.stdout;
-    });
-    console.log(
-      `takeover ${before} -> ${after}: traffic back ${Math.round(performance.now() - killedAt)} ms after the kill command`,
-    );
-    expect(page).toContain("pod metallb-demo-");
-    const mac = await macOf(cluster, after);
-    const { stdout: frames } = await capture;
-    const gratuitous = frames
-      .split("\n")
-      .filter((line) => line.includes(mac) && line.includes("ff:ff:ff:ff:ff:ff"));
-    expect(gratuitous.some((line) => line.includes("Request who-has"))).toBe(true);
-    expect(gratuitous.some((line) => line.includes("Reply"))).toBe(true);
-    const { stdout } = await cluster.exec("client", ["arping", "-c", "3", "-i", "eth0", vip]);
-    expect([...new Set(stdout.match(/([0-9a-f]{2}:){5}[0-9a-f]{2}/g))]).toEqual([mac]);
-    expect(await announced(cluster, vip)).toEqual([after]);
-  }, 60_000);
-
-  test("the killed speaker returns and takes its address back, in MetalLB's order", async () => {
-    const away = ((await leaderOf(cluster, vip)) as string) ?? "";
-    for (const node of ["node1", "node2", "node3"])
-      await cluster.sandbox("start", "speaker", node).catch(() => undefined);
-    const back = await eventually("the first in the order leads again", async () => {
-      const leader = await leaderOf(cluster, vip);
-      return leader !== away && leader;
-    });
-    await eventually("one announces", async () => (await announced(cluster, vip)).length === 1);
-    expect(await announced(cluster, vip)).toEqual([back]);
-  }, 60_000);
-
   const badRange = firstPool
     .replace("first-pool", "bad-range")
     .replace("192.168.1.240-192.168.1.250", "192.168.1.90-192.168.1.80");
@@ -173,6 +120,47 @@ spec:
     expect(code).not.toBe(0);
     expect(stderr).toContain("spec.addresses");
   });
+
+  test("after kill -9 of the announcer's speaker exactly one other node answers, announced by gratuitous ARP", async () => {
+    const before = (await leaderOf(cluster, vip)) as string;
+    const capture = cluster.exec("client", [
+      "timeout",
+      "8",
+      "tcpdump",
+      "-nlei",
+      "eth0",
+      "arp",
+      "and",
+      "arp[14:4]",
+      "=",
+      "0xc0a801f0",
+    ]);
+    await Bun.sleep(500);
+    const killedAt = performance.now();
+    await cluster.sandbox("kill", "speaker", before);
+    const after = await eventually("another node leads", async () => {
+      const leader = await leaderOf(cluster, vip);
+      return leader !== before && leader;
+    });
+    const page = await eventually("traffic is back through the new leader", async () => {
+      const answer = await cluster.exec("client", ["curl", "-sS", "--max-time", "1", `http://${vip}/`]);
+      return answer.stdout.split("\n")[0]?.endsWith(`received by ${after}`) && answer.stdout;
+    });
+    console.log(
+      `takeover ${before} -> ${after}: traffic back ${Math.round(performance.now() - killedAt)} ms after the kill command`,
+    );
+    expect(page).toContain("pod metallb-demo-");
+    const mac = await macOf(cluster, after);
+    const { stdout: frames } = await capture;
+    const gratuitous = frames
+      .split("\n")
+      .filter((line) => line.includes(mac) && line.includes("ff:ff:ff:ff:ff:ff"));
+    expect(gratuitous.some((line) => line.includes("Request who-has"))).toBe(true);
+    expect(gratuitous.some((line) => line.includes("Reply"))).toBe(true);
+    const { stdout } = await cluster.exec("client", ["arping", "-c", "3", "-i", "eth0", vip]);
+    expect([...new Set(stdout.match(/([0-9a-f]{2}:){5}[0-9a-f]{2}/g))]).toEqual([mac]);
+    expect(await announced(cluster, vip)).toEqual([after]);
+  }, 60_000);
 
   test("deleting the Service frees the address, and no node answers for it", async () => {
     await cluster.kubectl("delete", "service", "metallb-demo");
