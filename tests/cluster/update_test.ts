@@ -1,3 +1,4 @@
+// @lane cluster
 import { afterAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import manifest from "../../package.json" with { type: "json" };
@@ -58,7 +59,7 @@ onCluster(
       tree = await checkOutRelease(previous);
       oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
       // Its ./run would download the development tools.
-      const [builder] = new Bun.Glob("{k8s,tools}/image/build.ts").scanSync({ cwd: tree, absolute: true });
+      const builder = `${tree}/tools/image/build.ts`;
       const install = documented(`${tree}/README.md`, "Install it").replace("./run image", `bun ${builder}`);
       await terminal({ tree }).run(install);
       await untilRolledOut();

@@ -2,8 +2,7 @@
  * Runs the latest of `releases` and writes its facts to recorded/. As root: `bun tests/released/record.ts`. Earlier
  * recordings stay as they are: today's inputs use features that those releases lack.
  */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
 import { missing } from "../e2e/support/cluster.ts";
 import { factsOfCluster, factsOfTree, startExample } from "./facts/mod.ts";
 import { writeFacts } from "./recordings.ts";
@@ -18,17 +17,9 @@ if (lacking) throw new Error(`Recording needs ${lacking}.`);
 const release = releases.at(-1) as Release;
 await using opened = new AsyncDisposableStack();
 const tree = opened.adopt(await checkOutRelease(release), (path) => rmSync(path, { recursive: true }));
-mendChart(tree);
 for (const [subject, collect] of Object.entries(factsOfTree))
   writeFacts(release, subject, await collect(tree));
 const cluster = opened.adopt(await startExample(tree), (started) => started.stop());
 await Bun.sleep(settleMs);
 for (const [subject, collect] of Object.entries(factsOfCluster))
   writeFacts(release, subject, await collect(cluster, tree));
-
-/** Helm cannot parse the `else with` in the chart of 104f22a4. This writes the same in a way that it can. */
-function mendChart(tree: string): void {
-  const file = join(tree, "k8s", "chart", "templates", "controller.yaml");
-  const branch = /\{\{- else with (.*?\{\{- end \}\})/s;
-  writeFileSync(file, readFileSync(file, "utf8").replace(branch, "{{- else }}{{- with $1{{- end }}"));
-}
