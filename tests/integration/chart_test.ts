@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import { leaseName } from "../../controller/leader/leadership.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { likeManifests, selectorsOf } from "../helm/compare.ts";
 import { documents, hasHelm, helms, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
@@ -34,11 +35,13 @@ async function render(
 }
 
 interface Pod {
+  serviceAccountName: string;
+  volumes: { name: string }[];
   containers: {
     image: string;
     command: string[];
     args: string[];
-    env: { name: string }[];
+    env: { name: string; value?: string }[];
     resources: object;
   }[];
 }
@@ -54,6 +57,14 @@ function containerOf(
   kind: "Deployment" | "DaemonSet",
 ): Pod["containers"][0] | undefined {
   return podOf(objects.find((object) => object.kind === kind)).containers[0];
+}
+
+function variableOf(
+  objects: Kubernetes[],
+  kind: "Deployment" | "DaemonSet",
+  name: string,
+): string | undefined {
+  return containerOf(objects, kind)?.env.find((variable) => variable.name === name)?.value;
 }
 
 const names = (objects: Kubernetes[]) => objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
@@ -140,6 +151,64 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(names((await render({ fullnameOverride: "edge" })).objects)).toContain("DaemonSet/edge-speaker");
   });
 
+  describe.each<[string, Values]>([
+    ["metallb", {}],
+    ["edge", {}],
+    ["edge", { nameOverride: "lb" }],
+    ["edge", { fullnameOverride: "front" }],
+  ])("the release %s with %j", (release, values) => {
+    const rendered = async () => (await render({ ...everything, ...values }, release)).objects;
+
+    test("its roles name objects that it installs, or that the controller creates", async () => {
+      const objects = await rendered();
+      const existing = [
+        ...objects.map(({ kind, metadata }) => `${kind.toLowerCase()}s/${metadata.name}`),
+        "configurationstates/controller",
+        `leases/${leaseName}`,
+      ];
+      const named = objects
+        .flatMap(({ rules = [] }) => rules as { resources?: string[]; resourceNames?: string[] }[])
+        .flatMap(({ resources = [], resourceNames = [] }) =>
+          resources.flatMap((resource) => resourceNames.map((name) => `${resource}/${name}`)),
+        );
+      // kube-proxy's ConfigMap belongs to Kubernetes.
+      expect([...new Set(named).difference(new Set(existing))]).toEqual(["configmaps/kube-proxy"]);
+      expect(named).toContain("configurationstates/controller");
+      expect(named).toContain(`deployments/${variableOf(objects, "Deployment", "METALLB_DEPLOYMENT")}`);
+    });
+
+    test("its bindings give its roles to the accounts of its Pods", async () => {
+      const objects = await rendered();
+      for (const kind of ["Deployment", "DaemonSet"]) {
+        const account = podOf(objects.find((object) => object.kind === kind)).serviceAccountName;
+        const roles = objects
+          .filter(({ subjects = [] }) =>
+            (subjects as { name: string }[]).some(({ name }) => name === account),
+          )
+          .map(({ roleRef }) => roleRef as { kind: string; name: string })
+          .map((role) => `${role.kind}/${role.name}`);
+        expect(roles).toHaveLength(2);
+        expect(names(objects)).toEqual(expect.arrayContaining([`ServiceAccount/${account}`, ...roles]));
+      }
+    });
+
+    test("controller and speakers find the speakers' Pods, and share one Secret", async () => {
+      const objects = await rendered();
+      const speakers = objects.find(({ kind }) => kind === "DaemonSet");
+      for (const kind of ["Deployment", "DaemonSet"] as const) {
+        const selector = String(variableOf(objects, kind, "METALLB_ML_LABELS")).split(",");
+        expect(speakers).toMatchObject({
+          spec: {
+            template: { metadata: { labels: Object.fromEntries(selector.map((one) => one.split("="))) } },
+          },
+        });
+        expect(podOf(speakers).volumes.find(({ name }) => name === "memberlist")).toMatchObject({
+          secret: { secretName: variableOf(objects, kind, "METALLB_ML_SECRET_NAME") },
+        });
+      }
+    });
+  });
+
   test.each([0x3f0000, "0x3f0000"])("large numbers reach the speaker as whole numbers: %p", async (mask) => {
     const speaker = {
       routeProtocol: 110,
@@ -171,7 +240,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(new Set(images)).toEqual(new Set([`localhost/metallb-ts:${manifest.version}`]));
   });
 
-  test("the CRDs stay when crds.enabled is turned off or the release is removed (story 24)", async () => {
+  test("the CRDs stay when crds.enabled is turned off or the release is removed", async () => {
     const kinds = (await render()).objects.filter(({ kind }) => kind === "CustomResourceDefinition");
     expect(kinds.length).toBe(10);
     for (const { metadata } of kinds)
@@ -181,7 +250,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     );
   });
 
-  test("every selector of Pods has instance and component (story 32)", async () => {
+  test("every selector of Pods has instance and component", async () => {
     const { objects } = await render(everything);
     const selectors = objects.flatMap(selectorsOf);
     expect(selectors.length).toBeGreaterThan(6);

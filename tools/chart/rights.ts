@@ -1,9 +1,12 @@
-import { type Document, parseAllDocuments } from "yaml";
+import { type Document, parseAllDocuments, type YAMLMap, type YAMLSeq } from "yaml";
 import { field, madeFrom, metadata, refuseTemplates } from "./template.ts";
 
 const path = "k8s/manifests/base/rbac.yaml";
 const consoleRolesPath = "k8s/manifests/base/console_roles.yaml";
 const fullname = '{{ include "metallb.fullname" . }}';
+
+/** Objects of these resources are named after the release. The others that a rule names have one name in every release. */
+const namedAfterRelease: ReadonlySet<string> = new Set(["deployments", "daemonsets"]);
 
 /** Roles and bindings with the manifests' rules; service accounts have a template of their own. */
 export function rightsTemplate(text: string): string {
@@ -28,7 +31,7 @@ export function consoleRolesTemplate(text: string): string {
   const roles = parseAllDocuments(text).map((document) => {
     const name = String(document.getIn(["metadata", "name"])).replace("metallb", fullname);
     const head = [`apiVersion: ${document.get("apiVersion")}`, "kind: ClusterRole", metadata(name, false)];
-    return [...head, field(document as Document, "rules")].join("\n");
+    return [...head, rulesOf(document as Document)].join("\n");
   });
   const condition = "{{- if and .Values.rbac.create .Values.controller.enabled }}";
   return `${madeFrom(consoleRolesPath)}${condition}\n${roles.join("\n---\n")}\n{{- end }}\n`;
@@ -52,13 +55,7 @@ function part(document: Document, component: string): string {
     `kind: ${kind}`,
     metadata(name, !isCluster, component),
   ];
-  // Named after the release.
-  const rules = () =>
-    field(document, "rules").replace(
-      "resourceNames: [controller]",
-      `resourceNames: ["${fullname}-controller"]`,
-    );
-  if (!kind.endsWith("Binding")) return [...head, rules()].join("\n");
+  if (!kind.endsWith("Binding")) return [...head, rulesOf(document)].join("\n");
   return [
     ...head,
     "roleRef:",
@@ -70,4 +67,16 @@ function part(document: Document, component: string): string {
     `    name: {{ include "metallb.${component}.serviceAccountName" . }}`,
     "    namespace: {{ .Release.Namespace | quote }}",
   ].join("\n");
+}
+
+function rulesOf(role: Document): string {
+  const copy = role.clone() as Document;
+  for (const rule of (copy.get("rules") as YAMLSeq<YAMLMap>).items) {
+    const { resources = [], resourceNames }: { resources?: string[]; resourceNames?: string[] } =
+      rule.toJSON();
+    if (!resourceNames || !resources.some((resource) => namedAfterRelease.has(resource))) continue;
+    const names = resourceNames.map((name) => `${fullname}-${name}`);
+    rule.set("resourceNames", copy.createNode(names, { flow: true }));
+  }
+  return field(copy, "rules");
 }

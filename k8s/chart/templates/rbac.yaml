@@ -83,7 +83,7 @@ rules:
   # An annotation with the speakers' reports, for "metallb status".
   - apiGroups: [metallb.io]
     resources: [configurationstates]
-    resourceNames: ["{{ include "metallb.fullname" . }}-controller"]
+    resourceNames: [controller]
     verbs: [patch]
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
@@ -102,7 +102,7 @@ rules:
   # Its own Deployment: the owner of the speakers' Secret, and the number of replicas.
   - apiGroups: [apps]
     resources: [deployments]
-    resourceNames: [controller]
+    resourceNames: ['{{ include "metallb.fullname" . }}-controller']
     verbs: [get]
   # Leader election; "create" cannot be limited to a name.
   - apiGroups: [coordination.k8s.io]
