@@ -388,6 +388,25 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(JSON.stringify(objects).split(digest)).toHaveLength(3);
   });
 
+  test.each([
+    [{ tag: "latest" }, "Always"],
+    [{ tag: "latest", pullPolicy: "Never" }, "Never"],
+    [{ tag: "latest-1" }, "IfNotPresent"],
+  ])("the image %j has the pull policy %s", async (image, policy) => {
+    const { objects } = await render({ speaker: { image } });
+    expect(containerOf(objects, "DaemonSet")).toHaveProperty("imagePullPolicy", policy);
+  });
+
+  test("a parent of the HTTPRoute is a Gateway, unless it says otherwise", async () => {
+    const mesh = { group: "", kind: "Service", name: "mesh" };
+    const httpRoute = { enabled: true, parentRefs: [{ name: "internal" }, mesh] };
+    const { objects } = await render({ console: { url: "https://example.net", httpRoute } });
+    expect(objects.find(({ kind }) => kind === "HTTPRoute")).toHaveProperty("spec.parentRefs", [
+      { group: "gateway.networking.k8s.io", kind: "Gateway", name: "internal" },
+      mesh,
+    ]);
+  });
+
   test("an empty jobLabel leaves the Service's name as the job, as for MetalLB's controller", async () => {
     const serviceMonitor = { enabled: true, controller: { jobLabel: "" } };
     const { objects } = await render({ prometheus: { rbacPrometheus: false, serviceMonitor } });
@@ -510,7 +529,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     expect(spec("Service")).toMatchObject({ ports: [{ port: 443, targetPort: "console" }] });
     const controller = containerOf(objects, "Deployment");
     expect(controller?.env).toContainEqual({ name: "METALLB_CONSOLE_PORT", value: "7480" });
-    expect(controller?.ports).toContainEqual({ name: "console", containerPort: 7480 });
+    expect(controller?.ports).toContainEqual({ name: "console", containerPort: 7480, protocol: "TCP" });
     expect(controller?.args).toContain("--console-url=https://example.net:8443/metallb/");
   });
 

@@ -84,6 +84,28 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- merge (dict) (index . 0 | default (dict)) (index . 1) | toYaml -}}
 {{- end -}}
 
+{{- /*
+Each map of a list over the default one, as YAML. An empty value stays: the group "" is Kubernetes' own.
+Fields that the API server would add inside a list are written out, or GitOps tools would report a difference forever.
+*/ -}}
+{{- define "metallb.eachOver" -}}
+{{- $items := list -}}
+{{- range $given := index . 0 -}}
+{{- $item := deepCopy (index $ 1) -}}
+{{- range $key, $value := $given -}}
+{{- $_ := set $item $key $value -}}
+{{- end -}}
+{{- $items = append $items $item -}}
+{{- end -}}
+{{- toYaml $items -}}
+{{- end -}}
+
+{{- /* Takes the values of a probe. The defaults are Kubernetes'. */ -}}
+{{- define "metallb.probeTimes" -}}
+{{- $defaults := dict "periodSeconds" 10 "timeoutSeconds" 1 "successThreshold" 1 "failureThreshold" 3 -}}
+{{- include "metallb.over" (list (omit . "enabled" "port") $defaults) -}}
+{{- end -}}
+
 {{- /* Takes the root and a component. Labels that selectors use cannot be changed. */ -}}
 {{- define "metallb.podLabels" -}}
 {{- $selected := merge (include "metallb.selectorLabels" .root | fromYaml) (dict "app.kubernetes.io/component" .component) -}}
@@ -116,6 +138,12 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- else -}}
 {{- printf "%s:%s" .image.repository (.image.tag | default .root.Chart.AppVersion) -}}
 {{- end -}}
+{{- end -}}
+
+{{- /* Takes the same. The default is Kubernetes'. */ -}}
+{{- define "metallb.pullPolicy" -}}
+{{- $isLatest := regexMatch ":latest(@|$)" (include "metallb.image" .) -}}
+{{- .image.pullPolicy | default (ternary "Always" "IfNotPresent" $isLatest) -}}
 {{- end -}}
 
 {{- /*

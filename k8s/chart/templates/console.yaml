@@ -18,7 +18,7 @@ spec:
   # Each replica has its own history.
   sessionAffinity: ClientIP
   ports:
-    - { name: {{ $scheme }}, port: {{ $port }}, targetPort: console, appProtocol: {{ $scheme }} }
+    - { name: {{ $scheme }}, port: {{ $port }}, targetPort: console, appProtocol: {{ $scheme }}, protocol: TCP }
 {{- if dig "ingress" "enabled" false $console }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -53,7 +53,7 @@ metadata:
   {{- include "metallb.consoleMetadata" (dict "root" $ "name" $name "values" $console.httpRoute) | nindent 2 }}
 spec:
   parentRefs:
-    {{- toYaml $console.httpRoute.parentRefs | nindent 4 }}
+    {{- include "metallb.eachOver" (list $console.httpRoute.parentRefs (dict "group" "gateway.networking.k8s.io" "kind" "Gateway")) | nindent 4 }}
   hostnames: [{{ quote $url.hostname }}]
   rules:
     - matches:
@@ -65,7 +65,7 @@ spec:
       # The event stream stays open.
       timeouts: { request: 0s }
       backendRefs:
-        - { name: {{ $name }}, port: {{ $port }} }
+        - { group: "", kind: Service, name: {{ $name }}, port: {{ $port }}, weight: 1 }
 {{- end }}
 {{- end }}
 

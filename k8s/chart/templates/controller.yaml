@@ -65,9 +65,9 @@ spec:
       containers:
         - name: controller
           image: {{ include "metallb.image" (dict "root" . "image" .Values.controller.image) | quote }}
-          {{- with .Values.controller.image.pullPolicy }}
-          imagePullPolicy: {{ . }}
-          {{- end }}
+          imagePullPolicy: {{ include "metallb.pullPolicy" (dict "root" . "image" .Values.controller.image) }}
+          terminationMessagePath: /dev/termination-log
+          terminationMessagePolicy: File
           command: [{{ .Values.controller.command | default "/usr/bin/metallb" | quote }}, controller]
           args:
             {{- include "metallb.commonArgs" (dict "root" . "part" .Values.controller) | nindent 12 }}
@@ -89,7 +89,7 @@ spec:
             {{- include "metallb.metricsArgs" (dict "root" . "component" "controller") | nindent 12 }}
           env:
             - name: METALLB_POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             {{- if .Values.speaker.memberlist.enabled }}
             - name: METALLB_ML_SECRET_NAME
               value: {{ include "metallb.secretName" . }}
@@ -103,26 +103,26 @@ spec:
               value: "7480"
             {{- end }}
           ports:
-            - { name: monitoring, containerPort: 7472 }
+            - { name: monitoring, containerPort: 7472, protocol: TCP }
             {{- if $hasConsoleService }}
-            - { name: console, containerPort: 7480 }
+            - { name: console, containerPort: 7480, protocol: TCP }
             {{- end }}
             {{- if include "metallb.hasWebhooks" . }}
-            - { name: webhook-server, containerPort: 9443 }
+            - { name: webhook-server, containerPort: 9443, protocol: TCP }
             {{- end }}
-            - { name: probes, containerPort: {{ .Values.controller.livenessProbe.port | int }} }
+            - { name: probes, containerPort: {{ .Values.controller.livenessProbe.port | int }}, protocol: TCP }
             {{- with include "metallb.httpsPort" . }}
-            - { name: metricshttps, containerPort: {{ . }} }
+            - { name: metricshttps, containerPort: {{ . }}, protocol: TCP }
             {{- end }}
           {{- if .Values.controller.livenessProbe.enabled }}
           livenessProbe:
-            httpGet: { path: /livez, port: probes }
-            {{- omit .Values.controller.livenessProbe "enabled" "port" | toYaml | nindent 12 }}
+            httpGet: { path: /livez, port: probes, scheme: HTTP }
+            {{- include "metallb.probeTimes" .Values.controller.livenessProbe | nindent 12 }}
           {{- end }}
           {{- if .Values.controller.readinessProbe.enabled }}
           readinessProbe:
-            httpGet: { path: /readyz, port: probes }
-            {{- omit .Values.controller.readinessProbe "enabled" "port" | toYaml | nindent 12 }}
+            httpGet: { path: /readyz, port: probes, scheme: HTTP }
+            {{- include "metallb.probeTimes" .Values.controller.readinessProbe | nindent 12 }}
           {{- end }}
           {{- with .Values.controller.resources }}
           resources:
@@ -164,11 +164,11 @@ spec:
         {{- end }}
         {{- with $metricsSecret }}
         - name: metrics-certs
-          secret: { secretName: {{ . }} }
+          secret: { secretName: {{ . }}, defaultMode: 420 }
         {{- end }}
         {{- with .Values.tls.consoleTLSSecret }}
         - name: console-certs
-          secret: { secretName: {{ . }} }
+          secret: { secretName: {{ . }}, defaultMode: 420 }
         {{- end }}
       {{- end }}
 {{- with $history }}

@@ -55,19 +55,19 @@ spec:
       {{- end }}
       {{- with $monitor.metricRelabelings }}
       metricRelabelings:
-        {{- toYaml . | nindent 8 }}
+        {{- include "metallb.eachOver" (list . (dict "action" "replace")) | nindent 8 }}
       {{- end }}
       {{- with $monitor.relabelings }}
       relabelings:
-        {{- toYaml . | nindent 8 }}
+        {{- include "metallb.eachOver" (list . (dict "action" "replace")) | nindent 8 }}
       {{- end }}
 ---
 {{- if $isService }}
-# The ServiceMonitor finds the Pods through it.
+# The ServiceMonitor finds the Pods through it. The name of a Service has at most 63 characters.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "metallb.fullname" $root }}-{{ $component }}-monitor-service
+  name: {{ include "metallb.fullname" $root | trunc (sub 46 (len $component) | int) | trimSuffix "-" }}-{{ $component }}-monitor-service
   namespace: {{ $root.Release.Namespace | quote }}
   labels:
     {{- include "metallb.labels" $root | nindent 4 }}
@@ -79,9 +79,9 @@ spec:
     app.kubernetes.io/component: {{ $component }}
   ports:
     {{- if $https }}
-    - { name: metricshttps, port: {{ $https }}, targetPort: metricshttps }
+    - { name: metricshttps, port: {{ $https }}, targetPort: metricshttps, protocol: TCP }
     {{- else }}
-    - { name: monitoring, port: 7472, targetPort: monitoring }
+    - { name: monitoring, port: 7472, targetPort: monitoring, protocol: TCP }
     {{- end }}
 ---
 {{- end }}

@@ -62,9 +62,9 @@ spec:
       containers:
         - name: speaker
           image: {{ include "metallb.image" (dict "root" . "image" .Values.speaker.image) | quote }}
-          {{- with .Values.speaker.image.pullPolicy }}
-          imagePullPolicy: {{ . }}
-          {{- end }}
+          imagePullPolicy: {{ include "metallb.pullPolicy" (dict "root" . "image" .Values.speaker.image) }}
+          terminationMessagePath: /dev/termination-log
+          terminationMessagePolicy: File
           command: [{{ .Values.speaker.command | default "/usr/bin/metallb" | quote }}, speaker]
           args:
             {{- include "metallb.commonArgs" (dict "root" . "part" .Values.speaker) | nindent 12 }}
@@ -107,15 +107,15 @@ spec:
             {{- include "metallb.metricsArgs" (dict "root" . "component" "speaker") | nindent 12 }}
           env:
             - name: METALLB_NODE_NAME
-              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: spec.nodeName } }
             - name: METALLB_POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             {{- if .Values.speaker.memberlist.enabled }}
             - name: METALLB_ML_BIND_ADDR
               {{- if .Values.speaker.memberlist.mlBindAddrOverride }}
               value: {{ .Values.speaker.memberlist.mlBindAddrOverride | quote }}
               {{- else }}
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
               {{- end }}
             - name: METALLB_ML_LABELS
               value: {{ include "metallb.speakerSelector" . }}
@@ -129,29 +129,29 @@ spec:
               value: {{ .Values.speaker.memberlist.mlSecretKeyPath }}
             {{- end }}
           ports:
-            - { name: monitoring, containerPort: 7472 }
+            - { name: monitoring, containerPort: 7472, protocol: TCP }
             {{- if .Values.speaker.memberlist.enabled }}
             - { name: memberlist-tcp, containerPort: {{ .Values.speaker.memberlist.mlBindPort | int }}, protocol: TCP }
             - { name: memberlist-udp, containerPort: {{ .Values.speaker.memberlist.mlBindPort | int }}, protocol: UDP }
             - { name: ring, containerPort: 7947, protocol: UDP }
             {{- end }}
             {{- with include "metallb.httpsPort" . }}
-            - { name: metricshttps, containerPort: {{ . }} }
+            - { name: metricshttps, containerPort: {{ . }}, protocol: TCP }
             {{- end }}
           {{- if .Values.speaker.livenessProbe.enabled }}
           livenessProbe:
-            httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }} }
-            {{- omit .Values.speaker.livenessProbe "enabled" "port" | toYaml | nindent 12 }}
+            httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }}, scheme: HTTP }
+            {{- include "metallb.probeTimes" .Values.speaker.livenessProbe | nindent 12 }}
           {{- end }}
           {{- if .Values.speaker.readinessProbe.enabled }}
           readinessProbe:
-            httpGet: { host: 127.0.0.1, path: /readyz, port: {{ .Values.speaker.readinessProbe.port | int }} }
-            {{- omit .Values.speaker.readinessProbe "enabled" "port" | toYaml | nindent 12 }}
+            httpGet: { host: 127.0.0.1, path: /readyz, port: {{ .Values.speaker.readinessProbe.port | int }}, scheme: HTTP }
+            {{- include "metallb.probeTimes" .Values.speaker.readinessProbe | nindent 12 }}
           {{- end }}
           {{- if .Values.speaker.startupProbe.enabled }}
           startupProbe:
-            httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }} }
-            {{- omit .Values.speaker.startupProbe "enabled" "port" | toYaml | nindent 12 }}
+            httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }}, scheme: HTTP }
+            {{- include "metallb.probeTimes" .Values.speaker.startupProbe | nindent 12 }}
           {{- end }}
           {{- with .Values.speaker.resources }}
           resources:
@@ -191,10 +191,10 @@ spec:
         {{- end }}
         {{- if .Values.speaker.memberlist.enabled }}
         - name: memberlist-config
-          configMap: { name: metallb-memberlist-config, optional: true }
+          configMap: { name: metallb-memberlist-config, defaultMode: 420, optional: true }
         {{- end }}
         {{- with $metricsSecret }}
         - name: metrics-certs
-          secret: { secretName: {{ . }} }
+          secret: { secretName: {{ . }}, defaultMode: 420 }
         {{- end }}
 {{- end }}

@@ -12,6 +12,7 @@ spec:
   ports:
     - port: 443
       targetPort: 9443
+      protocol: TCP
   selector:
     {{- include "metallb.selectorLabels" . | nindent 4 }}
     app.kubernetes.io/component: controller
@@ -38,71 +39,95 @@ webhooks:
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta2-bgppeer}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta2-bgppeer, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1, v1beta2]
         operations: [CREATE, UPDATE]
         resources: [bgppeers]
+        scope: "*"
   - name: ipaddresspoolvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-ipaddresspool}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-ipaddresspool, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1]
         operations: [CREATE, UPDATE, DELETE]
         resources: [ipaddresspools]
+        scope: "*"
   - name: bgpadvertisementvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-bgpadvertisement}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-bgpadvertisement, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1]
         operations: [CREATE, UPDATE]
         resources: [bgpadvertisements]
+        scope: "*"
   - name: communityvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-community}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-community, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1]
         operations: [CREATE, UPDATE, DELETE]
         resources: [communities]
+        scope: "*"
   - name: bfdprofilevalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-bfdprofile}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-bfdprofile, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1]
         operations: [CREATE, UPDATE, DELETE]
         resources: [bfdprofiles]
+        scope: "*"
   - name: l2advertisementvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]
     sideEffects: None
     failurePolicy: {{ .Values.crds.validationFailurePolicy }}
     timeoutSeconds: 5
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     clientConfig:
-      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-l2advertisement}
+      service: {name: metallb-webhook-service, namespace: {{ .Release.Namespace | quote }}, path: /validate-metallb-io-v1beta1-l2advertisement, port: 443}
     rules:
       - apiGroups: [metallb.io]
         apiVersions: [v1beta1]
         operations: [CREATE, UPDATE]
         resources: [l2advertisements]
+        scope: "*"
 {{- end }}

@@ -11,4 +11,4 @@ spec:
   # Each replica has its own history.
   sessionAffinity: ClientIP
   ports:
-    - { name: http, port: 80, targetPort: console, appProtocol: http }
+    - { name: http, port: 80, targetPort: console, appProtocol: http, protocol: TCP }

@@ -32,12 +32,15 @@ spec:
       containers:
         - name: controller
           image: localhost/metallb-ts:0.3.0
+          imagePullPolicy: IfNotPresent
           # args holds only flags, as in MetalLB, so that a patch can replace it.
+          terminationMessagePath: /dev/termination-log
+          terminationMessagePolicy: File
           command: [/usr/bin/metallb, controller]
           args: [--port=7472, --log-level=info]
           env:
             - name: METALLB_POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: METALLB_ML_SECRET_NAME
               value: memberlist
             - name: METALLB_DEPLOYMENT
@@ -47,18 +50,22 @@ spec:
             - name: METALLB_CONSOLE_PORT
               value: "7480"
           ports:
-            - { name: monitoring, containerPort: 7472 }
-            - { name: console, containerPort: 7480 }
-            - { name: webhook-server, containerPort: 9443 }
-            - { name: probes, containerPort: 17472 }
+            - { name: monitoring, containerPort: 7472, protocol: TCP }
+            - { name: console, containerPort: 7480, protocol: TCP }
+            - { name: webhook-server, containerPort: 9443, protocol: TCP }
+            - { name: probes, containerPort: 17472, protocol: TCP }
           livenessProbe:
-            httpGet: { path: /livez, port: probes }
+            httpGet: { path: /livez, port: probes, scheme: HTTP }
             initialDelaySeconds: 10
             periodSeconds: 10
+            timeoutSeconds: 1
+            successThreshold: 1
             failureThreshold: 3
           readinessProbe:
-            httpGet: { path: /readyz, port: probes }
+            httpGet: { path: /readyz, port: probes, scheme: HTTP }
             periodSeconds: 5
+            timeoutSeconds: 1
+            successThreshold: 1
             failureThreshold: 3
           resources:
             requests: { cpu: 50m, memory: 128Mi }

@@ -31,16 +31,19 @@ spec:
       containers:
         - name: speaker
           image: localhost/metallb-ts:0.3.0
+          imagePullPolicy: IfNotPresent
           # args holds only flags, as in MetalLB, so that a patch can replace it.
+          terminationMessagePath: /dev/termination-log
+          terminationMessagePolicy: File
           command: [/usr/bin/metallb, speaker]
           args: [--port=7472, --log-level=info]
           env:
             - name: METALLB_NODE_NAME
-              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: spec.nodeName } }
             - name: METALLB_POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: METALLB_ML_BIND_ADDR
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.podIP } }
             - name: METALLB_ML_LABELS
               value: app=metallb,component=speaker
             - name: METALLB_ML_SECRET_NAME
@@ -48,18 +51,22 @@ spec:
             - name: METALLB_ML_SECRET_KEY_PATH
               value: /etc/ml_secret_key
           ports:
-            - { name: monitoring, containerPort: 7472 }
+            - { name: monitoring, containerPort: 7472, protocol: TCP }
             - { name: memberlist-tcp, containerPort: 7946, protocol: TCP }
             - { name: memberlist-udp, containerPort: 7946, protocol: UDP }
             - { name: ring, containerPort: 7947, protocol: UDP }
           livenessProbe:
-            httpGet: { host: 127.0.0.1, path: /livez, port: 17472 }
+            httpGet: { host: 127.0.0.1, path: /livez, port: 17472, scheme: HTTP }
             initialDelaySeconds: 10
             periodSeconds: 10
+            timeoutSeconds: 1
+            successThreshold: 1
             failureThreshold: 3
           readinessProbe:
-            httpGet: { host: 127.0.0.1, path: /readyz, port: 17472 }
+            httpGet: { host: 127.0.0.1, path: /readyz, port: 17472, scheme: HTTP }
             periodSeconds: 5
+            timeoutSeconds: 1
+            successThreshold: 1
             failureThreshold: 3
           resources:
             requests: { cpu: 50m, memory: 128Mi }
@@ -80,4 +87,4 @@ spec:
         - name: metallb-excludel2
           configMap: { name: metallb-excludel2, defaultMode: 256, optional: true }
         - name: memberlist-config
-          configMap: { name: metallb-memberlist-config, optional: true }
+          configMap: { name: metallb-memberlist-config, defaultMode: 420, optional: true }

@@ -2584,6 +2584,7 @@ spec:
   ports:
   - name: metricshttps
     port: 9120
+    protocol: TCP
     targetPort: metricshttps
   selector:
     app: metallb
@@ -2602,6 +2603,7 @@ spec:
   - appProtocol: http
     name: http
     port: 80
+    protocol: TCP
     targetPort: console
   selector:
     app: metallb
@@ -2619,6 +2621,7 @@ metadata:
 spec:
   ports:
   - port: 443
+    protocol: TCP
     targetPort: 9443
   selector:
     app: metallb
@@ -2637,6 +2640,7 @@ spec:
   ports:
   - name: metricshttps
     port: 9120
+    protocol: TCP
     targetPort: metricshttps
   selector:
     app: metallb
@@ -2680,6 +2684,7 @@ spec:
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_SECRET_NAME
           value: memberlist
@@ -2690,31 +2695,43 @@ spec:
         - name: METALLB_CONSOLE_PORT
           value: "7480"
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             path: /livez
             port: probes
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: controller
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7480
           name: console
+          protocol: TCP
         - containerPort: 9443
           name: webhook-server
+          protocol: TCP
         - containerPort: 17472
           name: probes
+          protocol: TCP
         - containerPort: 9120
           name: metricshttps
+          protocol: TCP
         readinessProbe:
           failureThreshold: 3
           httpGet:
             path: /readyz
             port: probes
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2725,6 +2742,8 @@ spec:
             drop:
             - ALL
           readOnlyRootFilesystem: true
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /tmp/k8s-webhook-server/serving-certs
           name: cert
@@ -2794,14 +2813,17 @@ spec:
         - name: METALLB_NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_BIND_ADDR
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: METALLB_ML_LABELS
           value: app=metallb,component=speaker
@@ -2810,18 +2832,23 @@ spec:
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             host: 127.0.0.1
             path: /livez
             port: 17472
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: speaker
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7946
           name: memberlist-tcp
           protocol: TCP
@@ -2833,13 +2860,17 @@ spec:
           protocol: UDP
         - containerPort: 9120
           name: metricshttps
+          protocol: TCP
         readinessProbe:
           failureThreshold: 3
           httpGet:
             host: 127.0.0.1
             path: /readyz
             port: 17472
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2854,6 +2885,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ml_secret_key
           name: memberlist
@@ -2892,6 +2925,7 @@ spec:
           optional: true
         name: metallb-excludel2
       - configMap:
+          defaultMode: 420
           name: metallb-memberlist-config
           optional: true
         name: memberlist-config
@@ -3253,8 +3287,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta2-bgppeer
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgppeersvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3266,6 +3304,7 @@ webhooks:
     - UPDATE
     resources:
     - bgppeers
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3275,8 +3314,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-ipaddresspool
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: ipaddresspoolvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3288,6 +3331,7 @@ webhooks:
     - DELETE
     resources:
     - ipaddresspools
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3297,8 +3341,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bgpadvertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgpadvertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3309,6 +3357,7 @@ webhooks:
     - UPDATE
     resources:
     - bgpadvertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3318,8 +3367,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-community
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: communityvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3331,6 +3384,7 @@ webhooks:
     - DELETE
     resources:
     - communities
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3340,8 +3394,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bfdprofile
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bfdprofilevalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3353,6 +3411,7 @@ webhooks:
     - DELETE
     resources:
     - bfdprofiles
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3362,8 +3421,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-l2advertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: l2advertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3374,5 +3437,6 @@ webhooks:
     - UPDATE
     resources:
     - l2advertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5

@@ -2557,6 +2557,7 @@ spec:
   - appProtocol: http
     name: http
     port: 80
+    protocol: TCP
     targetPort: console
   selector:
     app: metallb
@@ -2574,6 +2575,7 @@ metadata:
 spec:
   ports:
   - port: 443
+    protocol: TCP
     targetPort: 9443
   selector:
     app: metallb
@@ -2618,6 +2620,7 @@ spec:
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_SECRET_NAME
           value: memberlist
@@ -2628,29 +2631,40 @@ spec:
         - name: METALLB_CONSOLE_PORT
           value: "7480"
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             path: /livez
             port: probes
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: controller
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7480
           name: console
+          protocol: TCP
         - containerPort: 9443
           name: webhook-server
+          protocol: TCP
         - containerPort: 17472
           name: probes
+          protocol: TCP
         readinessProbe:
           failureThreshold: 3
           httpGet:
             path: /readyz
             port: probes
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2661,6 +2675,8 @@ spec:
             drop:
             - ALL
           readOnlyRootFilesystem: true
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /tmp/k8s-webhook-server/serving-certs
           name: cert
@@ -2731,14 +2747,17 @@ spec:
         - name: METALLB_NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_BIND_ADDR
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: METALLB_ML_LABELS
           value: app=metallb,component=speaker
@@ -2747,18 +2766,23 @@ spec:
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             host: 127.0.0.1
             path: /livez
             port: 17472
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: speaker
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7946
           name: memberlist-tcp
           protocol: TCP
@@ -2774,7 +2798,10 @@ spec:
             host: 127.0.0.1
             path: /readyz
             port: 17472
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2789,6 +2816,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ml_secret_key
           name: memberlist
@@ -2827,6 +2856,7 @@ spec:
           optional: true
         name: metallb-excludel2
       - configMap:
+          defaultMode: 420
           name: metallb-memberlist-config
           optional: true
         name: memberlist-config
@@ -3180,8 +3210,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta2-bgppeer
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgppeersvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3193,6 +3227,7 @@ webhooks:
     - UPDATE
     resources:
     - bgppeers
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3202,8 +3237,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-ipaddresspool
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: ipaddresspoolvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3215,6 +3254,7 @@ webhooks:
     - DELETE
     resources:
     - ipaddresspools
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3224,8 +3264,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bgpadvertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgpadvertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3236,6 +3280,7 @@ webhooks:
     - UPDATE
     resources:
     - bgpadvertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3245,8 +3290,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-community
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: communityvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3258,6 +3307,7 @@ webhooks:
     - DELETE
     resources:
     - communities
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3267,8 +3317,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bfdprofile
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bfdprofilevalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3280,6 +3334,7 @@ webhooks:
     - DELETE
     resources:
     - bfdprofiles
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -3289,8 +3344,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-l2advertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: l2advertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -3301,5 +3360,6 @@ webhooks:
     - UPDATE
     resources:
     - l2advertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5

@@ -2514,6 +2514,7 @@ spec:
   - appProtocol: http
     name: http
     port: 80
+    protocol: TCP
     targetPort: console
   selector:
     app: metallb
@@ -2531,6 +2532,7 @@ metadata:
 spec:
   ports:
   - port: 443
+    protocol: TCP
     targetPort: 9443
   selector:
     app: metallb
@@ -2575,6 +2577,7 @@ spec:
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_SECRET_NAME
           value: memberlist
@@ -2585,29 +2588,40 @@ spec:
         - name: METALLB_CONSOLE_PORT
           value: "7480"
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             path: /livez
             port: probes
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: controller
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7480
           name: console
+          protocol: TCP
         - containerPort: 9443
           name: webhook-server
+          protocol: TCP
         - containerPort: 17472
           name: probes
+          protocol: TCP
         readinessProbe:
           failureThreshold: 3
           httpGet:
             path: /readyz
             port: probes
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2618,6 +2632,8 @@ spec:
             drop:
             - ALL
           readOnlyRootFilesystem: true
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /tmp/k8s-webhook-server/serving-certs
           name: cert
@@ -2688,14 +2704,17 @@ spec:
         - name: METALLB_NODE_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: spec.nodeName
         - name: METALLB_POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: METALLB_ML_BIND_ADDR
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: status.podIP
         - name: METALLB_ML_LABELS
           value: app=metallb,component=speaker
@@ -2704,18 +2723,23 @@ spec:
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
         image: localhost/metallb-ts:0.3.0
+        imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
           httpGet:
             host: 127.0.0.1
             path: /livez
             port: 17472
+            scheme: HTTP
           initialDelaySeconds: 10
           periodSeconds: 10
+          successThreshold: 1
+          timeoutSeconds: 1
         name: speaker
         ports:
         - containerPort: 7472
           name: monitoring
+          protocol: TCP
         - containerPort: 7946
           name: memberlist-tcp
           protocol: TCP
@@ -2731,7 +2755,10 @@ spec:
             host: 127.0.0.1
             path: /readyz
             port: 17472
+            scheme: HTTP
           periodSeconds: 5
+          successThreshold: 1
+          timeoutSeconds: 1
         resources:
           requests:
             cpu: 50m
@@ -2746,6 +2773,8 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsUser: 0
+        terminationMessagePath: /dev/termination-log
+        terminationMessagePolicy: File
         volumeMounts:
         - mountPath: /etc/ml_secret_key
           name: memberlist
@@ -2784,6 +2813,7 @@ spec:
           optional: true
         name: metallb-excludel2
       - configMap:
+          defaultMode: 420
           name: metallb-memberlist-config
           optional: true
         name: memberlist-config
@@ -2806,8 +2836,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta2-bgppeer
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgppeersvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2819,6 +2853,7 @@ webhooks:
     - UPDATE
     resources:
     - bgppeers
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -2828,8 +2863,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-ipaddresspool
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: ipaddresspoolvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2841,6 +2880,7 @@ webhooks:
     - DELETE
     resources:
     - ipaddresspools
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -2850,8 +2890,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bgpadvertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bgpadvertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2862,6 +2906,7 @@ webhooks:
     - UPDATE
     resources:
     - bgpadvertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -2871,8 +2916,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-community
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: communityvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2884,6 +2933,7 @@ webhooks:
     - DELETE
     resources:
     - communities
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -2893,8 +2943,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-bfdprofile
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: bfdprofilevalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2906,6 +2960,7 @@ webhooks:
     - DELETE
     resources:
     - bfdprofiles
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5
 - admissionReviewVersions:
@@ -2915,8 +2970,12 @@ webhooks:
       name: metallb-webhook-service
       namespace: metallb-system
       path: /validate-metallb-io-v1beta1-l2advertisement
+      port: 443
   failurePolicy: Ignore
+  matchPolicy: Equivalent
   name: l2advertisementvalidationwebhook.metallb.io
+  namespaceSelector: {}
+  objectSelector: {}
   rules:
   - apiGroups:
     - metallb.io
@@ -2927,5 +2986,6 @@ webhooks:
     - UPDATE
     resources:
     - l2advertisements
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 5

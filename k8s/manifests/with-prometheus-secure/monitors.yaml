@@ -8,7 +8,7 @@ spec:
   clusterIP: None
   selector: { app: metallb, component: controller }
   ports:
-    - { name: metricshttps, port: 9120, targetPort: metricshttps }
+    - { name: metricshttps, port: 9120, targetPort: metricshttps, protocol: TCP }
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -40,7 +40,7 @@ spec:
   clusterIP: None
   selector: { app: metallb, component: speaker }
   ports:
-    - { name: metricshttps, port: 9120, targetPort: metricshttps }
+    - { name: metricshttps, port: 9120, targetPort: metricshttps, protocol: TCP }
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
