@@ -16,7 +16,9 @@ const limitMs = 30_000;
 /** `metallb status`: the whole cluster on one screen. */
 export function statusCommand(version: string): Command {
   return withConnection(new Command("status"))
-    .description("show Services, pools, speakers and BGP sessions; exit code 1 if something needs attention")
+    .description(
+      "show Services, pools, speakers and BGP sessions; exit code 1 if something needs attention or is not known",
+    )
     .action((flags: Flags) =>
       read(flags, version, async (reading) => {
         const [{ statusText, statusData }, { words }, { translatorFor }] = await Promise.all([

@@ -24,7 +24,7 @@ const shownMax = 20;
 
 export interface ClusterStatus {
   text: string;
-  /** Whether anything is waiting, not announced, rejected, not ready or down. Findings do not count: they may be intended. */
+  /** Whether anything is waiting, not announced, rejected, not ready, down or not known. Findings do not count: they may be intended. */
   needsAttention: boolean;
 }
 
@@ -47,7 +47,7 @@ export async function statusText(
   words: Words,
   translate: Translate,
 ): Promise<ClusterStatus> {
-  const { state, connection, refused, rejectedBySpeakers, isControllerDown } = reading;
+  const { state, connection, refused, rejectedBySpeakers } = reading;
   const failures = await readAnnounceFailures(connection.client);
   const { attention, problems, sessions, issues, pools, findings: found = [] } = overview(state);
   const findings = found.map(({ kind, name, why }) => `${kind} ${name}: ${words.reason(why)} (${why.code})`);
@@ -57,8 +57,7 @@ export async function statusText(
   const needsAttention =
     attention.some(({ kind, severity }) => severity === "critical" || !mayBeIntended.has(kind)) ||
     troubledStates.some((one) => rows(reading, one).total > 0) ||
-    [rejectedBySpeakers, unwritten, refused].some(({ length }) => length > 0) ||
-    isControllerDown ||
+    [rejectedBySpeakers, unwritten, refused, unknown].some(({ length }) => length > 0) ||
     pods.length === 0 ||
     pods.some(({ ready }) => !ready);
   const titled = (title: TextKey, lines: readonly string[], mark = "✗"): string[] => {
@@ -91,7 +90,7 @@ export async function statusText(
     titled("unwritten", unwritten),
     titled("refused", refused),
     titled("unknown", unknown, "?"),
-    needsAttention || attention.length + findings.length + unknown.length > 0 ? [] : [translate("calm")],
+    needsAttention || attention.length + findings.length > 0 ? [] : [translate("calm")],
   ];
   const text = sections
     .filter((lines) => lines.length > 0)
@@ -101,15 +100,20 @@ export async function statusText(
 }
 
 /** The overview of `/api/v1`, and results that only a reading from outside has. */
-export function statusData({
-  state,
-  rejectedBySpeakers,
-  refused,
-  unreported,
-  isControllerDown,
-}: ClusterReading): object {
+export function statusData(reading: ClusterReading): object {
+  const { state, rejectedBySpeakers, refused, unreported, outOfDate, otherClasses, isControllerDown } =
+    reading;
   const unwritten = unwrittenDecisions(state).map(({ service, addresses }) => ({ service, addresses }));
-  return { ...overview(state), rejectedBySpeakers, unwritten, refused, unreported, isControllerDown };
+  return {
+    ...overview(state),
+    rejectedBySpeakers,
+    unwritten,
+    refused,
+    unreported,
+    outOfDate,
+    otherClasses,
+    isControllerDown,
+  };
 }
 
 /** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
@@ -162,16 +166,21 @@ function commandOf({ target, patch, object }: Remedy, ownNamespace: string): str
 
 /** What this reading cannot know. */
 export function unknownLines(
-  { unreported, isControllerDown }: ClusterReading,
+  { unreported, outOfDate, otherClasses, isControllerDown }: ClusterReading,
   translate: Translate,
 ): string[] {
-  const nodes = [
-    ...unreported.slice(0, 5),
-    ...(unreported.length > 5 ? [translate("more", { count: unreported.length - 5 })] : []),
-  ];
+  const aboutNodes = (key: TextKey, all: readonly string[]): string[] => {
+    const nodes = [
+      ...all.slice(0, 5),
+      ...(all.length > 5 ? [translate("more", { count: all.length - 5 })] : []),
+    ];
+    return all.length > 0 ? [translate(key, { nodes: nodes.join(", ") })] : [];
+  };
   return [
     ...(isControllerDown ? [translate("controllerDown")] : []),
-    ...(unreported.length > 0 ? [translate("unreported", { nodes: nodes.join(", ") })] : []),
+    ...aboutNodes("unreported", unreported),
+    ...aboutNodes("outOfDate", outOfDate),
+    ...otherClasses.map((name) => translate("servedClass", { class: name })),
   ];
 }
 

@@ -34,6 +34,9 @@ const english = {
   controllerDown: "no controller is running: nobody renews its Lease",
   unreported:
     "no controller reports on the speakers of {nodes}. Their status objects may be out of date, and show no address conflicts",
+  outOfDate: "the speakers of {nodes} do not reach the API server. Their status objects may be out of date",
+  servedClass:
+    'speakers serve another class of Services than this report shows. To see those, add --lb-class="{class}"',
   sessions: "BGP sessions: {up} of {total} established",
   sessionErrors: "The last error of each session is on the console's BGP page and in the speaker's log.",
   "column.peer": "peer",
@@ -99,6 +102,9 @@ const korean: Readonly<Record<TextKey, string>> = {
   controllerDown: "실행 중인 컨트롤러가 없습니다. Lease가 갱신되지 않고 있습니다",
   unreported:
     "{nodes}의 스피커 상태를 알려 주는 컨트롤러가 없습니다. 상태 오브젝트는 오래되었을 수 있고 주소 충돌은 보여 주지 않습니다",
+  outOfDate: "{nodes}의 스피커가 API 서버에 연결하지 못합니다. 상태 오브젝트는 오래되었을 수 있습니다",
+  servedClass:
+    '스피커가 이 보고와 다른 클래스의 서비스를 처리합니다. 그 서비스를 보려면 --lb-class="{class}" 옵션을 추가하세요',
   sessions: "BGP 세션: {total}개 중 {up}개 연결됨",
   sessionErrors: "각 세션의 마지막 오류는 콘솔의 BGP 페이지와 스피커 로그에서 볼 수 있습니다.",
   "column.peer": "피어",

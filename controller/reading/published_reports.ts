@@ -4,6 +4,7 @@
  * ConfigurationState. It holds nothing that changes at rest or with each Service, such as counters.
  */
 
+import { gunzipSync, gzipSync } from "node:zlib";
 import * as v from "valibot";
 import {
   type AddressRecord,
@@ -19,7 +20,9 @@ import { parseSpeakerState } from "#server/controller/mod.ts";
 export const reportsAnnotation: string = configurationStateAnnotations.speakerReports.name;
 
 /** An object's annotations may have 256 KiB together. */
-const lengthMax = 200_000;
+const bytesMax = 200_000;
+/** Of the JSON in a compressed annotation. */
+const unpackedBytesMax = 64_000_000;
 /** For each speaker. */
 const recordsMax = 20;
 
@@ -60,19 +63,18 @@ export function publishedReports(state: ClusterState, by: string): string {
     const isMetallb = !last && clusterOf(state).living.has(node);
     return silent.has(node) && !isMetallb ? [[pod.name, { silent: speaker.silent }]] : [];
   });
-  let length = 0;
-  const fitting = all
-    .sort(([a, one], [b, other]) => Number(!one.silent) - Number(!other.silent) || (a < b ? -1 : 1))
-    .filter((entry) => {
-      length += JSON.stringify(entry).length;
-      return length <= lengthMax;
-    });
-  const published: PublishedReports = {
-    by,
-    denials: [...state.contact.denials],
-    speakers: Object.fromEntries(fitting),
-  };
-  return JSON.stringify(published);
+  all.sort(([a, one], [b, other]) => Number(!one.silent) - Number(!other.silent) || (a < b ? -1 : 1));
+  for (let count = all.length; ; count = Math.floor(count * 0.75)) {
+    const speakers = Object.fromEntries(all.slice(0, count));
+    const text = encoded({ by, denials: [...state.contact.denials], speakers });
+    if (text.length <= bytesMax || count === 0) return text;
+  }
+}
+
+/** JSON. If that is too long, as it is with a few hundred speakers, its gzip in base64. */
+function encoded(published: PublishedReports): string {
+  const json = JSON.stringify(published);
+  return Buffer.byteLength(json) <= bytesMax ? json : gzipSync(json).toString("base64");
 }
 
 function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker {
@@ -121,9 +123,15 @@ function isBlocked({ state, why, missingPeers }: AddressRecord): boolean {
 }
 
 /** Undefined if the annotation is missing or cannot be read. */
-export function parsePublishedReports(text: string | undefined): PublishedReports | undefined {
-  const result = v.safeParse(v.pipe(v.string(), v.parseJson(), publishedSchema), text);
-  return result.success ? result.output : undefined;
+export function parsePublishedReports(text = ""): PublishedReports | undefined {
+  try {
+    const json = text.startsWith("{")
+      ? text
+      : gunzipSync(Buffer.from(text, "base64"), { maxOutputLength: unpackedBytesMax }).toString();
+    return v.parse(publishedSchema, JSON.parse(json));
+  } catch {
+    return undefined;
+  }
 }
 
 /** What the leader knows of a speaker, on top of its status objects; undefined if that cannot be read. */

@@ -47,12 +47,16 @@ export interface ClusterReading {
   rejectedBySpeakers: { message: string; nodes: string[] }[];
   /** There is no pool, but a ConfigMap in the format from before MetalLB 0.13. */
   hasOldConfig: boolean;
-  /** Sentences about what could not be listed; results that depend on it are missing. */
+  /** Sentences about what could not be read; results that depend on it are missing. */
   refused: string[];
   /** The Lease shows that no controller is running. */
   isControllerDown: boolean;
   /** Nodes of whose speakers only status objects are known: these may be out of date, and show no conflict. */
   unreported: string[];
+  /** Nodes whose speakers do not reach the API server, so that their status objects are not updated. */
+  outOfDate: string[];
+  /** The values of the speakers' `--lb-class` that differ from this reading's. It leaves out their Services. */
+  otherClasses: string[];
   close(): void;
 }
 
@@ -77,9 +81,10 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
   const { state } = context.loop;
   try {
-    const speakers = await within(limitMs, load(context), refused);
+    const { rejected, ...speakers } = await within(limitMs, load(context), refused);
     const own = issuesOf(state).map(({ kind, name, message }) => `${kind} "${name}": ${message}`);
-    const rejected = await rejectedBySpeakers(context);
+    const reports = state.speakers.announcers.states();
+    const classes = new Set(reports.flatMap(({ flags }) => flags?.loadBalancerClass ?? []));
     return {
       ...speakers,
       connection,
@@ -87,6 +92,8 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
       rejectedBySpeakers: rejected.filter(({ message }) => !own.some((known) => known.startsWith(message))),
       hasOldConfig: caches.pools.size === 0 && (await hasConfigMap(connection)),
       refused: [...refused],
+      outOfDate: reports.flatMap(({ node, cachedSince }) => (cachedSince === undefined ? [] : node)).sort(),
+      otherClasses: [...classes].filter((name) => name !== loadBalancerClass).sort(),
       close: () => ended.abort(),
     };
   } catch (error) {
@@ -95,22 +102,26 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   }
 }
 
+interface Loaded extends Pick<ClusterReading, "isControllerDown" | "unreported"> {
+  rejected: ClusterReading["rejectedBySpeakers"];
+}
+
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
-async function load(context: Context): Promise<Pick<ClusterReading, "isControllerDown" | "unreported">> {
+async function load(context: Context): Promise<Loaded> {
   const { client, namespace, caches, loop } = context;
   watchObjects(context);
   await Promise.all([whenAllocatable(caches), caches.speakers.whenAnswered()]);
   new Configuration(context).start("standby");
   loop.send({ type: "role", role: "leader" });
-  // A kind that is not installed or may not be listed counts as empty.
   const list = async (kind: ResourceType): Promise<KubeObject[]> =>
-    (await client.list(kind, { namespace }).catch(() => ({ items: [] }))).items;
-  const [objects, { published, isControllerDown }] = await Promise.all([
+    (await client.list(kind, { namespace }).catch((error) => noteRefusal(context, kind, error)))?.items ?? [];
+  const [objects, configurationStates] = await Promise.all([
     Promise.all(statusKinds.map(list)),
-    readLeader(context),
-    // Without the right to list events only this finding is missing.
-    readOtherWriters(context).catch(() => {}),
+    list(resources.configurationStates),
+    readOtherWriters(context).catch((error) => noteRefusal(context, resources.events, error)),
   ]);
+  const own = configurationStates.find(({ metadata }) => metadata.name === "controller");
+  const { published, isControllerDown } = await readLeader(context, own);
   const written = new WrittenStates(loop.state, objects);
   const unreported: string[] = [];
   for (const { pod, node } of loop.state.speakers.all()) {
@@ -120,24 +131,37 @@ async function load(context: Context): Promise<Pick<ClusterReading, "isControlle
     loop.send(event ?? written.eventOf(pod));
   }
   loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
-  return { isControllerDown, unreported: unreported.sort() };
+  return {
+    isControllerDown,
+    unreported: unreported.sort(),
+    rejected: rejectedBySpeakers(configurationStates),
+  };
+}
+
+/** In the form of the informers' warnings, so that it is collected with them. */
+function noteRefusal({ log }: Context, { plural }: ResourceType, error: unknown): undefined {
+  log.warn("cannot read", {
+    resource: plural,
+    error: error instanceof Error ? error.message : String(error),
+  });
 }
 
 /** The clocks of this machine and of the controller's node may differ. */
 const clockSkewMs = 15_000;
 
 /** Reports count only while the controller that published them is known to run: by its Lease, or else by its Pod. */
-async function readLeader({
-  client,
-  namespace,
-  clock,
-}: Context): Promise<{ published?: PublishedReports; isControllerDown: boolean }> {
+async function readLeader(
+  context: Context,
+  own: KubeObject | undefined,
+): Promise<{ published?: PublishedReports; isControllerDown: boolean }> {
+  const { client, namespace, clock } = context;
   const get = (kind: ResourceType, name: string): Promise<KubeObject | undefined> =>
-    client.get(kind, name, namespace).catch(() => undefined);
-  const [own, leaseObject] = await Promise.all([
-    get(resources.configurationStates, "controller"),
-    get(resources.leases, leaseName),
-  ]);
+    client
+      .get(kind, name, namespace)
+      .catch((error) =>
+        error instanceof KubeError && error.code === 404 ? undefined : noteRefusal(context, kind, error),
+      );
+  const leaseObject = await get(resources.leases, leaseName);
   const published = parsePublishedReports(own?.metadata.annotations?.[reportsAnnotation]);
   const lease = leaseObject && readLease(leaseObject);
   const isHeld = lease?.holder && clock.now() < Date.parse(lease.renewTime) + lease.durationMs + clockSkewMs;
@@ -196,7 +220,7 @@ async function within<T>(limitMs: number, work: Promise<T>, refused: ReadonlySet
   }
 }
 
-/** A log that collects its warnings about what could not be listed. */
+/** A log that collects its warnings about what could not be read. */
 function warningCollector(refused: Set<string>): Logger {
   const keep = (_message: string, fields?: Readonly<Record<string, unknown>>) => {
     const { resource, error } = fields ?? {};

@@ -8,7 +8,6 @@ import {
 } from "#core/cluster/mod.ts";
 import { announcedService } from "#core/report/mod.ts";
 import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
-import type { ApiContext } from "../context.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
 export const statusKinds = [
@@ -25,15 +24,12 @@ interface NodeState {
 }
 
 /** Issues that speakers report in their ConfigurationStates, each with its nodes, sorted. */
-export async function rejectedBySpeakers({
-  client,
-  namespace,
-}: ApiContext): Promise<{ message: string; nodes: string[] }[]> {
-  const { items } = await client
-    .list(resources.configurationStates, { namespace, labelSelector: "metallb.io/component-type=speaker" })
-    .catch(() => ({ items: [] }));
+export function rejectedBySpeakers(
+  configurationStates: readonly KubeObject[],
+): { message: string; nodes: string[] }[] {
   const found = new Map<string, string[]>();
-  for (const object of items) {
+  for (const object of configurationStates) {
+    if (object.metadata.labels?.["metallb.io/component-type"] !== "speaker") continue;
     const { result, errorSummary } = fields(object);
     if (result !== "Invalid" || typeof errorSummary !== "string") continue;
     const node = object.metadata.name.replace(/^speaker-/, "");

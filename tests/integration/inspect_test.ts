@@ -2,10 +2,13 @@
  * `metallb status`, `explain`, `strictarp` and `bundle` as an administrator runs them, on a cluster of
  * objects.
  */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import type { SpeakerState } from "#core/cluster/mod.ts";
+import { TestCluster as Reports } from "#core/cluster/testing/mod.ts";
 import type { AttentionItem } from "#core/report/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
+import { publishedReports, reportsAnnotation } from "../../controller/reading/published_reports.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
 
 const main = join(import.meta.dir, "..", "..", "main.ts");
@@ -17,12 +20,44 @@ const configMaps: ResourceType = {
   namespaced: true,
 };
 
+let cluster: TestCluster;
+
+async function speaker(node: string, index: number, isReady = true): Promise<void> {
+  await cluster.client.create(resources.nodes, {
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: node },
+  });
+  const labels = { app: "metallb", component: "speaker" };
+  const metadata = { name: `speaker-${node}`, namespace: ownNamespace, labels };
+  const spec = { nodeName: node, containers: [{ name: "speaker", image: "speaker" }] };
+  await cluster.client.create(resources.pods, { apiVersion: "v1", kind: "Pod", metadata, spec });
+  const target = { name: metadata.name, namespace: ownNamespace, subresource: "status" } as const;
+  const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
+  await cluster.client.patch(resources.pods, target, "merge", {
+    status: { podIP: `192.168.1.1${index}`, conditions },
+  });
+}
+
+async function metallb(
+  args: string[],
+  environment: Record<string, string> = {},
+  kubeconfig = cluster.kubeconfig,
+) {
+  const child = Bun.spawn([process.execPath, main, ...args, "--kubeconfig", kubeconfig], {
+    env: { ...process.env, LANG: "C", LC_ALL: "", LC_MESSAGES: "", ...environment },
+    cwd: cluster.directory,
+    stdout: "pipe",
+    stderr: "pipe",
+  });
+  const [stdout, stderr, code] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
+  return { stdout, stderr, code };
+}
+
 describe("the administrator's verbs", () => {
-  let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await TestCluster.start();
     await cluster.ensureNamespace("kube-system");
-    for (const [index, name] of ["node1", "node2"].entries()) await speaker(name, index);
     await cluster.pool("first-pool", ["192.0.2.1-192.0.2.2"]);
     await cluster.client.create(resources.l2Advertisements, {
       apiVersion: "metallb.io/v1beta1",
@@ -46,6 +81,7 @@ describe("the administrator's verbs", () => {
     await cluster.service("late");
     // The controller does not answer: the commands work out the state themselves.
     await cluster.stopController();
+    for (const [index, name] of ["node1", "node2"].entries()) await speaker(name, index);
     // As MetalLB's speaker and ours write it.
     const labels = { "metallb.io/node": "node1", "metallb.io/service-name": "web" };
     const kind = { apiVersion: "metallb.io/v1beta1", kind: "ServiceL2Status" };
@@ -57,23 +93,6 @@ describe("the administrator's verbs", () => {
   });
   afterAll(() => cluster?.stop());
 
-  async function speaker(node: string, index: number, isReady = true): Promise<void> {
-    await cluster.client.create(resources.nodes, {
-      apiVersion: "v1",
-      kind: "Node",
-      metadata: { name: node },
-    });
-    const labels = { app: "metallb", component: "speaker" };
-    const metadata = { name: `speaker-${node}`, namespace: ownNamespace, labels };
-    const spec = { nodeName: node, containers: [{ name: "speaker", image: "speaker" }] };
-    await cluster.client.create(resources.pods, { apiVersion: "v1", kind: "Pod", metadata, spec });
-    const target = { name: metadata.name, namespace: ownNamespace, subresource: "status" } as const;
-    const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
-    await cluster.client.patch(resources.pods, target, "merge", {
-      status: { podIP: `192.168.1.1${index}`, conditions },
-    });
-  }
-
   function endpoints(name: string) {
     return cluster.client.create(resources.endpointSlices, {
       apiVersion: "discovery.k8s.io/v1",
@@ -83,25 +102,6 @@ describe("the administrator's verbs", () => {
       endpoints: [{ addresses: ["10.244.0.2"], nodeName: "node1", conditions: { ready: true } }],
       ports: [{ name: "http", port: 8080, protocol: "TCP" }],
     });
-  }
-
-  async function metallb(
-    args: string[],
-    environment: Record<string, string> = {},
-    kubeconfig = cluster.kubeconfig,
-  ) {
-    const child = Bun.spawn([process.execPath, main, ...args, "--kubeconfig", kubeconfig], {
-      env: { ...process.env, LANG: "C", LC_ALL: "", LC_MESSAGES: "", ...environment },
-      cwd: cluster.directory,
-      stdout: "pipe",
-      stderr: "pipe",
-    });
-    const [stdout, stderr, code] = await Promise.all([
-      child.stdout.text(),
-      child.stderr.text(),
-      child.exited,
-    ]);
-    return { stdout, stderr, code };
   }
 
   test("explain names the announcer, and the reason for each other node", async () => {
@@ -247,4 +247,130 @@ describe("the administrator's verbs", () => {
     expect(stdout).toMatch(/worker34 +speaker-worker34 +✗/);
     expect(stdout).toMatch(/✗ IPAddressPool wrong\d+: .*아닙니다.*\n {2}… 그 밖에 5개/);
   });
+});
+
+describe("the exit code of status in a cluster without a fault", () => {
+  const nodes = ["node1", "node2"];
+  const own = { name: "controller", namespace: ownNamespace };
+  const lease = { name: "metallb-controller", namespace: ownNamespace };
+  const rbac = (kind: string): ResourceType => ({
+    group: "rbac.authorization.k8s.io",
+    version: "v1",
+    plural: `${kind.toLowerCase()}s`,
+    kind,
+    namespaced: false,
+  });
+
+  const annotate = (value: string | null) =>
+    cluster.client.patch(resources.configurationStates, own, "merge", {
+      metadata: { annotations: { [reportsAnnotation]: value } },
+    });
+
+  /** As the leader does when these speakers have answered. */
+  function publish(names: string[], more: (node: string) => Partial<SpeakerState> = () => ({})) {
+    const reports = new Reports();
+    for (const node of names) reports.speaker(node, more(node));
+    return annotate(publishedReports(reports.state, "controller-1"));
+  }
+
+  function renew(holderIdentity: string, agoMs = 0) {
+    const renewTime = new Date(Date.now() - agoMs).toISOString().replace("Z", "000Z");
+    const spec = { holderIdentity, renewTime, leaseDurationSeconds: 600 };
+    return cluster.client.patch(resources.leases, lease, "merge", { spec });
+  }
+
+  /** The kubeconfig of a user who may read everything else. */
+  async function userWithout(resource: string): Promise<string> {
+    const name = `without-${resource}`;
+    const allowed = Object.values<ResourceType>(resources)
+      .map(({ plural }) => plural)
+      .filter((plural) => plural !== resource);
+    const rules = [{ apiGroups: ["*"], resources: allowed, verbs: ["get", "list", "watch"] }];
+    const apiGroup = "rbac.authorization.k8s.io";
+    await cluster.client.create(rbac("ClusterRole"), { metadata: { name }, rules });
+    await cluster.client.create(rbac("ClusterRoleBinding"), {
+      metadata: { name },
+      roleRef: { apiGroup, kind: "ClusterRole", name },
+      subjects: [{ apiGroup, kind: "User", name }],
+    });
+    cluster.api.addToken(name, { username: name, groups: [] });
+    const file = join(cluster.directory, name);
+    await Bun.write(file, (await Bun.file(cluster.kubeconfig).text()).replace(/token: .*/, `token: ${name}`));
+    return file;
+  }
+
+  async function expectStatus(code: number, text: string, args: string[] = [], kubeconfig?: string) {
+    const found = await metallb(["status", ...args], {}, kubeconfig);
+    expect(found).toEqual({ code, stdout: expect.stringContaining(text), stderr: "" });
+    expect(found.stdout.includes(calm)).toBe(code === 0);
+  }
+  const calm = "Nothing needs attention.";
+
+  beforeAll(async () => {
+    cluster = await TestCluster.start();
+    for (const [index, name] of nodes.entries()) await speaker(name, index);
+    await cluster.client.create(resources.configurationStates, { metadata: own });
+    await cluster.client.create(resources.leases, { metadata: lease, spec: {} });
+  });
+  beforeEach(() => Promise.all([publish(nodes), renew("controller-1")]));
+  afterAll(() => cluster?.stop());
+
+  test("0 if the leader reports on every speaker", () => expectStatus(0, calm));
+
+  test("1 if the leader publishes no reports, also with --json", async () => {
+    await annotate(null);
+    await expectStatus(1, "no controller reports on the speakers of node1, node2.");
+    const { code, stdout } = await metallb(["status", "--json"]);
+    expect([code, JSON.parse(stdout).unreported]).toEqual([1, nodes]);
+  });
+
+  test.each([
+    ["a speaker is left out", () => publish(["node1"]), "reports on the speakers of node2."],
+    ["the reports cannot be read", () => annotate("{"), "reports on the speakers of node1, node2."],
+    ["the reports are a former leader's", () => renew("controller-2"), "reports on the speakers of node1"],
+    ["the Lease has expired", () => renew("controller-1", 3_600_000), "no controller is running"],
+    [
+      "a speaker has lost the API server",
+      () => publish(nodes, (node) => (node === "node2" ? { cachedSince: 1 } : {})),
+      "the speakers of node2 do not reach the API server",
+    ],
+  ])("1 if %s", async (_, change, text) => {
+    await change();
+    await expectStatus(1, text);
+  });
+
+  test("1 if the speakers serve another class, until --lb-class names it", async () => {
+    await publish(nodes, () => ({
+      flags: { ignoreExcludeLabel: false, loadBalancerClass: "example.org/lb" },
+    }));
+    await expectStatus(1, 'add --lb-class="example.org/lb"');
+    await expectStatus(0, calm, ["--lb-class=example.org/lb"]);
+  });
+
+  test.each([
+    "servicel2statuses",
+    "servicebgpstatuses",
+    "bgpsessionstates",
+    "configurationstates",
+    "leases",
+    "events",
+  ])("1 for a user who may not read %s", async (resource) =>
+    expectStatus(1, `are missing\n  ✗ ${resource}: `, [], await userWithout(resource)),
+  );
+
+  test("0 for a user who may not read Secrets", async () =>
+    expectStatus(0, calm, [], await userWithout("secrets")));
+
+  test("0 with 400 speakers, whose reports fit only when compressed", async () => {
+    const workers = Array.from({ length: 398 }, (_, index) => `worker${index}`);
+    for (const name of workers) await speaker(name, 2);
+    const interfaces = Array.from({ length: 12 }, (_, index) => ({
+      name: `eth${index}`,
+      connected: [`192.168.${index}.0/24`, `2001:db8:${index}::/64`],
+    }));
+    const facts = { interfaces, isTruncated: false, stableSince: 0, flaps: 0, isAnswering: true };
+    const { metadata } = await publish([...nodes, ...workers], () => ({ facts }));
+    expect(metadata.annotations?.[reportsAnnotation]).not.toContain("worker");
+    await expectStatus(0, calm);
+  }, 120_000);
 });
