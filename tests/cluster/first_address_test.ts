@@ -1,8 +1,10 @@
+// @lane cluster
 /** From an installation to a working address in the console, with the account that the docs make. */
 import { expect, test } from "bun:test";
 import { seen } from "../console/client.ts";
 import { until, untilAnswered } from "./harness/client.ts";
 import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
+import { expectUsualStatus } from "./harness/status.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
 const origin = "http://127.0.0.1:7472";
@@ -20,7 +22,7 @@ onCluster("the first five minutes", () => {
   test("the console suggests a free range, makes it work in one step, and leaves no Service", async () => {
     await provideImage();
     admin = terminal();
-    await admin.run(step("kustomize", "-k k8s/"));
+    await admin.run(step("kubectl", "k8s/manifests"));
     await untilRolledOut();
     const token = (await admin.run(step("Console", "create token"))).trim().split("\n").at(-1);
     expect(await browse("/login", `-d token=${token}`)).toContain('href="/setup"');
@@ -45,6 +47,8 @@ onCluster("the first five minutes", () => {
       kubectl expose deployment metallb-demo --type=LoadBalancer --port=80`);
     expect(await untilAnswered("192.168.1.240")).not.toBeEmpty();
   });
+
+  test("status says the usual after an installation by kubectl", () => expectUsualStatus(admin));
 
   test("the history names the console's user, and the field manager of a drain by kubectl", async () => {
     await admin.run(

@@ -1,3 +1,4 @@
+// @lane cluster
 /** docs/installation.md from a checkout: its own commands, judged by the client's requests. */
 import { expect, test } from "bun:test";
 import { mkdtempSync } from "node:fs";
@@ -5,7 +6,16 @@ import { join } from "node:path";
 import { nginxCommand } from "../console/nginx.ts";
 import { addressesOfService, ask, until, untilAnswered } from "./harness/client.ts";
 import { addressesOf, type NodeName } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
+import {
+  cluster,
+  onCluster,
+  provideImage,
+  step,
+  terminal,
+  uninstall,
+  untilRolledOut,
+} from "./harness/shared.ts";
+import { expectUsualStatus } from "./harness/status.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
 const firstService = () => step("First Service", "kubectl apply") + step("First Service", "curl");
@@ -25,13 +35,6 @@ async function consoleToken(admin: Terminal): Promise<string> {
   return (await admin.run(step("Console", "create token"))).trim().split("\n").at(-1) ?? "";
 }
 
-async function untilPodsAreGone(): Promise<void> {
-  await until(
-    "the Pods are gone",
-    async () => (await cluster.kubectl("get", "pods", "-n", "metallb-system")) === "",
-  );
-}
-
 async function expectNothingLeft(admin: Terminal): Promise<void> {
   const { metadata, status } = JSON.parse(await cluster.kubectl("get", "service", "metallb-demo", "-o=json"));
   expect([metadata.annotations, status.loadBalancer]).toEqual([undefined, {}]);
@@ -44,6 +47,8 @@ onCluster("kustomize", () => {
     await provideImage();
     expect(await terminal().run(step("kustomize", "-k k8s/") + firstService())).toMatch(answerOfDemo);
   });
+
+  test("status says the usual", () => expectUsualStatus(terminal()));
 
   // NET_BIND_SERVICE and NET_RAW are bits 10 and 13 (capability.h).
   test.each([
@@ -113,35 +118,36 @@ onCluster("kustomize", () => {
       stderr: expect.stringContaining("MetalLB still runs"),
     });
     await untilAnswered(address);
-    await admin.run(step("Uninstall", "kubectl delete --ignore-not-found -f"));
+    await uninstall(admin, step("Uninstall", "kubectl delete --ignore-not-found -f"));
     expect(await admin.run(step("Uninstall", "metallb cleanup"))).toContain("Service default/metallb-demo");
     await expectNothingLeft(admin);
   });
 });
 
-onCluster("Helm 3", () => {
+onCluster("Helm 3, with another release name", () => {
   const helm3 = () => terminal({ helm: "helm3" });
+  const asEdge = (script: string) => script.replace("install metallb ", "install edge ");
 
   test("installs the checkout's chart, and the first Service answers", async () => {
     await provideImage();
-    const install = step("Helm", "create namespace") + step("Helm", "k8s/chart");
+    const install = step("Helm", "create namespace") + asEdge(step("Helm", "k8s/chart"));
     expect(await helm3().run(install + firstService())).toMatch(answerOfDemo);
   });
 
+  test("status says the usual", () => expectUsualStatus(helm3()));
+
   test("after an uninstall nobody answers, and a new installation answers at the same address", async () => {
-    await helm3().run(step("Uninstall", "helm uninstall"));
-    await untilPodsAreGone();
+    await uninstall(helm3(), asEdge(step("Uninstall", "helm uninstall")));
     await cluster.exec("client", "ip", "neighbour", "flush", "all");
     await expect(ask(address)).rejects.toThrow();
-    await helm3().run(step("Helm", "k8s/chart"));
+    await helm3().run(asEdge(step("Helm", "k8s/chart")));
     await untilAnswered(address);
     expect(await addressesOfService("metallb-demo")).toEqual([address]);
   });
 
   test("metallb cleanup lists and removes what helm uninstall leaves", async () => {
     const admin = helm3();
-    await admin.run(step("Uninstall", "helm uninstall"));
-    await untilPodsAreGone();
+    await uninstall(admin, asEdge(step("Uninstall", "helm uninstall")));
     const listed = await admin.run("metallb cleanup");
     expect(listed).toMatch(/Service default\/metallb-demo +address 192\.168\.1\.240/);
     expect(listed).toMatch(/CustomResourceDefinition ipaddresspools\.metallb\.io +objects: 1/);
@@ -171,6 +177,8 @@ spec:
       answerOfDemo,
     );
   });
+
+  test("status says the usual", () => expectUsualStatus(terminal()));
 
   test("the docs' account logs in through nginx and the console's Service, which has no /metrics", async () => {
     const admin = terminal();
@@ -219,8 +227,7 @@ spec:
     const admin = terminal();
     await admin.run("kubectl apply -f docs/examples/bgp.yaml");
     await untilAnswered("203.0.113.10");
-    await admin.run(step("Uninstall", "helm uninstall"));
-    await untilPodsAreGone();
+    await uninstall(admin, step("Uninstall", "helm uninstall"));
     const oldVersion = "kubectl get bgppeers.v1beta1.metallb.io -A -o name";
     expect((await admin.tryRun(oldVersion)).stderr).toContain("metallb-webhook-service");
     const [first = "", ...others] = step("Uninstall", "kubectl patch crd").split("\n");

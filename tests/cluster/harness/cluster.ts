@@ -8,7 +8,7 @@ import { must } from "../../e2e/support/run.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { configureNode, configureProxy, configureRouter, type ProxyMode } from "./configuration.ts";
-import { type ControlPlaneLayout, commandOf, missingPrograms, writeCredentials } from "./control_plane.ts";
+import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
 import { writeBaseImages } from "./images.ts";
 import { addressesOf, isNode, type Machine, machines, type NodeName, nodes, plugIn } from "./plan.ts";
 
@@ -19,6 +19,7 @@ export const parts = ["router", ...controlPlane, ...nodes] as const;
 export type Part = (typeof parts)[number];
 
 const keptState = join(tmpdir(), `mlbt-kept-cluster-${Bun.hash(projectRoot).toString(36)}`);
+const sharedVariable = "MLBT_CLUSTER";
 /** Long enough for a machine that is busy with other tests. */
 export const patienceMs = 180_000;
 
@@ -46,6 +47,15 @@ export class Cluster {
     return cluster.#isUp() ? cluster : undefined;
   }
 
+  /** The cluster of the test run that started this process, or else the kept one, or else a new one. */
+  static async ofRun(): Promise<Cluster> {
+    const state = process.env[sharedVariable];
+    if (state) return new Cluster(state);
+    const cluster = Cluster.kept() ?? (await Cluster.create({ keep: false }));
+    rmSync(cluster.imageMark, { force: true });
+    return cluster;
+  }
+
   /** A new cluster. Unless it is kept, it ends with this process, however that ends. */
   static async create({ keep }: { keep: boolean }): Promise<Cluster> {
     // The docs' commands build the image on the client, which cannot download anything.
@@ -61,13 +71,27 @@ export class Cluster {
     });
     site.unref();
     held.push(site.stdin);
-    await Promise.all([writeCredentials(cluster.#layout), writeBaseImages(join(state, "images"))]);
+    await Promise.all([writeFiles(cluster.#layout), writeBaseImages(join(state, "images"))]);
     await cluster.#until("the namespaces exist", () => cluster.#isUp());
     for (const node of nodes) configureNode(state, node);
     configureProxy(state, "nftables");
     for (const machine of machines) if (!isNode(machine)) await cluster.#shell(plugIn(machine));
     await cluster.startAll();
     return cluster;
+  }
+
+  /** With these variables, {@link ofRun} gives this cluster in another process. */
+  get variables(): Record<string, string> {
+    return { [sharedVariable]: this.state };
+  }
+
+  /** A file that exists once this run has loaded the checkout's image on the nodes. */
+  get imageMark(): string {
+    return join(this.state, "has-image");
+  }
+
+  get isKept(): boolean {
+    return this.state === keptState;
   }
 
   async remove(): Promise<void> {

@@ -4,6 +4,7 @@ import { eventually } from "../../e2e/support/eventually.ts";
 import { type Finished, must, run } from "../../e2e/support/run.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { type CondaProgram, condaProgram } from "../../packages/conda.ts";
+import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
 
 export type ControlPlanePart = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
 
@@ -21,8 +22,11 @@ export function missingPrograms(...programs: CondaProgram[]): string | undefined
   );
 }
 
-/** Writes `ca.crt`, the API server's certificate and an admin's `kubeconfig`, which Kubernetes' own parts use too. */
-export async function writeCredentials({ directory, address, ports }: ControlPlaneLayout): Promise<void> {
+/**
+ * Writes `ca.crt`, the API server's certificate and audit policy, and an admin's `kubeconfig`, which Kubernetes' own
+ * parts use too.
+ */
+export async function writeFiles({ directory, address, ports }: ControlPlaneLayout): Promise<void> {
   const file = (name: string): string => join(directory, name);
   const certificate = (name: string, ...flags: string[]): Promise<string> =>
     must([
@@ -39,6 +43,7 @@ export async function writeCredentials({ directory, address, ports }: ControlPla
       ],
       ...flags,
     ]);
+  writeAuditPolicy(directory);
   await certificate("ca");
   await certificate(
     "api",
@@ -93,6 +98,7 @@ export function commandOf(
       "kubelet-preferred-address-types": "InternalIP",
       // It calls webhooks at their endpoints, so its machine needs no kube-proxy.
       "enable-aggregator-routing": true,
+      ...auditFlags(directory),
     },
     "kube-controller-manager": {
       ...client,
@@ -111,8 +117,12 @@ const timeoutMs = 120_000;
 /** A real etcd and kube-apiserver on loopback, without nodes. Needs no root, and ends with this process. */
 export class ControlPlane implements AsyncDisposable {
   readonly #running = new Map<ControlPlanePart, Bun.Subprocess>();
+  /** Checked at the end. */
+  readonly audit: AuditLog;
 
-  private constructor(readonly layout: ControlPlaneLayout) {}
+  private constructor(readonly layout: ControlPlaneLayout) {
+    this.audit = new AuditLog(layout.directory);
+  }
 
   /** The reason to skip, if there is one. */
   static missing(): string | undefined {
@@ -122,7 +132,7 @@ export class ControlPlane implements AsyncDisposable {
   /** `prepare` may change the files in the directory before anything starts. */
   static async start(prepare?: (layout: ControlPlaneLayout) => Promise<unknown>): Promise<ControlPlane> {
     const layout = { directory: temporaryDirectory("control"), address: "127.0.0.1", ports: freePorts() };
-    await writeCredentials(layout);
+    await writeFiles(layout);
     await prepare?.(layout);
     const plane = new ControlPlane(layout);
     await plane.startPart("etcd");
@@ -174,7 +184,7 @@ export class ControlPlane implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const part of [...this.#running.keys()]) await this.stopPart(part);
-    rmSync(this.layout.directory, { recursive: true, force: true });
+    await this.audit.check().finally(() => rmSync(this.layout.directory, { recursive: true, force: true }));
   }
 }
 
