@@ -54,25 +54,37 @@ const policyFile = "/usr/sbin/policy-rc.d";
 const policyMark = "# Written by metallb-ts while it installs test packages.";
 
 const find = (program: string) => Bun.which(program, { PATH: process.env.PATH ?? "" });
+const isDebian = (): boolean => find("apt-get") !== null && find("dpkg") !== null;
 
 /** Installs missing packages if it may; returns a sentence for each that is still missing. */
 export function preparePackages(wanted: readonly string[] = packages.map(({ name }) => name)): string[] {
-  process.env.PATH = [kubectlDirectory, process.env.PATH, "/usr/local/sbin", "/usr/sbin", "/sbin"].join(":");
-  const isDebian = find("apt-get") !== null && find("dpkg") !== null;
-  const missing = () => packages.filter(({ name, program }) => wanted.includes(name) && !find(program));
-  const notes: string[] = [];
-  if (missing().length > 0 && isDebian && process.getuid?.() === 0) {
-    notes.push(...installPackages(missing().map(({ name }) => name)));
-  }
-  for (const { name, program, use } of missing())
-    notes.push(`${program}, for ${use}: apt-get install ${name}`);
+  const notes = provideDebianPrograms(wanted);
   if (!find("kubectl")) {
-    const trouble = isDebian ? installKubectl() : "no Debian to take it from";
+    const trouble = isDebian() ? installKubectl() : "no Debian to take it from";
     if (trouble) notes.push(`kubectl 1.32 or newer, for end-to-end tests: ${trouble}`);
   }
   if (wanted !== forSandbox) notes.push(...provideCondaPrograms());
   if (process.getuid?.() !== 0) notes.push("root, for network namespaces: tests that need them are skipped");
   return notes;
+}
+
+/** For `./run test quick`, which installs Debian's package only if it is root. */
+export function prepareQuickPackages(): string[] {
+  return [
+    ...provideDebianPrograms(["openssl", "prometheus"]),
+    ...provideCondaPrograms(["helm3", "helm4", "actionlint"]),
+  ];
+}
+
+function provideDebianPrograms(wanted: readonly string[]): string[] {
+  process.env.PATH = [kubectlDirectory, process.env.PATH, "/usr/local/sbin", "/usr/sbin", "/sbin"].join(":");
+  const missing = () => packages.filter(({ name, program }) => wanted.includes(name) && !find(program));
+  const mayInstall = missing().length > 0 && isDebian() && process.getuid?.() === 0;
+  const notes = mayInstall ? installPackages(missing().map(({ name }) => name)) : [];
+  return [
+    ...notes,
+    ...missing().map(({ name, program, use }) => `${program}, for ${use}: apt-get install ${name}`),
+  ];
 }
 
 function installPackages(names: string[]): string[] {

@@ -1,87 +1,79 @@
-/**
- * Runs every test in stages, one file each: those that measure times one after the other, the others in
- * parallel. Called by `./run test`; an argument selects the stages whose name contains it: `./run test lab`.
- * With `CI=true` a skipped test fails.
- */
-import { preparePackages } from "./packages.ts";
+/** `./run test`: plays the stages of a run and prints a summary. With `CI=true` a skipped test fails. */
+import { Command, InvalidArgumentError } from "commander";
+import { Cluster } from "./cluster/harness/cluster.ts";
+import { preparePackages, prepareQuickPackages } from "./packages.ts";
+import { playLanes } from "./run_all/lanes.ts";
 import { withSkipsAsFailures } from "./run_all/report.ts";
+import { isRun, type Run } from "./run_all/runs.ts";
 import { runStage, type Stage, type StageResult } from "./run_all/stage.ts";
-import { allStages } from "./run_all/stages.ts";
+import { type Shard, stagesOf } from "./run_all/stages.ts";
+import { resultLine, summary } from "./run_all/summary.ts";
 
-/** Limit of a failed test's message; the log has the whole output. */
-const messageLinesMax = 8;
+interface Flags {
+  repeat: number;
+  shard?: Shard;
+  list?: boolean;
+}
 
-const wanted = process.argv[2] ?? "";
-const missing = preparePackages();
-const stages = allStages(wanted);
-const results: StageResult[] = [];
-const start = performance.now();
-const started = new Set<Stage>();
-const beside = stages.filter(({ runsBeside }) => runsBeside);
-await Promise.all([
-  // The checks and the browser need all the CPU they get; the integration tests mostly wait.
-  runLane(beside.filter(({ name }) => !name.startsWith("tests/") || name.startsWith("tests/console/"))).then(
-    () => Promise.all([runLane(stages.filter(({ isBackground }) => isBackground)), runLane(beside)]),
-  ),
-  // Afterwards this lane takes end-to-end tests off the other; each has a sandbox of its own.
-  runLane([
-    ...stages.filter(({ runsBeside }) => !runsBeside),
-    ...beside.filter(({ name }) => name.startsWith("tests/e2e/")).reverse(),
-  ]),
-]);
-console.log(summary());
-process.exit(results.length === 0 || results.some(({ failures }) => failures.length > 0) ? 1 : 0);
+const program = new Command("./run test")
+  .usage("[quick|all] [text...] [options]")
+  .description(
+    `quick   for each commit, without root: lint, types, unit tests, simulator, released facts
+(none)  for each change: also every feature once with its real programs
+all     for a release: every test in every combination`,
+  )
+  .argument("[words...]", "a run, then texts: only the stages whose path contains one of them")
+  .option("--repeat <count>", "play every stage this many times", parseCount, 1)
+  .option("--shard <n/total>", "play only this share of the stages, for parallel jobs", parseShard)
+  .option("--list", "print the stages, and play none")
+  .action(main);
+await program.parseAsync();
 
-async function runLane(lane: readonly Stage[]): Promise<void> {
-  for (const stage of lane) {
-    if (started.has(stage)) continue;
-    started.add(stage);
-    const ran = await runStage(stage);
+async function main(words: string[], { repeat, shard, list }: Flags): Promise<void> {
+  const [first = ""] = words;
+  const run: Run = isRun(first) ? first : "change";
+  const texts = isRun(first) ? words.slice(1) : words;
+  const once = stagesOf(run, texts, shard);
+  if (once.length === 0) program.error(`No stage of this run has "${texts.join('" or "')}" in its path.`);
+  if (list) return console.log(once.map(({ name, lane }) => `${lane.padEnd(10)} ${name}`).join("\n"));
+
+  const startMs = performance.now();
+  const missing = run === "quick" ? prepareQuickPackages() : preparePackages();
+  const stages = Array.from({ length: repeat }, (_, round) =>
+    once.map((stage) => (repeat > 1 ? { ...stage, name: `${stage.name} #${round + 1}` } : stage)),
+  ).flat();
+  const interrupted = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interrupted.abort());
+  const results: StageResult[] = [];
+  let cluster: Cluster | undefined;
+
+  await playLanes(stages, interrupted.signal, async (stage: Stage) => {
+    // If it does not start, the stage tries again and reports why.
+    if (stage.lane === "cluster" && !Cluster.missing())
+      cluster ??= await Cluster.ofRun().catch(() => undefined);
+    const env = { MLBT_RUN: run, ...cluster?.variables };
+    const ran = await runStage(stage, env, interrupted.signal);
     const result = process.env.CI === "true" ? withSkipsAsFailures(ran) : ran;
     results.push(result);
-    const { failures, output, name, tookMs } = result;
-    if (failures.length > 0) console.log(`\n── ${name} ──\n${output.trim()}\n`);
-    console.log(`${(tookMs / 1000).toFixed(1).padStart(6)} s  ${name}: ${counts([result])}`);
-  }
+    if (result.failures.length > 0) console.log(`\n── ${result.name} ──\n${result.output.trim()}\n`);
+    console.log(resultLine(result));
+    // An idle cluster would take CPU time from the remaining stages.
+    if (stage === stages.findLast(({ lane }) => lane === "cluster") && !cluster?.isKept)
+      await cluster?.remove();
+  });
+
+  const notStarted = stages.length - results.length;
+  console.log(summary({ results, missing, notStarted, tookMs: performance.now() - startMs }));
+  process.exit(notStarted > 0 || results.some(({ failures }) => failures.length > 0) ? 1 : 0);
 }
 
-/** The summary: what failed and why, and what did not run. */
-function summary(): string {
-  const skipped = results.flatMap(({ name, skippedNames }) =>
-    skippedNames.map((test) => `  ${name}: ${test}`),
-  );
-  const failed = results.flatMap(({ name, logFile, failures }) =>
-    failures.length === 0
-      ? []
-      : [
-          `  ${name} (output: ${logFile})`,
-          ...failures.flatMap(({ test, message }) => [`    ${test}`, ...indented(message)]),
-        ],
-  );
-  const section = (title: string, lines: readonly string[]) =>
-    lines.length > 0 ? ["", title, ...lines] : [];
-  return [
-    ...section(
-      "Missing programs:",
-      missing.map((line) => `  ${line}`),
-    ),
-    ...section("Did not run:", skipped),
-    ...section("Failed:", failed),
-    "",
-    `${((performance.now() - start) / 60_000).toFixed(1)} minutes`,
-    counts(results),
-  ].join("\n");
+function parseCount(text: string): number {
+  if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("Allowed is a whole number from 1 to 9999.");
 }
 
-function indented(message: string): string[] {
-  const lines = message.split("\n").filter((line) => line.trim() !== "");
-  const more = lines.length > messageLinesMax ? ["…"] : [];
-  return [...lines.slice(0, messageLinesMax), ...more].map((line) => `      ${line}`);
-}
-
-function counts(of: readonly StageResult[]): string {
-  const sum = (count: (result: StageResult) => number) =>
-    of.reduce((total, result) => total + count(result), 0);
-  const failed = sum(({ failures }) => failures.length);
-  return `${sum(({ passed }) => passed)} passed, ${failed} failed, ${sum(({ skipped }) => skipped)} skipped`;
+function parseShard(text: string): Shard {
+  const [number = 0, total = 0] = /^\d+\/\d+$/.test(text) ? text.split("/").map(Number) : [];
+  if (number >= 1 && number <= total) return { number, total };
+  throw new InvalidArgumentError("Allowed is N/TOTAL with N from 1 to TOTAL, such as 2/4.");
 }

@@ -9,6 +9,8 @@ permissions: {}
 jobs:
   test:
     uses: ./.github/workflows/test.yaml
+    with:
+      run: all
     permissions:
       contents: read
 

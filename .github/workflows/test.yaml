@@ -5,18 +5,27 @@ on:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      run:
+        description: all, for every test in every combination
+        type: string
+        default: ""
 
 permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.ref }}-${{ inputs.run }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     container:
       # Debian with git and a C compiler. The tests install the rest.
       image: buildpack-deps:bookworm
@@ -36,11 +45,13 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      - run: .ci/run
+      - run: .ci/run ${RUN:+"$RUN"} --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+        env:
+          RUN: ${{ inputs.run }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ matrix.shard }}
           path: .artifacts
           include-hidden-files: true
           retention-days: 7

@@ -1,8 +1,10 @@
+// @lane cluster
 /** docs/delivery.md: only a node that delivers announces, and a speaker's restart moves nothing. */
-import { describe, expect, test } from "bun:test";
+import { beforeAll, describe, expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../e2e/support/eventually.ts";
+import { inTurn } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -186,47 +188,66 @@ onCluster("the delivery check", () => {
   });
 
   describe.each([...proxyModes])("kube-proxy in %s mode", (mode) => {
-    test("a rolling update of the speakers cuts none of 1,000 busy connections to each address", async () => {
+    const inThisMode = <Case>(cases: readonly Case[]) =>
+      cases.filter((_, turn) => inTurn(proxyModes, turn).includes(mode));
+
+    beforeAll(async () => {
       await cluster.setProxyMode(mode);
       // A node is without rules for a moment, and may fail the check for that.
       await Bun.sleep(3_000);
-      await untilOnVictim();
-      const held = [...all(), ...(addresses.get(single.name) ?? [])];
-      const results = await holding(held, 1_000, async () => {
-        await system("rollout", "restart", "daemonset/speaker");
-        let isOver = false;
-        // So the client has to ask for the addresses while their speaker is away.
-        const forgetting = (async () => {
-          for (; !isOver; await Bun.sleep(1_000))
-            await cluster.exec("client", "ip", "neighbour", "flush", "all");
-        })();
-        await untilRolledOut().finally(() => (isOver = true));
-        await forgetting;
-      });
-      console.log(
-        `${mode}, update: longest stall ${Math.max(...Object.values(results).map(({ longestStallMs }) => longestStallMs))} ms`,
-      );
-      for (const address of held)
-        expect(results[address], address).toMatchObject({ connections: 1_000, cut: 0 });
     });
 
-    test.each(faults)("other nodes serve every address when $name", async ({ name, inject, mend }) => {
-      await untilOnVictim();
-      try {
-        await inject();
-        const injectedAt = performance.now();
-        await eventually("other nodes serve", async () => (await isAvoided()) && isServed(all()), 30_000, 20);
-        console.log(`${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`);
-        for (const address of ofPool("layer2")) expect(await neighbourFor(address)).not.toBe(victim);
-        await until("status names the node", async () =>
-          (await status()).includes(`node ${victim} does not deliver traffic`),
+    test.each(inThisMode(["a rolling update"]))(
+      "%s of the speakers cuts none of 1,000 busy connections to each address",
+      async () => {
+        await untilOnVictim();
+        const held = [...all(), ...(addresses.get(single.name) ?? [])];
+        const results = await holding(held, 1_000, async () => {
+          await system("rollout", "restart", "daemonset/speaker");
+          let isOver = false;
+          // So the client has to ask for the addresses while their speaker is away.
+          const forgetting = (async () => {
+            for (; !isOver; await Bun.sleep(1_000))
+              await cluster.exec("client", "ip", "neighbour", "flush", "all");
+          })();
+          await untilRolledOut().finally(() => (isOver = true));
+          await forgetting;
+        });
+        console.log(
+          `${mode}, update: longest stall ${Math.max(...Object.values(results).map(({ longestStallMs }) => longestStallMs))} ms`,
         );
-      } finally {
-        await onVictim(mend);
-      }
-      if (name === faults[0]?.name) await untilOnVictim();
-      await replaceSpeaker();
-    });
+        for (const address of held)
+          expect(results[address], address).toMatchObject({ connections: 1_000, cut: 0 });
+      },
+    );
+
+    test.each(inThisMode(faults))(
+      "other nodes serve every address when $name",
+      async ({ name, inject, mend }) => {
+        await untilOnVictim();
+        try {
+          await inject();
+          const injectedAt = performance.now();
+          await eventually(
+            "other nodes serve",
+            async () => (await isAvoided()) && isServed(all()),
+            30_000,
+            20,
+          );
+          console.log(
+            `${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`,
+          );
+          for (const address of ofPool("layer2")) expect(await neighbourFor(address)).not.toBe(victim);
+          await until("status names the node", async () =>
+            (await status()).includes(`node ${victim} does not deliver traffic`),
+          );
+        } finally {
+          await onVictim(mend);
+        }
+        if (name === faults[0]?.name) await untilOnVictim();
+        await replaceSpeaker();
+      },
+    );
   });
 
   test("an event names the node and what was tried", async () => {

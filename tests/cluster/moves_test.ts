@@ -1,9 +1,11 @@
+// @lane cluster
 /** docs/connections.md: with NET_ADMIN no planned move cuts a connection. */
 import { describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
+import { inTurn } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -16,7 +18,7 @@ import {
 import { proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
+import { cluster, onCluster, provideImage, terminal, uninstall, untilRolledOut } from "./harness/shared.ts";
 
 const connections = 1_000;
 const routed = "203.0.113.8";
@@ -92,7 +94,7 @@ onCluster("planned moves with NET_ADMIN", () => {
   });
 
   // Each mode has its own first node, because one that fails three times is damped.
-  describe.each(proxyModes.map((mode, index) => ({ mode, index })))(
+  describe.each(inTurn(proxyModes, 0).map((mode, index) => ({ mode, index })))(
     "kube-proxy in $mode mode",
     ({ mode, index }) => {
       const order = [...nodes.slice(index), ...nodes.slice(0, index)];
@@ -220,7 +222,7 @@ onCluster("planned moves with NET_ADMIN", () => {
     const tables = async (): Promise<string> =>
       (await Promise.all(nodes.map((node) => cluster.exec(node, "nft", "list", "tables")))).join();
     expect(await tables()).toContain("table ip6 metallb");
-    await terminal().run("kubectl delete -k k8s/manifests/with-net-admin");
+    await uninstall(terminal(), "kubectl delete -k k8s/manifests/with-net-admin");
     await until("the tables are gone", async () => !(await tables()).includes("metallb"));
   });
 });

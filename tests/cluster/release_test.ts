@@ -1,3 +1,4 @@
+// @lane cluster
 /** A release goes to a registry in the cluster's network. The nodes pull it, installed by the docs' commands. */
 import { afterAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";

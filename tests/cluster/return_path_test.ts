@@ -1,7 +1,9 @@
+// @lane cluster
 /** docs/several_networks.md: replies find their way back to a client behind a second network. */
 import { afterAll, describe, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { whileHolding } from "../e2e/support/held_connections.ts";
+import { inTurn } from "../run_all/runs.ts";
 import { until } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { webImage } from "./harness/images.ts";
@@ -17,7 +19,7 @@ import {
   startEdgeRouter,
   stopEdgeRouter,
 } from "./harness/second_network.ts";
-import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
+import { cluster, onCluster, provideImage, terminal, uninstall, untilRolledOut } from "./harness/shared.ts";
 
 const gateways = `${edge.ipv4},${edge.ipv6}`;
 const pools = { second: ["10.20.0.20", "fd00:20::20"], routed: ["203.0.113.20", "fd00:113::20"] };
@@ -173,7 +175,7 @@ onCluster(
       );
     });
 
-    describe.each([...proxyModes])("kube-proxy in %s mode", (mode) => {
+    describe.each(inTurn(proxyModes, 1))("kube-proxy in %s mode", (mode) => {
       test("behind stateful firewalls, requests fail without return-via and succeed with it", async () => {
         await cluster.setProxyMode(mode);
         await unannotate();
@@ -334,7 +336,7 @@ onCluster(
       await returnVia("second", gateways);
       await until("the rules are there", async () => (await installed()).includes("metallb_return"));
       expect(await installed()).toMatch(/172\.30\.0\.0\/24 .*proto 109/);
-      await terminal().run("kubectl delete -k k8s/manifests/with-net-admin");
+      await uninstall(terminal(), "kubectl delete -k k8s/manifests/with-net-admin");
       await until("nothing is left", async () => (await installed()) === "");
     });
   },

@@ -1,3 +1,4 @@
+// @lane cluster
 import { describe, expect, test } from "bun:test";
 import {
   addressesOfService,

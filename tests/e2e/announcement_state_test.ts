@@ -1,3 +1,4 @@
+// @lane quiet
 /** `metallb status`, `explain` and the console show the same state of Services as the network. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { missing, TestCluster } from "./support/cluster.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 /** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { FailoverEnvironment, lacking, type Served } from "./failover/environment.ts";

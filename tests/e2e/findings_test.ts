@@ -1,3 +1,4 @@
+// @lane quiet
 /** A configuration that cannot work is named in `status`, `explain`, the console and an event; one that works is not. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import type { Overview, SpeakerDetail } from "#server/mod.ts";
 import { missing, TestCluster } from "./support/cluster.ts";

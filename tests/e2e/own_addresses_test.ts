@@ -1,3 +1,4 @@
+// @lane quiet
 /** A speaker takes no address that is not its own, and draws no traffic to a card that drops it. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";

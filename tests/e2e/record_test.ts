@@ -1,3 +1,4 @@
+// @lane quiet
 /** Compares the addresses in the speakers' `GET /api/v1/state` with the nodes that answer on the network. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 /**
  * Steering and routes from the router, in the sandbox with two routers: its own BIRD, and FRR on the client. The client's
  * kernel has FRR's routes, and it stands for remote networks by addresses on its loopback.

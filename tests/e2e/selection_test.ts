@@ -1,3 +1,4 @@
+// @lane quiet
 /** MetalLB's own end-to-end scenarios for layer 2, where no other test covers them. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";

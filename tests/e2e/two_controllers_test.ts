@@ -1,3 +1,4 @@
+// @lane quiet
 /**
  * Two controller processes, while hundreds of Services are created: the leader is killed, or stopped in the
  * middle of its work and continued. No address is ever on two Services, none moves, and the standby still
@@ -132,7 +133,7 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     await cluster.sandbox("start", "controller", leader.pod);
   }, 90_000);
 
-  test("a leader that shuts down hands over at once", async () => {
+  test("a leader that shuts down under load gives no address twice, and moves none", async () => {
     const { leader, standby } = await pair();
     const addresses = await AddressWitness.start(client);
     const made = make("ended");

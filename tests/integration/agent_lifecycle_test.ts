@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { findProgram, labId, labSupport } from "#sandbox/lab/mod.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { labId, labSupport } from "#sandbox/lab/mod.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { BfdProcess, bfdSettings } from "./harness/bfd_speaker.ts";
 import { Bird } from "./harness/bird.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { BfdFrrLab } from "./harness/bfd_frr_lab.ts";
 import { bfdSettings } from "./harness/bfd_speaker.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterEach, describe, expect, test } from "bun:test";
 import { lanSettings } from "#core/membership/memberlist/mod.ts";
 import { createLogger } from "#io/mod.ts";

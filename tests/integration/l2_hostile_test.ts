@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { run } from "#sandbox/lab/mod.ts";
 import { eventually } from "./harness/eventually.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { writeNdpChecksum } from "#core/l2/mod.ts";
 import { macToBytes } from "#core/net/mod.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { eventually } from "./harness/eventually.ts";
 import { L2Capture } from "./harness/l2_capture.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { run } from "#sandbox/lab/mod.ts";
 import { L2Lan } from "./harness/l2_lan.ts";

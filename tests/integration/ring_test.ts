@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "./harness/eventually.ts";
 import { FrameRecorder } from "./harness/frame_recorder.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 /**
  * Two replicas of the controller in this process on one sandbox API: the election of the leader, and the work
  * of the standby.
@@ -191,6 +192,8 @@ describe("two controllers", () => {
     );
     const { spec: before } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
     await first.stop();
+    const { spec: left } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
+    expect(left.holderIdentity ?? "").not.toStartWith("controller-a");
     await leads(second, takeoverMs);
     const { spec } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
     const transitions = (of: unknown) => (of as { leaseTransitions: number }).leaseTransitions;

@@ -50,8 +50,8 @@ export function condaProgram(name: CondaProgram): string | undefined {
 }
 
 /** Installs what is missing, if there is a micromamba. Returns a sentence for each package that is still missing. */
-export function provideCondaPrograms(): string[] {
-  const missing = (Object.keys(sources) as CondaProgram[]).filter((name) => !condaProgram(name));
+export function provideCondaPrograms(wanted = Object.keys(sources) as CondaProgram[]): string[] {
+  const missing = wanted.filter((name) => !condaProgram(name));
   return [...Map.groupBy(missing, (name) => sources[name].pin)].flatMap(([pin, names]) => {
     const trouble = install(pin);
     return trouble === undefined ? [] : [`${names.join(", ")} (${pin} of conda-forge): ${trouble}`];

@@ -53,6 +53,21 @@ export async function readReport(junit: string): Promise<TestReport> {
   return { passed: total - failures.length - skipped, failures, skipped, skippedNames };
 }
 
+/** A process that is killed writes no report, but has printed a line for each test that ended. */
+export function readOutput(output: string): TestReport {
+  const testsThat = (verb: string): string[] =>
+    [...output.matchAll(new RegExp(`^\\(${verb}\\) (.*?)(?: \\[[\\d.]+m?s\\])?$`, "gm"))].map(
+      ([, name = ""]) => name,
+    );
+  const skippedNames = testsThat("skip");
+  return {
+    passed: testsThat("pass").length,
+    failures: testsThat("fail").map((test) => ({ test, message: "" })),
+    skipped: skippedNames.length,
+    skippedNames,
+  };
+}
+
 /** For CI, which must have every program. Only a test whose name says "the kernel lacks" some device may be skipped. */
 export function withSkipsAsFailures<Report extends TestReport>(report: Report): Report {
   const failures = report.skippedNames

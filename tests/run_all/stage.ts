@@ -1,51 +1,68 @@
-import { mkdirSync, rmSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { readReport, type TestReport } from "./report.ts";
+import { readOutput, readReport, type TestReport } from "./report.ts";
+
+/**
+ * - `cluster`: uses the run's real cluster, one file after the other.
+ * - `quiet`: depends on short times, such as a failover's. One runs at a time, and gets the CPU first.
+ * - `common`: runs beside anything.
+ * - `background`: only computes, and gets the CPU time that the others leave.
+ */
+export type Lane = "cluster" | "quiet" | "common" | "background";
+
+const niceness: Record<Lane, number> = { cluster: 0, quiet: 0, common: 5, background: 15 };
 
 /** A linter, or one run of `bun test`. */
 export interface Stage {
   readonly name: string;
+  /** The arguments of `bun`. */
   readonly argv: readonly string[];
+  readonly lane: Lane;
   readonly limitMs: number;
-  /** It measures no times on a network, so it can run in parallel with others. */
-  readonly runsBeside?: boolean;
-  /** It only computes, and gets the CPU time that the others leave while they wait. */
-  readonly isBackground?: boolean;
 }
 
 export interface StageResult extends TestReport {
   readonly name: string;
   readonly tookMs: number;
   readonly output: string;
-  /** The file with the output. */
+  /** The file with the output. It grows while the stage runs. */
   readonly logFile: string;
 }
 
-const directory = ".artifacts/test";
 const killAfterMs = 5000;
 
-export async function runStage(stage: Stage): Promise<StageResult> {
-  const fileName = stage.name.replaceAll(/[^\w]+/g, "_");
-  const junitFile = join(directory, `${fileName}.xml`);
-  const logFile = join(directory, `${fileName}.log`);
+export async function runStage(
+  stage: Stage,
+  env: Readonly<Record<string, string>>,
+  interrupted: AbortSignal,
+  directory = ".artifacts/test",
+): Promise<StageResult> {
+  const fileName = join(directory, stage.name.replaceAll(/\W+/g, "_"));
+  const junitFile = `${fileName}.xml`;
+  const logFile = `${fileName}.log`;
   mkdirSync(directory, { recursive: true });
   rmSync(junitFile, { force: true });
-  const isTest = stage.argv[0] === "bun" && stage.argv[1] === "test";
+  const isTest = stage.argv[0] === "test";
   const reporter = isTest ? ["--reporter=junit", `--reporter-outfile=${junitFile}`] : [];
-  const start = performance.now();
-  const { exitCode, isLate, output } = await run([...stage.argv, ...reporter], stage);
-  const tookMs = performance.now() - start;
-  await Bun.write(logFile, output);
+  const command = ["nice", "-n", `${niceness[stage.lane]}`, process.execPath, ...stage.argv, ...reporter];
+  const late = AbortSignal.timeout(stage.limitMs);
+  const startMs = performance.now();
+  const exitCode = await run(command, env, logFile, AbortSignal.any([interrupted, late]));
+  const tookMs = performance.now() - startMs;
 
-  const report = (await Bun.file(junitFile).exists())
-    ? await readReport(await Bun.file(junitFile).text())
-    : none;
-  const how = isLate ? `did not end within ${stage.limitMs / 1000} s` : `ended with exit code ${exitCode}`;
-  const result = { name: stage.name, tookMs, output, logFile };
-  if (exitCode === 0 && !isLate) return { ...result, ...report, passed: isTest ? report.passed : 1 };
-  if (report.failures.length > 0 && !isLate) return { ...result, ...report };
+  const output = await Bun.file(logFile).text();
+  const hasReport = await Bun.file(junitFile).exists();
+  const report = hasReport ? await readReport(await Bun.file(junitFile).text()) : readOutput(output);
+  const result = { ...report, name: stage.name, tookMs, output, logFile };
+  if (exitCode === 0 && !isTest) return { ...result, passed: 1 };
+  if (hasReport && (exitCode === 0 || report.failures.length > 0)) return result;
+  const how = late.aborted
+    ? `did not end within ${stage.limitMs / 1000} s`
+    : interrupted.aborted
+      ? "was interrupted"
+      : `ended with exit code ${exitCode}`;
   const message = [how, ...troubleOf(output)].join("\n");
-  return { ...result, ...report, failures: [...report.failures, { test: stage.name, message }] };
+  return { ...result, failures: [...report.failures, { test: stage.name, message }] };
 }
 
 /** For a command that failed without a failed test: the output from its first error on, or its last lines. */
@@ -55,37 +72,22 @@ function troubleOf(output: string): string[] {
   return lines.slice(first < 0 ? -7 : first);
 }
 
-const none: TestReport = { passed: 0, failures: [], skipped: 0, skippedNames: [] };
-
-async function run(argv: readonly string[], { limitMs, isBackground }: Stage) {
-  const [program = "", ...rest] = argv;
+async function run(
+  command: string[],
+  env: Readonly<Record<string, string>>,
+  logFile: string,
+  signal: AbortSignal,
+): Promise<number> {
   // Tests call the program `metallb`, however this run was started.
-  const { METALLB_COMMAND: _ours, ...env } = process.env;
-  const child = Bun.spawn(
-    [...(isBackground ? ["nice", "-n", "19"] : []), program === "bun" ? process.execPath : program, ...rest],
-    {
-      stdin: "ignore",
-      stdout: "pipe",
-      stderr: "pipe",
-      // As in the image. Short runs gain nothing from the last tier of the JIT, or from parallel marking.
-      env: { BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1", ...env },
-    },
-  );
-  let isLate = false;
-  const term = setTimeout(() => {
-    isLate = true;
-    child.kill("SIGTERM");
-  }, limitMs);
-  const kill = setTimeout(() => child.kill("SIGKILL"), limitMs + killAfterMs);
-  const chunks: Uint8Array[] = [];
-  const collect = async (stream: ReadableStream<Uint8Array>) => {
-    for await (const chunk of stream) chunks.push(chunk);
-  };
-  const collected = Promise.all([collect(child.stdout), collect(child.stderr)]);
-  const exitCode = await child.exited;
-  clearTimeout(term);
-  clearTimeout(kill);
-  // A leftover process of the command may keep its output open.
-  await Promise.race([collected, Bun.sleep(1000)]);
-  return { exitCode, isLate, output: Buffer.concat(chunks).toString() };
+  const { METALLB_COMMAND: _ours, ...inherited } = process.env;
+  const log = openSync(logFile, "w");
+  const child = Bun.spawn(command, {
+    stdio: ["ignore", log, log],
+    // As in the image. Short runs gain nothing from the last tier of the JIT, or from parallel marking.
+    env: { BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1", ...inherited, ...env },
+    signal,
+  });
+  closeSync(log);
+  signal.addEventListener("abort", () => setTimeout(() => child.kill("SIGKILL"), killAfterMs).unref());
+  return await child.exited;
 }

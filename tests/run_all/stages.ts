@@ -1,67 +1,75 @@
-import manifest from "../../package.json" with { type: "json" };
-import type { Stage } from "./stage.ts";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isInRun, type Run } from "./runs.ts";
+import type { Lane, Stage } from "./stage.ts";
+
+export interface Shard {
+  /** From 1. */
+  readonly number: number;
+  readonly total: number;
+}
+
+const root = join(import.meta.dir, "../..");
 
 /** Far more than any stage needs, also on a busy machine. */
-const limitMs = 10 * 60_000;
-/** Tests that measure times on a network, such as a failover's, would disturb each other in parallel. */
-const timed =
-  /^tests\/(e2e\/(?!configuration|console|first_boot|prometheus|rights|troubleshooting)|released\/rolling|integration\/(agent|bfd|gossip|l2|ring|two_controllers)_)/;
-/** On virtual time, so a short supply of CPU changes nothing but its duration. */
-const background = /^tests\/simulation\/system_/;
+const limitsMs: Record<Lane, number> = {
+  cluster: 30 * 60_000,
+  quiet: 10 * 60_000,
+  common: 10 * 60_000,
+  background: 60 * 60_000,
+};
 
-/** These share a real cluster, so one process runs them. The release is first: its nodes must not have the image yet. */
-const onCluster = /^tests\/cluster\/(?!docs_)\w+_test/;
-const isRelease = (file: string): number => Number(file.includes("release"));
+/** The nodes must pull the release, so they must not have its layers from another test. */
+const firstFile = "tests/cluster/release_test.ts";
+
+export function testFiles(): string[] {
+  const folders = readdirSync(root, { withFileTypes: true }).filter(
+    (entry) => entry.isDirectory() && !/^(\.|node_modules$|dist$)/.test(entry.name),
+  );
+  return folders
+    .flatMap(({ name }) => [...new Bun.Glob(`${name}/**/*_test.{ts,tsx}`).scanSync(root)])
+    .filter((file) => !file.startsWith("tests/bench/"))
+    .sort((a, b) => Number(b === firstFile) - Number(a === firstFile) || (a < b ? -1 : 1));
+}
+
+/** A file names its lane in a line of its own: `// @lane quiet: it measures a failover`. */
+export function laneOf(source: string): Lane {
+  const [, lane = "common"] = /^\/\/ @lane (\w*)/m.exec(source) ?? [];
+  if (lane in limitsMs) return lane as Lane;
+  throw new Error(`"@lane ${lane}" names no lane; allowed are ${Object.keys(limitsMs).join(", ")}`);
+}
 
 /**
- * The parts of `bun run check`, the real cluster, then every other test, a file each, end-to-end last. Only those whose
- * name or path contains `wanted`.
+ * Lint, types, the unit tests of each room, and each file of `tests`. Texts choose among all files, unless the run
+ * is `quick`.
  */
-export function allStages(wanted: string): Stage[] {
-  const checks = manifest.scripts.check.split("&&").map((part): Stage => {
-    const argv = part.trim().split(/\s+/);
-    const [program = ""] = argv;
-    const name = argv[1] === "test" ? "unit tests" : program === "biome" ? "format and lint" : "types";
-    // Programs of node_modules/.bin, as `bun run` finds them.
-    return {
-      name,
-      argv: program === "bun" ? argv : ["bun", "x", ...argv],
-      limitMs,
-      runsBeside: true,
-    };
-  });
-  // Tests that are part of `check` do not run twice; benchmarks are not tests.
-  const named = new Set(["tests/architecture_test.ts"]);
-  const files = [...new Bun.Glob("tests/**/*_test.{ts,tsx}").scanSync()]
-    .filter((file) => !named.has(file) && !file.startsWith("tests/bench/") && file.includes(wanted))
-    .sort(
-      (a, b) => Number(a.startsWith("tests/e2e/")) - Number(b.startsWith("tests/e2e/")) || (a < b ? -1 : 1),
-    );
-  const test = (...paths: string[]) => [
-    "bun",
-    "test",
-    "--timeout",
-    "60000",
-    ...paths.map((path) => `./${path}`),
+export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard): Stage[] {
+  const isWanted = (name: string): boolean => texts.length === 0 || texts.some((text) => name.includes(text));
+  const scope = texts.length > 0 && run !== "quick" ? "all" : run;
+  const files = testFiles().filter((file) => isWanted(file) && isInRun(file, scope));
+  const groups = Map.groupBy(files, (file) =>
+    file.startsWith("tests/") ? file : `${file.split("/")[0]} (unit tests)`,
+  );
+  const stages = [
+    ...[check("format and lint", "biome", "check", "."), check("types", "tsc")].filter(({ name }) =>
+      isWanted(name),
+    ),
+    ...[...groups].map(([name, paths]) => tests(name, paths)),
   ];
-  const clusterFiles = files
-    .filter((file) => onCluster.test(file))
-    .sort((a, b) => isRelease(b) - isRelease(a));
-  return [
-    ...checks.filter(({ name }) => name.includes(wanted)),
-    ...(clusterFiles.length > 0
-      ? [{ name: "tests/cluster", argv: test(...clusterFiles), limitMs: 6 * limitMs }]
-      : []),
-    ...files
-      .filter((file) => !onCluster.test(file))
-      .map(
-        (file): Stage => ({
-          name: file,
-          argv: test(file),
-          limitMs,
-          runsBeside: !timed.test(file),
-          ...(background.test(file) && { isBackground: true, limitMs: 3 * limitMs }),
-        }),
-      ),
-  ];
+  // Sorted by lane, every shard gets its share of the long stages.
+  return shard === undefined
+    ? stages
+    : stages
+        .toSorted((a, b) => a.lane.localeCompare(b.lane))
+        .filter((_, at) => at % shard.total === shard.number - 1);
+}
+
+function check(name: string, ...argv: string[]): Stage {
+  return { name, argv: ["x", ...argv], lane: "common", limitMs: limitsMs.common };
+}
+
+function tests(name: string, paths: readonly string[]): Stage {
+  const lane = paths[0] === name ? laneOf(readFileSync(join(root, name), "utf8")) : "common";
+  const argv = ["test", "--timeout", "60000", ...paths.map((path) => `./${path}`)];
+  return { name, argv, lane, limitMs: limitsMs[lane] };
 }

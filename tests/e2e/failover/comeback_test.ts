@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { AnswerLog } from "../support/answer_log.ts";
 import { eventually } from "../support/eventually.ts";

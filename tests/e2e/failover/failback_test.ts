@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";

@@ -1,3 +1,4 @@
+// @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { arpSockets, blockReceive } from "../support/block_receive.ts";
 import { eventually } from "../support/eventually.ts";

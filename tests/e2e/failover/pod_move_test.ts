@@ -1,3 +1,4 @@
+// @lane quiet
 /** A Service with externalTrafficPolicy Local whose only Pod moves between nodes while a client keeps asking. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";

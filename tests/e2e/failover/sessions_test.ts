@@ -1,3 +1,4 @@
+// @lane quiet
 /** BGP and BFD sessions of a whole cluster under churn, with BIRD as its router. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,0 +1,23 @@
+import type { Lane, Stage } from "./stage.ts";
+
+/** Each worker plays one stage at a time, from the first of its lanes that has any left. */
+const workers: readonly (readonly Lane[])[] = [["cluster", "common"], ["quiet"], ["common"], ["background"]];
+
+/** Plays every stage once, those of a lane in their order. After `signal` none starts. */
+export async function playLanes(
+  stages: readonly Stage[],
+  signal: AbortSignal,
+  play: (stage: Stage) => Promise<void>,
+): Promise<void> {
+  const waiting = Map.groupBy(stages, ({ lane }) => lane);
+  const work = async (lanes: readonly Lane[]): Promise<void> => {
+    for (const lane of lanes) {
+      while (!signal.aborted) {
+        const stage = waiting.get(lane)?.shift();
+        if (!stage) break;
+        await play(stage);
+      }
+    }
+  };
+  await Promise.all(workers.map(work));
+}

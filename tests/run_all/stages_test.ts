@@ -1,0 +1,51 @@
+import { expect, test } from "bun:test";
+import { readFileSync } from "node:fs";
+import { firstRuns, inTurn } from "./runs.ts";
+import { laneOf, stagesOf, testFiles } from "./stages.ts";
+
+const filesOf = (stages) => stages.flatMap(({ argv }) => argv.filter((word) => word.startsWith("./"))).sort();
+const namesOf = (stages) => stages.map(({ name }) => name);
+
+test("all has every test file once, and each run has the shorter one", () => {
+  const [quick, change, all] = ["quick", "change", "all"].map((run) => filesOf(stagesOf(run)));
+  expect(all).toEqual(
+    testFiles()
+      .map((file) => `./${file}`)
+      .sort(),
+  );
+  expect(change).toEqual(expect.arrayContaining(quick));
+  expect(quick.length).toBeLessThan(change.length);
+  expect(change.length).toBeLessThan(all.length);
+});
+
+test.each(firstRuns)("the pattern %s matches a file", (pattern) => {
+  expect(testFiles().some((file) => new Bun.Glob(pattern).match(file))).toBe(true);
+});
+
+test("the shards together have every stage once", () => {
+  const shards = [1, 2, 3].flatMap((number) => stagesOf("change", [], { number, total: 3 }));
+  expect(namesOf(shards).sort()).toEqual(namesOf(stagesOf("change")).sort());
+});
+
+test("a text also finds files that only the longest run has", () => {
+  expect(namesOf(stagesOf("change", ["sandbox_api_watch"]))).toEqual([
+    "tests/integration/sandbox_api_watch_test.ts",
+  ]);
+  expect(stagesOf("quick", ["sandbox_api_watch"])).toEqual([]);
+});
+
+test("each file that uses the real cluster is a stage of its lane, the release first", () => {
+  const using = testFiles().filter((file) => /^onCluster\(/m.test(readFileSync(file, "utf8")));
+  expect(namesOf(stagesOf("all").filter(({ lane }) => lane === "cluster"))).toEqual(using);
+  expect(using[0]).toBe("tests/cluster/release_test.ts");
+});
+
+test("a file is in the common lane unless it names another", () => {
+  expect([laneOf("import x"), laneOf("// @lane quiet\nimport x")]).toEqual(["common", "quiet"]);
+  expect(() => laneOf("// @lane calm")).toThrow("allowed are cluster, quiet, common, background");
+});
+
+test("inTurn() alternates, and gives every choice in the longest run", () => {
+  expect([0, 1, 2].map((turn) => inTurn(["a", "b"], turn, "change"))).toEqual([["a"], ["b"], ["a"]]);
+  expect(inTurn(["a", "b"], 1, "all")).toEqual(["a", "b"]);
+});

@@ -1,0 +1,28 @@
+/** The simulator replaces timers and sockets for its whole process, so tests run it as a command. */
+import { afterAll } from "bun:test";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+export const limitMs = 600_000;
+
+export interface SimCommand {
+  /** Where it saves a failed scenario. */
+  readonly folder: string;
+  sim(...flags: (string | number)[]): Promise<{ output: string; exitCode: number }>;
+}
+
+export function simCommand(): SimCommand {
+  const folder = mkdtempSync(join(tmpdir(), "mlbt-sim-"));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  return {
+    folder,
+    async sim(...flags) {
+      const child = Bun.spawn([process.execPath, join(import.meta.dir, "main.ts"), ...flags.map(String)], {
+        // In runs this short, the last tier of the JIT costs more than it saves.
+        env: { ...process.env, TMPDIR: folder, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" },
+      });
+      return { output: await child.stdout.text(), exitCode: await child.exited };
+    },
+  };
+}
