@@ -165,7 +165,7 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
     expect(code).toBe(1);
   });
 
-  test("a wrong password, a missing --plain-http and a directory with other files are refused before the build", async () => {
+  test("a wrong password, a missing --plain-http, the image's path for the chart and a directory with other files are refused before the build", async () => {
     const refusals: [Promise<Finished>, string][] = [
       [
         release(
@@ -176,6 +176,17 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
         "docker login",
       ],
       [release(root, ["--allow-dirty", "--output", path("new")]), "add --plain-http"],
+      [
+        release(root, [
+          "--allow-dirty",
+          "--output",
+          path("new"),
+          "--plain-http",
+          "--chart-path",
+          "metallb-ts",
+        ]),
+        "where the image has the same tag",
+      ],
       [
         release(root, ["--allow-dirty", "--output", path("project"), "--plain-http"]),
         "allowed is a new or empty directory",
@@ -193,6 +204,17 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
     expect(await release(path("clone"), ["--plain-http"])).toMatchObject({ code: 0, stderr: "" });
     expect(read("clone", "dist", "SHA256SUMS")).toBe(read("dist", "SHA256SUMS"));
     expect(image).toEndWith(await published());
+  });
+
+  test("--chart-path puts the same chart elsewhere, and digests.txt names it", async () => {
+    const flags = ["--plain-http", "--output", path("flat"), "--chart-path", "metallb-chart"];
+    expect(await release(path("clone"), flags)).toMatchObject({ code: 0, stderr: "" });
+    const repository = `127.0.0.1:${port}/lab/metallb-chart`;
+    expect(read("flat", "digests.txt")).toBe(`${image}\n${repository}:${version}@${chart.split("@")[1]}\n`);
+    for (const name of ["helm3", "helm4"] as const) {
+      const source = [`oci://${repository}`, "--version", version, "--plain-http"];
+      expect(imagesIn(await helm(name, "template", "metallb", ...source))).toEqual([image, image]);
+    }
   });
 
   test("a changed program needs --allow-dirty, and --overwrite to take the tag", async () => {

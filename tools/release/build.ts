@@ -7,7 +7,7 @@ import { created, projectRoot, version } from "../image/project.ts";
 import { softwareBillOfMaterials } from "../image/sbom.ts";
 import { renderedFiles } from "../manifests.ts";
 import { packageChart, writeChartArchive } from "./chart.ts";
-import type { Artifact } from "./registry.ts";
+import { type Artifact, imagePath } from "./registry.ts";
 
 export interface Release {
   /** The image comes first: a chart must not name an image that is not there yet. */
@@ -16,14 +16,25 @@ export interface Release {
   files: string;
 }
 
+export interface Destination {
+  /** `HOST/PATH`. */
+  registry: string;
+  /** The chart's repository below it. */
+  chartPath: string;
+}
+
 export const sbomFile = "metallb-ts.sbom.cdx.json";
 
 export function imageReference(registry: string): string {
-  return `${registry}/metallb-ts:${version}`;
+  return `${registry}/${imagePath}:${version}`;
 }
 
 /** Builds everything below `work`. It does not contact the registry. */
-export async function buildRelease(registry: string, platforms: Platform[], work: string): Promise<Release> {
+export async function buildRelease(
+  { registry, chartPath }: Destination,
+  platforms: Platform[],
+  work: string,
+): Promise<Release> {
   const files = join(work, "files");
   mkdirSync(files);
   const write = (name: string, content: string | Uint8Array): void =>
@@ -47,11 +58,11 @@ export async function buildRelease(registry: string, platforms: Platform[], work
   for (const name of Object.keys(renderedFiles)) write(name, manifestWithImage(name, pinned(image)));
 
   const tag = `${version}@${image.digest}`;
-  const packaged = await packageChart({ repository: `${registry}/metallb-ts`, tag }, work);
+  const packaged = await packageChart({ repository: `${registry}/${imagePath}`, tag }, work);
   write(`metallb-${version}.tgz`, packaged);
   const archive = join(work, "chart.tar");
   const digest = await writeChartArchive(packaged, archive);
-  const chart = { reference: `${registry}/charts/metallb:${version}`, archive, digest };
+  const chart = { reference: `${registry}/${chartPath}:${version}`, archive, digest };
 
   write("digests.txt", `${pinned(image)}\n${pinned(chart)}\n`);
   write("SHA256SUMS", checksums(files));

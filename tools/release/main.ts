@@ -7,10 +7,11 @@ import { commandPlatforms, platformName, selectPlatforms } from "../image/platfo
 import { projectRoot, version } from "../image/project.ts";
 import { staleVersions } from "../write_version.ts";
 import { buildRelease, imageReference, pinned, sbomFile } from "./build.ts";
-import { type Artifact, parseRegistry, Registry } from "./registry.ts";
+import { type Artifact, parseChartPath, parseRegistry, Registry } from "./registry.ts";
 
 interface Flags {
   registry: string;
+  chartPath: string;
   output?: string;
   platform: string;
   plainHttp: boolean;
@@ -20,6 +21,7 @@ interface Flags {
 
 async function release(flags: Flags, work: string): Promise<void> {
   const path = parseRegistry(flags.registry);
+  const chartPath = parseChartPath(flags.chartPath);
   const platforms = selectPlatforms(flags.platform, commandPlatforms);
   if (!platforms.some(({ os }) => os === "linux"))
     throw new Error(`--platform is "${flags.platform}"; the image needs linux/amd64 or linux/arm64`);
@@ -34,7 +36,7 @@ async function release(flags: Flags, work: string): Promise<void> {
   if (!flags.overwrite) await registry.digestAt(imageReference(path));
   mkdirSync(output, { recursive: true });
 
-  const { artifacts, files } = await buildRelease(path, platforms, work);
+  const { artifacts, files } = await buildRelease({ registry: path, chartPath }, platforms, work);
   if (!flags.overwrite) for (const artifact of artifacts) await requireFreeTag(registry, artifact);
   for (const artifact of artifacts) {
     await registry.push(artifact);
@@ -82,6 +84,11 @@ await new Command("./run release")
   .requiredOption(
     "--registry <host/path>",
     "where to push; credentials are those of docker login or skopeo login",
+  )
+  .option(
+    "--chart-path <path>",
+    "the chart's repository below --registry; for Docker Hub: metallb",
+    "charts/metallb",
   )
   .option(
     "--output <directory>",

@@ -22,6 +22,21 @@ export function parseRegistry(text: string): string {
   );
 }
 
+export const imagePath = "metallb-ts";
+const pathPattern = new RegExp(`^${component.source}(/${component.source})*$`);
+
+export function parseChartPath(text: string): string {
+  if (text === imagePath)
+    throw new Error(
+      `--chart-path is "${text}", where the image has the same tag; allowed is any other path, such as metallb`,
+    );
+  if (pathPattern.test(text)) return text;
+  throw new Error(
+    `--chart-path is "${text}"; allowed is a path below --registry in lower case, without a scheme or a tag, such as ` +
+      "metallb or helm/metallb",
+  );
+}
+
 export class Registry {
   readonly #plainHttp: boolean;
 
