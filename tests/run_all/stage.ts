@@ -24,6 +24,8 @@ export interface Stage {
 export interface StageResult extends TestReport {
   readonly name: string;
   readonly tookMs: number;
+  /** Of its processes, without those of the cluster. On two cores their sum decides how long a run takes. */
+  readonly cpuMs: number;
   readonly output: string;
   /** The file with the output. It grows while the stage runs. */
   readonly logFile: string;
@@ -47,13 +49,13 @@ export async function runStage(
   const command = ["nice", "-n", `${niceness[stage.lane]}`, process.execPath, ...stage.argv, ...reporter];
   const late = AbortSignal.timeout(stage.limitMs);
   const startMs = performance.now();
-  const exitCode = await run(command, env, logFile, AbortSignal.any([interrupted, late]));
+  const { exitCode, cpuMs } = await run(command, env, logFile, AbortSignal.any([interrupted, late]));
   const tookMs = performance.now() - startMs;
 
   const output = await Bun.file(logFile).text();
   const hasReport = await Bun.file(junitFile).exists();
   const report = hasReport ? await readReport(await Bun.file(junitFile).text()) : readOutput(output);
-  const result = { ...report, name: stage.name, tookMs, output, logFile };
+  const result = { ...report, name: stage.name, tookMs, cpuMs, output, logFile };
   if (exitCode === 0 && !isTest) return { ...result, passed: 1 };
   if (hasReport && (exitCode === 0 || report.failures.length > 0)) return result;
   const how = late.aborted
@@ -77,7 +79,7 @@ async function run(
   env: Readonly<Record<string, string>>,
   logFile: string,
   signal: AbortSignal,
-): Promise<number> {
+): Promise<{ exitCode: number; cpuMs: number }> {
   // Tests call the program `metallb`, however this run was started.
   const { METALLB_COMMAND: _ours, ...inherited } = process.env;
   const log = openSync(logFile, "w");
@@ -89,5 +91,6 @@ async function run(
   });
   closeSync(log);
   signal.addEventListener("abort", () => setTimeout(() => child.kill("SIGKILL"), killAfterMs).unref());
-  return await child.exited;
+  const exitCode = await child.exited;
+  return { exitCode, cpuMs: Number(child.resourceUsage()?.cpuTime.total ?? 0) / 1000 };
 }

@@ -55,7 +55,7 @@ test("quiet stages and those of the cluster never run beside their like", async 
 });
 
 test("the summary lists the ten slowest stages, and what an interruption left out", () => {
-  const none = { failures: [], skipped: 0, skippedNames: [] };
+  const none = { failures: [], skipped: 0, skippedNames: [], cpuMs: 0 };
   const results = Array.from({ length: 12 }, (_, at) => ({ ...none, name: `s${at}`, passed: 1, tookMs: at }));
   const text = summary({ results, missing: [], notStarted: 3, tookMs: 0 });
   expect(text.match(/s\d+$/gm).join(" ")).toBe("s11 s10 s9 s8 s7 s6 s5 s4 s3 s2");

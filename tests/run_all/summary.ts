@@ -43,8 +43,9 @@ export function summary({ results, missing, notStarted, tookMs }: RunResult): st
   ].join("\n");
 }
 
-function timeAndName({ tookMs, name }: StageResult): string {
-  return `${(tookMs / 1000).toFixed(1).padStart(6)} s  ${name}`;
+function timeAndName({ tookMs, cpuMs, name }: StageResult): string {
+  const seconds = (ms: number): string => `${(ms / 1000).toFixed(0).padStart(4)} s`;
+  return `${seconds(tookMs)}, CPU ${seconds(cpuMs)}  ${name}`;
 }
 
 function section(title: string, lines: readonly string[]): string[] {
