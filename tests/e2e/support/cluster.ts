@@ -22,6 +22,16 @@ export function missing(...programs: string[]): string | undefined {
   return ["ip", "nft", "kubectl", ...programs].find((program) => !Bun.which(program));
 }
 
+/**
+ * When a test times out, `bun test` sends SIGTERM to all its children, also to those of beforeAll. This shell takes the
+ * signal in the sandbox's place, and has its exit code. The first line of output is the sandbox's process id. When the
+ * test process ends, the kernel kills the shell and sends the sandbox SIGTERM.
+ */
+const outlastTimeouts = [
+  ...["setpriv", "--pdeathsig", "KILL", "sh", "-c", 'trap : TERM; "$@"; exit', "sh"],
+  ...["setpriv", "--pdeathsig", "TERM", "sh", "-c", 'echo $$; exec "$@"', "sh"],
+];
+
 interface ClusterOptions {
   flags?: string[];
   stateDirectory?: string;
@@ -43,6 +53,7 @@ export class TestCluster {
     this.stateDirectory = stateDirectory;
     this.#process = Bun.spawn(
       [
+        ...outlastTimeouts,
         process.execPath,
         main,
         "sandbox",
@@ -54,7 +65,14 @@ export class TestCluster {
         "0",
         ...flags,
       ],
-      { stdin: "ignore", stdout: "pipe", stderr: "pipe", env: { ...process.env, LANG: "C.UTF-8", ...env } },
+      {
+        // Otherwise Ctrl-C would be two signals, and at the second the sandbox stops at once.
+        detached: true,
+        stdin: "ignore",
+        stdout: "pipe",
+        stderr: "pipe",
+        env: { ...process.env, LANG: "C.UTF-8", ...env },
+      },
     );
     for (const stream of [this.#process.stdout, this.#process.stderr]) void this.#collect(stream);
   }
@@ -66,7 +84,7 @@ export class TestCluster {
       await eventually(
         "the sandbox prints its login URL",
         () => {
-          if (cluster.#process.exitCode !== null) throw new Error(`The sandbox ended:\n${cluster.#output}`);
+          if (cluster.#process.exitCode !== null) throw new Error(`The sandbox ended:\n${cluster.output}`);
           return /\/login\?token=/.test(cluster.#output);
         },
         60_000,
@@ -80,11 +98,11 @@ export class TestCluster {
 
   /** Everything the sandbox printed. */
   get output(): string {
-    return this.#output;
+    return this.#output.replace(/^\d+\n/, "");
   }
 
   get pid(): number {
-    return this.#process.pid;
+    return Number.parseInt(this.#output, 10) || this.#process.pid;
   }
 
   /** The console's one-time login URL, as printed. */
@@ -159,13 +177,19 @@ export class TestCluster {
     this.#cleanups.push(cleanup);
   }
 
-  signal(name: "SIGINT" | "SIGTERM" | "SIGKILL"): void {
-    this.#process.kill(name);
+  signal(name: "SIGINT" | "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    if (this.#process.exitCode !== null) return;
+    try {
+      process.kill(this.pid, name);
+    } catch (error) {
+      // The shell ends a moment after the sandbox.
+      if (error.code !== "ESRCH") throw error;
+    }
   }
 
   /** Freezes the API server in the middle of its work, with all connections open; nodes keep running. */
   freeze(isFrozen: boolean): void {
-    this.#process.kill(isFrozen ? "SIGSTOP" : "SIGCONT");
+    this.signal(isFrozen ? "SIGSTOP" : "SIGCONT");
   }
 
   async ended(): Promise<number> {
@@ -175,8 +199,8 @@ export class TestCluster {
   async stop(): Promise<void> {
     for (const cleanup of this.#cleanups.splice(0)) await cleanup();
     if (this.#process.exitCode === null) {
-      this.#process.kill("SIGINT");
-      const timer = setTimeout(() => this.#process.kill("SIGKILL"), 15_000);
+      this.signal("SIGINT");
+      const timer = setTimeout(() => this.signal("SIGKILL"), 15_000);
       await this.#process.exited;
       clearTimeout(timer);
     }
