@@ -1,15 +1,14 @@
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { describe, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { serve } from "#server/mod.ts";
-import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+import { noBrowser, test, useBrowser } from "./browser.ts";
 import { goodToken } from "./fixture_port.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 import { serveConsole } from "./served.ts";
 import { emptyWorld, makeAnnotatedWorld, makeWorld, smallSize, type World } from "./world/mod.ts";
 
 const reason = noBrowser === undefined ? "" : ` (skipped: ${noBrowser})`;
-// A test that times out also ends the browser for all later tests, so the limit is generous.
 setDefaultTimeout(60_000);
 
 const paths = [
@@ -57,11 +56,7 @@ const annotationPaths = [
 ];
 
 describe.skipIf(noBrowser !== undefined)(`axe finds no fault${reason}`, () => {
-  let browser: Browser;
-  beforeAll(async () => {
-    browser = await openBrowser();
-  });
-  afterAll(() => browser.close());
+  const browser = useBrowser();
 
   const withTroubles = () => makeWorld({ ...smallSize, nodes: 5, pools: 5, peers: 3 });
   // Every structure in both themes and both languages, but not in all four combinations, because they are independent.

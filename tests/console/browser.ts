@@ -1,9 +1,13 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { afterAll, afterEach, beforeAll, test as bunTest } from "bun:test";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type BrowserContext, chromium } from "playwright-core";
+import { type BrowserContext, chromium, type Page } from "playwright-core";
+import { temporaryDirectory } from "../integration/harness/temporary.ts";
 
 const chromiumPath = "/usr/bin/chromium";
+/** Longer than `eventually` goes on by default. */
+const unwindMs = 35_000;
+const hookMs = 120_000;
 
 /** Why browser tests cannot run here; undefined if they can. */
 export const noBrowser = existsSync(chromiumPath) ? undefined : `${chromiumPath} is missing`;
@@ -13,11 +17,19 @@ export interface Browser {
   close(): Promise<void>;
 }
 
+interface BrowserOptions {
+  javaScriptEnabled?: boolean;
+}
+
+const browsers = new Set<Browser>();
+/** The function of the current test, until it returns or throws. */
+let unfinished: Promise<unknown> | undefined;
+
 /** Debian's Chromium with its own profile and no network traffic except on loopback. */
-export async function openBrowser(options: { javaScriptEnabled?: boolean } = {}): Promise<Browser> {
-  const profile = mkdtempSync(join(tmpdir(), "metallb-console-"));
+export async function openBrowser(options: BrowserOptions = {}): Promise<Browser> {
+  const profile = temporaryDirectory("chromium");
   const context = await chromium.launchPersistentContext(profile, {
-    executablePath: chromiumPath,
+    executablePath: join(import.meta.dir, "chromium.sh"),
     headless: true,
     viewport: { width: 1440, height: 900 },
     ...options,
@@ -36,11 +48,84 @@ export async function openBrowser(options: { javaScriptEnabled?: boolean } = {})
       "--no-proxy-server",
     ],
   });
-  return {
+  const browser = {
     context,
     async close() {
+      browsers.delete(browser);
       await context.close();
       rmSync(profile, { recursive: true, force: true });
     },
   };
+  browsers.add(browser);
+  return browser;
 }
+
+/**
+ * One browser for the tests of a `describe`, which take `test` from this file. Call it before the other hooks.
+ *
+ * Bun lets a test that timed out run on beside the next one. Closing its pages makes it throw instead.
+ * Tests that share a page get it from `onPage`: at the start, and a new one at the same URL after a timeout.
+ */
+export function useBrowser(
+  onPage?: (page: Page) => void,
+  options: BrowserOptions = {},
+): Pick<Browser, "context"> {
+  let browser: Browser;
+  let shared: Page | undefined;
+
+  beforeAll(async () => {
+    browser = await openBrowser(options);
+    if (!onPage) return;
+    shared = await browser.context.newPage();
+    onPage(shared);
+  }, hookMs);
+
+  afterEach(async () => {
+    const timedOut = unfinished;
+    if (!timedOut) return;
+    unfinished = undefined;
+    const old = browser.context.pages();
+    // Opened first, because the browser ends without pages.
+    const fresh = await browser.context.newPage();
+    for (const page of old) await page.close();
+    for (const other of browsers) if (other !== browser) await other.close();
+    await Promise.race([Promise.allSettled([timedOut]), Bun.sleep(unwindMs)]);
+    await browser.context.clearCookies({ name: /language|theme/ });
+    if (!shared) return;
+    const url = shared.url();
+    shared = fresh;
+    onPage?.(fresh);
+    await fresh.goto(url);
+  }, hookMs);
+
+  afterAll(() => browser?.close(), hookMs);
+
+  return {
+    get context() {
+      return browser.context;
+    },
+  };
+}
+
+function tracked(define: typeof bunTest) {
+  return (name: string, body: (...row: unknown[]) => unknown, timeoutMs?: number) =>
+    define(
+      name,
+      async (...row: unknown[]) => {
+        const running = Promise.try(body, ...row);
+        unfinished = running;
+        try {
+          await running;
+        } finally {
+          if (unfinished === running) unfinished = undefined;
+        }
+      },
+      timeoutMs,
+    );
+}
+
+/** Bun's `test`, but `useBrowser` sees when it times out. Bun does not tell its hooks. */
+export const test = Object.assign(tracked(bunTest), {
+  each: (rows: unknown[]) => tracked(bunTest.each(rows)),
+  skipIf: (isSkipped: boolean) => tracked(bunTest.skipIf(isSkipped)),
+});

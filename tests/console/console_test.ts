@@ -1,18 +1,16 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout } from "bun:test";
 import type { Page } from "playwright-core";
 import { words } from "#server/mod.ts";
-import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+import { noBrowser, openBrowser, test, useBrowser } from "./browser.ts";
 import { goodToken } from "./fixture_port.ts";
 import { type ServedConsole, serveConsole } from "./served.ts";
 import { largeSize, makeAnnotatedWorld, makeWorld, smallSize } from "./world/mod.ts";
 
 const { t } = words("en");
 const reason = noBrowser === undefined ? "" : ` (skipped: ${noBrowser})`;
-// A test that times out also ends the browser for all later tests, so the limit is generous.
 setDefaultTimeout(60_000);
 
 describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () => {
-  let browser: Browser;
   let large: ServedConsole;
   let page: Page;
   /** Errors in the browser: scripts, refused resources, the Content-Security-Policy. */
@@ -20,18 +18,15 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
   /** Documents loaded by the main frame. */
   let documents: string[];
 
+  const browser = useBrowser();
   beforeAll(async () => {
-    browser = await openBrowser();
     large = await serveConsole(makeWorld(largeSize));
     const first = await browser.context.newPage();
     await first.goto(`${large.origin}/login?token=${goodToken}`);
     await first.close();
   });
 
-  afterAll(async () => {
-    await browser.close();
-    await large.served.stop();
-  });
+  afterAll(() => large.served.stop());
 
   beforeEach(async () => {
     await browser.context.clearCookies({ name: /language|theme/ });

@@ -1,11 +1,11 @@
 /** The console's forms in Chromium, on a running controller. With MLBT_SCREENSHOTS it keeps pictures in .artifacts/forms. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
-import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+import { noBrowser, test, useBrowser } from "./browser.ts";
 
 setDefaultTimeout(120_000);
 const longName = "a-service-with-a-name-that-is-as-long-as-kubernetes-allows-it-x";
@@ -14,7 +14,6 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
   `forms, script: %p${noBrowser ? ` (${noBrowser})` : ""}`,
   (hasScript) => {
     let cluster: TestCluster;
-    let browser: Browser;
     let page: Page;
     let origin: string;
     const errors: string[] = [];
@@ -24,11 +23,16 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
         fieldManager: "kubectl-edit",
       });
 
+    const browser = useBrowser(
+      (opened) => {
+        page = opened;
+        page.setDefaultTimeout(15_000);
+        page.on("pageerror", (error) => errors.push(String(error)));
+      },
+      { javaScriptEnabled: hasScript },
+    );
     beforeAll(async () => {
-      [cluster, browser] = await Promise.all([
-        TestCluster.start(),
-        openBrowser({ javaScriptEnabled: hasScript }),
-      ]);
+      cluster = await TestCluster.start();
       await cluster.pool("first", ["192.0.2.0/28"]);
       await cluster.pool("other", ["192.0.2.16/28"]);
       await cluster.pool("only-v6", ["2001:db8::/120"]);
@@ -40,15 +44,9 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
         await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
       }
       cluster.api.addToken("admin", { username: "admin", groups: ["system:masters"] });
-      page = await browser.context.newPage();
-      page.setDefaultTimeout(15_000);
-      page.on("pageerror", (error) => errors.push(String(error)));
       await page.goto(`${origin}/login?token=admin`);
     });
-    afterAll(async () => {
-      await browser?.close();
-      await cluster?.stop();
-    });
+    afterAll(() => cluster?.stop());
 
     const click = (name: string) => page.getByRole("button", { name, exact: true }).click();
     const ranges = () => page.getByRole("textbox", { name: "Address ranges" });

@@ -1,27 +1,23 @@
 /** The overview in Chromium: the map, the cards and the search, over a real controller. */
 
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, describe, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
 import { eventually } from "../integration/harness/eventually.ts";
-import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+import { noBrowser, test, useBrowser } from "./browser.ts";
 import { macOf, openScene, routerAs } from "./scenes.ts";
 
 setDefaultTimeout(120_000);
 
 describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: ${noBrowser})` : ""}`, () => {
-  let browser: Browser;
   let scene: Awaited<ReturnType<typeof openScene>>;
   let page: Page;
-  beforeAll(async () => {
-    browser = await openBrowser();
-  });
+  const browser = useBrowser();
   afterEach(async () => {
     await page.close();
     await scene.close();
   });
-  afterAll(() => browser.close());
 
   async function open(size) {
     scene = await openScene(size);

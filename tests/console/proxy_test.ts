@@ -1,5 +1,5 @@
 /** A controller's console in Chromium, behind Debian's nginx and behind oauth2-proxy. */
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { Page } from "playwright-core";
 import { eventually } from "../e2e/support/eventually.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { condaProgram } from "../packages/conda.ts";
-import { type Browser, noBrowser, openBrowser } from "./browser.ts";
+import { noBrowser, test, useBrowser } from "./browser.ts";
 import { nginxCommand, nginxPath } from "./nginx.ts";
 
 setDefaultTimeout(90_000);
@@ -19,25 +19,21 @@ const admin = { username: "anna", groups: ["system:masters"] };
 
 describe.skipIf(lacking !== undefined)(`behind a proxy${lacking ? ` (skipped: ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let browser: Browser;
   let services = 0;
   const children: Bun.Subprocess[] = [];
 
+  const browser = useBrowser();
   beforeAll(async () => {
     cluster = await TestCluster.start();
     cluster.api.addToken(longToken, admin);
     await cluster.pool("first", ["192.0.2.0/24"]);
-    browser = await openBrowser();
   });
   afterEach(async () => {
     for (const page of browser.context.pages().slice(1)) await page.close();
     await browser.context.clearCookies();
     for (const child of children.splice(0)) await stop(child);
   });
-  afterAll(async () => {
-    await browser?.close();
-    await cluster?.stop();
-  });
+  afterAll(() => cluster?.stop());
 
   async function start(port: number, command: string[]): Promise<Bun.Subprocess> {
     const child = Bun.spawn(["setpriv", "--pdeathsig", "KILL", ...command], {

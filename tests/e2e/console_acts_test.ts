@@ -1,10 +1,10 @@
 /** An admin's day in the console, on the sandbox. kubectl is used only for what is not load balancing. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { words } from "#server/mod.ts";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { FormClient } from "../console/form_client.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -14,34 +14,31 @@ import { leaderOf } from "./support/observe.ts";
 const lacking = missing() ?? noBrowser;
 /** Screenshots are kept here after the run. */
 const artifacts = join(import.meta.dir, "..", "..", ".artifacts", "acts");
-// A test that times out also ends the browser, so the limit is generous.
 setDefaultTimeout(120_000);
 
 describe.skipIf(lacking !== undefined)(
   `changes in the console${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
     let cluster: TestCluster;
-    let browser: Browser;
     let page: Page;
     const complaints: string[] = [];
 
-    beforeAll(async () => {
-      mkdirSync(artifacts, { recursive: true });
-      [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
-      page = await browser.context.newPage();
+    useBrowser((opened) => {
+      page = opened;
       page.setDefaultTimeout(15_000);
       page.on("console", (message) => {
         if (message.type() === "error" || message.type() === "warning") complaints.push(message.text());
       });
       page.on("pageerror", (error) => complaints.push(String(error)));
+    });
+    beforeAll(async () => {
+      mkdirSync(artifacts, { recursive: true });
+      cluster = await TestCluster.start();
       await cluster.apply(demo);
       await page.goto(cluster.loginUrl);
     }, 120_000);
 
-    afterAll(async () => {
-      await browser?.close();
-      await cluster?.stop();
-    });
+    afterAll(() => cluster?.stop());
 
     const origin = () => new URL(cluster.loginUrl).origin;
 

@@ -1,39 +1,36 @@
 /** An admin keeps the console open while the controller and the API server restart. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { startRelay } from "#sandbox/agent/relay.ts";
 import { socketDirectory } from "#sandbox/lab/mod.ts";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, openBrowser, test, useBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 
 const lacking = missing() ?? noBrowser;
-// A test that times out also ends the browser, so the limit is generous.
 setDefaultTimeout(90_000);
 
 describe.skipIf(lacking !== undefined)(
   `a console that stays open${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
     let cluster: TestCluster;
-    let browser: Browser;
     let page: Page;
     let origin: string;
 
-    beforeAll(async () => {
-      [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
-      origin = new URL(cluster.loginUrl).origin;
-      page = await browser.context.newPage();
+    useBrowser((opened) => {
+      page = opened;
       page.setDefaultTimeout(30_000);
+    });
+    beforeAll(async () => {
+      cluster = await TestCluster.start();
+      origin = new URL(cluster.loginUrl).origin;
       for (const manifest of [firstPool, l2Advertisement, demo]) await cluster.apply(manifest);
       await page.goto(cluster.loginUrl);
       await page.locator("#stream[data-tone=good]").waitFor();
     }, 120_000);
 
-    afterAll(async () => {
-      await browser?.close();
-      await cluster?.stop();
-    });
+    afterAll(() => cluster?.stop());
 
     test("the login survives a controller restart, and a single controller never calls itself standby", async () => {
       const words: string[] = [];

@@ -1,12 +1,12 @@
 /** How an admin finds a fault with the console, on the sandbox. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import * as v from "valibot";
 import { operations } from "#server/api/operations.ts";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
@@ -15,7 +15,6 @@ import { leaderOf } from "./support/observe.ts";
 const lacking = missing() ?? noBrowser;
 /** Screenshots are kept here after the run. */
 const artifacts = join(import.meta.dir, "..", "..", ".artifacts", "diagnostics");
-// A test that times out also ends the browser, so the limit is generous.
 setDefaultTimeout(120_000);
 
 const address = "192.168.1.240";
@@ -42,26 +41,24 @@ spec:
 
 describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let browser: Browser;
   let page: Page;
   let announcer: string;
   let other: string;
 
+  const browser = useBrowser((opened) => {
+    page = opened;
+    page.setDefaultTimeout(15_000);
+  });
   beforeAll(async () => {
     mkdirSync(artifacts, { recursive: true });
-    [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
-    page = await browser.context.newPage();
-    page.setDefaultTimeout(15_000);
+    cluster = await TestCluster.start();
     for (const manifest of [firstPool, l2Advertisement, demo, oldConfig, peer]) await cluster.apply(manifest);
     announcer = (await eventually("a node announces", () => leaderOf(cluster, address))) as string;
     other = ["node1", "node2", "node3"].find((node) => node !== announcer) ?? "";
     await page.goto(cluster.loginUrl);
   }, 120_000);
 
-  afterAll(async () => {
-    await browser?.close();
-    await cluster?.stop();
-  });
+  afterAll(() => cluster?.stop());
 
   const origin = () => new URL(cluster.loginUrl).origin;
 

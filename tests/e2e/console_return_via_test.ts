@@ -1,7 +1,7 @@
 /** An admin sets `metallb.io/return-via` in the console, on the sandbox. */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect } from "bun:test";
 import { join } from "node:path";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { ClusterLan } from "./support/lan.ts";
 
@@ -12,16 +12,13 @@ describe.skipIf(lacking !== undefined)(
   `return-via in the console${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
     let cluster: TestCluster;
-    let browser: Browser;
+    const browser = useBrowser();
     beforeAll(async () => {
-      [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
+      cluster = await TestCluster.start();
       for (const name of ["layer2", "bgp"])
         await cluster.kubectl("apply", "-f", join(examples, `${name}.yaml`));
     }, 120_000);
-    afterAll(async () => {
-      await browser?.close();
-      await cluster?.stop();
-    });
+    afterAll(() => cluster?.stop());
 
     test("the form refuses a wrong value; the preview, the pool and the peer show the way back", async () => {
       const page = await browser.context.newPage();

@@ -1,10 +1,10 @@
 /** A newcomer's first minutes in the console, and the way back from a mistake, on the sandbox. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgpService, demo } from "./support/manifests.ts";
@@ -16,15 +16,16 @@ setDefaultTimeout(120_000);
 
 describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let browser: Browser;
   let page: Page;
   let origin: string;
 
+  const browser = useBrowser((opened) => {
+    page = opened;
+    page.setDefaultTimeout(45_000);
+  });
   beforeAll(async () => {
     mkdirSync(artifacts, { recursive: true });
-    [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
-    page = await browser.context.newPage();
-    page.setDefaultTimeout(45_000);
+    cluster = await TestCluster.start();
     origin = new URL(cluster.loginUrl).origin;
     await cluster.exec("client", ["ip", "address", "add", "192.168.1.245/24", "dev", "eth0"]);
     await page.goto(cluster.loginUrl);
@@ -41,10 +42,7 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     );
   }, 120_000);
 
-  afterAll(async () => {
-    await browser?.close();
-    await cluster?.stop();
-  });
+  afterAll(() => cluster?.stop());
 
   const click = (name: string) => page.getByRole("button", { name }).first().click();
   const heading = (name: string) => page.getByRole("heading", { name }).waitFor();
