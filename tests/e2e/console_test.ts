@@ -1,9 +1,9 @@
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { reason, reasonText } from "#core/reason/mod.ts";
-import { type Browser, noBrowser, openBrowser } from "../console/browser.ts";
+import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
@@ -14,22 +14,18 @@ const lacking = missing("bird", "curl") ?? noBrowser;
 const vip = "192.168.1.240";
 /** Screenshots are kept here after the run. */
 const artifacts = join(import.meta.dir, "..", "..", ".artifacts");
-// A test that times out also ends the browser, so the limit is generous.
 setDefaultTimeout(90_000);
 
 describe.skipIf(lacking !== undefined)(
   `the console of a running cluster${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
     let cluster: TestCluster;
-    let browser: Browser;
     let page: Page;
     const complaints: string[] = [];
     const documents: string[] = [];
 
-    beforeAll(async () => {
-      mkdirSync(artifacts, { recursive: true });
-      [cluster, browser] = await Promise.all([TestCluster.start(), openBrowser()]);
-      page = await browser.context.newPage();
+    useBrowser((opened) => {
+      page = opened;
       page.setDefaultTimeout(15_000);
       page.on("console", (message) => {
         if (message.type() === "error" || message.type() === "warning") complaints.push(message.text());
@@ -38,12 +34,13 @@ describe.skipIf(lacking !== undefined)(
       page.on("request", (request) => {
         if (request.isNavigationRequest()) documents.push(new URL(request.url()).pathname);
       });
+    });
+    beforeAll(async () => {
+      mkdirSync(artifacts, { recursive: true });
+      cluster = await TestCluster.start();
     }, 120_000);
 
-    afterAll(async () => {
-      await browser?.close();
-      await cluster?.stop();
-    });
+    afterAll(() => cluster?.stop());
 
     const shot = (name: string) => page.screenshot({ path: join(artifacts, `${name}.png`), fullPage: true });
     const visit = async (link: string) => {
