@@ -25,6 +25,8 @@ remove_cgroups() {
 }
 
 remove_cgroups || true
+# When a test times out, `bun test` sends SIGTERM to all its children.
+trap : TERM
 unshare --pid --mount --net --fork --kill-child bash "$0" "$@" || true
 rm -rf "$logs"
 mkdir -p "$(dirname "$logs")"

@@ -8,6 +8,7 @@ import {
   type SandboxStatus,
   socketDirectory,
 } from "#sandbox/mod.ts";
+import { outlastTimeouts } from "../../integration/harness/outlast_timeouts.ts";
 import { eventually } from "./eventually.ts";
 import { type Finished, must, run } from "./run.ts";
 
@@ -22,15 +23,8 @@ export function missing(...programs: string[]): string | undefined {
   return ["ip", "nft", "kubectl", ...programs].find((program) => !Bun.which(program));
 }
 
-/**
- * When a test times out, `bun test` sends SIGTERM to all its children, also to those of beforeAll. This shell takes the
- * signal in the sandbox's place, and has its exit code. The first line of output is the sandbox's process id. When the
- * test process ends, the kernel kills the shell and sends the sandbox SIGTERM.
- */
-const outlastTimeouts = [
-  ...["setpriv", "--pdeathsig", "KILL", "sh", "-c", 'trap : TERM; "$@"; exit', "sh"],
-  ...["setpriv", "--pdeathsig", "TERM", "sh", "-c", 'echo $$; exec "$@"', "sh"],
-];
+/** The first line of output is the sandbox's process id. */
+const launcher = [...outlastTimeouts("TERM"), "sh", "-c", 'echo $$; exec "$@"', "sh"];
 
 interface ClusterOptions {
   flags?: string[];
@@ -53,7 +47,7 @@ export class TestCluster {
     this.stateDirectory = stateDirectory;
     this.#process = Bun.spawn(
       [
-        ...outlastTimeouts,
+        ...launcher,
         process.execPath,
         main,
         "sandbox",
