@@ -1,8 +1,8 @@
 // @lane cluster
 import { afterAll, expect, test } from "bun:test";
-import { rmSync } from "node:fs";
+import { rmSync, symlinkSync } from "node:fs";
 import manifest from "../../package.json" with { type: "json" };
-import { checkOutRelease, missingHistory, releases } from "../released/release.ts";
+import { checkOutRelease, missingHistory, releases, todaysTree } from "../released/release.ts";
 import { addressesOfService, during, untilAnswered } from "./harness/client.ts";
 import { documented } from "./harness/docs.ts";
 import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
@@ -58,6 +58,8 @@ onCluster(
     test("that release serves the examples, installed by its own README", async () => {
       tree = await checkOutRelease(previous);
       oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
+      // Its image takes Debian's programs from there, because the client cannot download them.
+      symlinkSync(`${todaysTree}/.tools`, `${tree}/.tools`);
       // Its ./run would download the development tools.
       const builder = `${tree}/tools/image/build.ts`;
       const install = documented(`${tree}/README.md`, "Install it").replace("./run image", `bun ${builder}`);
