@@ -55,6 +55,14 @@ document.addEventListener("htmx:before:request", (event) => {
     ctx.request.action = ctx.sourceElement.getAttribute("hx-get");
 });
 
+// Results give their region a new URL, and htmx then drops a search that still waits for its delay.
+document.addEventListener("htmx:after:swap", (event) => {
+  const { sourceElement: form, request } = event.detail.ctx ?? {};
+  const input = form?.matches("[data-region] form[role=search]") && form.elements.search;
+  if (input && input.value !== new URL(request.action, location.href).searchParams.get("search"))
+    form.requestSubmit();
+});
+
 // One polite live region for the whole console, outside the parts that refresh: it announces a change of the alarms.
 let announced = document.getElementById("strip")?.dataset.alarm;
 function announceAlarms() {

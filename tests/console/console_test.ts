@@ -134,6 +134,19 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     expect(complaints).toEqual([]);
   });
 
+  test("a letter that is typed just before the results arrive is searched for", async () => {
+    await open("/services");
+    await page.evaluate(`document.addEventListener("htmx:before:swap", ({ detail }) => {
+      const input = document.activeElement;
+      if (!detail.ctx.request.action.endsWith("registry-18")) return;
+      input.value = "registry-188";
+      input.dispatchEvent(new Event("input", { bubbles: true }));
+    })`);
+    await page.getByRole("searchbox").fill("registry-18");
+    await page.waitForURL("**/services?search=registry-188");
+    expect(complaints).toEqual([]);
+  });
+
   test("a poke during a search does not bring the old rows back", async () => {
     await open("/services");
     let release = () => {};
@@ -147,7 +160,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     const searching = page.waitForRequest(/search=registry-188/);
     await page.getByRole("searchbox").fill("registry-188");
     await searching;
-    // The region gets this event while its search is delayed: it must refresh pathAfterWrite, with the new search.
+    // The region gets this event while its search is delayed: it must refresh afterwards, with the new search.
     await page.evaluate("document.getElementById('live').dispatchEvent(new CustomEvent('services'))");
     const pulled: string[] = [];
     page.on("request", (request) => {
