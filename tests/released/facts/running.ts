@@ -83,6 +83,8 @@ export async function openApiFacts(cluster: TestCluster): Promise<string[]> {
 const writtenKinds =
   "services,ipaddresspools,servicel2statuses,servicebgpstatuses,bgpsessionstates,configurationstates";
 const varyingValues = /(Time|\.message|last-applied-configuration) = /;
+/** It holds the names of Pods and times. */
+const reportsValue = /(?<=speaker-reports) = .*/;
 
 /** What controller and speakers write for other programs, with the values: the same input gives the same addresses. */
 export async function objectFacts(cluster: TestCluster): Promise<string[]> {
@@ -95,9 +97,9 @@ export async function objectFacts(cluster: TestCluster): Promise<string[]> {
       return namespace === "metallb-system" ? typeFacts(`Lease ${name}`, object.spec) : [];
     const hasOwnName = kind === "Service" || kind === "IPAddressPool" || kind === "ConfigurationState";
     const about = hasOwnName ? name : (labels?.["metallb.io/service-name"] ?? labels?.["metallb.io/peer"]);
-    return valueFacts(`${kind} ${namespace}/${about}`, { labels, annotations, status }).filter(
-      (fact) => !varyingValues.test(fact),
-    );
+    return valueFacts(`${kind} ${namespace}/${about}`, { labels, annotations, status })
+      .filter((fact) => !varyingValues.test(fact))
+      .map((fact) => fact.replace(reportsValue, ""));
   });
 }
 
