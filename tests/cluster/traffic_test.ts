@@ -1,5 +1,6 @@
 // @lane cluster
 import { describe, expect, test } from "bun:test";
+import { currentRun } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -13,7 +14,7 @@ import { proxyModes } from "./harness/configuration.ts";
 import { documented } from "./harness/docs.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
-import { cluster, onCluster, terminal, untilRolledOut } from "./harness/shared.ts";
+import { audit, cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
 
 const withPods: NodeName[] = ["node1", "node2"];
 const families = ["ipv4", "ipv6"] as const;
@@ -29,7 +30,10 @@ const service = ({ name, protocol, policy }: (typeof services)[number]) =>
 
 onCluster("traffic on real nodes", () => {
   test("the README's commands install the product, and dual-stack Services get addresses", async () => {
-    await terminal().run(documented("README.md", "Install it"));
+    const commands = documented("README.md", "Install it");
+    // Building and loading the image again takes a minute.
+    if (currentRun !== "all") await provideImage();
+    await terminal().run(currentRun === "all" ? commands : commands.slice(commands.indexOf("kubectl")));
     await untilRolledOut();
     const peer = { myASN: 64500, peerASN: 64501, bfdProfile: "router" };
     await apply(
@@ -106,6 +110,8 @@ onCluster("traffic on real nodes", () => {
       await Bun.sleep(35_000);
       await cluster.exec("client", "ip", "neighbour", "flush", "all");
       for (const address of all()) await ask(address);
+      // An API server that starts refuses requests until it has read the roles.
+      await audit.intend(/: 403 /);
       await cluster.startAll();
       await apply(service({ name: "late", protocol: "layer2", policy: "Cluster" }));
       await addressesOfService("late");

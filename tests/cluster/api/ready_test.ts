@@ -103,7 +103,8 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await plane?.[Symbol.asyncDispose]();
   });
 
-  test("with the definitions and rights of the last release the controller works and warns of nothing", async () => {
+  test("with the definitions and rights of an earlier release the controller works and warns of nothing", async () => {
+    await plane.audit.intend(/^controller patch .*: 403 /);
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
     );
@@ -133,6 +134,8 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
   test("with today's rights and the old definitions, which drop the condition, it is written once", async () => {
     await install(readFileSync(join(root, manifest), "utf8"), /Role/);
     await restart();
+    // From here on no refusal is intended.
+    await plane.audit.check();
     await serve("third");
     await serve("fourth");
     expect(writes.filter((each) => !each.startsWith("ipaddresspools")).sort()).toEqual(
