@@ -46,7 +46,8 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
   }, 60_000);
 
   test("an interface that is deleted and created again under its name answers with its new MAC", async () => {
-    const { address, announcer } = await env.serve("recreated");
+    // Its only candidate. On a busy machine each new link counts as a failure, and the third makes a node come last.
+    const { address, announcer } = await env.serve("recreated", { policy: "Local" });
     const station = env.lan.station(announcer);
     const mac = "02:00:00:00:14:14";
     await env.lan.replug(announcer, mac);
@@ -61,7 +62,7 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
   }, 60_000);
 
   test("an interface that is a slave or down sends no extra answer: one reply to a request", async () => {
-    const { address, announcer } = await env.serve("one-reply");
+    const { address, announcer } = await env.serve("one-reply", { policy: "Local" });
     const { namespace } = env.lan.station(announcer);
     // Two more ports of the LAN on the node: one is the slave of a bridge that is down, the other is down
     // itself.
