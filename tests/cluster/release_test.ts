@@ -3,6 +3,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { currentRun } from "../run_all/runs.ts";
 import { until, untilAnswered } from "./harness/client.ts";
 import { registryHost } from "./harness/plan.ts";
 import { cluster, onCluster, step, terminal, untilRolledOut } from "./harness/shared.ts";
@@ -13,6 +14,8 @@ const registry = `${registryHost}/run-${Date.now()}`;
 const examples = ["192.168.1.240", "203.0.113.10"];
 const lacking = ["docker-registry", "skopeo"].find((program) => !Bun.which(program));
 let admin: Terminal;
+
+afterAll(() => cluster?.stop("registry"));
 
 async function startRegistry(): Promise<void> {
   const file = join(cluster.state, "registry.yaml");
@@ -85,22 +88,22 @@ onCluster(
   lacking,
 );
 
-onCluster(
-  "a release by kubectl",
-  () => {
-    afterAll(() => cluster.stop("registry"));
+// install_test.ts and first_address_test.ts install the same manifests from a checkout.
+if (currentRun === "all")
+  onCluster(
+    "a release by kubectl",
+    () => {
+      test("its manifests install the image by digest", async () => {
+        await admin.run(step("kubectl", "dist/"));
+        await expectExamplesAnswer();
+        expect(await images()).toEqual([releasedImage()]);
+      });
 
-    test("its manifests install the image by digest", async () => {
-      await admin.run(step("kubectl", "dist/"));
-      await expectExamplesAnswer();
-      expect(await images()).toEqual([releasedImage()]);
-    });
-
-    test("kustomize takes the image from the registry by its tag", async () => {
-      await admin.run(step("kustomize", "my-metallb"));
-      await expectExamplesAnswer();
-      expect(await images()).toEqual([await admin.run('printf %s "$REGISTRY/metallb-ts:$VERSION"')]);
-    });
-  },
-  lacking,
-);
+      test("kustomize takes the image from the registry by its tag", async () => {
+        await admin.run(step("kustomize", "my-metallb"));
+        await expectExamplesAnswer();
+        expect(await images()).toEqual([await admin.run('printf %s "$REGISTRY/metallb-ts:$VERSION"')]);
+      });
+    },
+    lacking,
+  );

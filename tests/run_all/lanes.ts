@@ -1,7 +1,12 @@
 import type { Lane, Stage } from "./stage.ts";
 
 /** Each worker plays one stage at a time, from the first of its lanes that has any left. */
-const workers: readonly (readonly Lane[])[] = [["cluster", "common"], ["quiet"], ["common"], ["background"]];
+const workers: readonly (readonly Lane[])[] = [
+  ["cluster", "common"],
+  ["quiet", "common"],
+  ["common"],
+  ["background"],
+];
 
 /** Plays every stage once, those of a lane in their order. After `signal` none starts. */
 export async function playLanes(

@@ -16,10 +16,29 @@ export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Ru
 
 /** The shortest run that has a file, by the first pattern that matches its path. */
 export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
-  // The sandbox's own API server. Every test that uses it would show a fault in it.
+  // The tools of other tests, which would show a fault in them.
   ["sandbox/api_server/**", "all"],
-  ["tests/integration/sandbox_api_*", "all"],
+  ["tests/integration/{sandbox_api,agent,lab}_*", "all"],
   ["tests/fuzz/api_server_test.ts", "all"],
+  ["tests/simulation/simulator_test.ts", "all"],
+  ["tests/{console,e2e/support}/timeout_test.ts", "all"],
+  ["tests/e2e/lifecycle_test.ts", "all"],
+  ["tests/cluster/api/audit_test.ts", "all"],
+
+  // More cases of what the real cluster, tests/integration or the simulator show in every run.
+  ["tests/e2e/{main_job,election,record,findings,own_addresses,connections,bfd}_test.ts", "all"],
+  ["tests/e2e/{configuration,two_controllers,rights,troubleshooting}_test.ts", "all"],
+  ["tests/e2e/{announcement_state,first_boot}_test.ts", "all"],
+  ["tests/e2e/console_{alive,return_via}_test.ts", "all"],
+  ["tests/e2e/failover/{links,loss,partition,comeback,sessions}_test.ts", "all"],
+  ["tests/cluster/api/{conflicts,etcd_restore,other_writer}_test.ts", "all"],
+  ["tests/integration/release_test.ts", "all"],
+  ["tests/released/rolling_update_test.ts", "all"],
+
+  // Sweeps over every page, every flood and random changes.
+  ["tests/console/accessibility_test.ts", "all"],
+  ["tests/integration/flood_test.ts", "all"],
+  ["tests/simulation/previews_test.ts", "all"],
 
   ["tests/*_test.ts", "quick"],
   ["tests/run_all/*", "quick"],

@@ -18,8 +18,13 @@ test("all has every test file once, and each run has the shorter one", () => {
   expect(change.length).toBeLessThan(all.length);
 });
 
-test.each(firstRuns)("the pattern %s matches a file", (pattern) => {
-  expect(testFiles().some((file) => new Bun.Glob(pattern).match(file))).toBe(true);
+test.each(firstRuns)("each alternative of %s matches a file", (pattern) => {
+  const files = testFiles();
+  for (const one of Bun.$.braces(pattern))
+    expect(
+      files.some((file) => new Bun.Glob(one).match(file)),
+      one,
+    ).toBe(true);
 });
 
 test("the shards together have every stage once", () => {

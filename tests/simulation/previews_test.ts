@@ -1,6 +1,5 @@
 // @lane background
 import { expect, test } from "bun:test";
-import { inTurn } from "../run_all/runs.ts";
 import { limitMs, simCommand } from "./sim_command.ts";
 
 const { sim } = simCommand();
@@ -8,9 +7,7 @@ const { sim } = simCommand();
 test(
   "a preview equals what then happens, and status, the API and the pages name the same findings",
   async () => {
-    const runs = inTurn([1, 7], 0).map((first) =>
-      sim("--previews", "--seed", first, "--seeds", 6, "--no-shrink"),
-    );
+    const runs = [1, 7].map((first) => sim("--previews", "--seed", first, "--seeds", 6, "--no-shrink"));
     for (const { output } of await Promise.all(runs)) expect(output).toStartWith("6 played, 0 failed");
   },
   3 * limitMs,
