@@ -33,9 +33,9 @@ spec:
         - name: controller
           image: localhost/metallb-ts:0.3.0
           imagePullPolicy: IfNotPresent
-          # args holds only flags, as in MetalLB, so that a patch can replace it.
           terminationMessagePath: /dev/termination-log
           terminationMessagePolicy: File
+          # args holds only flags, as in MetalLB, so that a patch can replace it.
           command: [/usr/bin/metallb, controller]
           args: [--port=7472, --log-level=info]
           env:
