@@ -59,6 +59,7 @@ describe.skipIf(skipReason !== undefined)(
     test("a free address is probed three times, and then announced and answered", async () => {
       const node = await start("node1");
       const seen = await capture();
+      const ownedAt = Date.now();
       probe(node, vip);
       const { at } = await node.until("announced");
       await eventually("the announcement arrives", () => seen.gratuitous(vip).length >= 2, limitMs);
@@ -67,9 +68,10 @@ describe.skipIf(skipReason !== undefined)(
         Array(3).fill([lan.mac("node1"), "ff:ff:ff:ff:ff:ff"]),
       );
       const times = [...probes.map((each) => each.at), seen.gratuitous(vip)[0]?.at ?? 0];
-      for (let index = 1; index < times.length; index++)
-        expect((times[index] ?? 0) - (times[index - 1] ?? 0)).toBeGreaterThanOrEqual(90);
-      expect(at).toBeGreaterThanOrEqual((times[0] ?? 0) + 290);
+      // Counted from the command: a frame that leaves late shortens the gap to the next one.
+      for (const [index, sentAt] of times.entries())
+        expect(sentAt - ownedAt).toBeGreaterThanOrEqual(index * 100 - 10);
+      expect(at - ownedAt).toBeGreaterThanOrEqual(290);
       expect(lan.arping("client", vip, 2)).toEqual([lan.mac("node1"), lan.mac("node1")]);
       expect(node.reports.filter(({ type }) => type === "conflict")).toEqual([]);
       // Once it is announced it is not probed again, whatever other hosts send.
