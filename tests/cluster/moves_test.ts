@@ -199,7 +199,8 @@ onCluster("planned moves with NET_ADMIN", () => {
     ]);
     try {
       await until("tcpdump listens", async () => existsSync(capture));
-      await ask(address, requests);
+      // The limit covers a busy machine and repeated SYNs, which both sides count.
+      await ask(address, requests, 10);
       await until("both agree within 1 %", async () => {
         const after = await counters(address);
         const seen = { connections: requests, ...(await captured(capture, address)) };
