@@ -199,8 +199,7 @@ onCluster("planned moves with NET_ADMIN", () => {
     ]);
     try {
       await until("tcpdump listens", async () => existsSync(capture));
-      // The limit covers a busy machine and repeated SYNs, which both sides count.
-      await ask(address, requests, 10);
+      await ask(address, requests);
       await until("both agree within 1 %", async () => {
         const after = await counters(address);
         const seen = { connections: requests, ...(await captured(capture, address)) };

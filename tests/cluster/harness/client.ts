@@ -18,10 +18,9 @@ export function until<T>(what: string, probe: () => Promise<T | undefined | fals
 }
 
 /** Requests that must all be answered, each on a connection of its own. */
-export async function ask(address: string, count = 1, limitSeconds = 3): Promise<Answer[]> {
+export async function ask(address: string, count = 1): Promise<Answer[]> {
   const url = `http://${address.includes(":") ? `[${address}]` : address}/?[1-${count}]`;
-  const flags = ["--silent", "--show-error", "--fail", "--fail-early", "--noproxy", "*"];
-  flags.push("--max-time", `${limitSeconds}`);
+  const flags = ["--silent", "--show-error", "--fail", "--fail-early", "--max-time", "3", "--noproxy", "*"];
   const text = await cluster.exec("client", "curl", ...flags, "-H", "Connection: close", "-w", "\\n", url);
   return text
     .trim()
