@@ -58,21 +58,29 @@ export class TcpProbePorts {
   }
 }
 
-/** For a packet socket of every EtherType: passes the headers of SYN-ACKs and resets to the ports, on exactly this interface. */
-export function tcpReplyFilter(interfaceIndex: number, ports: readonly number[]): Uint8Array {
+/**
+ * For a packet socket of every EtherType: passes the headers of SYN-ACKs and resets to the ports, on exactly this
+ * interface. A tunnel's packets begin with the IP header.
+ */
+export function tcpReplyFilter(
+  interfaceIndex: number,
+  ports: readonly number[],
+  isTunnel: boolean,
+): Uint8Array {
+  const ipAt = isTunnel ? 0 : ethernetBytes;
   const replySteps = (protocolAt: number, tcpAt: number): BpfStep[] => [
-    { load: 1, at: ethernetBytes + protocolAt },
+    { load: 1, at: ipAt + protocolAt },
     { ifEqual: tcp, otherwise: "drop" },
-    { load: 1, at: ethernetBytes + tcpAt + 13 },
+    { load: 1, at: ipAt + tcpAt + 13 },
     { and: tcpFlag.syn | tcpFlag.reset },
     { ifEqual: 0, matched: "drop" },
-    { load: 2, at: ethernetBytes + tcpAt + 2 },
+    { load: 2, at: ipAt + tcpAt + 2 },
     { goto: "port" },
   ];
   return assemble([
-    { load: 2, at: 12 },
-    { ifEqual: etherTypeIpv6, matched: "IPv6" },
-    { ifEqual: etherTypeIpv4, otherwise: "drop" },
+    ...(isTunnel ? ([{ load: 1, at: 0 }, { shiftRight: 4 }] as const) : ([{ load: 2, at: 12 }] as const)),
+    { ifEqual: isTunnel ? 6 : etherTypeIpv6, matched: "IPv6" },
+    { ifEqual: isTunnel ? 4 : etherTypeIpv4, otherwise: "drop" },
     ...replySteps(9, 20),
     { label: "IPv6" },
     ...replySteps(6, 40),

@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
+import { clusterIpServices } from "#core/delivery/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
@@ -60,8 +61,12 @@ export function watchForController(options: ClusterOptions) {
 export function watchForSpeaker(options: ClusterOptions) {
   const watch = watcher(options);
   const { namespace } = options;
+  const checked = clusterIpServices(namespace);
   return {
-    services: watch({ resource: resources.services, project: announcedServiceView }),
+    services: watch({
+      resource: resources.services,
+      project: (object) => announcedServiceView(object, checked),
+    }),
     slices: watch({ ...slices, project: announcedSliceView }),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
     ...watchShared(options, ({ status: _, ...object }) => configObject(object)),

@@ -107,7 +107,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     const node = this.#node;
     this.live(
       "metallb_speaker_delivery_failing",
-      "1 while this node fails the delivery check; the labels say what was tried",
+      "1 while this node fails the delivery check as a whole; the labels say what was tried",
       ["node", "service", "ip", "port"],
       (gauge) => {
         const { service, address: ip, port } = delivery.state?.failure ?? {};
@@ -115,11 +115,20 @@ export class SpeakerMetrics extends ComponentMetrics {
       },
     );
     this.live(
+      "metallb_speaker_service_failing",
+      "1 for a Service that answers through another node, but not through this one",
+      ["node", "service", "ip", "port"],
+      (gauge) => {
+        for (const { service, address: ip, port } of delivery.view()?.failedServices ?? [])
+          gauge.set({ node, service, ip, port }, 1);
+      },
+    );
+    this.live(
       "metallb_speaker_service_unanswered",
       "1 for a checked Service that does not answer through this node, which is not the node's fault",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        for (const { service, address: ip, port } of delivery.state?.unanswered ?? [])
+        for (const { service, address: ip, port } of delivery.view()?.unanswered ?? [])
           gauge.set({ node, service, ip, port }, 1);
       },
     );

@@ -45,12 +45,12 @@ export async function runSpeaker(
   const { dataPlaneOf = openDataPlane } = dependencies;
   const ended = new AbortController();
   const { connection, contact } = await connectCluster(options, dependencies, ended.signal);
-  const { cluster, log, clock, metrics } = connection;
+  const { cluster, namespace, log, clock, metrics } = connection;
   const secret = recordOnly ? undefined : await ringSecret(options, connection);
   const gossip = await openMemberlist(options, log, secret);
   const dataPlane = await dataPlaneOf(options, log, secret);
 
-  const speaker = new Speaker({ ...options, hasDataPlane: dataPlane !== undefined }, kernelTables);
+  const speaker = new Speaker({ ...options, namespace, hasDataPlane: dataPlane !== undefined }, kernelTables);
   const inbox = new Inbox();
   const returnPaths = new ReturnPaths(connection, () => outputs.bgp.sessions());
   const send = (event: SpeakerEvent): void => {

@@ -32,7 +32,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   cluster: ["ipam", "config", "net", "bytes", "reason"],
   l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
   bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  traffic: ["cluster", "config", "net"],
+  traffic: ["cluster", "config", "delivery", "net"],
   speaker: [
     "l2",
     "bgp",

@@ -15,6 +15,8 @@ export {
   areExtrasInForce,
   dampedUntilMs,
   drainAnnotation,
+  failsFor,
+  failureChange,
   hasInterface,
   isDeliveryKnown,
   isDraining,

@@ -34,15 +34,35 @@ export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
   const living = nodes.filter(({ hasSpeaker }) => hasSpeaker);
   const standIns = new Map(living.map(({ name, facts }) => [facts?.standsInFor, name]));
-  const isAnyFailing = living.some(({ facts }) => facts?.failsCheck);
+  const areAddressesKnown = living.every(({ facts }) => facts?.failingAddresses);
   return nodes.map((node) => {
     const { name, hasSpeaker, facts } = node;
     const standIn = hasSpeaker ? undefined : standIns.get(name);
-    if (standIn !== undefined) return { ...node, hasSpeaker: true, standIn, facts: facts ?? assumedFacts(0) };
-    return hasSpeaker && isAnyFailing
-      ? { ...node, failsCheck: facts?.failsCheck, isRouting: facts?.isRouting }
-      : node;
+    const isAnyFailing = areAddressesKnown && facts?.failingAddresses?.length;
+    const failingAddresses = isAnyFailing ? new Set(facts.failingAddresses) : undefined;
+    if (standIn !== undefined)
+      return { ...node, hasSpeaker: true, standIn, facts: facts ?? assumedFacts(0), failingAddresses };
+    const failsCheck = facts?.failsCheck;
+    return hasSpeaker && (failsCheck || failingAddresses) ? { ...node, failsCheck, failingAddresses } : node;
   });
+}
+
+/** Whether the node fails the delivery check for one of these addresses. */
+export function failsFor({ failingAddresses }: NodeFacts, addresses: readonly string[]): boolean {
+  return failingAddresses !== undefined && addresses.some((address) => failingAddresses.has(address));
+}
+
+/** The addresses for which a node has begun or ceased to fail. {@link nodeChange} leaves that out. */
+export function failureChange(before: readonly NodeFacts[], after: readonly NodeFacts[]): string[] {
+  const pairsOf = (nodes: readonly NodeFacts[]): Set<string> =>
+    new Set(
+      nodes.flatMap(({ name, failingAddresses = [] }) =>
+        Array.from(failingAddresses, (each) => `${each} ${name}`),
+      ),
+    );
+  return Array.from(pairsOf(before).symmetricDifference(pairsOf(after)), (pair) =>
+    pair.slice(0, pair.indexOf(" ")),
+  );
 }
 
 /** For one of our speakers whose facts have not arrived: it may have any interface, and turns no rule off. */
@@ -55,6 +75,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     isAnswering: true,
     ranksReadiness: true,
     knowsDelivery: true,
+    failingAddresses: [],
   };
 }
 
@@ -200,7 +221,6 @@ export function nodeChange(
       previous.networkUnavailable === node.networkUnavailable &&
       (previous.isDraining ?? false) === (node.isDraining ?? false) &&
       previous.failsCheck === node.failsCheck &&
-      previous.isRouting === node.isRouting &&
       previous.standIn === node.standIn &&
       sameFacts(previous.facts, node.facts);
     if (!isSame) changed.push(node);

@@ -77,6 +77,7 @@ describe("ReportedFacts", () => {
       isTruncated: true,
       ranksReadiness: true,
       knowsDelivery: true,
+      failingAddresses: [],
       stableSince: 5,
       flaps: 0,
       isAnswering: true,

@@ -3,11 +3,13 @@ import {
   addressFromBytes,
   addressToBytes,
   familyBits,
+  formatAddress,
   type Mac,
   macFromBytes,
   macToBytes,
   maskAddress,
   type Prefix,
+  parseAddress,
 } from "#core/net/mod.ts";
 import type { SpeakerFacts } from "./types.ts";
 
@@ -15,16 +17,17 @@ import type { SpeakerFacts } from "./types.ts";
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
  *
  *      0       1       2               6       8       9
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - -
- *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - -
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - -
+ *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor | failingAddresses
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - -
  *
  * An interface: length and UTF-8 of its name, the count of its prefixes; a prefix: 4 or 6, its length in bits, and as
  * many bytes of the address as these bits need. A MAC: 6 bytes. `standsInFor`, only with its flag: length and UTF-8.
- * Older releases end after the interfaces or the MACs; what a later one adds is ignored.
+ * `failingAddresses`, only with its flag: a count, and each as a prefix of full length. The message may end before it if
+ * it is empty. Older releases end earlier; what a later one adds is ignored.
  */
 const version = 1;
-const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64 } as const;
+const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
 /** Fields that are true or absent. */
 const marks = [
   ["ranksReadiness", 4],
@@ -41,7 +44,10 @@ const macBytes = 6;
 /** `version`: another format; `short`: ends too early; `name`, `prefix`: not what the format allows. */
 export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "prefix";
 
-/** Data that does not fit is left out: for interfaces and prefixes `isTruncated` is set, MACs are only cut short. */
+/**
+ * Data that does not fit is left out: for interfaces and prefixes `isTruncated` is set, MACs are only cut short. Failing
+ * addresses get the room that is left, because tenants can cause them.
+ */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const absent = new TextEncoder().encode(facts.standsInFor);
   const interfaces = new Writer(
@@ -75,6 +81,7 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     .u8(
       marks.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0) |
         (absent.length > 0 ? flag.standsInFor : 0) |
+        (facts.failingAddresses ? flag.failingAddresses : 0) |
         (isTruncated ? flag.isTruncated : 0) |
         (facts.isAnswering ? flag.isAnswering : 0),
     )
@@ -82,9 +89,19 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     .u16(clamped(facts.flaps, 0xffff))
     .u8(listed.length)
     .bytes(interfaces.finish());
-  if (macs.length + absent.length > 0) writer.u8(macs.length);
+  const failing = (facts.failingAddresses ?? []).slice(0, 255).flatMap((text) => parseAddress(text) ?? []);
+  if (macs.length + absent.length + failing.length > 0 && writer.free > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
   if (absent.length > 0) writer.u8(absent.length).bytes(absent);
+  let room = writer.free - 1;
+  const fitting = failing
+    .map((address) => prefixBytes({ address, length: familyBits(address.family) }))
+    .filter(({ length }) => {
+      room -= length;
+      return room >= 0;
+    });
+  if (fitting.length > 0) writer.u8(fitting.length);
+  for (const bytes of fitting) writer.bytes(bytes);
   return writer.finish();
 }
 
@@ -118,6 +135,15 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const macs: Mac[] = [];
   if (reader.remaining > 0)
     for (let left = reader.u8(); left > 0; left--) macs.push(macFromBytes(reader.bytes(macBytes)));
+  const standsInFor =
+    flags & flag.standsInFor ? new TextDecoder().decode(reader.bytes(reader.u8())) : undefined;
+  const failingAddresses: string[] = [];
+  if (flags & flag.failingAddresses && reader.remaining > 0)
+    for (let left = reader.u8(); left > 0; left--) {
+      const prefix = readPrefix(reader);
+      if (!prefix) return "prefix";
+      failingAddresses.push(formatAddress(prefix.address));
+    }
   return {
     interfaces,
     isTruncated: (flags & flag.isTruncated) !== 0,
@@ -125,9 +151,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     flaps,
     isAnswering: (flags & flag.isAnswering) !== 0,
     ...Object.fromEntries(marks.filter(([, bit]) => flags & bit).map(([name]) => [name, true])),
-    ...((flags & flag.standsInFor) !== 0 && {
-      standsInFor: new TextDecoder().decode(reader.bytes(reader.u8())),
-    }),
+    ...(standsInFor !== undefined && { standsInFor }),
+    ...((flags & flag.failingAddresses) !== 0 && { failingAddresses }),
     ...(macs.length > 0 && { macs }),
   };
 }

@@ -49,6 +49,31 @@ describe("SpeakerFacts as bytes", () => {
     expect(macs).toEqual(many.slice(0, macs.length));
   });
 
+  test("give failing addresses the room that is left, and no more", () => {
+    const failingAddresses = Array.from(
+      { length: 100 },
+      (_, index) => `${index % 2 ? "10.0.0." : "fd00::"}${index + 1}`,
+    );
+    fc.assert(
+      fc.property(
+        factsOf({ maxLength: 60 }),
+        macsOf,
+        fc.option(fc.constant("node1"), { nil: undefined }),
+        (one, macs, standsInFor) => {
+          const [without, within] = [[], failingAddresses].map((list) =>
+            decodeSpeakerFacts(encodeSpeakerFacts({ ...one, macs, standsInFor, failingAddresses: list })),
+          );
+          const { length } = within.failingAddresses;
+          expect(without.failingAddresses).toEqual([]);
+          expect(within).toEqual({ ...without, failingAddresses: failingAddresses.slice(0, length) });
+        },
+      ),
+    );
+    expect(
+      decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, failingAddresses })).failingAddresses.length,
+    ).toBeGreaterThan(70);
+  });
+
   test("of a speaker before MACs and the ranking of ready endpoints are read without them", () => {
     const { ranksReadiness: _, ...older } = facts;
     const bytes = encodeSpeakerFacts(facts);

@@ -40,10 +40,10 @@ export interface NodeFacts {
   readonly facts?: SpeakerFacts;
   /** Kubernetes knows that the machine is going down. */
   readonly isShuttingDown?: boolean;
-  /** It fails the delivery check, and all speakers know what that means. */
+  /** It fails the delivery check as a whole, and all speakers know what that means. */
   readonly failsCheck?: boolean;
-  /** It has a session with a router. Only set while some node has `failsCheck`. */
-  readonly isRouting?: boolean;
+  /** It fails the check for these, and all speakers know what that means. Never empty. */
+  readonly failingAddresses?: ReadonlySet<string>;
   /** Its speaker restarts, and this node answers for it. It counts as having a speaker. */
   readonly standIn?: string;
 }
@@ -69,8 +69,10 @@ export interface SpeakerFacts {
   readonly macs?: readonly Mac[];
   /** It checks other nodes, and knows the following fields; absent in older releases. */
   readonly knowsDelivery?: true;
-  /** It fails a delivery check that another node passes, or did a short while ago. */
+  /** It fails the delivery check as a whole, or did a short while ago. */
   readonly failsCheck?: true;
+  /** The same for single addresses; absent in older releases, where any failure is one of the whole node. */
+  readonly failingAddresses?: readonly string[];
   /** One of its BGP sessions is established. */
   readonly isRouting?: true;
   /** The node whose speaker restarts, and for which this one answers. */

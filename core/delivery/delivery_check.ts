@@ -1,21 +1,28 @@
+import { Hold } from "./hold.ts";
 import { triesMax } from "./messages.ts";
 import { replyWithinMs } from "./sender.ts";
-import { type Depth, type Outcome, Trial } from "./trial.ts";
+import { type Approach, type Depth, firstApproach, type Outcome, type RoundPart, Trial } from "./trial.ts";
+import { inTurns } from "./turns.ts";
 import type { DeliveryFailure, DeliveryState, ServiceCheck, Tally, Tries } from "./types.ts";
+import { type Evidence, isIpv6, wholeNodeFailures } from "./whole_node.ts";
 
 const intervalMs = 1_000;
 /** For the two messages of a round, on top of the time for the replies. */
 const roundMs = replyWithinMs + 150;
+/** A Service with many closed ports must not keep a speaker that starts from announcing. */
+const firstCheckMaxMs = 2_500;
 /** Proxies get the rules of a new Service at different times, and the slowest node must not fail for that. */
 const newServiceMs = 15_000;
 /** A proxy that has stopped is found by the Services that change. */
 const changedMs = 5_000;
 /** A Service that does not answer is reported after this time, so that a Pod's restart is not. */
 const unansweredMs = 10_000;
-/** A node must pass for this long before it gets addresses again; twice as long after each relapse. */
-const holdMs = { first: 5_000, max: 320_000 };
-/** A failure after this time is no relapse. */
-const relapseMs = 600_000;
+/** Failures that are further apart have different causes, and do not add up to a fault of the node. */
+const sameCauseMs = 10_000;
+/** An address that has never answered is tried less and less often. */
+const uncheckedGapMaxMs = 60_000;
+/** So many IPv6 addresses fit into the speaker's facts beside a few interfaces. */
+const failedServicesMax = 48;
 
 export interface CheckRequest {
   readonly id: number;
@@ -24,32 +31,43 @@ export interface CheckRequest {
   readonly tries: readonly Tries[];
 }
 
-interface Entry {
+interface Entry extends Evidence {
   check: ServiceCheck;
-  status: "new" | "passed" | "unanswered" | "failed";
+  status: Evidence["status"];
   since: number;
   triedAt: number;
   changedAt: number;
+  hasPassed: boolean;
+  /** It has passed since the Service last changed. */
+  isProven: boolean;
+  hasStopped: boolean;
+  approach: Approach;
   trial: Trial | undefined;
+  /** If its trial goes badly, all other addresses are tried. */
+  raisesAlarm: boolean;
+  /** While the status is "failed". */
+  failure: DeliveryFailure | undefined;
+  /** While the status is "unanswered": the node port that answers. */
+  nodePort: number | undefined;
+  readonly hold: Hold;
 }
 
 /**
- * Decides whether this node delivers, from a sample of Services. Each second it tries one Service of each family that
- * passed before, which finds a fault of the whole node at once, and one more in turn. Times are monotonic ms.
+ * Decides for which Services of a sample this node fails, and whether it fails as a whole. Each second it tries one
+ * address of each family that passed before, and one more in turn. When one of them stops answering, it tries all at
+ * once. Times are monotonic ms.
  */
 export class DeliveryCheck {
   #entries = new Map<string, Entry>();
-  /** The requests of the current round, with the trials that wait for them. */
-  readonly #awaited = new Map<number, { trials: readonly Trial[]; field: "own" | "ofReference" }>();
+  /** The requests of the current round. */
+  readonly #awaited = new Map<number, readonly RoundPart[]>();
   #roundEndsAt = Infinity;
   #routineAt = Infinity;
   #turn = 0;
   #nextId = 0;
   #phase: "waiting" | "first-check" | "running" = "waiting";
-  #failure: DeliveryFailure | undefined;
-  #holdMs = holdMs.first;
-  /** When an entry last had the status "failed". */
-  #failingAt = -Infinity;
+  #firstCheckEndsAt = Infinity;
+  readonly #hold = new Hold();
 
   /** Replaces the sample. The first one is checked at once, and its Services do not count as new. */
   set(checks: readonly ServiceCheck[], now: number): void {
@@ -60,20 +78,37 @@ export class DeliveryCheck {
       const key = `${check.service} ${check.address}`;
       const entry = before.get(key) ?? newEntry(check, since);
       if (entry.check.revision !== check.revision) entry.changedAt = now;
+      if (entry.changedAt === now || entry.check.isAskedByPodsNode !== check.isAskedByPodsNode)
+        entry.isProven = false;
       entry.check = check;
       this.#entries.set(key, entry);
     }
-    if (this.#phase === "waiting") this.#phase = "first-check";
+    if (this.#phase === "waiting") {
+      this.#phase = "first-check";
+      this.#firstCheckEndsAt = now + firstCheckMaxMs;
+    }
     if (this.#routineAt === Infinity) this.#routineAt = now;
   }
 
   /** Undefined until the first sample was checked. */
   state(now: number): DeliveryState | undefined {
     if (this.#phase !== "running") return undefined;
-    const unanswered = [...this.#entries.values()]
-      .filter(({ status, since }) => status === "unanswered" && now - since >= unansweredMs)
-      .map(({ check: { service, address, port } }) => ({ service, address, port }));
-    return { failure: this.#failure, unanswered };
+    const all = [...this.#entries.values()];
+    const failed = all.filter(({ hold, check }) => hold.failure && !check.isClusterIp);
+    const silent = all.filter(({ status, since }) => status === "unanswered" && now - since >= unansweredMs);
+    const isKnown = ({ hasPassed, nodePort }: Entry): boolean => hasPassed || nodePort !== undefined;
+    const listed = ({ check: { service, address, ports }, nodePort }: Entry) => {
+      const { port = 0 } = ports.find((each) => each.nodePort === nodePort) ?? ports[0] ?? {};
+      return { service, address, port, nodePort };
+    };
+    return {
+      failure: this.#hold.failure,
+      failedServices: inTurns(failed, ({ check }) => check.owner)
+        .slice(0, failedServicesMax)
+        .flatMap(({ hold }) => hold.failure ?? []),
+      unanswered: silent.filter(isKnown).map(listed),
+      unchecked: silent.filter((entry) => !isKnown(entry)).map(listed),
+    };
   }
 
   /** True between rounds, when {@link nextDeadline} need not be met exactly. */
@@ -86,99 +121,139 @@ export class DeliveryCheck {
   }
 
   result(id: number, tallies: readonly Tally[], now: number): void {
-    const awaited = this.#awaited.get(id);
-    if (!awaited) return;
-    for (const [index, trial] of awaited.trials.entries()) trial[awaited.field] = tallies[index];
+    const parts = this.#awaited.get(id);
+    if (!parts) return;
+    for (const [index, part] of parts.entries()) part.record(tallies[index]);
     this.#awaited.delete(id);
     if (this.#awaited.size === 0) this.#roundEndsAt = now;
   }
 
   /** Ends the current round and begins the next. Call it at {@link nextDeadline}. */
   tick(now: number): CheckRequest[] {
-    for (const entry of this.#entries.values()) {
-      const outcome = entry.trial?.end();
-      if (outcome) this.#conclude(entry, outcome, now);
-    }
-    this.#recover(now);
-    const isFirstCheck = this.#phase === "first-check" && this.#turn > 0;
-    if (now >= this.#routineAt && !isFirstCheck) this.#beginTrials(now);
-    const requests = this.#beginRound();
+    const all = [...this.#entries.values()];
+    for (const entry of all.filter(({ trial }) => trial)) this.#endRound(entry, all, now);
+    this.#judge(all, now);
+    const isFirstCheck = this.#phase === "first-check";
+    if (isFirstCheck && this.#turn === 0) for (const entry of all) this.#beginTrial(entry, "full", now);
+    if (now >= this.#routineAt && !(isFirstCheck && this.#turn > 0)) this.#beginRoutine(all, now);
+    const requests = this.#beginRound(all);
     this.#roundEndsAt = requests.length > 0 ? now + roundMs : Infinity;
-    if (requests.length === 0) this.#phase = "running";
+    if (requests.length === 0 || now >= this.#firstCheckEndsAt) this.#phase = "running";
     return requests;
   }
 
-  #beginTrials(now: number): void {
-    const all = [...this.#entries.values()];
-    this.#routineAt = all.length > 0 || this.#failure ? now + intervalMs : Infinity;
+  #beginRoutine(all: readonly Entry[], now: number): void {
+    this.#routineAt = all.length > 0 || this.#hold.failure ? now + intervalMs : Infinity;
     this.#turn++;
-    const idle = all.filter(({ trial }) => !trial).sort((a, b) => a.triedAt - b.triedAt);
-    const chosen = new Set([
-      idle.find(({ status }) => status === "failed"),
-      ...[false, true].map((isIpv6) => bestForFamily(all, isIpv6, this.#phase === "first-check")),
-      idle.find(({ changedAt }) => now - changedAt < changedMs),
-    ]);
-    chosen.add(idle.find((entry) => !chosen.has(entry)));
-    let free = triesMax - (all.length - idle.length);
-    for (const entry of chosen) {
-      if (!entry || entry.trial || free-- <= 0) continue;
-      entry.trial = new Trial(entry.check, depthOf(entry, now), this.#turn);
-      entry.triedAt = now;
-    }
+    const begin = (entry: Entry | undefined): void => {
+      if (!entry) return;
+      this.#beginTrial(entry, depthOf(entry, now), now);
+      entry.raisesAlarm = entry.status === "passed";
+    };
+    for (const family of Map.groupBy(all, isIpv6).values()) begin(mostTelling(family));
+    begin(this.#nextOf(all, ({ status }) => status === "failed"));
+    begin(this.#nextOf(all, ({ changedAt }) => now - changedAt < changedMs));
+    begin(this.#nextOf(all, (entry) => entry.status !== "failed" && isDue(entry, now)));
   }
 
-  /** One request for each node that sends something. */
-  #beginRound(): CheckRequest[] {
-    const parts: { by: string | undefined; trial: Trial; tries: Tries }[] = [];
-    for (const { trial } of this.#entries.values()) {
-      if (!trial) continue;
-      const { by, own, reference } = trial.begin();
-      parts.push({ by, trial, tries: own });
-      if (reference) parts.push({ by: undefined, trial, tries: reference });
-    }
+  /** Owners take turns, and each one's address that has waited longest is next. */
+  #nextOf(all: readonly Entry[], isWanted: (entry: Entry) => boolean): Entry | undefined {
+    const wanted = all.filter((entry) => !entry.trial && isWanted(entry));
+    const owners = [...Map.groupBy(wanted, ({ check }) => check.owner).values()];
+    return owners[this.#turn % owners.length]?.reduce((a, b) => (b.triedAt < a.triedAt ? b : a));
+  }
+
+  #beginTrial(entry: Entry, depth: Depth, now: number): void {
+    if (entry.trial) return;
+    entry.trial = new Trial(entry.check, depth, entry.approach, this.#turn);
+    entry.triedAt = now;
+    entry.raisesAlarm = false;
+  }
+
+  /** One request for each node that sends something, or more if its tries do not fit. */
+  #beginRound(all: readonly Entry[]): CheckRequest[] {
+    const parts = all.flatMap(({ trial }) => trial?.begin() ?? []);
+    const requests: CheckRequest[] = [];
     this.#awaited.clear();
-    return Array.from(
-      Map.groupBy(parts, ({ by }) => by),
-      ([by, group]) => {
+    for (const [by, own] of Map.groupBy(parts, (part) => part.by))
+      while (own.length > 0) {
         const id = this.#nextId++ % 2 ** 30;
-        const field = by === undefined ? "ofReference" : "own";
-        this.#awaited.set(id, { trials: group.map(({ trial }) => trial), field });
-        return { id, by, tries: group.map(({ tries }) => tries) };
-      },
-    );
+        const some = own.splice(0, triesMax);
+        this.#awaited.set(id, some);
+        requests.push({ id, by, tries: some.map(({ tries }) => tries) });
+      }
+    return requests;
   }
 
-  #conclude(entry: Entry, result: Outcome, now: number): void {
-    entry.trial = undefined;
-    if (result.outcome === "unknown" || result.outcome === entry.status) return;
-    entry.status = result.outcome;
-    entry.since = now;
-    if (result.outcome !== "failed" || this.#failure) return;
-    const isRelapse = now - this.#failingAt < relapseMs;
-    this.#holdMs = isRelapse ? Math.min(2 * this.#holdMs, holdMs.max) : holdMs.first;
-    this.#failure = result.failure;
+  /** What happened to one address may have happened to all: it began to fail, or it is mended. */
+  #endRound(entry: Entry, all: readonly Entry[], now: number): void {
+    const { status: before, trial } = entry;
+    const outcome = trial?.end();
+    const isAlarm = !outcome && entry.raisesAlarm && trial?.isSuspicious;
+    if (outcome) conclude(entry, outcome, now);
+    if (!isAlarm && !(before === "failed" && entry.status === "passed")) return;
+    entry.raisesAlarm = false;
+    for (const other of all)
+      if (other.status === before) this.#beginTrial(other, isAlarm ? "urgent" : "one-try", now);
   }
 
-  #recover(now: number): void {
-    if (!this.#failure) return;
-    if (this.#entries.values().some(({ status }) => status === "failed")) this.#failingAt = now;
-    else if (now - this.#failingAt >= this.#holdMs) this.#failure = undefined;
+  #judge(all: readonly Entry[], now: number): void {
+    for (const entry of all) {
+      entry.hold.update(entry.failure, now);
+      if (!this.#hold.failure && now - entry.since > sameCauseMs) entry.hasStopped = false;
+    }
+    const failures = all.some(({ failure }) => failure) ? wholeNodeFailures(all) : [];
+    // The event goes to this Service, where its owner finds it.
+    const shown = failures.find(({ check }) => !check.isClusterIp) ?? failures[0];
+    this.#hold.update(shown?.failure, now);
   }
 }
 
 function newEntry(check: ServiceCheck, since: number): Entry {
-  return { check, status: "new", since, triedAt: -Infinity, changedAt: -Infinity, trial: undefined };
+  return {
+    check,
+    status: "new",
+    since,
+    triedAt: -Infinity,
+    changedAt: since,
+    hasPassed: false,
+    isProven: false,
+    hasStopped: false,
+    approach: firstApproach,
+    trial: undefined,
+    raisesAlarm: false,
+    failure: undefined,
+    nodePort: undefined,
+    hold: new Hold(),
+  };
 }
 
-/** The entry of the family that shows a fault of the whole node best: it passed, and other nodes reach the same Pods. */
-function bestForFamily(all: readonly Entry[], isIpv6: boolean, isFirstCheck: boolean): Entry | undefined {
-  const able = all.filter(
-    ({ check, status }) =>
-      check.address.includes(":") === isIpv6 &&
-      check.references.length > 0 &&
-      (status === "passed" || isFirstCheck),
+function conclude(entry: Entry, result: Outcome, now: number): void {
+  const isDoubtful = result.outcome === "failed" && entry.check.isAskedByPodsNode && !entry.isProven;
+  const status = isDoubtful ? "unanswered" : result.outcome;
+  entry.trial = undefined;
+  if (status === "unknown") return;
+  if (status !== entry.status) entry.since = now;
+  if (status === "passed") entry.hasPassed = entry.isProven = true;
+  if (isDoubtful) entry.hasPassed = false;
+  entry.hasStopped = status === "failed" && entry.isProven;
+  entry.status = status;
+  entry.failure = result.outcome === "failed" && !isDoubtful ? result.failure : undefined;
+  entry.nodePort = result.outcome === "unanswered" ? result.nodePort : undefined;
+  entry.approach = "approach" in result ? result.approach : firstApproach;
+}
+
+/** The address that shows a fault of the whole node best. The sample has the cluster IPs first. */
+function mostTelling(family: readonly Entry[]): Entry | undefined {
+  const able = family.filter(
+    ({ check, status, trial }) => status === "passed" && !trial && check.references.length > 0,
   );
   return able.find(({ check }) => !check.hasOwnPods) ?? able[0];
+}
+
+function isDue({ status, hasPassed, since, triedAt }: Entry, now: number): boolean {
+  if (status !== "unanswered" || hasPassed) return true;
+  return now - triedAt >= Math.min(uncheckedGapMaxMs, (now - since) / 4);
 }
 
 function depthOf({ status, since }: Entry, now: number): Depth {

@@ -8,15 +8,22 @@ type Reply = "answered" | "refused" | "elsewhere" | undefined;
 type Network = (packet: { through: string; target: Target; isSyn: boolean; by: string }) => Reply;
 
 function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceCheck {
-  const { address = "192.0.2.1" } = more;
+  const { address = "192.0.2.1", isClusterIp = false } = more;
   const path = (node: string, through: string) => ({
     node,
     target: { address, port: 80, from: service, macs: [through] },
-    nodePort: { address: through, port: 30_080, from: service, macs: [] },
+    nodePort: isClusterIp ? undefined : { address: through, port: 30_080, from: service, macs: [] },
   });
   const others = ["b", "c"];
   return {
-    ...{ service, address, port: 80, isLocal: false, hasOwnPods: false, revision: 0 },
+    ...{
+      service,
+      owner: service.split("/")[0],
+      address,
+      isClusterIp,
+      ports: [{ port: 80, nodePort: 30_080 }],
+    },
+    ...{ isLocal: false, hasOwnPods: false, isAskedByPodsNode: false, revision: 0 },
     askers: others.map((node) => path(node, "own")),
     references: others.map((node) => path(node, node)),
     ...more,
@@ -28,7 +35,8 @@ class Node {
   readonly check = new DeliveryCheck();
   now = 0;
   packets = 0;
-  failures = 0;
+  /** Services, and "node", that failed at any time. */
+  readonly hasFailed = new Set<string>();
   network: Network = () => "answered";
   losesMessage = (): boolean => false;
 
@@ -43,12 +51,12 @@ class Node {
   run(ms: number, isDone = () => false): number {
     const startedAt = this.now;
     while (this.check.nextDeadline() <= startedAt + ms && !isDone()) {
-      const wasFailing = this.state?.failure;
       this.now = Math.max(this.now, this.check.nextDeadline());
       const results = this.check
         .tick(this.now)
         .map(({ id, by, tries }) => ({ id, by, tallies: tries.map((each) => this.#send(each, by)) }));
-      if (this.state?.failure && !wasFailing) this.failures++;
+      if (this.state?.failure) this.hasFailed.add("node");
+      for (const { service } of this.state?.failedServices ?? []) this.hasFailed.add(service);
       const isWaiting = results
         .flatMap(({ tallies }) => tallies)
         .some((each) => each.answered + each.refused + each.elsewhere < each.sent);
@@ -60,8 +68,9 @@ class Node {
     return this.now - startedAt;
   }
 
-  untilFailing(): number {
-    return this.run(60_000, () => this.state?.failure !== undefined);
+  untilFailing(what = "node"): number {
+    this.hasFailed.clear();
+    return this.run(60_000, () => this.hasFailed.has(what));
   }
 
   #send({ target, syns, acks }: Tries, by = "own"): Tally {
@@ -97,57 +106,208 @@ function chance(probability: number): () => boolean {
 
 const ownDrops: Network = ({ through }) => (through === "own" ? undefined : "answered");
 const local = { isLocal: true, hasOwnPods: true };
+const clusterIps = ["webhook", "kubernetes"].map((name) => checkOf(name, { isClusterIp: true }));
+const many = (owner: string, length: number, more: Partial<ServiceCheck> = {}) =>
+  Array.from({ length }, (_, index) => checkOf(`${owner}/s${index}`, more));
+/** These do not answer through this node. */
+const dropping =
+  (pattern: RegExp): Network =>
+  (packet) =>
+    pattern.test(packet.target.from) ? ownDrops(packet) : "answered";
+/** As with Cilium. */
+const withoutClusterIps =
+  (network: Network): Network =>
+  (packet) =>
+    /webhook|kubernetes/.test(packet.target.from) ? undefined : network(packet);
 const hourMs = 3_600_000;
 
-describe("a node fails within 3 s", () => {
+describe("a Service fails within 3 s", () => {
   const half = chance(0.5);
   test.each<[string, Partial<ServiceCheck>, Network]>([
-    ["if it drops", {}, ownDrops],
-    ["if it drops, under the policy Local", local, ownDrops],
-    ["if it rejects", {}, ({ through }) => (through === "own" ? "refused" : "answered")],
+    ["if the node drops", {}, ownDrops],
+    ["if the node drops, under the policy Local", local, ownDrops],
+    ["if the node rejects", {}, ({ through }) => (through === "own" ? "refused" : "answered")],
     [
-      "if half of the Pods are on it",
+      "if half of the Pods are on the node",
       {},
       ({ through }) => (through !== "own" && half() ? "answered" : undefined),
     ],
     ["if one reference has the same fault", {}, ({ through }) => (through === "c" ? "answered" : undefined)],
     [
-      "if it passes packets on to the announcer",
+      "if the node passes packets on to the announcer",
       {},
       ({ through, target }) =>
         through !== "own" ? "answered" : target.port === 80 ? "elsewhere" : "refused",
     ],
     [
-      "if it passes packets on under the policy Local",
+      "if the node passes packets on under the policy Local",
       local,
-      ({ through }) => (through === "own" ? "elsewhere" : "answered"),
+      ({ through, target }) =>
+        through !== "own" ? "answered" : target.port === 80 ? "elsewhere" : "refused",
     ],
+    [
+      "if the node drops its address, and not its node port",
+      {},
+      (packet) => (packet.target.port === 80 ? ownDrops(packet) : "answered"),
+    ],
+    ["if it passed before, though the asker has its Pod", { isAskedByPodsNode: true }, ownDrops],
   ])("%s", (_, more, network) => {
     const node = working([checkOf("web", more)]);
     node.network = network;
-    expect(node.untilFailing()).toBeLessThan(3_000);
-    expect(node.state?.failure).toMatchObject({ service: "web", by: expect.stringMatching(/^[bc]$/) });
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
+    expect(node.state?.failedServices).toMatchObject([
+      { service: "web", serviceAddress: "192.0.2.1", by: expect.stringMatching(/^[bc]$/) },
+    ]);
   });
 
-  test("if only IPv6 fails, among many Services", () => {
-    const checks = Array.from({ length: 16 }, (_, index) =>
-      checkOf(`s${index}`, { address: index === 9 ? "2001:db8::1" : "192.0.2.1" }),
-    );
-    const node = working(checks);
-    node.network = (packet) => (packet.target.address.includes(":") ? ownDrops(packet) : "answered");
-    expect(node.untilFailing()).toBeLessThan(3_000);
+  test("if the node has missed its change, while a tenant changes and breaks 15 others", () => {
+    const node = working([checkOf("web"), ...many("tenant", 15)]);
+    node.network = dropping(/web|tenant/);
+    node.check.set([checkOf("web", { revision: 1 }), ...many("tenant", 15, { revision: 1 })], node.now);
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
 
-  test("if it has missed the change of one Service among many", () => {
-    const checks = Array.from({ length: 16 }, (_, index) => checkOf(`s${index}`));
-    const node = working(checks);
-    node.network = (packet) => (packet.target.from === "s2" ? ownDrops(packet) : "answered");
-    node.check.set(checks.with(2, checkOf("s2", { revision: 1 })), node.now);
-    expect(node.untilFailing()).toBeLessThan(3_000);
+  test("by its second port, if nothing listens on the first", () => {
+    const ports = [
+      { port: 80, nodePort: 30_080 },
+      { port: 443, nodePort: 30_443 },
+    ];
+    const node = new Node([checkOf("web", { ports })]);
+    const closed =
+      (network: Network): Network =>
+      (packet) =>
+        packet.target.port % 1_000 === 80 ? "refused" : network(packet);
+    node.network = closed(() => "answered");
+    node.run(30_000);
+    expect(node.state).toEqual({ failure: undefined, failedServices: [], unanswered: [], unchecked: [] });
+    node.network = closed(ownDrops);
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
+    expect(node.state?.failedServices).toMatchObject([{ port: 443 }]);
+  });
+
+  test("by its node port, where a tunnel drops the replies of its address", () => {
+    const node = new Node([checkOf("web")]);
+    const tunnel: Network = ({ target }) => (target.port === 80 ? undefined : "elsewhere");
+    node.network = (packet) => (packet.through === "own" ? tunnel(packet) : "answered");
+    node.run(60_000);
+    expect([node.hasFailed.size, node.state?.unanswered]).toEqual([0, []]);
+    node.network = ownDrops;
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
 });
 
-describe("a node does not fail in an hour", () => {
+describe("the whole node fails within 3 s", () => {
+  const tenants = ["a", "b", "c", "d"].flatMap((owner) => many(owner, 4));
+  test.each<[string, ServiceCheck[], Network]>([
+    ["without any Service to check", clusterIps, ownDrops],
+    ["with many", [...clusterIps, ...tenants], ownDrops],
+    [
+      "though the Services of all tenants answer",
+      [...clusterIps, ...tenants],
+      dropping(/webhook|kubernetes/),
+    ],
+    ["if only the API server answers", [...clusterIps, ...many("a", 2)], dropping(/webhook|a\//)],
+    [
+      "if one reference has the same fault",
+      clusterIps,
+      ({ through }) => (through === "c" ? "answered" : undefined),
+    ],
+    [
+      "if only IPv6 fails",
+      [
+        ...clusterIps,
+        checkOf("webhook", { isClusterIp: true, address: "fd00::1" }),
+        ...tenants,
+        checkOf("e/six", { address: "fd00::2" }),
+      ],
+      (packet) => (packet.target.address.includes(":") ? ownDrops(packet) : "answered"),
+    ],
+  ])("%s", (_, checks, network) => {
+    const node = working(checks);
+    node.network = network;
+    expect(node.untilFailing()).toBeLessThan(3_000);
+  });
+
+  test("where no node answers for cluster IPs, if the namespaces agree", () => {
+    const node = new Node([...clusterIps, ...tenants]);
+    node.network = withoutClusterIps(() => "answered");
+    node.run(60_000);
+    node.network = withoutClusterIps(ownDrops);
+    expect(node.untilFailing()).toBeLessThan(3_000);
+  });
+
+  test("though a tenant has made 60 Services fail before", () => {
+    const node = new Node([...clusterIps, checkOf("web"), ...many("tenant", 60)]);
+    node.network = dropping(/tenant/);
+    node.run(60_000);
+    node.network = ownDrops;
+    expect(node.untilFailing()).toBeLessThan(3_000);
+    expect(node.state?.failedServices.length).toBe(48);
+    node.run(1_000);
+    expect(node.state?.failedServices.map(({ service }) => service)).toContain("web");
+  });
+});
+
+describe("only the Services that fail are listed, and never the node", () => {
+  const all = [...clusterIps, checkOf("web"), ...many("a", 3), ...many("b", 3), ...many("c", 3)];
+  const failedOf = (node: Node) => new Set([...node.hasFailed].map((service) => service.split("/")[0]));
+
+  test.each<[string, Network, string[]]>([
+    ["if most namespaces fail", dropping(/^[abc]\//), ["a", "b", "c"]],
+    ["the same without cluster IPs", withoutClusterIps(dropping(/^[abc]\//)), ["a", "b", "c"]],
+    ["if a policy keeps the nodes from the webhook", dropping(/webhook|^a\//), ["a"]],
+  ])("%s", (_, network, failed) => {
+    for (const isFromStart of [true, false]) {
+      const node = isFromStart ? new Node(all) : working(all);
+      node.network = network;
+      node.run(120_000);
+      expect(failedOf(node)).toEqual(new Set(failed));
+    }
+  });
+
+  test("if most namespaces fail long after the webhook", () => {
+    const node = working(all);
+    node.network = dropping(/webhook/);
+    node.run(20_000);
+    node.network = dropping(/webhook|^[abc]\//);
+    node.run(60_000);
+    expect(failedOf(node)).toEqual(new Set("abc"));
+  });
+
+  test("if one namespace is all that can be checked", () => {
+    const node = new Node([...clusterIps, ...many("a", 3)]);
+    node.network = withoutClusterIps(ownDrops);
+    node.run(60_000);
+    expect(failedOf(node)).toEqual(new Set("a"));
+  });
+
+  test("if all that have IPv6 fail, where no node answers for cluster IPs", () => {
+    const node = new Node([
+      checkOf("web"),
+      ...["a", "b"].flatMap((owner) => many(owner, 1, { address: "fd00::1" })),
+    ]);
+    node.run(20_000);
+    node.network = dropping(/^[ab]\//);
+    node.run(60_000);
+    expect(failedOf(node)).toEqual(new Set("ab"));
+  });
+
+  test("if the control plane goes away while two namespaces fail", () => {
+    const node = working([...clusterIps, ...many("a", 1), ...many("b", 1)]);
+    node.network = withoutClusterIps(ownDrops);
+    node.run(60_000);
+    expect(failedOf(node)).toEqual(new Set("ab"));
+  });
+
+  test("if both cluster IPs have never answered through this node", () => {
+    const node = new Node(all);
+    node.network = dropping(/webhook|kubernetes/);
+    node.run(60_000);
+    expect(node.hasFailed.size).toBe(0);
+  });
+});
+
+describe("nothing fails in an hour", () => {
   const [lost, half, most] = [chance(0.05), chance(0.5), chance(0.8)];
   test.each<[string, Partial<ServiceCheck>, Network, boolean]>([
     ["with 5 % loss", {}, () => (lost() || lost() ? undefined : "answered"), false],
@@ -180,44 +340,86 @@ describe("a node does not fail in an hour", () => {
     node.network = network;
     node.losesMessage = lost;
     node.run(hourMs);
-    expect(node.failures).toBe(0);
+    expect(node.hasFailed.size).toBe(0);
     expect(node.state?.unanswered).toEqual(
       isUnanswered ? [{ service: "web", address: "192.0.2.1", port: 80 }] : [],
     );
   });
 });
 
+describe("a Service that has never answered", () => {
+  const web = { service: "web", address: "192.0.2.1", port: 80 };
+  test.each<[string, Partial<ServiceCheck>, Network, object]>([
+    ["is not checked", {}, () => undefined, { unchecked: [web], unanswered: [] }],
+    ["is not checked if it refuses", {}, () => "refused", { unchecked: [web], unanswered: [] }],
+    [
+      "is not checked if only the node with its Pod can ask",
+      { isAskedByPodsNode: true },
+      ownDrops,
+      { unchecked: [web], unanswered: [] },
+    ],
+    [
+      "points to the network if its node port answers",
+      {},
+      ({ target }) => (target.port === 80 ? undefined : "answered"),
+      { unchecked: [], unanswered: [{ ...web, nodePort: 30_080 }] },
+    ],
+  ])("%s", (_, more, network, expected) => {
+    const node = new Node([checkOf("web", more)]);
+    node.network = network;
+    node.run(hourMs);
+    expect(node.state).toMatchObject(expected);
+    expect(node.hasFailed.size).toBe(0);
+  });
+
+  test("is tried once a minute in the end", () => {
+    const node = new Node(clusterIps);
+    node.network = () => undefined;
+    node.run(hourMs);
+    node.packets = 0;
+    node.run(600_000);
+    expect(node.packets).toBeWithin(30, 50);
+  });
+});
+
 describe("DeliveryCheck", () => {
-  test("has no state until the first sample was checked, which may fail at once", () => {
-    const node = new Node([checkOf("web")]);
+  test("has no state until the first sample was checked, in which the node may fail at once", () => {
+    const node = new Node([...clusterIps, checkOf("web")]);
     node.network = ownDrops;
     node.run(300);
     expect(node.state).toBeUndefined();
     node.run(3_000, () => node.state !== undefined);
-    expect(node.state?.failure).toBeDefined();
+    expect(node.state?.failure).toMatchObject({ service: "web" });
+  });
+
+  test("does not wait for a first sample with many closed ports", () => {
+    const node = new Node([checkOf("web", { ports: Array(30).fill({ port: 80 }) })]);
+    node.network = () => undefined;
+    expect(node.run(60_000, () => node.state !== undefined)).toBeLessThan(3_000);
   });
 
   test("gives a slow proxy 15 s for a new Service", () => {
     const node = working();
-    node.network = (packet) => (packet.target.from === "new" ? ownDrops(packet) : "answered");
+    node.network = dropping(/new/);
     node.check.set([checkOf("web"), checkOf("new")], node.now);
-    expect(node.untilFailing()).toBeWithin(15_000, 18_000);
+    expect(node.untilFailing("new")).toBeWithin(15_000, 18_000);
   });
 
-  test("wants 5 s of passing, and twice as much after each relapse", () => {
-    const node = working();
+  test.each(["node", "a/s0"])("%s must pass for 5 s, and twice as long after each relapse", (what) => {
+    const node = working([...clusterIps, ...many("a", 16)]);
     const holds = Array.from({ length: 3 }, () => {
       node.network = ownDrops;
-      node.untilFailing();
+      node.untilFailing(what);
       node.run(5_000);
       node.network = () => "answered";
-      return Math.floor(node.run(60_000, () => !node.state?.failure) / 5_000) * 5;
+      const isOver = () => (what === "node" ? !node.state?.failure : node.state?.failedServices.length === 0);
+      return Math.floor(node.run(60_000, isOver) / 5_000) * 5;
     });
     expect(holds).toEqual([5, 10, 20]);
   });
 
-  test("clears a node whose failed Service is gone", () => {
-    const node = working();
+  test("clears a node that has nothing left to check", () => {
+    const node = working(clusterIps);
     node.network = ownDrops;
     node.untilFailing();
     node.check.set([], node.now);
@@ -230,18 +432,18 @@ describe("DeliveryCheck", () => {
     node.network = () => undefined;
     node.run(30_000);
     node.network = ownDrops;
-    expect(node.untilFailing()).toBeLessThan(3_000);
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
 
   test.each<[string, Network]>([
     ["that answer", () => "answered"],
     ["that do not", () => undefined],
   ])("sends a few packets a second for any number of Services %s", (_, network) => {
-    const node = working(Array.from({ length: 16 }, (_, index) => checkOf(`s${index}`)));
+    const node = working(many("a", 16));
     node.network = network;
     node.run(60_000);
     node.packets = 0;
     node.run(100_000);
-    expect(node.packets).toBeWithin(100, 310);
+    expect(node.packets).toBeWithin(100, 410);
   });
 });

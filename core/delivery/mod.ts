@@ -10,7 +10,17 @@
  */
 export { type CheckRequest, DeliveryCheck } from "./delivery_check.ts";
 export { type DeliveryMessage, decodeDelivery, deliveryTopic, encodeDelivery } from "./messages.ts";
-export { decodeSegment, encodeSegment, ethernetBytes, type Segment, tcpFlag } from "./segment.ts";
+export {
+  decodeSegment,
+  decodeTunnelled,
+  encodeSegment,
+  ethernetBytes,
+  hopLimit as checkHopLimit,
+  type Segment,
+  tcpFlag,
+} from "./segment.ts";
 export { Sender, type SenderLinks, type Source, sourcePortCount } from "./sender.ts";
 export { StandIn, type StandInRequest, StandInSearch } from "./stand_in.ts";
+export { inTurns } from "./turns.ts";
 export type * from "./types.ts";
+export { clusterIpServices } from "./whole_node.ts";

@@ -21,7 +21,10 @@ export interface Segment {
 const etherType = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const headerBytes = { ipv4: 20, ipv6: 40, tcp: 20 } as const;
 const tcp = 6;
-const hopLimit = 64;
+/** No client's packet arrives with it: systems start at 64, 128 or 255. So the traffic counters can leave ours out. */
+export const hopLimit = 77;
+/** In place of a MAC that is not known. */
+export const noMac: Mac = "00:00:00:00:00:00";
 const dontFragment = 0x4000;
 /** A SYN looks like a client's, because firewalls drop those without this option: MSS 1220 (RFC 9293 §3.7.1). */
 const mssOption = Uint8Array.of(2, 4, 0x04, 0xc4);
@@ -65,6 +68,13 @@ export function decodeSegment(frame: Uint8Array): Segment | undefined {
     acknowledgment: reader.u32(),
     flags: reader.u16() & 0xff,
   };
+}
+
+/** The same for an IP packet from an interface without MACs. */
+export function decodeTunnelled(packet: Uint8Array): Segment | undefined {
+  const type = (packet[0] ?? 0) >> 4 === 4 ? etherType.ipv4 : etherType.ipv6;
+  const frame = new Writer(ethernetBytes + packet.length).bytes(macToBytes(noMac)).bytes(macToBytes(noMac));
+  return decodeSegment(frame.u16(type).bytes(packet).finish());
 }
 
 function tcpHeader(segment: Segment): Uint8Array {

@@ -1,5 +1,5 @@
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
-import { type Segment, tcpFlag } from "./segment.ts";
+import { noMac, type Segment, tcpFlag } from "./segment.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
 /** Tries for one target that can be under way at once. Each needs its own port, so that the proxy picks a Pod anew. */
@@ -7,7 +7,8 @@ export const sourcePortCount = 16;
 export const replyWithinMs = 250;
 /** Bounds what other speakers can make this one send. */
 const openMax = 512;
-const noMac: Mac = "00:00:00:00:00:00";
+/** So many tries for one target are sent only after one got no answer. */
+const burstMin = 4;
 
 /** This node's end of a try. */
 export interface Source {
@@ -20,6 +21,8 @@ export interface Source {
 export interface SenderLinks {
   /** Undefined if this node cannot send there. */
   sourceFor(target: Target, address: IpAddress): Source | undefined;
+  /** Later tries get other ports. Replies to the present ones are still heard, until the next call. */
+  renewPorts(): void;
   send(segment: Segment, source: Source): void;
 }
 
@@ -46,6 +49,7 @@ export class Sender {
   /** By the number that a reply repeats; the oldest first. */
   readonly #open = new Map<number, Try>();
   #portTurn = 0;
+  #renewedAt = -Infinity;
 
   constructor(
     private readonly links: SenderLinks,
@@ -54,20 +58,23 @@ export class Sender {
 
   /** Calls back with a tally for each of `all`, once every try has its reply or its time is over. */
   run(all: readonly Tries[], now: number, done: Batch["done"]): void {
+    // IPVS remembers the Pod of each port in spite of a reset, and may send it there although the Pod is gone.
+    if (now - this.#renewedAt >= replyWithinMs && all.some(({ syns, acks }) => syns + acks >= burstMin)) {
+      this.links.renewPorts();
+      this.#renewedAt = now;
+    }
     const batch: Batch = { tallies: [], done, open: 0 };
     for (const tries of all) batch.tallies.push(this.#start(tries, batch, now));
     if (batch.open === 0) done(batch.tallies, now);
   }
 
-  receive({ flags, sequence, acknowledgment, sourceMac, destinationPort }: Segment, now: number): void {
+  receive(reply: Segment, now: number): void {
+    const { flags, sequence, acknowledgment, destinationPort } = reply;
     // RFC 9293 §3.10.7.1: a reset for an ACK has that ACK's number as its sequence number.
     const key = flags & tcpFlag.ack ? acknowledgment : sequence;
     const found = this.#open.get(key);
     if (found?.segment.sourcePort !== destinationPort) return;
-    const { target, tally } = found;
-    if (target.macs.length > 0 && !target.macs.includes(sourceMac)) tally.elsewhere++;
-    else if (flags & tcpFlag.reset) tally.refused++;
-    else tally.answered++;
+    found.tally[kindOf(reply, found)]++;
     this.#end(key, found, now);
   }
 
@@ -122,4 +129,17 @@ export class Sender {
     while (this.#open.has(key)) key++;
     return key;
   }
+}
+
+function kindOf(
+  { flags, source, sourceMac }: Segment,
+  { segment, target }: Try,
+): Exclude<keyof Tally, "sent"> {
+  const isReset = (flags & tcpFlag.reset) !== 0;
+  // Without masquerading the endpoint replies directly, from its own address. So the node has translated the SYN.
+  const isTranslated = source.some((byte, at) => byte !== segment.destination[at]);
+  const isThroughNode =
+    target.macs.length > 0 ? target.macs.includes(sourceMac) : isReset || sourceMac !== noMac;
+  if (!isThroughNode && !isTranslated) return "elsewhere";
+  return isReset ? "refused" : "answered";
 }

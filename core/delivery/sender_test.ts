@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { decodeDelivery, encodeDelivery, triesMax } from "./messages.ts";
-import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "./segment.ts";
+import { decodeSegment, decodeTunnelled, encodeSegment, noMac, type Segment, tcpFlag } from "./segment.ts";
 import { replyWithinMs, Sender } from "./sender.ts";
 import type { Tally } from "./types.ts";
 
@@ -18,15 +18,18 @@ function sending(syns: number, acks: number, to = target) {
   const links = {
     sourceFor: ({ from }) => (from === "eth0" ? source : undefined),
     send: (each) => sent.push(each),
+    renewPorts: () => {
+      source.ports = source.ports.map((port) => port + 100);
+    },
   };
   const sender = new Sender(links, () => 0.5);
   sender.run([{ target: to, syns, acks }], 0, (tallies) => results.push(...tallies));
   /** RFC 9293 §3.10.7. */
   const reply = (index: number, flags: number, more: Partial<Segment> = {}) => {
-    const { sequence, acknowledgment, sourcePort } = sent[index];
+    const { sequence, acknowledgment, sourcePort, destination: source } = sent[index];
     const numbers = { sequence: acknowledgment, acknowledgment: flags & tcpFlag.ack ? sequence + 1 : 0 };
     sender.receive(
-      { ...sent[index], ...numbers, flags, sourceMac: nodeMac, destinationPort: sourcePort, ...more },
+      { ...sent[index], ...numbers, flags, source, sourceMac: nodeMac, destinationPort: sourcePort, ...more },
       1,
     );
   };
@@ -47,7 +50,43 @@ describe("Sender", () => {
     expect(results).toEqual([{ sent: 5, answered: 1, refused: 2, elsewhere: 1 }]);
     expect(sent.slice(5).map(({ flags }) => flags)).toEqual(Array(5).fill(tcpFlag.reset));
     // RFC 5961 §3.2: a reset counts only with exactly the next number.
-    expect(sent[5]).toMatchObject({ sequence: sent[0].sequence + 1, sourcePort: 1, destinationMac: nodeMac });
+    expect(sent[5]).toMatchObject({
+      sequence: sent[0].sequence + 1,
+      sourcePort: 101,
+      destinationMac: nodeMac,
+    });
+  });
+
+  const synAck = tcpFlag.syn | tcpFlag.ack;
+  const routed = { ...target, macs: [] };
+  test.each([
+    [
+      "an endpoint's own address",
+      target,
+      synAck,
+      { sourceMac: otherMac, source: Uint8Array.of(192, 0, 2, 7) },
+      "answered",
+    ],
+    ["a tunnel", target, synAck, { sourceMac: noMac }, "elsewhere"],
+    ["a tunnel, for a node port", routed, synAck, { sourceMac: noMac }, "elsewhere"],
+    [
+      "a tunnel, that refuses a node port",
+      routed,
+      tcpFlag.reset | tcpFlag.ack,
+      { sourceMac: noMac },
+      "refused",
+    ],
+    ["a router, for a node port", routed, synAck, { sourceMac: otherMac }, "answered"],
+  ])("counts a reply from %s", (_, to, flags, more, kind) => {
+    const { results, reply } = sending(1, 0, to);
+    reply(0, flags, more);
+    expect(results).toMatchObject([{ sent: 1, [kind]: 1 }]);
+  });
+
+  test("takes new ports for a burst, but not while tries from the ports before last are open", () => {
+    const { sender, sent } = sending(1, 0);
+    for (const now of [1, 2, 1 + replyWithinMs]) sender.run([{ target, syns: 4, acks: 0 }], now, () => {});
+    expect(sent.map(({ sourcePort }) => Math.floor(sourcePort / 100)).join("")).toBe("0111111112222");
   });
 
   test.each([{ from: "eth9" }, { address: "banana" }])("sends nothing with %p", (wrong) => {
@@ -69,6 +108,11 @@ test.each([4, 16])(
     const segment = { ...sending(0, 1).sent[0], source, destination };
     const frame = encodeSegment(segment);
     expect(decodeSegment(frame)).toEqual(segment);
+    expect(decodeTunnelled(frame.subarray(14))).toEqual({
+      ...segment,
+      sourceMac: noMac,
+      destinationMac: noMac,
+    });
     for (let end = 0; end < frame.length; end++)
       expect(decodeSegment(frame.subarray(0, end))).toBeUndefined();
   },

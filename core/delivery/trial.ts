@@ -10,98 +10,172 @@ import type { DeliveryFailure, Path, ServiceCheck, Tally, Target, Tries } from "
  *
  * If nodes reach different Pods, this node's Pod alone may be down or overloaded. Half of the tries are then bare ACKs.
  * The Pod's kernel resets those in any case, which shows that the node delivers.
+ *
+ * If a port answers through no node, the Service's next port is tried.
  */
 
 const roundSizes = [1, 4, 16, 16, 16, 16, 16, 16] as const;
 const passesToFail = 20;
 /** Two references have had a round of their own. */
 const roundsWithoutPassMax = 3;
+const nodePortSyns = 2;
+
+/** How a Service answered last. Its next trial begins in the same way. */
+export interface Approach {
+  readonly portIndex: number;
+  readonly usesNodePort: boolean;
+}
+
+export const firstApproach: Approach = { portIndex: 0, usesNodePort: false };
 
 export type Outcome =
-  | { readonly outcome: "passed" }
-  /** It is the application, or a policy that all nodes have. */
-  | { readonly outcome: "unanswered" }
-  | { readonly outcome: "failed"; readonly failure: DeliveryFailure }
+  | { readonly outcome: "passed"; readonly approach: Approach }
+  /** It is the application, or a policy that all nodes have. If a node port answers, it is the network. */
+  | { readonly outcome: "unanswered"; readonly nodePort: number | undefined }
+  | { readonly outcome: "failed"; readonly approach: Approach; readonly failure: DeliveryFailure }
   /** Nothing new was learned. */
   | { readonly outcome: "unknown" };
 
 /**
  * How far a trial goes when its first SYN gets no answer. "if-reference-passes" is for a Service that is known not to
- * answer, which should not get a burst each time.
+ * answer, which should not get a burst each time. "urgent" is "full" without the first round.
  */
-export type Depth = "one-try" | "if-reference-passes" | "full";
+export type Depth = "one-try" | "if-reference-passes" | "full" | "urgent";
+
+/** What one node sends to one target in a round. */
+export interface RoundPart {
+  /** The node that sends; undefined: this one. */
+  readonly by: string | undefined;
+  readonly tries: Tries;
+  record(tally: Tally | undefined): void;
+}
 
 export class Trial {
-  #round = 0;
+  #round: number;
   #passes = 0;
-  #usesNodePort = false;
   #isElsewhere = false;
+  #portsLeft: number;
+  #answeringNodePort: number | undefined;
   #asker: Path | undefined;
   #reference: Path | undefined;
-  /** Results of the current round; undefined if a message was lost. */
-  own: Tally | undefined;
-  ofReference: Tally | undefined;
+  /** Of the current round; missing if a message was lost. */
+  #tallies: { own?: Tally; reference?: Tally; nodePort?: Tally } = {};
 
   /** `turn` makes the trials of one Service begin with different nodes. */
   constructor(
     readonly check: ServiceCheck,
-    private readonly depth: Depth,
+    private depth: Depth,
+    private approach: Approach,
     private readonly turn: number,
-  ) {}
+  ) {
+    this.#round = depth === "urgent" ? 1 : 0;
+    this.#portsLeft = check.ports.length - 1;
+  }
 
-  /** The next round: what to ask of another node, and what to send from this one. */
-  begin(): { by: string; own: Tries; reference: Tries | undefined } {
+  /** A reference has answered, and this node has not. */
+  get isSuspicious(): boolean {
+    return this.#passes > 0;
+  }
+
+  /** The next round. */
+  begin(): RoundPart[] {
     const { askers, references, hasOwnPods } = this.check;
+    const { usesNodePort } = this.approach;
     const turn = this.turn + this.#round;
     const size = roundSizes[this.#round] ?? 1;
     const acks = hasOwnPods ? Math.floor(size / 2) : 0;
     const asker = askers[turn % askers.length] as Path;
     // A reference that passed is kept: the other one may have the same fault as this node.
-    if (!this.ofReference?.answered) this.#reference = references[turn % references.length];
-    const reference = this.#round > 0 || this.depth === "if-reference-passes" ? this.#reference : undefined;
+    if (!this.#tallies.reference?.answered) this.#reference = references[turn % references.length];
     this.#asker = asker;
-    this.own = this.ofReference = undefined;
-    return {
-      by: asker.node,
-      own: { target: this.#targetOf(asker), syns: size - acks, acks },
-      reference: reference && { target: this.#targetOf(reference), syns: size, acks: 0 },
-    };
+    this.#tallies = {};
+    const parts = [this.#part("own", asker.node, this.#targetOf(asker, usesNodePort), size - acks, acks)];
+    if (this.#round === 0 && this.depth === "full") return parts;
+    if (this.#reference)
+      parts.push(this.#part("reference", undefined, this.#targetOf(this.#reference, usesNodePort), size));
+    if (asker.nodePort && !usesNodePort)
+      parts.push(this.#part("nodePort", asker.node, this.#targetOf(asker, true), nodePortSyns));
+    return parts;
   }
 
   /** Evaluates the round; undefined if another one is needed. */
   end(): Outcome | undefined {
-    const { own, check } = this;
+    const { check, approach } = this;
+    const { own, reference, nodePort } = this.#tallies;
     const isLast = ++this.#round === roundSizes.length;
-    if (!own?.sent) return this.depth === "full" && this.#round < 3 ? undefined : { outcome: "unknown" };
-    if (own.answered > 0) return { outcome: "passed" };
-    if (own.refused > 0 && check.hasOwnPods) return { outcome: "unanswered" };
-    // Under the policy Local no proxy lets another node reply.
-    if (own.elsewhere > 0 && !check.isLocal) return this.#changeToNodePort();
+    const isFull = this.depth === "full" || this.depth === "urgent";
+    if (!own?.sent) return isFull && this.#round < 3 ? undefined : { outcome: "unknown" };
+    if (own.answered > 0) return { outcome: "passed", approach };
+    if (own.refused > 0 && check.hasOwnPods) return this.#changePort();
+    // A tunnel may drop what comes from the Service's address. Under the policy Local no proxy lets another node reply.
+    if (nodePort?.elsewhere || (own.elsewhere > 0 && !check.isLocal)) return this.#changeToNodePort();
     this.#isElsewhere ||= own.elsewhere > 0;
-    this.#passes += this.ofReference?.answered ?? 0;
+    if (nodePort?.answered && own.refused === 0) this.#answeringNodePort = this.#port().nodePort;
+    // A busy sender may have left tries out.
+    this.#passes += Math.min(reference?.answered ?? 0, own.sent);
     if (this.#passes >= passesToFail) return this.#failed();
-    if (this.depth === "one-try") return { outcome: "unknown" };
-    const roundsMax = this.depth === "full" ? roundsWithoutPassMax : 1;
-    if (!isLast && (this.#passes > 0 || this.#round < roundsMax)) return undefined;
-    return { outcome: this.#isElsewhere ? "unknown" : "unanswered" };
+    if (this.#passes > 0) return isLast || this.depth === "one-try" ? { outcome: "unknown" } : undefined;
+    return isFull && this.#round < roundsWithoutPassMax ? undefined : this.#changePort();
+  }
+
+  #part(
+    name: "own" | "reference" | "nodePort",
+    by: RoundPart["by"],
+    target: Target,
+    syns: number,
+    acks = 0,
+  ): RoundPart {
+    const tallies = this.#tallies;
+    // The reply to a routed SYN may take any way.
+    const isAnyReplyGood = name !== "nodePort" && target.macs.length === 0;
+    return {
+      by,
+      tries: { target, syns, acks },
+      record(tally) {
+        tallies[name] =
+          tally && isAnyReplyGood ? { ...tally, answered: tally.answered + tally.elsewhere } : tally;
+      },
+    };
+  }
+
+  #changePort(): Outcome | undefined {
+    if (this.#portsLeft-- === 0) {
+      const isKnown = this.depth !== "one-try" && !this.#isElsewhere;
+      return isKnown ? { outcome: "unanswered", nodePort: this.#answeringNodePort } : { outcome: "unknown" };
+    }
+    if (this.depth !== "one-try") this.depth = "if-reference-passes";
+    return this.#restart({ portIndex: this.approach.portIndex + 1 });
   }
 
   /** A node without the proxy's rules refuses its node port; one with direct server return does not. */
   #changeToNodePort(): Outcome | undefined {
-    if (this.#usesNodePort || !this.#asker?.nodePort) return { outcome: "unknown" };
-    this.#usesNodePort = true;
-    this.#round = this.#passes = 0;
-    return undefined;
+    if (this.approach.usesNodePort || !this.#asker?.nodePort) return { outcome: "unknown" };
+    return this.#restart({ usesNodePort: true });
+  }
+
+  #restart(change: Partial<Approach>): undefined {
+    this.approach = { ...this.approach, ...change };
+    this.#round = this.depth === "urgent" ? 1 : 0;
+    this.#passes = 0;
   }
 
   #failed(): Outcome {
     const [asker, reference] = [this.#asker as Path, this.#reference as Path];
-    const { address, port } = this.#targetOf(asker);
-    const failure = { service: this.check.service, address, port, by: asker.node, reference: reference.node };
-    return { outcome: "failed", failure };
+    const { service, address: serviceAddress } = this.check;
+    const { address, port } = this.#targetOf(asker, this.approach.usesNodePort);
+    const failure = { service, serviceAddress, address, port, by: asker.node, reference: reference.node };
+    // The node port may have been a way around this very fault.
+    return { outcome: "failed", approach: { ...this.approach, usesNodePort: false }, failure };
   }
 
-  #targetOf({ target, nodePort }: Path): Target {
-    return (this.#usesNodePort && nodePort) || target;
+  #port(): ServiceCheck["ports"][number] {
+    const { ports } = this.check;
+    return ports[this.approach.portIndex % ports.length] as ServiceCheck["ports"][number];
+  }
+
+  #targetOf(path: Path, usesNodePort: boolean): Target {
+    const target = (usesNodePort && path.nodePort) || path.target;
+    const { port, nodePort = port } = this.#port();
+    return { ...target, port: target.macs.length > 0 ? port : nodePort };
   }
 }

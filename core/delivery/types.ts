@@ -28,16 +28,19 @@ export interface Tally {
   answered: number;
   /** Resets. */
   refused: number;
-  /** Replies from another MAC: the node passed the packet on unchanged, or its proxy uses direct server return. */
+  /**
+   * Replies from another MAC: the node passed the packet on unchanged, or its proxy uses direct server return. Also
+   * SYN-ACKs that came through a tunnel.
+   */
   elsewhere: number;
 }
 
-/** A way to check one node from another. */
+/** A way to check one node from another. Its targets have the first of the Service's ports. */
 export interface Path {
   /** The other node. */
   readonly node: string;
   readonly target: Target;
-  /** Tried instead if replies come from elsewhere. */
+  /** Tried too if the target does not reply, and instead if replies come from elsewhere. */
   readonly nodePort?: Target;
 }
 
@@ -45,12 +48,19 @@ export interface Path {
 export interface ServiceCheck {
   /** `namespace/name`. */
   readonly service: string;
+  /** Who can make it fail: its namespace. A Service that can harm no other namespace is its own owner. */
+  readonly owner: string;
   readonly address: string;
-  readonly port: number;
+  /** The address is the cluster IP of a Service that no tenant controls. */
+  readonly isClusterIp: boolean;
+  /** TCP; at least one. */
+  readonly ports: readonly { readonly port: number; readonly nodePort?: number }[];
   /** externalTrafficPolicy Local. */
   readonly isLocal: boolean;
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
   readonly hasOwnPods: boolean;
+  /** The asker has all Pods. With direct server return their replies stay inside it, where it does not hear them. */
+  readonly isAskedByPodsNode: boolean;
   /** Changes with the Service and its endpoints. */
   readonly revision: number;
   /** From the nodes that check this one; at least one. */
@@ -62,6 +72,7 @@ export interface ServiceCheck {
 /** A check that this node fails while another node passes it. */
 export interface DeliveryFailure {
   readonly service: string;
+  readonly serviceAddress: string;
   /** What was tried: the Service's address, or the node's with a node port. */
   readonly address: string;
   readonly port: number;
@@ -71,9 +82,22 @@ export interface DeliveryFailure {
   readonly reference: string;
 }
 
+/** A Service that answers neither through this node nor through the references. */
+export interface Unanswered {
+  readonly service: string;
+  readonly address: string;
+  readonly port: number;
+  /** Set if this node port answers, so that only the address does not. */
+  readonly nodePort?: number;
+}
+
 export interface DeliveryState {
-  /** Set until the node has passed for a while. */
+  /** The whole node fails. Set until it has passed for a while. */
   readonly failure: DeliveryFailure | undefined;
-  /** Services that do not answer through this node, which is not its fault. */
-  readonly unanswered: readonly Pick<ServiceCheck, "service" | "address" | "port">[];
+  /** The Services that fail, each until it has passed for a while. Their owners take turns in the list. */
+  readonly failedServices: readonly DeliveryFailure[];
+  /** They answered before, or their node port does. */
+  readonly unanswered: readonly Unanswered[];
+  /** They have never answered, so the check knows nothing about them. */
+  readonly unchecked: readonly Unanswered[];
 }

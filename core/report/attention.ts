@@ -10,7 +10,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyUnannounced } from "./announcements.ts";
 import { whyRulesFail } from "./connections.ts";
-import { failingNodes, unansweredServices } from "./delivery.ts";
+import { failingNodes, podNetworkFault, servicesFailingAlone, unansweredServices } from "./delivery.ts";
 import { whyConflict } from "./expected.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { fullPools, poolRefusals } from "./pool_refusals.ts";
@@ -149,6 +149,19 @@ function speakerProblems(state: ClusterState): Sign[] {
 }
 
 function deliveryProblems(state: ClusterState): Sign[] {
+  const podNetwork = podNetworkFault(state);
+  const kind = "service-not-delivered";
+  const alone = servicesFailingAlone(state)
+    .filter(({ service }) => !podNetwork?.services.has(service))
+    .map(({ service: subject, why }): Sign => ({ severity: "warning", kind, subject, why }));
+  if (podNetwork)
+    alone.unshift({
+      severity: "critical",
+      kind,
+      subject: "Pod network",
+      why: podNetwork.why,
+      href: "/speakers",
+    });
   return [
     ...failingNodes(state).map(({ node: subject, why, since }): Sign => {
       const href = `/speakers/${encodeURIComponent(subject)}`;
@@ -157,6 +170,7 @@ function deliveryProblems(state: ClusterState): Sign[] {
     ...unansweredServices(state).map(({ service: subject, why }): Sign => {
       return { severity: "warning", kind: "service-unanswered", subject, why };
     }),
+    ...alone,
   ];
 }
 

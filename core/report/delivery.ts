@@ -1,10 +1,13 @@
 /** What the speakers' delivery checks have found. */
-import type { ClusterState, Instant } from "#core/cluster/mod.ts";
+import { type ClusterState, type Instant, type SpeakerState, servingNodes } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { announcedService } from "./expected.ts";
 import { namedNodes } from "./speakers.ts";
 
+type Found = NonNullable<SpeakerState["delivery"]>;
+
 /**
- * The nodes that fail a check which another node passes. The same fault often keeps the controller from reaching their
+ * The nodes that fail the check as a whole. The same fault often keeps the controller from reaching their
  * speakers; the other speakers then tell.
  */
 export function failingNodes({ speakers }: ClusterState): { node: string; why: Reason; since?: Instant }[] {
@@ -20,15 +23,72 @@ export function failingNodes({ speakers }: ClusterState): { node: string; why: R
   ];
 }
 
-/** Services that do not answer although the nodes work, each once. */
-export function unansweredServices({ speakers }: ClusterState): { service: string; why: Reason }[] {
+interface OfService {
+  readonly service: string;
+  readonly why: Reason;
+}
+
+/** Services that do not answer although the nodes work. */
+export function unansweredServices(state: ClusterState): OfService[] {
+  return byService(state, ({ unanswered }) => unanswered).map(({ first, nodes }) => {
+    const { service, address, port, nodePort } = first;
+    const params = { address, port, nodes: namedNodes(nodes) };
+    const why =
+      nodePort === undefined
+        ? reason("delivery.unanswered", params)
+        : reason("delivery.address-blocked", { ...params, nodePort });
+    return { service, why };
+  });
+}
+
+/** Services that have never answered the check. That says nothing about their clients. */
+export function uncheckedServices(state: ClusterState): OfService[] {
+  const known = new Set(unansweredServices(state).map(({ service }) => service));
+  return byService(state, ({ unchecked }) => unchecked)
+    .filter(({ first }) => !known.has(first.service))
+    .map(({ first: { service, address, port }, nodes }) => {
+      return { service, why: reason("delivery.unchecked", { address, port, nodes: namedNodes(nodes) }) };
+    });
+}
+
+/** Services that answer through some nodes, and not through others that work. */
+export function servicesFailingAlone(state: ClusterState): OfService[] {
+  return byService(state, withoutWholeNodes).map(
+    ({ first: { service, address, port, reference }, nodes }) => {
+      const why = reason("delivery.service-failed", { address, port, reference, nodes: namedNodes(nodes) });
+      return { service, why };
+    },
+  );
+}
+
+/** Services with Pods on different nodes answer only through those nodes. */
+export function podNetworkFault(state: ClusterState): { why: Reason; services: Set<string> } | undefined {
+  const found = byService(state, ({ failedServices }) => failedServices).filter(({ first, nodes }) => {
+    const serving = servingNodes(announcedService(state, first.service)?.endpoints ?? []);
+    return serving.has(first.reference) && !nodes.some((node) => serving.has(node));
+  });
+  if (new Set(found.map(({ first }) => first.reference)).size < 2) return undefined;
+  const nodes = new Set(found.flatMap((each) => each.nodes));
+  // One node that reaches no Pod is that node's fault.
+  if (nodes.size < 2) return undefined;
+  const why = reason("delivery.pod-network", { count: found.length, nodes: namedNodes([...nodes]) });
+  return { why, services: new Set(found.map(({ first }) => first.service)) };
+}
+
+function withoutWholeNodes({ failure, failedServices }: Found): Found["failedServices"] {
+  return failure ? [] : failedServices;
+}
+
+/** One of the speakers' lists, with each Service once. */
+function byService<Item extends { service: string }>(
+  { speakers }: ClusterState,
+  listOf: (found: Found) => readonly Item[] | undefined,
+): { first: Item; nodes: string[] }[] {
   const all = speakers.announcers
     .states()
-    .flatMap(({ node, delivery }) => delivery?.unanswered.map((each) => ({ node, ...each })) ?? []);
-  return [...Map.groupBy(all, ({ service }) => service).values()].flatMap((reports) =>
-    reports.slice(0, 1).map(({ service, address, port }) => {
-      const nodes = namedNodes(reports.filter((each) => each.address === address).map(({ node }) => node));
-      return { service, why: reason("delivery.unanswered", { address, port, nodes }) };
-    }),
-  );
+    .flatMap(({ node, delivery }) => ((delivery && listOf(delivery)) ?? []).map((item) => ({ node, item })));
+  return [...Map.groupBy(all, ({ item }) => item.service).values()].flatMap((reports) => {
+    const [first] = reports;
+    return first ? { first: first.item, nodes: [...new Set(reports.map(({ node }) => node))] } : [];
+  });
 }

@@ -3,7 +3,7 @@ import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute } from "./announcements.ts";
-import { failingNodes, unansweredServices } from "./delivery.ts";
+import { failingNodes, servicesFailingAlone, unansweredServices, uncheckedServices } from "./delivery.ts";
 import {
   announcedService,
   electionOf,
@@ -80,7 +80,8 @@ function deliverySteps(state: ClusterState, { service, addresses }: Decision): T
     ...[...failingNodes(state), ...standIns].map(
       ({ node, why }): TraceStep => ({ stage: "node", subject: node, verdict: "noted", why }),
     ),
-    ...unansweredServices(state)
+    ...[servicesFailingAlone, unansweredServices, uncheckedServices]
+      .flatMap((found) => found(state))
       .filter((each) => each.service === service)
       .map(({ why }): TraceStep => ({ stage: "service", subject: service, verdict: "noted", why })),
   ];

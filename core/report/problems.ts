@@ -95,6 +95,7 @@ function causeOf({ state, why, pool, culprit }: Trouble): string {
     case "conflict.owned":
       return `address ${culprit}`;
     case "delivery.unanswered":
+    case "delivery.address-blocked":
       return `unanswered ${culprit}`;
     case "announce.speaker-absent":
       return `node ${culprit}`;

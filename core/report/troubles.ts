@@ -35,6 +35,7 @@ const culprits: Partial<Record<Reason["code"], string>> = {
   "pool.unknown": "pool",
   "pool.held": "pool",
   "delivery.unanswered": "address",
+  "delivery.address-blocked": "address",
 };
 
 /** With these findings no host asks a node for the address. */

@@ -6,6 +6,7 @@ import {
   AllocatedAddresses,
   allowedExternalIps,
   EndpointHistory,
+  failureChange,
   isReadyOn,
   isServedOn,
   isTerminatingOn,
@@ -118,18 +119,20 @@ export class Announcements {
   }
 
   setNodes(nodes: readonly NodeFacts[]): void {
+    const { node, ignoreExcludeLabel } = this.#options;
     const change = nodeChange(this.#nodes, nodes);
+    const failures = failureChange(this.#nodes, nodes);
     this.#nodes = nodes;
+    // The routes of a node that fails the delivery check depend on all other nodes.
+    const { failsCheck, failingAddresses = [] } = nodes.find(({ name }) => name === node) ?? {};
+    if (failsCheck) this.#markAll();
+    for (const address of [...failures, ...failingAddresses])
+      for (const service of this.holdersOf(address)) this.#markGroup(service);
     if (change === "any") this.#nodeAddresses = new NodeAddresses(nodes);
-    else if (change.length === 0) return;
-    const { ignoreExcludeLabel } = this.#options;
+    else if (change.length + failures.length === 0) return;
     const isEverything = this.#layer2.setNodes(new Electorate({ nodes, ignoreExcludeLabel }), change);
     for (const service of this.#terminating.keys()) this.#marked.add(service);
-    const { node } = this.#options;
-    // The routes of a node that fails the delivery check depend on all other nodes.
-    const isFailing = nodes.some(({ name, failsCheck }) => name === node && failsCheck);
-    if (isEverything || isFailing || change === "any" || change.some(({ name }) => name === node))
-      this.#markAll();
+    if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#markAll();
   }
 
   /** Sets a Service; undefined if it was deleted or belongs to another load balancer. */
@@ -188,6 +191,22 @@ export class Announcements {
 
   get serviceCount(): number {
     return this.#groups.serviceCount;
+  }
+
+  addressesOf(key: string): readonly string[] {
+    return this.#groups.addressesOf(key);
+  }
+
+  holdersOf(address: string): ReadonlySet<string> {
+    return this.#groups.holdersOf(address);
+  }
+
+  /** Also a Service that is not announced. */
+  known(key: string): {
+    readonly view: ServiceView | undefined;
+    readonly endpoints: readonly EndpointView[];
+  } {
+    return this.#known.of(key);
   }
 
   incumbentOf(key: string): string | undefined {

@@ -15,42 +15,73 @@ export interface CheckingNodes {
   readonly others: readonly NodeFacts[];
 }
 
-/** A SYN from a node would be answered: it has a TCP port and a ready endpoint, and takes any source. */
-export function isCheckable({ view, endpoints }: AnnouncedService, node: string): boolean {
-  const hasEndpoint =
-    view.externalTrafficPolicy === "Local"
-      ? isReadyOn(endpoints, node)
-      : endpoints.some(({ canServe, isTerminating }) => canServe && !isTerminating);
+export type CheckedService = Pick<AnnouncedService, "view" | "endpoints">;
+
+/**
+ * A SYN from a node would be answered as a client's is: the Service has a TCP port and a ready endpoint, and takes any
+ * source. With session affinity and a choice of endpoints, all SYNs of one node may stick to one that is dead.
+ */
+export function isCheckable({ view, endpoints }: CheckedService, node: string): boolean {
+  const isLocal = view.externalTrafficPolicy === "Local";
+  const ready = endpoints.filter(
+    ({ canServe, isTerminating, nodeName }) => canServe && !isTerminating && (!isLocal || nodeName === node),
+  );
+  const choices = Math.max(
+    ...[undefined, true].map((isIpv6) =>
+      ready.filter((each) => each.isIpv6 === isIpv6).reduce((sum, { count = 1 }) => sum + count, 0),
+    ),
+  );
   return (
-    hasEndpoint &&
+    (view.hasSessionAffinity ? choices === 1 : choices > 0) &&
     !view.hasSourceRanges &&
     view.ports.some(({ protocol }) => protocol === "TCP") &&
     serviceAnnotations.deliveryCheck.read(view)
   );
 }
 
-/** One check for each family of a checkable Service, unless no other node can send it. */
+/** One check for each family of the addresses of a checkable Service, unless no other node can send it. */
 export function checksOf(
-  service: AnnouncedService,
+  { view, endpoints }: CheckedService,
+  addresses: readonly string[],
   { own, ownMacs, others }: CheckingNodes,
-): Omit<ServiceCheck, "service" | "revision">[] {
-  const { ingress, ports, externalTrafficPolicy, prefersEndpoints = false } = service.view;
-  const port = ports.find(({ protocol }) => protocol === "TCP");
-  const isLocal = externalTrafficPolicy === "Local";
+): Omit<ServiceCheck, "service" | "owner" | "isClusterIp" | "revision">[] {
+  const tcp = view.ports.filter(({ protocol }) => protocol === "TCP");
+  // All ports are tried on the same paths, which depend on whether there is a node port.
+  const ports = tcp
+    .filter(({ nodePort }) => !nodePort === !tcp[0]?.nodePort)
+    .map(({ port, nodePort }) => ({ port, nodePort }));
+  const isLocal = view.externalTrafficPolicy === "Local";
+  const withoutAllPods = others.filter(({ name }) => endpoints.some(({ nodeName }) => nodeName !== name));
   const firsts = [false, true].flatMap(
-    (isIpv6) => ingress.find((text) => text.includes(":") === isIpv6) ?? [],
+    (isIpv6) => addresses.find((text) => text.includes(":") === isIpv6) ?? [],
   );
   return firsts.flatMap((address) => {
-    if (!port) return [];
-    const front = { address, port: port.port, nodePort: port.nodePort };
-    const askers = firstPaths(others, (other) => targetsOf(front, other, own, ownMacs));
-    const references = firstPaths(others, (other) =>
-      isLocal && !isReadyOn(service.endpoints, other.name)
-        ? []
-        : targetsOf(front, own, other, other.facts?.macs ?? []),
+    if (!ports[0]) return [];
+    const front = { address, ...ports[0] };
+    const askersAmong = (nodes: readonly NodeFacts[]): Path[] =>
+      firstPaths(nodes, (other) => targetsOf(front, other, own, ownMacs));
+    const trusted = askersAmong(withoutAllPods);
+    const askers = trusted.length > 0 ? trusted : askersAmong(others);
+    // So a Service that answers through one node of many is found, from neighbour to neighbour.
+    const fails = ({ failingAddresses }: NodeFacts): number => (failingAddresses?.has(address) ? 1 : 0);
+    const references = firstPaths(
+      others.toSorted((a, b) => fails(a) - fails(b)),
+      (other) =>
+        isLocal && !isReadyOn(endpoints, other.name)
+          ? []
+          : targetsOf(front, own, other, other.facts?.macs ?? []),
     );
     if (askers.length === 0) return [];
-    return { address, port: port.port, isLocal, hasOwnPods: isLocal || prefersEndpoints, askers, references };
+    const hasOwnPods = isLocal || view.prefersEndpoints === true;
+    return {
+      address,
+      ports,
+      isLocal,
+      hasOwnPods,
+      isAskedByPodsNode: trusted.length === 0,
+      askers,
+      references,
+    };
   });
 }
 

@@ -1,27 +1,26 @@
+import { failureChange, isDeliveryKnown, isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import {
-  type AnnouncedService,
-  isDeliveryKnown,
-  isEqual,
-  type NodeFacts,
-  sharedLinks,
-} from "#core/cluster/mod.ts";
-import type { DeliveryState, ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
+  clusterIpServices,
+  type DeliveryFailure,
+  type DeliveryState,
+  inTurns,
+  type ServiceCheck,
+  type StandInRequest,
+} from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
-import { type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { type Mac, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Announcements } from "./announcements.ts";
 import { type CheckingNodes, checksOf, isCheckable } from "./check_paths.ts";
+import { DeliverySample } from "./delivery_sample.ts";
 import type { SpeakerAction } from "./events.ts";
+import { chooseStandIn } from "./stand_in_choice.ts";
 
-const sampleMax = 16;
-/** Changed Services that one update takes into the sample. */
-const changedMax = 4;
-/** With more Services than fit, this many are replaced at intervals. Each stays longer than the grace of a new Service. */
-const rotation = { count: 4, everyMs: 10_000 };
-/** Services and nodes that one update looks at, so that its cost does not grow with the cluster. */
-const searched = { services: 256, nodes: 32 };
+/** Nodes that one update looks at, so that its cost does not grow with the cluster. */
+const searchedNodesMax = 32;
 const updateGapMs = 250;
-const standInTargetsMax = 3;
+/** So many Services that do not answer stay in the sample, so that their problem stays in sight. */
+const keptUnansweredMax = 4;
 
 export interface DeliverySettings {
   /** Other speakers are asked to check that this node delivers. */
@@ -31,32 +30,33 @@ export interface DeliverySettings {
 }
 
 /**
- * The main thread's part of the delivery check: it keeps a small sample of the Services that this node may announce,
- * reports the results, and chooses a stand-in. The data plane runs the check. Times are steady ms.
+ * The main thread's part of the delivery check: it says what to check and how, reports the results, and chooses a
+ * stand-in. The data plane runs the check. Times are steady ms.
  */
 export class Delivery {
   /** Undefined until the first sample was checked. */
   state: DeliveryState | undefined;
   /** When the node began to fail, epoch ms. */
   #failingSince = 0;
-  /** With the revision of each, the oldest first. */
-  readonly #sample = new Map<string, number>();
-  readonly #changed = new Set<string>();
-  #cursor: Iterator<string> | undefined;
+  readonly #sample: DeliverySample;
+  /** The revision of each Service whose cluster IPs are checked. */
+  readonly #clusterIps: Map<string, number>;
+  #all: readonly NodeFacts[] = [];
   #nodes: CheckingNodes | undefined;
   #sent: readonly ServiceCheck[] | undefined;
-  #isKnownToAll = false;
-  #failingNodes: string[] = [];
   #isOutdated = true;
   #updatedAt = -Infinity;
-  #rotateAt = Infinity;
 
   constructor(
     private readonly node: string,
+    namespace: string,
     private readonly settings: DeliverySettings,
-    private readonly services: Pick<Announcements, "services" | "serviceCount" | "announced" | "isCandidate">,
+    private readonly services: Announcements,
     private readonly actions: SpeakerAction[],
-  ) {}
+  ) {
+    this.#sample = new DeliverySample(services, (service) => this.#kindOf(service));
+    this.#clusterIps = new Map(clusterIpServices(namespace).map((service) => [service, 0]));
+  }
 
   /** The first sample is being checked. */
   get isAwaited(): boolean {
@@ -75,163 +75,125 @@ export class Delivery {
           name !== this.node && hasSpeaker && !standIn && facts?.knowsDelivery,
       )
       .sort((a, b) => (turn(a) < turn(b) ? -1 : 1))
-      .slice(0, searched.nodes);
-    this.#isKnownToAll = isDeliveryKnown(nodes);
-    this.#failingNodes = nodes.flatMap(({ name, hasSpeaker, facts }) =>
-      name !== this.node && hasSpeaker && facts?.failsCheck ? name : [],
-    );
+      .slice(0, searchedNodesMax);
+    // An address that leaves another node may come to this one.
+    for (const address of failureChange(this.#all, nodes))
+      for (const service of this.services.holdersOf(address)) this.#sample.prefer(service);
+    this.#all = nodes;
     this.#nodes = own && { own, ownMacs, others };
     this.#isOutdated = true;
   }
 
   serviceChanged(service: string): void {
-    this.#changed.delete(service);
-    this.#changed.add(service);
-    if (this.#changed.size > changedMax) this.#changed.delete(this.#changed.values().next().value ?? "");
-    const revision = this.#sample.get(service);
-    if (revision !== undefined) this.#sample.set(service, revision + 1);
+    const revision = this.#clusterIps.get(service);
+    if (revision === undefined) this.#sample.changed(service);
+    else this.#clusterIps.set(service, revision + 1);
     this.#isOutdated = true;
   }
 
   setState(state: DeliveryState, epochMs: number): void {
-    const [before, after] = [this.state?.failure, state.failure];
+    const { failure: before, failedServices = [] } = this.state ?? {};
+    const after = state.failure;
     this.state = state;
     this.actions.push({ do: "publish" });
+    const known = new Set(failedServices.map(({ service }) => service));
+    for (const failure of after ? [] : state.failedServices) {
+      if (known.has(failure.service)) continue;
+      known.add(failure.service);
+      const { address, port, reference } = failure;
+      const why = reason("delivery.service-failed", { address, port, reference, nodes: this.node });
+      this.#report("a Service fails the delivery check through this node", failure, why);
+    }
     if (!before === !after) return;
     this.#failingSince = epochMs;
-    const message = after
-      ? "this node fails the delivery check"
-      : "this node passes the delivery check again";
-    this.actions.push({ do: "log", level: after ? "warn" : "info", message, fields: { ...after } });
-    if (after) this.actions.push({ do: "report-not-delivering", service: after.service, why: this.#why() });
+    if (after) this.#report("this node fails the delivery check", after, this.#why(after));
+    else
+      this.actions.push({ do: "log", level: "info", message: "this node passes the delivery check again" });
   }
 
   /** Its part of the speaker's state. */
   view() {
-    const { failure, unanswered = [] } = this.state ?? {};
-    const failingNodes = this.#failingNodes;
-    if (!failure && unanswered.length + failingNodes.length === 0) return undefined;
-    return {
-      failure: failure && { why: this.#why(), since: this.#failingSince },
-      failingNodes,
-      unanswered: [...unanswered],
+    const { failure, failedServices = [], unanswered = [], unchecked = [] } = this.state ?? {};
+    const isOfTenant = ({ service }: { service: string }): boolean => !this.#clusterIps.has(service);
+    const lists = {
+      failingNodes: this.#all.flatMap(({ name, hasSpeaker, facts }) =>
+        name !== this.node && hasSpeaker && facts?.failsCheck ? name : [],
+      ),
+      failedServices: failedServices.map(({ serviceAddress: _, ...tried }) => tried),
+      unanswered: unanswered.filter(isOfTenant),
+      unchecked: unchecked.filter(isOfTenant),
     };
+    if (!failure && Object.values(lists).every(({ length }) => length === 0)) return undefined;
+    return { failure: failure && { why: this.#why(failure), since: this.#failingSince }, ...lists };
   }
 
   nextDeadline(): number {
     if (!this.settings.checksDelivery && !this.settings.standInMs) return Infinity;
-    return this.#isOutdated ? this.#updatedAt + updateGapMs : this.#rotateAt;
+    return this.#isOutdated ? this.#updatedAt + updateGapMs : this.#sample.rotateAt;
   }
 
   /** Brings the sample up to date, and sends it if it changed. */
   tick(now: number): void {
-    const isRotating = now >= this.#rotateAt;
-    for (const service of this.#sample.keys()) if (!this.#serviceOf(service)) this.#sample.delete(service);
-    for (const service of this.#changed) this.#add(service);
-    this.#changed.clear();
-    this.#search(Math.max(sampleMax - this.#sample.size, isRotating ? rotation.count : 0));
-    this.#evict();
+    const { failedServices = [], unanswered = [] } = this.state ?? {};
+    const kept = [...failedServices, ...unanswered.slice(0, keptUnansweredMax)];
+    this.#sample.update(new Set(kept.map(({ service }) => service)), now);
     this.#isOutdated = false;
     this.#updatedAt = now;
-    if (this.services.serviceCount <= sampleMax) this.#rotateAt = Infinity;
-    else if (isRotating || this.#rotateAt === Infinity) this.#rotateAt = now + rotation.everyMs;
     const checks = this.#nodes && this.settings.checksDelivery ? this.#checks(this.#nodes) : [];
     if (!this.settings.checksDelivery || isEqual(checks, this.#sent)) return;
     this.#sent = checks;
     this.actions.push({ do: "check-delivery", checks });
   }
 
-  /** A speaker that can answer for all that this node announces, and check the node meanwhile. */
+  /** The speaker to ask when this one stops. */
   standInFor(records: readonly Layer2Address[]): StandInRequest | undefined {
     const { standInMs: limitMs = 0 } = this.settings;
+    const { failure, failedServices = [], unanswered = [], unchecked = [] } = this.state ?? {};
     const nodes = this.#nodes;
-    const announced = records.filter(({ state, standIn }) => state === "announced" && !standIn);
-    if (!nodes || !this.#isKnownToAll || nodes.own.isShuttingDown) return undefined;
-    if (this.state?.failure || announced.length === 0 || limitMs === 0) return undefined;
-    const unanswered = new Set(this.state?.unanswered.map(({ service }) => service));
-    for (const other of nodes.others) {
-      if (
-        other.facts?.standsInFor !== undefined ||
-        other.isShuttingDown ||
-        !covers(other, nodes.own, announced)
-      )
-        continue;
-      const targets = this.#checks({ ...nodes, others: [other] })
-        .filter(({ service }) => !unanswered.has(service))
-        .flatMap(({ askers }) => askers.map(({ target }) => target))
-        .slice(0, standInTargetsMax);
-      if (targets.length > 0) return { node: other.name, targets, limitMs };
-    }
-    return undefined;
+    if (!nodes || !isDeliveryKnown(this.#all) || failure || limitMs === 0) return undefined;
+    const silent = new Set([...failedServices, ...unanswered, ...unchecked].map(({ service }) => service));
+    const chosen = chooseStandIn(nodes, records, (other) => {
+      const checks = this.#checks({ ...nodes, others: [other] }).filter(
+        ({ service }) => !silent.has(service),
+      );
+      // Cluster IPs may never answer, and a tenant may delete its Services.
+      const both = inTurns(checks, ({ isClusterIp }) => String(isClusterIp));
+      return both.flatMap(({ askers }) => askers.map(({ target }) => target));
+    });
+    return chosen && { ...chosen, limitMs };
   }
 
-  #why(): Reason {
-    const { service = "", address = "", port = 0, by = "", reference = "" } = this.state?.failure ?? {};
+  #report(message: string, failure: DeliveryFailure, why: Reason): void {
+    this.actions.push(
+      { do: "log", level: "warn", message, fields: { ...failure } },
+      { do: "report-not-delivering", service: failure.service, why },
+    );
+  }
+
+  #why({ service, address, port, by, reference }: DeliveryFailure): Reason {
     return reason("delivery.failed", { node: this.node, service, address, port, by, reference });
   }
 
-  #serviceOf(key: string): AnnouncedService | undefined {
+  #kindOf(key: string): string | undefined {
     const service = this.services.announced(key);
-    return service && isCheckable(service, this.node) && this.services.isCandidate(key) ? service : undefined;
-  }
-
-  #add(service: string): boolean {
-    if (this.#sample.has(service) || !this.#serviceOf(service)) return false;
-    this.#sample.set(service, 0);
-    return true;
-  }
-
-  /** Continues where the last search stopped. */
-  #search(wanted: number): void {
-    let left = wanted;
-    for (
-      let count = Math.min(searched.services, this.services.serviceCount);
-      count > 0 && left > 0;
-      count--
-    ) {
-      let next = this.#cursor?.next();
-      if (!next || next.done) {
-        this.#cursor = this.services.services();
-        next = this.#cursor.next();
-      }
-      if (!next.done && this.#add(next.value)) left--;
-    }
-  }
-
-  /** The oldest go, except those that show a problem and the first of each kind: only a Service that passed can fail at once. */
-  #evict(): void {
-    if (this.#sample.size <= sampleMax) return;
-    const { failure, unanswered = [] } = this.state ?? {};
-    const shown = new Set([failure, ...unanswered.slice(0, changedMax)].map((each) => each?.service));
-    const kinds = new Set<string>();
-    for (const service of this.#sample.keys()) {
-      if (shown.has(service)) continue;
-      const { externalTrafficPolicy, ingress = [] } = this.services.announced(service)?.view ?? {};
-      const kind = `${externalTrafficPolicy} ${[...new Set(ingress.map((address) => address.includes(":")))]}`;
-      if (kinds.has(kind) && this.#sample.size > sampleMax) this.#sample.delete(service);
-      kinds.add(kind);
-    }
+    if (!service || !isCheckable(service, this.node) || !this.services.isCandidate(key)) return undefined;
+    const { externalTrafficPolicy, ingress } = service.view;
+    return `${externalTrafficPolicy} ${[...new Set(ingress.map((address) => address.includes(":")))]}`;
   }
 
   #checks(nodes: CheckingNodes): ServiceCheck[] {
-    return [...this.#sample].flatMap(([key, revision]) => {
-      const service = this.services.announced(key);
-      return service ? checksOf(service, nodes).map((check) => ({ ...check, service: key, revision })) : [];
+    const sample = this.#sample;
+    return [...this.#clusterIps, ...sample.revisions].flatMap(([service, revision]) => {
+      const isClusterIp = this.#clusterIps.has(service);
+      const { view, endpoints } = this.services.known(service);
+      if (!view || (isClusterIp && !isCheckable({ view, endpoints }, this.node))) return [];
+      const addresses = isClusterIp
+        ? view.clusterIPs.filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
+        : this.services.addressesOf(service);
+      const owner = isClusterIp ? service : sample.ownerOf(service);
+      return checksOf({ view, endpoints }, addresses, nodes).map((check) => {
+        return { ...check, service, owner, isClusterIp, revision };
+      });
     });
   }
-}
-
-/** The other node is on a link on which each address is announced: on that of its subnet, if there is one. */
-function covers(other: NodeFacts, own: NodeFacts, announced: readonly Layer2Address[]): boolean {
-  const shared = new Set(sharedLinks(other.facts, own.facts).map(({ to }) => to));
-  return announced.every(({ address: text, sentOn }) => {
-    const address = parseAddress(text);
-    const used = own.facts?.interfaces.filter(({ name }) => sentOn.some((on) => on.name === name)) ?? [];
-    const home = used.filter(({ connected }) =>
-      connected.some((prefix) => address && prefixContains(prefix, address)),
-    );
-    return home.length > 0
-      ? home.some(({ name }) => shared.has(name))
-      : used.some(({ name }) => shared.has(name));
-  });
 }

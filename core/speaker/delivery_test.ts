@@ -11,10 +11,18 @@ import { testSpeaker } from "./testing/mod.ts";
 const names = ["node1", "node2", "node3"];
 const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
 const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
-const passed = { type: "delivery", state: { failure: undefined, unanswered: [] } } as const;
+const passed = {
+  type: "delivery",
+  state: { failure: undefined, failedServices: [], unanswered: [], unchecked: [] },
+} as const;
 
 /** node1 among three nodes. The preferred one wins at layer 2, before node1. */
-function cluster({ preferred = "node1", subnets = {} as Record<string, string>, protocol = "layer2" } = {}) {
+function cluster({
+  preferred = "node1",
+  subnets = {} as Record<string, string>,
+  protocol = "layer2",
+  annotations = {},
+} = {}) {
   const speaker = testSpeaker({ hasDataPlane: true, checksDelivery: true, standInMs: 60_000 });
   const actions: SpeakerAction[] = [];
   let steadyMs = 0;
@@ -35,7 +43,7 @@ function cluster({ preferred = "node1", subnets = {} as Record<string, string>, 
     facts: encodeSpeakerFacts({
       interfaces: [{ name: `eth${name.at(-1)}`, connected: [parsePrefix(`${subnetOf(name)}.0/24`)] }],
       ...{ macs: [macOf(name)], isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true },
-      ...{ ranksReadiness: true, knowsDelivery: true, ...more },
+      ...{ ranksReadiness: true, knowsDelivery: true, failingAddresses: [], ...more },
     }),
   });
   const member = (name: string, state: "alive" | "left"): SpeakerEvent => ({
@@ -52,12 +60,12 @@ function cluster({ preferred = "node1", subnets = {} as Record<string, string>, 
   ): SpeakerEvent[] => [
     {
       type: "service",
-      service: `default/s${number}`,
+      service: `${more.namespace ?? "default"}/s${number}`,
       view: view(`s${number}`, { ingress: [`10.0.0.${number}`], ports, ...more }),
     },
     {
       type: "endpoints",
-      service: `default/s${number}`,
+      service: `${more.namespace ?? "default"}/s${number}`,
       endpoints: on.map((nodeName) => ({ addresses: ["x"], canServe: true, nodeName })),
     },
   ];
@@ -68,7 +76,11 @@ function cluster({ preferred = "node1", subnets = {} as Record<string, string>, 
   const advertisements =
     protocol === "bgp"
       ? { bgpAdvertisements: [annotated("BGPAdvertisement", {}, {})] }
-      : { l2Advertisements: [annotated("L2Advertisement", {}, { preferredNodeSelectors })] };
+      : {
+          l2Advertisements: [
+            annotated("L2Advertisement", annotations, preferred ? { preferredNodeSelectors } : {}),
+          ],
+        };
   const start = (...events: SpeakerEvent[]) =>
     play(
       ...names.flatMap((name) => [node(name), facts(name)]),
@@ -126,6 +138,7 @@ describe("the sample", () => {
   test.each<[string, Partial<ServiceView>]>([
     ["UDP only", { ports: [{ name: "", protocol: "UDP", port: 53 }] }],
     ["source ranges", { hasSourceRanges: true }],
+    ["session affinity and two Pods", { hasSessionAffinity: true }],
     ["the annotation", { annotations: { "metallb.io/delivery-check": "false" } }],
     ["no endpoint on this node under Local", { externalTrafficPolicy: "Local" }],
   ])("leaves out a Service with %s, and does not wait", (_, more) => {
@@ -145,6 +158,129 @@ describe("the sample", () => {
     expect([sampled().length, sampled()[0]]).toEqual([16, first]);
     const all = actions.flatMap((each) => (each.do === "check-delivery" ? each.checks : []));
     expect(new Set(all.map((check) => check.service)).size).toBe(40);
+  });
+
+  test("keeps the Services of a small namespace while a large one changes all of its own", () => {
+    const { start, play, actions, service } = cluster();
+    const large = Array.from({ length: 100 }, (_, index) => service(index + 10, { namespace: "tenant" }));
+    start(...large.flat(), ...[1, 2, 3, 4, 5, 6].flatMap((number) => service(number)));
+    play(passed);
+    for (const events of large) play(...events);
+    const samples = actions.flatMap((each) => (each.do === "check-delivery" ? [each.checks] : []));
+    const counts = samples.slice(1).map((checks) => checks.filter(({ owner }) => owner === "default").length);
+    expect([counts.length > 50, new Set(counts)]).toEqual([true, new Set([6])]);
+  });
+
+  test("takes in a Service that fails on another node, and keeps one that fails on this one", () => {
+    const { start, play, last, facts, service } = cluster();
+    const sampled = () => last("check-delivery").checks.map((check) => check.service);
+    start(...Array.from({ length: 100 }, (_, index) => service(index + 1)).flat());
+    play(passed);
+    expect(sampled()).not.toContain("default/s50");
+    play(facts("node2", { failingAddresses: ["10.0.0.50"] }));
+    const { references } = last("check-delivery").checks.find((check) => check.service === "default/s50");
+    expect(references.map(({ node }) => node)).toEqual(["node3", "node2"]);
+    const failure = {
+      service: "default/s50",
+      address: "10.0.0.50",
+      port: 80,
+      by: "node2",
+      reference: "node3",
+    };
+    play({ ...passed, state: { ...passed.state, failedServices: [failure] } });
+    expect(last("report-not-delivering")).toMatchObject({
+      service: "default/s50",
+      why: { code: "delivery.service-failed" },
+    });
+    for (let count = 0; count < 100; count++) play();
+    expect([sampled().length, sampled().includes("default/s50")]).toEqual([17, true]);
+  });
+
+  test("begins with the cluster IPs of the families in use, which also serve a stand-in", () => {
+    const { speaker, start, play, last, service, announce } = cluster();
+    const system = { type: "ClusterIP", ingress: [], ports: [{ name: "", protocol: "TCP", port: 443 }] };
+    start(
+      ...service(1, { ports: [{ name: "", protocol: "UDP", port: 53 }] }),
+      ...[
+        ["default/kubernetes", "10.96.0.1"],
+        ["metallb-system/metallb-webhook-service", "10.96.0.2", "fd00::2"],
+      ].flatMap(([key, ...clusterIPs]) =>
+        service(0, { ...system, clusterIPs }).map((event) => ({ ...event, service: key })),
+      ),
+    );
+    expect(last("check-delivery").checks).toMatchObject([
+      { address: "10.96.0.2", isClusterIp: true, askers: [{ target: { macs: [macOf("node1")] } }, {}] },
+      { address: "10.96.0.1", isClusterIp: true },
+    ]);
+    play(passed);
+    announce();
+    expect(speaker.standIn()?.targets).toHaveLength(2);
+  });
+
+  test("is sent by the node with all Pods only if there is no other", () => {
+    const { start, play, last, member, service } = cluster();
+    start(...service(1, {}, ["node2"]));
+    expect(last("check-delivery").checks).toMatchObject([
+      { askers: [{ node: "node3" }], isAskedByPodsNode: false },
+    ]);
+    play(passed, member("node3", "left"));
+    expect(last("check-delivery").checks).toMatchObject([
+      { askers: [{ node: "node2" }], isAskedByPodsNode: true },
+    ]);
+  });
+});
+
+describe("a Service that fails alone", () => {
+  const failing = { failingAddresses: ["10.0.0.1"] };
+  const leaving = (given: ReturnType<typeof cluster>) =>
+    given
+      .last("answer")
+      .addresses.flatMap(({ address, yieldingTo }) => (yieldingTo ? `${address} to ${yieldingTo}` : []));
+
+  test("moves alone, once all speakers know such failures", () => {
+    const given = cluster();
+    const { start, play, facts, service } = given;
+    start(...service(1), ...service(2));
+    play(passed, facts("node3", { failingAddresses: undefined }), facts("node1", failing));
+    expect(leaving(given)).toEqual([]);
+    play(facts("node3", failing));
+    expect(leaving(given)).toEqual(["10.0.0.1 to node2"]);
+  });
+
+  test("goes to the one node through which it answers, even if that fails as a whole", () => {
+    const given = cluster();
+    const { start, play, facts, service } = given;
+    start(...service(1), ...service(2));
+    play(passed);
+    play(facts("node1", failing), facts("node2", failing), facts("node3", { failsCheck: true }));
+    expect(leaving(given)).toEqual(["10.0.0.1 to node3"]);
+  });
+
+  test("pushes no other address on under bounded spread", () => {
+    const given = cluster({ preferred: "", annotations: { "metallb.io/spread": "bounded" } });
+    const { start, play, last, facts, service } = given;
+    const own = () => last("answer").addresses.map(({ address }) => address);
+    start(...Array.from({ length: 24 }, (_, index) => service(index + 1)).flat());
+    play(passed);
+    const before = own();
+    const failingAddresses = Array.from({ length: 24 }, (_, index) => `10.0.0.${index + 1}`).filter(
+      (each) => !before.includes(each),
+    );
+    play(facts("node2", { failingAddresses }), facts("node3", { failingAddresses }));
+    expect([own().length, leaving(given)]).toEqual([24, []]);
+  });
+
+  test("loses its route, with the Service that shares its address, and no other does", () => {
+    const { start, play, last, facts, service } = cluster({ protocol: "bgp" });
+    const changed = () =>
+      last("change-routes").changes.map(({ service, after }) => `${service} ${after.length}`);
+    start(...service(1), ...service(2), ...service(3, { ingress: ["10.0.0.1"] }));
+    play(passed, facts("node1", failing));
+    expect(changed()).toEqual(["default/s1 1", "default/s2 1", "default/s3 1"]);
+    play(facts("node2", { isRouting: true }));
+    expect(changed()).toEqual(["default/s1 0", "default/s3 0"]);
+    play(facts("node2", { isRouting: true, ...failing }));
+    expect(changed()).toEqual(["default/s1 1", "default/s3 1"]);
   });
 });
 

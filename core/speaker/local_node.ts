@@ -73,9 +73,16 @@ export class LocalNode {
   }
 }
 
-function factsView({ interfaces, stableSince, macs: _, ...rest }: SpeakerFacts): SpeakerFactsState {
+function factsView({
+  interfaces,
+  stableSince,
+  failingAddresses,
+  macs: _,
+  ...rest
+}: SpeakerFacts): SpeakerFactsState {
   return {
     ...rest,
+    failingAddresses: failingAddresses && [...failingAddresses],
     interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
     stableSince: stableSince * 1000,
   };

@@ -29,6 +29,8 @@ import { Traffic, type TrafficSettings } from "./traffic.ts";
  */
 
 export interface SpeakerSettings extends RingSettings, TrafficSettings, DeliverySettings {
+  /** The product's own. */
+  readonly namespace: string;
   readonly loadBalancerClass: string;
   readonly ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */
@@ -119,7 +121,8 @@ export class Speaker {
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
     this.bfd = new BfdPeers(kernel.isConnected, actions);
     this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
-    this.delivery = new Delivery(node, settings.hasDataPlane ? settings : {}, this.#announcements, actions);
+    const checking = settings.hasDataPlane ? settings : {};
+    this.delivery = new Delivery(node, settings.namespace, checking, this.#announcements, actions);
     this.#kernel = kernel;
   }
 

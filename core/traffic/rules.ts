@@ -2,6 +2,7 @@
  * The speaker's nftables tables, as scripts for `nft -f`. There is one for each family, because `dup` exists only there.
  * The chains never change: what differs between addresses is in sets, so a packet costs the same with any number of them.
  */
+import { checkHopLimit } from "#core/delivery/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 
 /** Addresses are in their canonical form. Times are steady ms; the kernel ends each rule by itself at its time. */
@@ -112,6 +113,8 @@ function declarations(family: Family): string[] {
     ...maps.map((map) => `add map ${table} ${map} { type ${type} : ${type}; flags timeout; }`),
     // As long as conntrack remembers a UDP stream. If the set is full, further flows count as new.
     `add set ${table} udp_flows { type ${flow}; flags dynamic, timeout; timeout 2m; size 65535; }`,
+    // The senders of the delivery check, whose packets and replies are not counted.
+    `add set ${table} checks { type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096; }`,
     ...chains.flatMap(([name, { hook }]) => [
       `add chain ${table} ${name}${hook ? ` { type filter hook ${hook}; }` : ""}`,
       `flush chain ${table} ${name}`,
@@ -132,7 +135,10 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
   return {
     prerouting: {
       hook: `prerouting priority ${preroutingPriority}`,
-      rules: [`${ip} daddr @received goto to_service`],
+      rules: [
+        `${ip} ${ttl} ${checkHopLimit} update @checks { ${ip} saddr . tcp sport } accept`,
+        `${ip} daddr @received goto to_service`,
+      ],
     },
     to_service: {
       rules: [
@@ -164,7 +170,10 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
         `${ip} ${ttl} set ${returnedTtl} ${sendBy("announcers")}`,
       ],
     },
-    postrouting: { hook: `postrouting priority ${postroutingPriority}`, rules: [`${ip} saddr @sent`] },
+    postrouting: {
+      hook: `postrouting priority ${postroutingPriority}`,
+      rules: [`tcp flags & (syn | rst) != 0 ${ip} daddr . tcp dport @checks accept`, `${ip} saddr @sent`],
+    },
   };
 }
 

@@ -46,30 +46,39 @@ const topologyAnnotations = [
   "service.kubernetes.io/topology-aware-hints",
 ];
 
-/** Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity. */
-export function announcedServiceView(object: KubeObject): ServiceView {
+/** The delivery check tries one after the other. */
+const tcpPortsMax = 8;
+
+/**
+ * Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity,
+ * unless it is among the `checked`: the delivery check uses their cluster IPs.
+ */
+export function announcedServiceView(object: KubeObject, checked: readonly string[] = none): ServiceView {
   const { metadata, spec, status } = readShape(announcedSchema, object);
   const isLoadBalancer = spec.type === "LoadBalancer";
   const externalIPs = spec.externalIPs ?? none;
   const isAnnounced = isLoadBalancer || externalIPs.length > 0;
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
   const ingress = isLoadBalancer ? ingressAddresses(status) : none;
-  const tcp = isAnnounced ? spec.ports?.find(({ protocol }) => (protocol ?? "TCP") === "TCP") : undefined;
+  const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
+  const isUsed = isAnnounced || isChecked;
+  const tcp = (isUsed ? (spec.ports ?? none) : none)
+    .filter(({ protocol }) => (protocol ?? "TCP") === "TCP")
+    .slice(0, tcpPortsMax)
+    .map(({ port, nodePort }) => ({ name: "", protocol: "TCP", port, nodePort: nodePort || undefined }));
   const hasSourceRanges =
     Boolean(spec.loadBalancerSourceRanges?.length) || sourceRangesAnnotation in metadata.annotations;
   const prefersEndpoints =
-    spec.sessionAffinity === "ClientIP" ||
-    Boolean(spec.trafficDistribution) ||
-    topologyAnnotations.some((name) => name in metadata.annotations);
+    Boolean(spec.trafficDistribution) || topologyAnnotations.some((name) => name in metadata.annotations);
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
-    uid: isAnnounced ? metadata.uid : "",
+    uid: isUsed ? metadata.uid : "",
     creationTimestampMs: 0,
     labels: isAnnounced ? sharedValue(metadata.labels) : nothing,
-    annotations: isAnnounced ? ownAnnotations(metadata.annotations) : nothing,
+    annotations: isUsed ? ownAnnotations(metadata.annotations) : nothing,
     type: isLoadBalancer ? "LoadBalancer" : sharedText(spec.type ?? "ClusterIP"),
-    clusterIPs: none,
+    clusterIPs: (isChecked && spec.clusterIPs) || none,
     clusterIpBlocks: spec.clusterIPs
       ? sharedValue(spec.clusterIPs.map((text) => text.replace(/[\da-f]+$/, "0")))
       : undefined,
@@ -77,14 +86,14 @@ export function announcedServiceView(object: KubeObject): ServiceView {
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
     selector: nothing,
-    // Checks use the first TCP port.
-    ports: tcp ? [{ name: "", protocol: "TCP", port: tcp.port, nodePort: tcp.nodePort || undefined }] : none,
+    ports: tcp.length > 0 ? tcp : none,
     ingress,
     loadBalancerClass: spec.loadBalancerClass ? sharedText(spec.loadBalancerClass) : undefined,
     statusWriter: ingress.length > 0 ? statusWriterOf(object) : undefined,
     externalIPs: externalIPs.length > 0 ? externalIPs : undefined,
     healthCheckNodePort: (isLocal && spec.healthCheckNodePort) || undefined,
     ...(hasSourceRanges && { hasSourceRanges }),
+    ...(spec.sessionAffinity === "ClientIP" && { hasSessionAffinity: true }),
     ...(prefersEndpoints && { prefersEndpoints }),
   };
 }

@@ -8,21 +8,39 @@ const service = (spec: object, annotations = {}) =>
     spec: { type: "LoadBalancer", ...spec },
   });
 
-test("a speaker keeps the first TCP port of a Service, with its node port", () => {
+test("a speaker keeps the cluster IPs and ports only of the Services that it checks by them", () => {
+  const object = {
+    metadata: { namespace: "default", name: "kubernetes", uid: "1" },
+    spec: { clusterIPs: ["10.96.0.1"], ports: [{ port: 443 }] },
+  };
+  expect(announcedServiceView(object)).toMatchObject({ clusterIPs: [], ports: [] });
+  expect(announcedServiceView(object, ["default/kubernetes"])).toMatchObject(object.spec);
+});
+
+test("a speaker keeps the TCP ports of a Service, with their node ports", () => {
   const ports = [{ protocol: "UDP", port: 53 }, { port: 80, nodePort: 30_080 }, { port: 443 }];
-  expect(service({ ports }).ports).toMatchObject([{ protocol: "TCP", port: 80, nodePort: 30_080 }]);
+  expect(service({ ports }).ports).toMatchObject([
+    { protocol: "TCP", port: 80, nodePort: 30_080 },
+    { port: 443 },
+  ]);
 });
 
 test.each([
   [{ sessionAffinity: "None", loadBalancerSourceRanges: [] }, {}, undefined, undefined],
   [{ loadBalancerSourceRanges: ["10.0.0.0/8"] }, {}, true, undefined],
   [{}, { "service.beta.kubernetes.io/load-balancer-source-ranges": "10.0.0.0/8" }, true, undefined],
-  [{ sessionAffinity: "ClientIP" }, {}, undefined, true],
   [{ trafficDistribution: "PreferClose" }, {}, undefined, true],
   [{}, { "service.kubernetes.io/topology-mode": "Auto" }, undefined, true],
 ])("what the delivery check reads from %j and %j", (spec, annotations, hasRanges, prefers) => {
   const { hasSourceRanges, prefersEndpoints } = service(spec, annotations);
   expect([hasSourceRanges, prefersEndpoints]).toEqual([hasRanges, prefers]);
+});
+
+test.each([
+  ["ClientIP", true],
+  ["None", undefined],
+])("sessionAffinity %s", (sessionAffinity, expected) => {
+  expect(service({ sessionAffinity }).hasSessionAffinity).toBe(expected);
 });
 
 test.each([

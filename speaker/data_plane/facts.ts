@@ -23,6 +23,7 @@ export class Facts {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       ranksReadiness: true,
       knowsDelivery: true,
+      failingAddresses: [],
     };
   }
 

@@ -1,5 +1,6 @@
 import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import {
+  failsFor,
   hasEndpoint,
   isServedOn,
   isTerminatingOn,
@@ -19,7 +20,8 @@ import type { BgpAnnouncement, BgpRoute } from "./types.ts";
  * The routes that a node announces for a Service: one per address and matching advertisement, or why there are none.
  * Under externalTrafficPolicy Local the node needs an endpoint that can serve. If all of its endpoints are terminating,
  * it leaves the Service to the `others` among its `successors` before its Pod stops accepting connections. A node
- * that fails the delivery check leaves it to those that pass and have a router. The checks are in MetalLB's order, so that the reasons agree.
+ * that fails the delivery check withdraws the route only if a better node announces it. The checks are in MetalLB's
+ * order, so that the reasons agree.
  */
 export function announceBgp(
   service: AnnouncedService,
@@ -46,10 +48,15 @@ export function announceBgp(
         isBetter(other) &&
         announceBgp(service, advertisements, other, ignoreExcludeLabel).routes.length > 0,
     );
-  if (node.failsCheck && isReplacedBy(({ failsCheck, isRouting }) => !failsCheck && isRouting === true))
-    return { routes: [], blocked: reason("announce.not-delivering", { node: node.name }) };
-  const isSuccessor = ({ name, failsCheck }: NodeFacts): boolean =>
-    successors.has(name) && (!failsCheck || node.failsCheck === true);
+  // In the order of the layer 2 election.
+  const faultOf = (each: NodeFacts): number =>
+    (failsFor(each, service.view.ingress) ? 2 : 0) + (each.failsCheck ? 1 : 0);
+  const fault = faultOf(node);
+  if (fault > 0 && isReplacedBy((other) => faultOf(other) < fault && other.facts?.isRouting === true)) {
+    const code = node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered";
+    return { routes: [], blocked: reason(code, { node: node.name }) };
+  }
+  const isSuccessor = (other: NodeFacts): boolean => successors.has(other.name) && faultOf(other) <= fault;
   if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
     return { routes: [], blocked: reason("announce.endpoint-terminating", { node: node.name }) };
   return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };

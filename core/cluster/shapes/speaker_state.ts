@@ -88,26 +88,38 @@ export const speakerFactsSchema = about(
       about("It ranks nodes with ready endpoints before those with terminating ones", v.literal(true)),
     ),
     knowsDelivery: v.optional(about("It knows the delivery check and stand-ins", v.literal(true))),
-    failsCheck: v.optional(about("It fails the delivery check, or did a short while ago", v.literal(true))),
+    failsCheck: v.optional(
+      about("It fails the delivery check as a whole, or did a short while ago", v.literal(true)),
+    ),
+    failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
     standsInFor: v.optional(about("The node whose speaker restarts, and for which this one answers", text)),
   }),
 );
 export type SpeakerFactsState = v.InferOutput<typeof speakerFactsSchema>;
 
+const checked = { service: text, address: text, port: count };
+
 export const deliverySchema = about(
   "What the delivery check has found; absent if nothing",
   v.object({
     failure: v.optional(
       about(
-        "The node fails a check that another node passes",
+        "The whole node fails, while another node passes",
         v.object({ why: reasonSchema, since: instant }),
       ),
     ),
     failingNodes: about("Other nodes that say that they fail it", list(text, nodesMax)),
     unanswered: about(
       "Services that do not answer through this node, which is not its fault",
-      list(v.object({ service: text, address: text, port: count })),
+      list(v.object({ ...checked, nodePort: v.optional(about("This node port does answer", count)) })),
+    ),
+    unchecked: v.optional(about("Services that have never answered the check", list(v.object(checked)))),
+    failedServices: v.optional(
+      about(
+        "Services that fail alone: they answer through the node `reference`, but not through this one",
+        list(v.object({ ...checked, by: about("The node that sent the SYNs", text), reference: text })),
+      ),
     ),
   }),
 );

@@ -21,9 +21,11 @@ export interface ServiceView {
   readonly externalTrafficPolicy: "Cluster" | "Local";
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
-  /** `loadBalancerSourceRanges` or its annotation is set. Only speakers read this field and the next. */
+  /** `loadBalancerSourceRanges` or its annotation is set. Only speakers read this field and the next two. */
   readonly hasSourceRanges?: true;
-  /** Session affinity or topology: two nodes may send one client to different endpoints for a long time. */
+  /** `sessionAffinity: ClientIP`. */
+  readonly hasSessionAffinity?: true;
+  /** By topology, two nodes may send one client to different endpoints. */
   readonly prefersEndpoints?: true;
   readonly selector: Readonly<Record<string, string>>;
   readonly ports: readonly {

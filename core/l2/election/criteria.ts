@@ -1,4 +1,4 @@
-import { hasInterface, type NodeFacts, stableAtMs } from "#core/cluster/mod.ts";
+import { failsFor, hasInterface, type NodeFacts, stableAtMs } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Layer2Election, Rank } from "./elect.ts";
@@ -17,6 +17,16 @@ interface Criterion {
   readonly isLastResort?: true;
 }
 
+/** It is known to fail for this address, which weighs more than what is assumed of a whole node. */
+const failsForGroup: Criterion = {
+  isLastResort: true,
+  isBehind: ({ node }, { group }) => failsFor(node, group.addresses),
+  whyLost: ({ node }) =>
+    reason(node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered", {
+      node: node.name,
+    }),
+};
+
 /** The extras of the election in order: the first difference between two candidates decides. */
 const criteria: readonly Criterion[] = [
   {
@@ -24,6 +34,7 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ isUnable, node }, { group }) => isUnable || group.unroutedOn(node) !== undefined,
     whyLost: ({ node }, { group }) => whyUnable(node, group),
   },
+  failsForGroup,
   {
     isLastResort: true,
     isBehind: ({ node }) => node.failsCheck === true,
@@ -97,6 +108,11 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   if (election.electorate.areExtrasInForce)
     for (const { isBehind } of criteria) penalties = penalties * 2 + (isBehind(candidate, election) ? 1 : 0);
   return penalties;
+}
+
+/** For bounded spread, which would move other addresses to make up for one that fails. */
+export function withoutFailedAddresses(penalties: number): number {
+  return penalties & ~(1 << (criteria.length - 1 - criteria.indexOf(failsForGroup)));
 }
 
 /** Why the first of the candidates won. */

@@ -1,3 +1,4 @@
+import { withoutFailedAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import type { ElectionGroup } from "./group.ts";
@@ -179,7 +180,7 @@ class BestCandidates {
     const [election] = elect(group, this.electorate, this.nowMs);
     for (const candidate of this.electorate.candidatesFor(group).live) {
       if (!group.admits(candidate.node.name)) continue;
-      const { penalties } = election.rank(candidate);
+      const penalties = withoutFailedAddresses(election.rank(candidate).penalties);
       if (penalties > least) continue;
       if (penalties < least) best = [];
       least = penalties;

@@ -39,6 +39,16 @@ export const announcementsTexts = {
     "the Service's Pods on node {node} are terminating; nodes with ready ones come first",
   "announce.serving-unproven": "node {node} takes over once its kube-proxy serves the new endpoint",
   "announce.not-delivering": "node {node} fails the delivery check; nodes that pass it come first",
+  "announce.service-not-delivered":
+    "the Service does not answer the delivery check through node {node}; other nodes come first",
+  "delivery.service-failed":
+    'SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves. Check its network policies and the firewall of its endpoints. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
+  "delivery.pod-network":
+    "{count} Services answer only through the nodes that have their Pods, so their addresses go there. Check the Pod network between {nodes}: its agent, its routes or tunnel, and firewalls",
+  "delivery.address-blocked":
+    "{address}, port {port}, does not answer through {nodes}, but its node port {nodePort} does. So the network drops this address. Check port security and spoofing protection on the switch, and allow the pool's addresses for the nodes' ports",
+  "delivery.unchecked":
+    'not checked: SYNs from the nodes to {address}, port {port}, have never been answered through {nodes}. A policy may admit only clients, or nothing may listen. The annotation metallb.io/delivery-check: "false" ends the tries',
   "delivery.failed":
     "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}. Check its forwarding, firewall, routes to Pods and kube-proxy",
   "delivery.failed-by-others":

@@ -46,6 +46,7 @@ const kinds = [
   "nftables",
   "node-not-delivering",
   "service-unanswered",
+  "service-not-delivered",
   "no-graceful-restart",
   "routes-not-installed",
 ] as const;

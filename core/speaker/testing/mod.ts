@@ -8,6 +8,7 @@ export function testSpeaker(
   return new Speaker(
     {
       nodeName: "node1",
+      namespace: "metallb-system",
       memberlistAddress: "192.168.1.11",
       memberlistPort: 7946,
       loadBalancerClass: "",

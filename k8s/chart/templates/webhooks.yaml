@@ -9,6 +9,8 @@ metadata:
     {{- include "metallb.labels" . | nindent 4 }}
     app.kubernetes.io/component: controller
 spec:
+  # Speakers check a node by this Service's cluster IPs, in each family.
+  ipFamilyPolicy: PreferDualStack
   ports:
     - port: 443
       targetPort: 9443

@@ -7,6 +7,8 @@ metadata:
   namespace: metallb-system
   labels: { app: metallb }
 spec:
+  # Speakers check a node by this Service's cluster IPs, in each family.
+  ipFamilyPolicy: PreferDualStack
   selector: { app: metallb, component: controller }
   ports:
     - port: 443

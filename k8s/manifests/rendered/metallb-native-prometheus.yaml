@@ -2573,6 +2573,7 @@ metadata:
   name: metallb-webhook-service
   namespace: metallb-system
 spec:
+  ipFamilyPolicy: PreferDualStack
   ports:
   - port: 443
     protocol: TCP

@@ -145,7 +145,8 @@ export class DeliveryDriver implements Timed {
     if (!state || Bun.deepEquals(state, this.#reported)) return;
     this.#reported = state;
     // The facts first: the main thread decides when it has the state.
-    this.dependencies.facts.set({ failsCheck: state.failure ? true : undefined }, now);
+    const failingAddresses = [...new Set(state.failedServices.map(({ serviceAddress }) => serviceAddress))];
+    this.dependencies.facts.set({ failsCheck: state.failure ? true : undefined, failingAddresses }, now);
     this.dependencies.report({ type: "delivery", state });
   }
 

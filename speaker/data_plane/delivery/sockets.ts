@@ -1,5 +1,6 @@
 import {
   decodeSegment,
+  decodeTunnelled,
   encodeSegment,
   ethernetBytes,
   type Segment,
@@ -8,7 +9,7 @@ import {
   sourcePortCount,
   type Target,
 } from "#core/delivery/mod.ts";
-import { isLinkLocalPrefix } from "#core/l2/mod.ts";
+import { isLinkLocalPrefix, type Link } from "#core/l2/mod.ts";
 import {
   addressFromBytes,
   addressToBytes,
@@ -30,6 +31,8 @@ import type { ServingLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
 
 const frameBytesMax = 128;
+/** In every network namespace. */
+const loopbackIndex = 1;
 /** Frames read per interface and turn. */
 const turnBudget = 64;
 
@@ -39,15 +42,27 @@ export interface SocketsUser {
   changed(): void;
 }
 
-/** The sockets of the delivery check. They are opened at the first try, on every usable interface: a routed reply may come on any. */
+interface Listener {
+  readonly socket: PacketSocket;
+  readonly index: number;
+  readonly isTunnel: boolean;
+}
+
+/**
+ * The sockets of the delivery check. They are opened at the first try, on every usable interface and every tunnel: a
+ * routed reply may come on any.
+ */
 export class DeliverySockets implements SenderLinks {
   readonly #ports = new Map<Family, TcpProbePorts>();
+  /** Tries from them may still be under way. */
+  #earlierPorts: TcpProbePorts[] = [];
   /** By the interface's name. */
-  readonly #sockets = new Map<string, { socket: PacketSocket; index: number }>();
+  readonly #sockets = new Map<string, Listener>();
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(frameBytesMax);
   #links: readonly ServingLink[] = [];
+  #heard: readonly Link[] = [];
 
   constructor(
     private readonly user: SocketsUser,
@@ -56,16 +71,20 @@ export class DeliverySockets implements SenderLinks {
   ) {}
 
   sources(): Source[] {
-    return Array.from(this.#sockets.values(), ({ socket }) => ({
-      fd: socket.fd,
-      serve: (now: number) => this.#serve(socket, now),
+    return Array.from(this.#sockets.values(), (listener) => ({
+      fd: listener.socket.fd,
+      serve: (now: number) => this.#serve(listener, now),
     }));
   }
 
-  setLinks(usable: readonly ServingLink[]): void {
+  setLinks(usable: readonly ServingLink[], all: readonly Link[]): void {
     this.#links = usable;
+    this.#heard = [
+      ...usable,
+      ...all.filter(({ mac, isUp, index }) => mac === "" && isUp && index !== loopbackIndex),
+    ];
     for (const [name, { socket, index }] of this.#sockets) {
-      if (usable.some((link) => link.name === name && link.index === index)) continue;
+      if (this.#heard.some((link) => link.name === name && link.index === index)) continue;
       socket.close();
       this.#sockets.delete(name);
       this.user.changed();
@@ -80,6 +99,12 @@ export class DeliverySockets implements SenderLinks {
     return ports && { address: addressToBytes(address), ports, link };
   }
 
+  renewPorts(): void {
+    for (const ports of this.#earlierPorts) ports.close();
+    this.#earlierPorts = [...this.#ports.values()];
+    this.#ports.clear();
+  }
+
   /** A packet that cannot be sent counts as lost. */
   send(segment: Segment, { link }: SegmentSource): void {
     const frame = encodeSegment(segment).subarray(link ? 0 : ethernetBytes);
@@ -87,27 +112,27 @@ export class DeliverySockets implements SenderLinks {
     if (link) this.#sockets.get(link.name)?.socket.send(this.#sent, frame.length);
     else {
       const destination = addressFromBytes(segment.destination) as IpAddress;
-      this.#ports.get(destination.family)?.send(this.#sent, frame.length, destination);
+      this.#open(destination.family)?.send(this.#sent, frame.length, destination);
     }
   }
 
   close(): void {
-    this.setLinks([]);
-    for (const ports of this.#ports.values()) ports.close();
+    this.setLinks([], []);
+    for (const ports of this.#allPorts()) ports.close();
   }
 
   #open(family: Family): TcpProbePorts | undefined {
     try {
       if (!this.#ports.has(family)) {
         this.#ports.set(family, new TcpProbePorts(family, sourcePortCount));
-        for (const { socket, index } of this.#sockets.values()) socket.attach(this.#filter(index));
+        for (const { socket, index, isTunnel } of this.#sockets.values())
+          socket.attach(this.#filter(index, isTunnel));
       }
-      for (const { name, index } of this.#links) {
+      for (const { name, index, mac } of this.#heard) {
         if (this.#sockets.has(name)) continue;
-        this.#sockets.set(name, {
-          socket: new PacketSocket(name, index, everyEtherType, this.#filter(index)),
-          index,
-        });
+        const isTunnel = mac === "";
+        const socket = new PacketSocket(name, index, everyEtherType, this.#filter(index, isTunnel));
+        this.#sockets.set(name, { socket, index, isTunnel });
         this.user.changed();
       }
       return this.#ports.get(family);
@@ -118,16 +143,20 @@ export class DeliverySockets implements SenderLinks {
     }
   }
 
-  #filter(index: number): Uint8Array {
-    const ports = [...this.#ports.values()].flatMap((each) => each.ports);
-    return tcpReplyFilter(index, ports);
+  #allPorts(): TcpProbePorts[] {
+    return [...this.#ports.values(), ...this.#earlierPorts];
   }
 
-  #serve(socket: PacketSocket, now: number): void {
+  #filter(index: number, isTunnel: boolean): Uint8Array {
+    const ports = this.#allPorts().flatMap((each) => each.ports);
+    return tcpReplyFilter(index, ports, isTunnel);
+  }
+
+  #serve({ socket, isTunnel }: Listener, now: number): void {
     for (let count = 0; count < turnBudget; count++) {
       const length = socket.receive(this.#received);
       if (length <= 0) return;
-      const segment = decodeSegment(this.#received.bytes.subarray(0, length));
+      const segment = (isTunnel ? decodeTunnelled : decodeSegment)(this.#received.bytes.subarray(0, length));
       if (segment) this.user.receive(segment, now);
     }
   }

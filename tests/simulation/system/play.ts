@@ -1,5 +1,6 @@
 import { checkFindings } from "./invariants/findings.ts";
 import { Invariants } from "./invariants/mod.ts";
+import { watchTenants } from "./invariants/tenants.ts";
 import { Lan } from "./os/lan.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
 import type { Action, Scenario } from "./scenario.ts";
@@ -32,7 +33,7 @@ export function play(scenario: Scenario, trace?: (line: string) => void): Outcom
 
 async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const world = new World(lan, scenario);
-  await world.install();
+  await world.install(scenario.clusterIps);
   const invariants = new Invariants(world);
   for (const change of scenario.setup) await world.operator.apply(change);
   invariants.addresses.changed();
@@ -50,8 +51,10 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
     invariants.announcers.onlyFault = actions.length === 1 && first && "fault" in first ? first : undefined;
     const isPreviewed = scenario.isPreviewed && actions.length === 1 && first && "set" in first;
     const checkPreview = isPreviewed ? await invariants.previews.before(first) : undefined;
+    const endWatch = watchTenants(world, invariants.addresses, invariants.announcers, actions);
     await Promise.all(actions.map((action) => act(world, invariants, action)));
     await invariants.recover();
+    endWatch();
     if (scenario.isPreviewed || scenario.restMs > 0 || actions !== scenario.episodes.at(-1))
       await invariants.rest(scenario.restMs);
     if (!invariants.isDamping) checkPreview?.();

@@ -1,6 +1,6 @@
 import { Dice, randomFrom } from "../random.ts";
 import { apiFaultKinds } from "./world/api.ts";
-import { type Change, invalidObjects, poolStems, routers, type Settings } from "./world/changes.ts";
+import { type Change, invalidObjects, poolStems, routers, type Settings, tenants } from "./world/changes.ts";
 import type { Fault } from "./world/faults.ts";
 
 /** `atMs` counts from the start of the episode. Any action can be left out, and the others still make sense. */
@@ -14,6 +14,8 @@ export interface Scenario {
   readonly controllers: number;
   /** Addresses of the pool `lan` that another host of the LAN has from the start. */
   readonly strangerHas?: readonly string[];
+  /** Whether nodes answer for the cluster IPs of the API server and the webhook; absent: these have no endpoints. */
+  readonly clusterIps?: "served" | "dropped";
   /** Applied before the product starts. */
   readonly setup: readonly Change[];
   /** After each episode the cluster has to recover, and rests. */
@@ -30,6 +32,20 @@ export interface Size {
 }
 
 export function scenarioOf(seed: number, size: Size = {}): Scenario {
+  const scenario = faultScenarioOf(seed, size);
+  if (seed % 6 !== 0) return scenario;
+  const dice = new Dice(randomFrom(seed ^ 0x7777_7777));
+  const author = new Author(dice, scenario.nodes, scenario.controllers);
+  return {
+    ...scenario,
+    strangerHas: [],
+    clusterIps: dice.chance(0.7) ? "served" : "dropped",
+    setup: author.tenantSetup(),
+    episodes: scenario.episodes.map(() => author.tenantEpisode()),
+  };
+}
+
+function faultScenarioOf(seed: number, size: Size): Scenario {
   const dice = new Dice(randomFrom(seed));
   const usual = dice.pick([3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, dice.between(5, 8)]);
   const { nodes = usual, episodes = 1 } = size;
@@ -47,6 +63,7 @@ export function scenarioOf(seed: number, size: Size = {}): Scenario {
     controllers,
     restMs,
     strangerHas,
+    ...(seed % 2 === 0 && { clusterIps: "served" }),
     setup,
     episodes: Array.from({ length: episodes }, () =>
       withOtherBalancer(withRivals(author.episode(), second), third),
@@ -56,7 +73,7 @@ export function scenarioOf(seed: number, size: Size = {}): Scenario {
 
 /** A random state, from an episode with faults, and then one change at a time. */
 export function previewScenarioOf(seed: number, size: Size = {}): Scenario {
-  const scenario = scenarioOf(seed, size);
+  const scenario = faultScenarioOf(seed, size);
   const author = new Author(new Dice(randomFrom(seed ^ 0x3333_3333)), scenario.nodes, scenario.controllers);
   const changes = Array.from({ length: 6 }, () => [{ atMs: 0, ...author.change() }]);
   return { ...scenario, restMs: 0, isPreviewed: true, episodes: [...scenario.episodes, ...changes] };
@@ -84,6 +101,7 @@ function withOtherBalancer(actions: Action[], dice: Dice): Action[] {
 }
 
 const services = ["web", "dns", "mail", "git", "db", "vpn"];
+const tenantServices = tenants.flatMap((tenant) => [`${tenant}-1`, `${tenant}-2`]);
 const zones = ["a", "b"];
 const pools = Object.keys(poolStems);
 
@@ -109,6 +127,30 @@ class Author {
       ...services.map((name) => this.#endpoints(name)),
       ...dice.some(services, 0.7).map((name) => this.#service(name)),
     ];
+  }
+
+  tenantSetup(): Change[] {
+    return [
+      ...pools.map((name): Change => ({ set: "pool", name, to: { first: 1, last: 5 } })),
+      ...this.setup().filter(({ set }) => set === "l2" || set === "bgp" || set === "peer"),
+      ...tenantServices.flatMap((name) => [this.#endpoints(name), this.#service(name)]),
+    ];
+  }
+
+  /** Services answer through any subset of the nodes. Sometimes a node stops delivering meanwhile. */
+  tenantEpisode(): Action[] {
+    const { dice } = this;
+    const when = () => ({ atMs: dice.between(0, dice.pick([1, 8_000])), forMs: dice.between(2_000, 22_000) });
+    const actions = Array.from({ length: dice.between(2, 5) }, (): Action => {
+      return {
+        ...when(),
+        fault: "answers-through",
+        service: dice.pick(tenantServices),
+        nodes: dice.some(this.#nodes),
+      };
+    });
+    if (dice.chance(0.4)) actions.push({ ...when(), fault: "no-delivery", node: dice.pick(this.#nodes) });
+    return actions.sort((a, b) => a.atMs - b.atMs);
   }
 
   /** One failure of a node, or a mix of some kinds of actions. Leaving kinds out keeps more invariants in force. */

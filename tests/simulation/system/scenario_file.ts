@@ -8,6 +8,7 @@ const fault = v.looseObject({ fault: v.string(), forMs: v.number() });
 const schema = v.strictObject({
   ...{ seed: v.number(), nodes: v.number(), controllers: v.number(), restMs: v.number() },
   strangerHas: v.optional(v.array(v.string())),
+  clusterIps: v.optional(v.picklist(["served", "dropped"])),
   isPreviewed: v.optional(v.boolean()),
   setup: v.array(change),
   episodes: v.array(v.array(v.intersect([v.object({ atMs: v.number() }), v.union([change, fault])]))),

@@ -30,6 +30,8 @@ export class Announcers {
   /** Set while the failure of this node is all that happens. */
   failingNode: string | undefined;
   onlyFault: Fault | undefined;
+  /** Other tenants' Services fail meanwhile, which must not keep these on a node that does not deliver. */
+  protectedAddresses: ReadonlySet<string> = new Set();
   /** An object changed since the last rest, so a speaker with stale copies cannot know the announcer. */
   areObjectsChanged = true;
   /** Nodes whose speaker started since the last rest. It announces nothing before the API server has answered. */
@@ -106,8 +108,8 @@ export class Announcers {
       history.servedAtMs = nowMs;
     else if (nowMs - history.servedAtMs > takeoverMaxMs)
       scheduler.fail("takeover", `${address} has had no answer for ${takeoverMaxMs} ms`);
-    const isStuck =
-      this.onlyFault && first?.isDelivering === false && this.#hasCandidate(address, first.name);
+    const isJudged = this.onlyFault || this.protectedAddresses.has(address);
+    const isStuck = isJudged && first?.isDelivering === false && this.#hasCandidate(address, first.name);
     if (!isStuck) history.deliveredAtMs = nowMs;
     else if (nowMs - history.deliveredAtMs > undeliveredMaxMs)
       scheduler.fail("delivering", `${first?.name} answers for ${address}, and does not deliver`);

@@ -15,7 +15,7 @@ export function checkGrowth(
     if (count > limit) scheduler.fail("bounded", `${pod.name} has ${count} ${what}; the limit is ${limit}`);
   const existing = new Set([...addresses.all(), ...addresses.held.keys()]);
   for (const sample of samples) {
-    const [, subject] = /[{,](?:ip|service)="(?:default\/)?([^"]+)"/.exec(sample) ?? [];
+    const [, subject] = /[{,](?:ip|service)="(?:[a-z]+\/)?([^"]+)"/.exec(sample) ?? [];
     if (subject && !existing.has(subject)) scheduler.fail("bounded", `${pod.name} still reports ${sample}`);
   }
 }

@@ -79,7 +79,9 @@ export class TcpProbePorts implements Like<real.TcpProbePorts> {
   readonly ports: number[];
 
   constructor(family: string, count: number) {
-    this.ports = Array.from({ length: count }, (_, index) => (family === "ipv4" ? 50_000 : 51_000) + index);
+    // Ports are replaced now and then, and the earlier ones are still in use.
+    const first = (family === "ipv4" ? 40_000 : 50_000) + (Math.floor(performance.now()) % 600) * count;
+    this.ports = Array.from({ length: count }, (_, index) => first + index);
   }
 
   send(): number {

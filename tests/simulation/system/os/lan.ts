@@ -1,5 +1,5 @@
 import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "#core/delivery/mod.ts";
-import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
+import { addressFromBytes, formatAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import { Process, type Thread } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Listener } from "./tcp.ts";
@@ -74,6 +74,8 @@ export class Lan {
   readonly hosts = new Map<string, Host>();
   readonly cuts = new Set<Cut>();
   readonly noises = new Set<Noise>();
+  /** Addresses that answer through these nodes only. */
+  readonly filters = new Set<{ isAbout(address: string): boolean; nodes: readonly string[] }>();
   /** Sees every ARP and NDP frame that a host sends. */
   readonly taps: ((from: Host, frame: Uint8Array) => void)[] = [];
   /** Called in the step in which a speaker starts or stops answering for an address. */
@@ -132,6 +134,8 @@ export class Lan {
   #sendSegment(from: Host, sent: Segment): void {
     const to = this.hostAt(macToBytes(sent.destinationMac), 0);
     if (!to?.isDelivering || sent.flags === tcpFlag.reset) return;
+    const address = formatAddress(addressFromBytes(sent.destination));
+    for (const { isAbout, nodes } of this.filters) if (isAbout(address) && !nodes.includes(to.name)) return;
     const isSyn = sent.flags === tcpFlag.syn;
     const reply = encodeSegment({
       ...{ sourceMac: to.mac, source: sent.destination, sourcePort: sent.destinationPort },

@@ -1,6 +1,6 @@
 /** What the operator can change, as plain data, and the objects that say it. */
 import type { KubeObject } from "#k8s/mod.ts";
-import { configObject, sliceOf } from "../../objects.ts";
+import { configObject, ownNamespace, sliceOf } from "../../objects.ts";
 
 export const clusterAsn = 64512;
 export const routers = {
@@ -18,6 +18,14 @@ export function isOfPool(address: string): boolean {
   return Object.values(poolStems)
     .flat()
     .some((stem) => address.startsWith(stem));
+}
+
+export const tenants = ["red", "green", "blue"];
+
+/** A Service such as `red-1` is a tenant's. */
+export function namespaceOf(service: string): string {
+  if (service === "metallb-webhook-service") return ownNamespace;
+  return tenants.find((tenant) => service.startsWith(`${tenant}-`)) ?? "default";
 }
 
 const zoneLabel = "topology.kubernetes.io/zone";
@@ -73,7 +81,7 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
     apiVersion: "v1",
     kind: "Service",
     metadata: {
-      ...{ name, namespace: "default" },
+      ...{ name, namespace: namespaceOf(name) },
       annotations: annotations({
         "allow-shared-ip": sharingKey,
         "address-pool": pool,
@@ -88,7 +96,10 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
       ...(!isClusterIP && { externalTrafficPolicy: isLocal ? "Local" : "Cluster" }),
     },
   }),
-  endpoints: (name, { nodes }) => sliceOf(name, nodes, true),
+  endpoints(name, { nodes }) {
+    const slice = sliceOf(name, nodes, true);
+    return { ...slice, metadata: { ...slice.metadata, namespace: namespaceOf(name) } };
+  },
   node: (name, { zone, isDrained, isExcluded }) => ({
     apiVersion: "v1",
     kind: "Node",

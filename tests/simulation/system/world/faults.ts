@@ -2,7 +2,7 @@ import { resources } from "#k8s/mod.ts";
 import { ownNamespace } from "../../objects.ts";
 import type { Cut, Host, Noise } from "../os/lan.ts";
 import type { ApiFault } from "./api.ts";
-import { isOfPool, objectOf, otherBalancerAddress } from "./changes.ts";
+import { isOfPool, namespaceOf, objectOf, otherBalancerAddress } from "./changes.ts";
 import type { Aspect } from "./disturbances.ts";
 import type { Pod } from "./pod.ts";
 import type { World } from "./world.ts";
@@ -26,6 +26,8 @@ interface Parameters {
   reboot: OfNode;
   /** The node and its speaker run, but it drops the packets of Services. */
   "no-delivery": OfNode;
+  /** A policy or a firewall admits only these nodes to the Service's endpoints. */
+  "answers-through": { service: string; nodes: string[] };
   /** The node gets another IPv6 address, which is the next hop of its IPv6 routes. */
   renumber: OfNode;
   /** The wall clock is wrong until NTP corrects it. */
@@ -92,6 +94,17 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     host.isDelivering = false;
     await last("members", "delivery");
     host.isDelivering = true;
+  },
+  async "answers-through"({ api, lan, operator }, { service, nodes }, last) {
+    if (!operator.wanted.service.has(service)) return;
+    const { status } = await api.server.client.get(resources.services, service, namespaceOf(service));
+    const filter = {
+      isAbout: (address) => status.loadBalancer.ingress?.some(({ ip }) => ip === address),
+      nodes,
+    };
+    lan.filters.add(filter);
+    await last("members", "delivery");
+    lan.filters.delete(filter);
   },
   async renumber({ nodes, disturbances }, { node }) {
     const host = nodes.find(({ name }) => name === node);

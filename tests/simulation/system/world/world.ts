@@ -3,7 +3,7 @@ import { configObject, readManifest, resourceOf } from "../../objects.ts";
 import { Host, type Lan } from "../os/lan.ts";
 import type { Scheduler } from "../os/scheduler.ts";
 import { Api, apiPort } from "./api.ts";
-import { routers } from "./changes.ts";
+import { isOfPool, objectOf, routers, tenants } from "./changes.ts";
 import { Disturbances } from "./disturbances.ts";
 import { Operator } from "./operator.ts";
 import { Pod } from "./pod.ts";
@@ -15,6 +15,7 @@ const installation = [
   ...definitions.flatMap(({ plural }) => readManifest(`crds/${plural}.yaml`)),
   ...readManifest("manifests/base/namespace.yaml"),
   ...readManifest("manifests/base/rbac.yaml"),
+  ...tenants.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
   configObject("BFDProfile", "bfd", {}),
 ];
 
@@ -54,13 +55,22 @@ export class World {
     return this.lan.kernel.process.host;
   }
 
-  async install(): Promise<void> {
+  async install(clusterIps: "served" | "dropped" | undefined): Promise<void> {
     process.env.KUBERNETES_SERVICE_HOST = this.controlPlane.address;
     process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
     for (const object of installation) await this.api.server.client.create(resourceOf(object), object);
     for (const [index, { name }] of this.nodes.entries())
       await this.operator.apply({ set: "node", name, to: { zone: index % 2 === 0 ? "a" : "b" } });
     for (const router of this.routers) router.start();
+    if (!clusterIps) return;
+    const objects = [
+      ...readManifest("manifests/base/webhook.yaml").filter(({ kind }) => kind === "Service"),
+      objectOf.endpoints("metallb-webhook-service", { nodes: ["node1"] }),
+      objectOf.endpoints("kubernetes", { nodes: [this.controlPlane.name] }),
+    ];
+    for (const object of objects) await this.api.server.client.create(resourceOf(object), object);
+    if (clusterIps === "dropped")
+      this.lan.filters.add({ isAbout: (address) => !isOfPool(address), nodes: [] });
   }
 
   /** Calls back in the step in which an object is written. */

@@ -1,0 +1,26 @@
+import type { DeliveryFailure } from "./types.ts";
+
+/** What failed must pass for this long before it gets addresses again; twice as long after each relapse. */
+const holdMs = { first: 5_000, max: 320_000 };
+/** A failure after this time is no relapse. */
+const relapseMs = 600_000;
+
+/** Keeps the failure of a node or of one Service for a while after its end, so that addresses do not flap. */
+export class Hold {
+  failure: DeliveryFailure | undefined;
+  #holdMs = holdMs.first;
+  #failingAt = -Infinity;
+
+  update(current: DeliveryFailure | undefined, now: number): void {
+    if (!current) {
+      if (now - this.#failingAt >= this.#holdMs) this.failure = undefined;
+      return;
+    }
+    if (!this.failure) {
+      const isRelapse = now - this.#failingAt < relapseMs;
+      this.#holdMs = isRelapse ? Math.min(2 * this.#holdMs, holdMs.max) : holdMs.first;
+      this.failure = current;
+    }
+    this.#failingAt = now;
+  }
+}
