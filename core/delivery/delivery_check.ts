@@ -6,7 +6,8 @@ import { inTurns } from "./turns.ts";
 import type { DeliveryFailure, DeliveryState, ServiceCheck, Tally, Tries } from "./types.ts";
 import { type Evidence, isIpv6, wholeNodeFailures } from "./whole_node.ts";
 
-const intervalMs = 1_000;
+/** The rounds that follow a fault take another second, or more if a reference fails too. */
+const intervalMs = 1_250;
 /** For the two messages of a round, on top of the time for the replies. */
 const roundMs = replyWithinMs + 150;
 /** A Service with many closed ports must not keep a speaker that starts from announcing. */
@@ -53,12 +54,17 @@ interface Entry extends Evidence {
 }
 
 /**
- * Decides for which Services of a sample this node fails, and whether it fails as a whole. Each second it tries one
+ * Decides for which Services of a sample this node fails, and whether it fails as a whole. At intervals it tries one
  * address of each family that passed before, and one more in turn. When one of them stops answering, it tries all at
  * once. Times are monotonic ms.
  */
 export class DeliveryCheck {
-  #entries = new Map<string, Entry>();
+  #entries: readonly Entry[] = [];
+  /** Those with a trial. */
+  #tried: Entry[] = [];
+  #state: DeliveryState | undefined;
+  /** At rest nothing is judged, which is most of the work. */
+  #judgeAt = -Infinity;
   /** The requests of the current round. */
   readonly #awaited = new Map<number, readonly RoundPart[]>();
   #roundEndsAt = Infinity;
@@ -71,18 +77,18 @@ export class DeliveryCheck {
 
   /** Replaces the sample. The first one is checked at once, and its Services do not count as new. */
   set(checks: readonly ServiceCheck[], now: number): void {
-    const before = this.#entries;
-    this.#entries = new Map();
+    const before = new Map(this.#entries.map((entry) => [keyOf(entry.check), entry]));
     const since = this.#phase === "waiting" ? -Infinity : now;
-    for (const check of checks) {
-      const key = `${check.service} ${check.address}`;
-      const entry = before.get(key) ?? newEntry(check, since);
+    this.#entries = checks.map((check) => {
+      const entry = before.get(keyOf(check)) ?? newEntry(check, since);
       if (entry.check.revision !== check.revision) entry.changedAt = now;
       if (entry.changedAt === now || entry.check.isAskedByPodsNode !== check.isAskedByPodsNode)
         entry.isProven = false;
       entry.check = check;
-      this.#entries.set(key, entry);
-    }
+      return entry;
+    });
+    this.#tried = this.#entries.filter(({ trial }) => trial);
+    this.#judgeAt = now;
     if (this.#phase === "waiting") {
       this.#phase = "first-check";
       this.#firstCheckEndsAt = now + firstCheckMaxMs;
@@ -90,25 +96,9 @@ export class DeliveryCheck {
     if (this.#routineAt === Infinity) this.#routineAt = now;
   }
 
-  /** Undefined until the first sample was checked. */
-  state(now: number): DeliveryState | undefined {
-    if (this.#phase !== "running") return undefined;
-    const all = [...this.#entries.values()];
-    const failed = all.filter(({ hold, check }) => hold.failure && !check.isClusterIp);
-    const silent = all.filter(({ status, since }) => status === "unanswered" && now - since >= unansweredMs);
-    const isKnown = ({ hasPassed, nodePort }: Entry): boolean => hasPassed || nodePort !== undefined;
-    const listed = ({ check: { service, address, ports }, nodePort }: Entry) => {
-      const { port = 0 } = ports.find((each) => each.nodePort === nodePort) ?? ports[0] ?? {};
-      return { service, address, port, nodePort };
-    };
-    return {
-      failure: this.#hold.failure,
-      failedServices: inTurns(failed, ({ check }) => check.owner)
-        .slice(0, failedServicesMax)
-        .flatMap(({ hold }) => hold.failure ?? []),
-      unanswered: silent.filter(isKnown).map(listed),
-      unchecked: silent.filter((entry) => !isKnown(entry)).map(listed),
-    };
+  /** Undefined until the first sample was checked. The same object for as long as nothing has happened. */
+  get state(): DeliveryState | undefined {
+    return this.#phase === "running" ? this.#state : undefined;
   }
 
   /** True between rounds, when {@link nextDeadline} need not be met exactly. */
@@ -130,13 +120,14 @@ export class DeliveryCheck {
 
   /** Ends the current round and begins the next. Call it at {@link nextDeadline}. */
   tick(now: number): CheckRequest[] {
-    const all = [...this.#entries.values()];
-    for (const entry of all.filter(({ trial }) => trial)) this.#endRound(entry, all, now);
-    this.#judge(all, now);
+    const all = this.#entries;
+    for (const entry of this.#tried.splice(0)) this.#endRound(entry, all, now);
+    if (now >= this.#judgeAt) this.#judge(all, now);
     const isFirstCheck = this.#phase === "first-check";
     if (isFirstCheck && this.#turn === 0) for (const entry of all) this.#beginTrial(entry, "full", now);
     if (now >= this.#routineAt && !(isFirstCheck && this.#turn > 0)) this.#beginRoutine(all, now);
-    const requests = this.#beginRound(all);
+    this.#awaited.clear();
+    const requests = this.#tried.length > 0 ? this.#beginRound() : [];
     this.#roundEndsAt = requests.length > 0 ? now + roundMs : Infinity;
     if (requests.length === 0 || now >= this.#firstCheckEndsAt) this.#phase = "running";
     return requests;
@@ -150,7 +141,8 @@ export class DeliveryCheck {
       this.#beginTrial(entry, depthOf(entry, now), now);
       entry.raisesAlarm = entry.status === "passed";
     };
-    for (const family of Map.groupBy(all, isIpv6).values()) begin(mostTelling(family));
+    begin(mostTelling(all, false));
+    begin(mostTelling(all, true));
     begin(this.#nextOf(all, ({ status }) => status === "failed"));
     begin(this.#nextOf(all, ({ changedAt }) => now - changedAt < changedMs));
     begin(this.#nextOf(all, (entry) => entry.status !== "failed" && isDue(entry, now)));
@@ -159,8 +151,10 @@ export class DeliveryCheck {
   /** Owners take turns, and each one's address that has waited longest is next. */
   #nextOf(all: readonly Entry[], isWanted: (entry: Entry) => boolean): Entry | undefined {
     const wanted = all.filter((entry) => !entry.trial && isWanted(entry));
+    if (wanted.length <= 1) return wanted[0];
     const owners = [...Map.groupBy(wanted, ({ check }) => check.owner).values()];
-    return owners[this.#turn % owners.length]?.reduce((a, b) => (b.triedAt < a.triedAt ? b : a));
+    const own = owners[this.#turn % owners.length] ?? [];
+    return own.reduce((a, b) => (b.triedAt < a.triedAt ? b : a));
   }
 
   #beginTrial(entry: Entry, depth: Depth, now: number): void {
@@ -168,13 +162,13 @@ export class DeliveryCheck {
     entry.trial = new Trial(entry.check, depth, entry.approach, this.#turn);
     entry.triedAt = now;
     entry.raisesAlarm = false;
+    this.#tried.push(entry);
   }
 
   /** One request for each node that sends something, or more if its tries do not fit. */
-  #beginRound(all: readonly Entry[]): CheckRequest[] {
-    const parts = all.flatMap(({ trial }) => trial?.begin() ?? []);
+  #beginRound(): CheckRequest[] {
+    const parts = this.#tried.flatMap(({ trial }) => trial?.begin() ?? []);
     const requests: CheckRequest[] = [];
-    this.#awaited.clear();
     for (const [by, own] of Map.groupBy(parts, (part) => part.by))
       while (own.length > 0) {
         const id = this.#nextId++ % 2 ** 30;
@@ -191,6 +185,8 @@ export class DeliveryCheck {
     const outcome = trial?.end();
     const isAlarm = !outcome && entry.raisesAlarm && trial?.isSuspicious;
     if (outcome) conclude(entry, outcome, now);
+    else this.#tried.push(entry);
+    if (before !== "passed" || entry.status !== "passed") this.#judgeAt = now;
     if (!isAlarm && !(before === "failed" && entry.status === "passed")) return;
     entry.raisesAlarm = false;
     for (const other of all)
@@ -206,7 +202,33 @@ export class DeliveryCheck {
     // The event goes to this Service, where its owner finds it.
     const shown = failures.find(({ check }) => !check.isClusterIp) ?? failures[0];
     this.#hold.update(shown?.failure, now);
+    this.#state = stateOf(all, this.#hold.failure, now);
+    const isWaiting = ({ hold, status, since }: Entry): boolean =>
+      hold.failure !== undefined || (status === "unanswered" && now - since < unansweredMs);
+    this.#judgeAt = this.#hold.failure || all.some(isWaiting) ? now : Infinity;
   }
+}
+
+function keyOf({ service, address }: ServiceCheck): string {
+  return `${service} ${address}`;
+}
+
+function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, now: number): DeliveryState {
+  const failed = all.filter(({ hold, check }) => hold.failure && !check.isClusterIp);
+  const silent = all.filter(({ status, since }) => status === "unanswered" && now - since >= unansweredMs);
+  const isKnown = ({ hasPassed, nodePort }: Entry): boolean => hasPassed || nodePort !== undefined;
+  const listed = ({ check: { service, address, ports }, nodePort }: Entry) => {
+    const { port = 0 } = ports.find((each) => each.nodePort === nodePort) ?? ports[0] ?? {};
+    return { service, address, port, nodePort };
+  };
+  return {
+    failure,
+    failedServices: inTurns(failed, ({ check }) => check.owner)
+      .slice(0, failedServicesMax)
+      .flatMap(({ hold }) => hold.failure ?? []),
+    unanswered: silent.filter(isKnown).map(listed),
+    unchecked: silent.filter((entry) => !isKnown(entry)).map(listed),
+  };
 }
 
 function newEntry(check: ServiceCheck, since: number): Entry {
@@ -244,11 +266,13 @@ function conclude(entry: Entry, result: Outcome, now: number): void {
 }
 
 /** The address that shows a fault of the whole node best. The sample has the cluster IPs first. */
-function mostTelling(family: readonly Entry[]): Entry | undefined {
-  const able = family.filter(
-    ({ check, status, trial }) => status === "passed" && !trial && check.references.length > 0,
-  );
-  return able.find(({ check }) => !check.hasOwnPods) ?? able[0];
+function mostTelling(all: readonly Entry[], wantsIpv6: boolean): Entry | undefined {
+  const isAble = (entry: Entry): boolean =>
+    entry.status === "passed" &&
+    !entry.trial &&
+    entry.check.references.length > 0 &&
+    isIpv6(entry) === wantsIpv6;
+  return all.find((entry) => !entry.check.hasOwnPods && isAble(entry)) ?? all.find(isAble);
 }
 
 function isDue({ status, hasPassed, since, triedAt }: Entry, now: number): boolean {

@@ -45,7 +45,7 @@ class Node {
   }
 
   get state() {
-    return this.check.state(this.now);
+    return this.check.state;
   }
 
   run(ms: number, isDone = () => false): number {
@@ -444,6 +444,6 @@ describe("DeliveryCheck", () => {
     node.run(60_000);
     node.packets = 0;
     node.run(100_000);
-    expect(node.packets).toBeWithin(100, 410);
+    expect(node.packets).toBeWithin(80, 330);
   });
 });

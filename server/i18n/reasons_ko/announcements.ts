@@ -44,13 +44,13 @@ export const announcementsKo = {
   "announce.service-not-delivered":
     "{node} 노드를 거치면 이 서비스가 전달 점검에 응답하지 않습니다. 다른 노드가 우선합니다",
   "delivery.service-failed":
-    '{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스만 옮깁니다. 네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 어노테이션을 붙이세요',
+    '{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스만 옮깁니다. 네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
   "delivery.pod-network":
     "서비스 {count}개가 자기 파드가 있는 노드를 거칠 때만 응답하므로 주소를 그 노드로 옮깁니다. {nodes} 노드 사이의 파드 네트워크(에이전트, 경로나 터널, 방화벽)를 확인하세요",
   "delivery.address-blocked":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트는 응답하지 않지만 노드 포트 {nodePort}번은 응답합니다. 네트워크가 이 주소를 막고 있습니다. 스위치의 포트 보안과 스푸핑 방지 설정을 확인하고, 노드의 포트에 풀의 주소를 허용하세요",
   "delivery.unchecked":
-    '점검하지 못했습니다. 노드에서 {address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거쳐 응답이 온 적이 없습니다. 정책이 클라이언트만 허용하거나 포트가 열려 있지 않을 수 있습니다. metallb.io/delivery-check: "false" 어노테이션을 붙이면 더 시도하지 않습니다',
+    '점검하지 못했습니다. 노드에서 {address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거쳐 응답이 온 적이 없습니다. 정책이 클라이언트만 허용하거나 포트가 열려 있지 않을 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 더 시도하지 않습니다',
   "delivery.failed":
     "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
   "delivery.failed-by-others":

@@ -141,9 +141,10 @@ export class DeliveryDriver implements Timed {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);
       else this.#sender.run(tries, now, (tallies, at) => this.#check.result(id, tallies, at));
     }
-    const state = this.#check.state(now);
-    if (!state || Bun.deepEquals(state, this.#reported)) return;
+    const { state } = this.#check;
+    const before = this.#reported;
     this.#reported = state;
+    if (!state || Bun.deepEquals(state, before)) return;
     // The facts first: the main thread decides when it has the state.
     const failingAddresses = [...new Set(state.failedServices.map(({ serviceAddress }) => serviceAddress))];
     this.dependencies.facts.set({ failsCheck: state.failure ? true : undefined, failingAddresses }, now);
