@@ -27,6 +27,7 @@ const packages = [
   { name: "keepalived", program: "keepalived", use: "the failover benchmark, to be compared with" },
   { name: "iperf3", program: "iperf3", use: "the traffic benchmark" },
   { name: "tcpdump", program: "tcpdump", use: "tests that look at frames" },
+  { name: "socat", program: "socat", use: "the test of replies through a tunnel" },
   { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },
   { name: "curl", program: "curl", use: "end-to-end tests" },
   { name: "prometheus", program: "prometheus", use: "tests of a real scrape, of alerts and of queries" },

@@ -59,7 +59,13 @@ async function start(isChecked: boolean) {
       "--type=LoadBalancer",
       "--port=80",
     );
-  await cluster.kubectl("annotate", "services", "--all", `metallb.io/delivery-check=${isChecked}`);
+  await cluster.kubectl(
+    "annotate",
+    "services",
+    "--all",
+    "--all-namespaces",
+    `metallb.io/delivery-check=${isChecked}`,
+  );
   const speakers = (await cluster.status()).stations.flatMap(({ processes }) =>
     processes.filter(({ name }) => name.startsWith("speaker")),
   );

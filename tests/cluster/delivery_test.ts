@@ -1,5 +1,5 @@
 // @lane cluster
-/** docs/delivery.md: only a node that delivers announces, and a speaker's restart moves nothing. */
+/** docs/delivery.md: only a node that delivers announces, only what fails moves, and a speaker's restart moves nothing. */
 import { beforeAll, describe, expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,6 +23,7 @@ import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from
 /** Every advertisement prefers it. It has no Pod of the Services with the policy Cluster, which no node could reach. */
 const victim = "node3";
 const podNodes = ["node1", "node2"] as const;
+const preference = { matchLabels: { "kubernetes.io/hostname": victim } };
 const families = ["ipv4", "ipv6"] as const;
 const services = ["layer2", "bgp"].flatMap((pool) => [
   { name: `${pool}-cluster`, pool, policy: "Cluster", selector: { cluster: "yes" } },
@@ -30,6 +31,8 @@ const services = ["layer2", "bgp"].flatMap((pool) => [
 ]);
 /** No other node is a candidate for it. */
 const single = { name: "single", pool: "layer2", policy: "Local", selector: { node: "node2" } };
+/** With it, most Services need the routes to Pods. */
+const third = { name: "third", pool: "layer2", policy: "Cluster", selector: { cluster: "yes" } };
 const addresses = new Map<string, string[]>();
 const ofPool = (wanted: string) =>
   services.flatMap(({ name, pool }) => (pool === wanted && addresses.get(name)) || []);
@@ -49,7 +52,8 @@ const restoreRoutes = podRoutes((subnet, via) => `ip route replace ${subnet} via
 const stopProxy = "kill -STOP $(cat /run/kube-proxy.pid)";
 const restartProxy = "kill -KILL $(cat /run/kube-proxy.pid)";
 
-const faults: { name: string; inject(): Promise<unknown>; mend: string }[] = [
+/** `only`: the Services that the fault is limited to. */
+const faults: { name: string; inject(): Promise<unknown>; mend: string; only?: string[] }[] = [
   ...[
     ["IPv4", "net.ipv4.ip_forward"],
     ["IPv6", "net.ipv6.conf.all.forwarding"],
@@ -83,11 +87,13 @@ const faults: { name: string; inject(): Promise<unknown>; mend: string }[] = [
       await cluster.kubectl("rollout", "restart", "deployment/node1", "deployment/node2");
       await eventually(
         "the old Pods are gone",
-        async () => !(await isServed(ofPool("layer2").slice(0, 1))) || (await isAvoided()),
+        async () =>
+          !(await isServed(ofPool("layer2").slice(0, 1))) || isAvoided(addresses.get("bgp-cluster")),
         patienceMs,
         20,
       );
     },
+    only: ["layer2-cluster", "bgp-cluster"],
     mend: restartProxy,
   },
   {
@@ -122,16 +128,18 @@ function isServed(wanted: readonly string[]): Promise<boolean> {
   );
 }
 
-/** The router has all routes, and none over the victim. */
-async function isAvoided(): Promise<boolean> {
+/** The router has routes for these addresses, and none over the victim. */
+async function isAvoided(routed = ofPool("bgp")): Promise<boolean> {
   const routes = await cluster.exec(
     "router",
     "sh",
     "-c",
     "ip route show proto bird; ip -6 route show proto bird",
   );
-  const isUsed = families.some((family) => routes.includes(`via ${addressesOf(victim)[family]} `));
-  return !isUsed && ofPool("bgp").every((address) => routes.includes(address));
+  return routed.every((address) => {
+    const route = routes.split(/\n(?=\S)/).find((each) => each.startsWith(`${address} `));
+    return route && !families.some((family) => route.includes(`via ${addressesOf(victim)[family]} `));
+  });
 }
 
 async function untilOnVictim(): Promise<void> {
@@ -163,7 +171,6 @@ onCluster("the delivery check", () => {
     await untilRolledOut();
     await cluster.kubectl("uncordon", victim);
     const peer = { myASN: 64500, peerASN: 64501, enableGracefulRestart: true };
-    const preference = { matchLabels: { "kubernetes.io/hostname": victim } };
     await apply(
       metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
       metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
@@ -178,7 +185,7 @@ onCluster("the delivery check", () => {
       web("node1", { cluster: "yes", local: "yes" }),
       web("node2", { cluster: "yes" }),
       web(victim, { local: "yes" }),
-      ...[...services, single].map(({ name, pool, policy, selector }) =>
+      ...[...services, single, third].map(({ name, pool, policy, selector }) =>
         dualStackService(name, { "metallb.io/address-pool": pool }, policy, selector),
       ),
     );
@@ -223,24 +230,30 @@ onCluster("the delivery check", () => {
 
     test.each(inThisMode(faults))(
       "other nodes serve every address when $name",
-      async ({ name, inject, mend }) => {
+      async ({ name, inject, mend, only = undefined }) => {
+        const moving = (pool: string) =>
+          ofPool(pool).filter(
+            (address) => only?.some((one) => addresses.get(one)?.includes(address)) ?? true,
+          );
         await untilOnVictim();
         try {
           await inject();
           const injectedAt = performance.now();
           await eventually(
             "other nodes serve",
-            async () => (await isAvoided()) && isServed(all()),
+            async () => (await isAvoided(moving("bgp"))) && isServed(all()),
             30_000,
             20,
           );
           console.log(
             `${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`,
           );
-          for (const address of ofPool("layer2")) expect(await neighbourFor(address)).not.toBe(victim);
-          await until("status names the node", async () =>
-            (await status()).includes(`node ${victim} does not deliver traffic`),
-          );
+          for (const address of ofPool("layer2"))
+            expect((await neighbourFor(address)) !== victim, address).toBe(
+              moving("layer2").includes(address),
+            );
+          const named = only ? `get no answer through ${victim},` : `node ${victim} does not deliver traffic`;
+          await until("status names the node", async () => (await status()).includes(named));
         } finally {
           await onVictim(mend);
         }
@@ -319,6 +332,127 @@ onCluster("the delivery check", () => {
       for (const node of nodes)
         await cluster.exec(node, "nft", "add table netdev loss; delete table netdev loss");
     }
+  });
+
+  describe("another namespace", () => {
+    /** With this prefix the next test file removes it. */
+    const namespace = "metallb-tenant";
+    const tenant = (...args: string[]) => cluster.kubectl("-n", namespace, ...args);
+    const at = {
+      db1: "192.168.1.224",
+      db2: "192.168.1.225",
+      shop: "192.168.1.226",
+      sticky: "192.168.1.227",
+      gateway: "192.168.1.228",
+    };
+    const service = (name: keyof typeof at, spec: object) => ({
+      ...{ apiVersion: "v1", kind: "Service", metadata: { name, namespace } },
+      spec: { type: "LoadBalancer", loadBalancerIP: at[name], ports: [{ port: 80 }], ...spec },
+    });
+    /** A server on the router, whose firewall admits one node. */
+    const outside = (name: "db1" | "db2", port: number) => [
+      service(name, { ports: [{ port: 80, targetPort: port }] }),
+      {
+        ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4" },
+        metadata: { name, namespace, labels: { "kubernetes.io/service-name": name } },
+        ...{ ports: [{ name: "", port }], endpoints: [{ addresses: [addressesOf("router").ipv4] }] },
+      },
+    ];
+    const untilOn = (address: string, fits: (node?: string) => boolean) =>
+      until(`${address} is served by the right node`, async () => {
+        await cluster.exec("client", "ip", "neighbour", "flush", "to", address);
+        return (await isServed([address])) && fits(await neighbourFor(address));
+      });
+
+    test("cuts none of 1,000 busy connections while it creates, breaks and deletes Services", async () => {
+      await untilOnVictim();
+      const server = "for (const port of [5431, 5432]) Bun.serve({ port, fetch: () => new Response('db') })";
+      await cluster.startDaemon("db", "router", [process.execPath, "-e", server]);
+      const admitted = podNodes.map(
+        (node, index) => `tcp dport ${5431 + index} ip saddr != ${addressesOf(node).ipv4} drop;`,
+      );
+      await cluster.exec(
+        "router",
+        "nft",
+        `table ip db { chain packets { type filter hook input priority 0; ${admitted.join(" ")} }; }`,
+      );
+      await apply(
+        { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+        metallb("IPAddressPool", "tenant", { addresses: ["192.168.1.224/29"], autoAssign: false }),
+        metallb("L2Advertisement", "tenant", {
+          ipAddressPools: ["tenant"],
+          preferredNodeSelectors: [{ weight: 1, preference }],
+        }),
+        metallb("BGPAdvertisement", "tenant", { ipAddressPools: ["tenant"] }),
+      );
+      const held = services.flatMap(({ name }) => addresses.get(name)?.[0] ?? []);
+      const results = await holding(held, 250, async () => {
+        await apply(
+          ...(["node1", victim] as const).map((node) => ({
+            ...web(node),
+            metadata: { name: node, namespace },
+          })),
+          ...outside("db1", 5431),
+          ...outside("db2", 5432),
+          service("shop", { selector: { node: victim } }),
+          service("sticky", { selector: { app: "web" }, sessionAffinity: "ClientIP" }),
+          service("gateway", {
+            selector: { app: "web" },
+            ports: [
+              { name: "closed", port: 81 },
+              { name: "open", port: 80 },
+            ],
+          }),
+        );
+        await untilOn(at.db1, (node) => node === "node1");
+        await untilOn(at.db2, (node) => node === "node2");
+        await until("only one node routes it", async () => (await nextHopsFor(at.db1)).join() === "node1");
+        await untilOn(at.shop, (node) => node === victim);
+        // As a policy that admits the world, but not the nodes, does with Cilium.
+        const fromNodes = `ip saddr { ${podNodes.map((node) => addressesOf(node).ipv4)} } ip daddr { ${at.shop}, ${at.gateway} } drop`;
+        await onVictim(
+          `nft 'table ip world { chain packets { type filter hook prerouting priority -150; ${fromNodes}; }; }'`,
+        );
+        for (const address of [at.shop, at.gateway]) await untilOn(address, (node) => node !== victim);
+        await tenant("delete", "pods", "--all", "--wait=false");
+        await until("status names the Services", async () =>
+          /tenant\/\w+.*Only this Service moves/s.test(await status()),
+        );
+        await tenant("delete", "services", "shop", "sticky", "gateway");
+        await onVictim("nft delete table ip world");
+      });
+      for (const address of held)
+        expect(results[address], address).toMatchObject({ connections: 250, cut: 0 });
+      expect(await status()).not.toContain("does not deliver traffic");
+      for (const address of ofPool("bgp")) expect(await nextHopsFor(address)).toContain(victim);
+    });
+
+    test("takes no protection away, and neither does it matter that no other Service can be checked", async () => {
+      const [forwarding] = faults;
+      await cluster.kubectl("annotate", "services", "--all", "metallb.io/delivery-check=false");
+      await cluster.kubectl("annotate", "service", "kubernetes", "metallb.io/delivery-check-");
+      try {
+        await untilOnVictim();
+        // The cluster IP counts once it has answered again after the change.
+        await Bun.sleep(3_000);
+        await forwarding?.inject();
+        const injectedAt = performance.now();
+        await eventually("other nodes serve", async () => (await isAvoided()) && isServed(all()), 30_000, 20);
+        console.log(
+          `by the cluster IPs alone: served again after ${Math.round(performance.now() - injectedAt)} ms`,
+        );
+        await until("status names a cluster IP", async () =>
+          /to 10\.96\.\d+\.\d+, port 443 /.test(await status()),
+        );
+      } finally {
+        await onVictim(forwarding?.mend ?? "");
+        await cluster.kubectl("annotate", "services", "--all", "metallb.io/delivery-check-");
+        await tenant("delete", "services,deployments", "--all");
+        await cluster.stop("db");
+        await cluster.exec("router", "nft", "delete table ip db");
+      }
+      await replaceSpeaker();
+    });
   });
 
   test("a node that goes down after its speaker has stopped loses its addresses, and takes none before its proxy works", async () => {

@@ -218,6 +218,25 @@ onCluster("planned moves with NET_ADMIN", () => {
     }
   });
 
+  test("the counters of an idle Service leave out the delivery check", async () => {
+    const address = "192.168.1.199";
+    // Each node is checked for the Service at least once in this time.
+    const checks = [
+      "timeout",
+      "15",
+      "tcpdump",
+      "-Zroot",
+      "-nieth0",
+      "-c2",
+      `host ${address} and ip[8] == 77 and tcp[13] == 2`,
+    ];
+    await Bun.sleep(2_000);
+    const before = await counters(address);
+    await cluster.exec("node1", ...checks);
+    await Bun.sleep(2_000);
+    expect(await counters(address)).toEqual(before);
+  });
+
   test("an uninstall during a move leaves no table on any node", async () => {
     const tables = async (): Promise<string> =>
       (await Promise.all(nodes.map((node) => cluster.exec(node, "nft", "list", "tables")))).join();

@@ -1,0 +1,151 @@
+/**
+ * docs/delivery.md on networks that differ from the test cluster's. No node answers for cluster IPs from the LAN, as
+ * with Cilium in place of kube-proxy.
+ */
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import { missing } from "../support/cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { must, run } from "../support/run.ts";
+import { FailoverEnvironment } from "./environment.ts";
+
+setDefaultTimeout(120_000);
+
+const lacking = missing("arping", "curl", "tcpdump", "socat");
+const main = join(import.meta.dir, "..", "..", "..", "main.ts");
+const nodes = ["node1", "node2", "node3"];
+/** A node is checked for two of its new Services at a time. */
+const firstChecksMs = 4_000;
+
+describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
+  beforeAll(async () => {
+    env = await FailoverEnvironment.start();
+    const chain = "type filter hook prerouting priority -150; iifname eth0 ip daddr 10.96.0.0/12 drop;";
+    for (const node of nodes) {
+      await on(node, "nft", `table ip cni { chain packets { ${chain} }; }`);
+      await env.deploy(node, { "kubernetes.io/hostname": node });
+    }
+  });
+  afterEach(async () => {
+    for (const node of nodes) await on(node, "nft", "add table ip fault; delete table ip fault");
+    await env.cleanUp();
+  });
+  afterAll(() => env?.stop());
+
+  const on = (station: string, ...argv: string[]) => must(env.lan.command(station, ...argv));
+  const until = (what: string, probe: () => Promise<boolean>) => eventually(what, probe, 60_000, 1_000);
+  const metallb = (...args: string[]) =>
+    run([process.execPath, main, ...args], {
+      env: { ...process.env, KUBECONFIG: env.cluster.kubeconfig, LANG: "C", LC_ALL: "C" },
+    });
+  const drop = (node: string, match: string, hook = "prerouting") =>
+    on(
+      node,
+      "nft",
+      `table ip fault { chain ${hook} { type filter hook ${hook} priority -150; ${match} drop; }; }`,
+    );
+  const untilServed = (address: string, fits: (node?: string) => boolean) =>
+    until(`${address} is served by the right node`, async () => {
+      await on("client", "ip", "neighbour", "flush", "all");
+      return (
+        fits(await env.lan.answerer(address)) && (await on("client", "curl", "-sf", "-m1", address)) !== ""
+      );
+    });
+
+  test("a port that has never answered is no alarm, but an address that the switch drops is", async () => {
+    const { address } = await env.serve("guarded");
+    const spec = { type: "LoadBalancer", selector: { app: "demo" }, ports: [{ port: 81 }] };
+    const metadata = { name: "closed", labels: { temporary: "true" } };
+    await env.applyObject({ apiVersion: "v1", kind: "Service", metadata, spec });
+    await until("explain says so", async () =>
+      (await metallb("explain", "closed")).stdout.includes("not checked"),
+    );
+    expect(await metallb("status")).toMatchObject({ code: 0 });
+
+    for (const node of nodes)
+      await on(
+        node,
+        "nft",
+        `table ip fault { chain out { type filter hook postrouting priority 200; ip saddr ${address} drop; }; }`,
+      );
+    await until("status names the network", async () =>
+      /guarded.*its node port \d+ does.*port security/.test((await metallb("status")).stdout),
+    );
+  });
+
+  test("where nodes do not reach each other's Pods, each address goes to its Pod's node", async () => {
+    const served = await Promise.all(nodes.map((node) => env.serve(node, { app: node })));
+    await Bun.sleep(firstChecksMs);
+    for (const node of nodes) await drop(node, "iifname eth0 ip daddr 10.244.0.0/16");
+    for (const { name, address } of served) await untilServed(address, (node) => node === name);
+    await until("one problem names the Pod network", async () => {
+      const problems = (await metallb("status")).stdout.match(/✗.*/g) ?? [];
+      return problems.length === 1 && problems[0].includes("Pod network: 3 Services");
+    });
+  });
+
+  test("replies through a tunnel move nothing, and a fault of the node is still found", async () => {
+    const { address, announcer } = await env.serve("tunnelled");
+    await Bun.sleep(firstChecksMs);
+    await using tunnels = new AsyncDisposableStack();
+    const relay = (node: string, from: string, to: string) => {
+      const child = Bun.spawn(env.lan.command(node, "timeout", "100", "socat", "-u", from, to));
+      tunnels.defer(async () => {
+        child.kill();
+        await child.exited;
+      });
+    };
+    const tun = (name: string) => `TUN:172.31.0.1/32,tun-name=${name},iff-no-pi,iff-up`;
+    for (const other of nodes.filter((node) => node !== announcer)) {
+      const to = env.lan.station(other).address;
+      relay(other, "UDP-RECV:9000", tun("in"));
+      relay(announcer, tun(other), `UDP-SENDTO:${to}:9000`);
+      await eventually("the tunnel is up", () =>
+        on(announcer, "ip", "route", "add", to, "dev", other, "table", "9"),
+      );
+    }
+    await on(announcer, "ip", "rule", "add", "ipproto", "tcp", "table", "9");
+    tunnels.defer(() => on(announcer, "ip", "rule", "delete", "table", "9"));
+    // WireGuard drops what does not come from one of the peer's own addresses.
+    const onlyOwn = `oifname "node*" ip saddr ${address} drop`;
+    await on(
+      announcer,
+      "nft",
+      `table ip fault { chain out { type filter hook postrouting priority 200; ${onlyOwn}; }; }`,
+    );
+    await Bun.sleep(6_000);
+    expect(await env.events("tunnelled", "nodeNotDelivering")).toEqual([]);
+    expect(await env.lan.answerer(address)).toBe(announcer);
+    await drop(announcer, "", "forward");
+    await untilServed(address, (node) => node !== announcer);
+  });
+
+  test("one namespace cannot make a node fail, but all together can", async () => {
+    const expose = async (namespace: string, ...flags: string[]) => {
+      const kubectl = (...args: string[]) => env.cluster.kubectl("-n", namespace, ...args);
+      await kubectl("create", "deployment", "app", "--image=nginx", "--port=80");
+      await kubectl("expose", "deployment/app", "--type=LoadBalancer", "--port=80", ...flags);
+      const path = "-o=jsonpath={.status.loadBalancer.ingress[0].ip}";
+      return eventually(
+        "it has an address",
+        async () => (await kubectl("get", "service", "app", path)) || undefined,
+      );
+    };
+    const address = await expose("kube-public", "--protocol=UDP");
+    const announcer = await env.announcer(address);
+    const own = await Promise.all(["first", "second"].map((name) => env.serve(name)));
+    await Bun.sleep(firstChecksMs);
+    await drop(announcer, "ip daddr 192.168.1.240/28");
+    for (const { name } of own)
+      await until(`${name} fails`, async () => (await env.events(name, "nodeNotDelivering")).length > 0);
+    await Bun.sleep(2_000);
+    expect(await env.lan.answerer(address)).toBe(announcer);
+
+    await expose("kube-system");
+    await until("the Service without a TCP port moves", async () => {
+      const node = await env.lan.answerer(address);
+      return node !== undefined && node !== announcer;
+    });
+  });
+});
