@@ -44,6 +44,7 @@ const handlers: {
   "announce-again": ({ addresses }, { dataPlane }) => dataPlane?.announce(addresses),
   "set-backups": ({ nodes }, { dataPlane }) => dataPlane?.backups(nodes),
   "set-ring": ({ peers }, { dataPlane }) => dataPlane?.peers(peers),
+  "set-gone": ({ nodes }, { dataPlane }) => dataPlane?.send({ type: "gone", nodes }),
   "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
   "check-delivery": ({ checks }, { dataPlane }) => dataPlane?.send({ type: "check-delivery", checks }),
   "end-stand-in": (_, { dataPlane }) => dataPlane?.send({ type: "end-stand-in" }),

@@ -31,6 +31,7 @@ export function openOutputs(
     send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);
   });
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));
+  if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
 
   const bgpStatuses = openBgpStatuses({ ...api, options });
   const accepted = new AcceptedRoutes(connection);

@@ -96,6 +96,8 @@ export type SpeakerAction =
   | { do: "probe-rarely"; isRare: boolean }
   | { do: "declare-dead"; node: string }
   | { do: "confirm-alive"; node: string }
+  /** Tells the ring which speakers memberlist reports dead or left. */
+  | { do: "set-gone"; nodes: string[] }
   // DHCP and kube-proxy
   /** The DHCP clients of the pools in `own` run on this node; those of the other `pools` on other nodes. */
   | { do: "run-dhcp"; own: readonly Pool[]; pools: readonly Pool[] }

@@ -36,7 +36,7 @@ export interface KnownSpeaker {
   readonly lastHeardAt?: number;
   /** The source of the state. */
   readonly by: "ring" | "memberlist" | "pod";
-  /** One of our speakers, which watch each other; not MetalLB's. */
+  /** See {@link Members.isCapable}. */
   readonly isCapable: boolean;
   /** Of memberlist's last probe. */
   readonly roundTripMs?: number;
@@ -50,6 +50,14 @@ interface RingVerdict {
   readonly lastHeardAt: number;
 }
 
+/**
+ * Time for the ring to hear a speaker of ours that memberlist reports alive. One that starts joins both at once, and the
+ * ring trusts it after 1.8 s at the longest interval.
+ */
+export const ringGraceMs = 3_000;
+/** If this thread wakes later than this, the ring's report may still be unread, and gets this much time. */
+const lateMs = 500;
+
 export interface MembersOptions {
   /** MetalLB's "memberlist disabled": every known node counts as having a speaker. */
   readonly isDisabled?: boolean;
@@ -60,7 +68,8 @@ export interface MembersOptions {
  * first of these sources that knows it:
  *
  * 1. The ring of watchers: it is seconds faster, and its heartbeats prove that the answering thread runs.
- * 2. memberlist: the only source for MetalLB's speakers, and for ours if the ring's port is blocked.
+ * 2. memberlist: the only source for MetalLB's speakers, and for ours if the ring's port is blocked. A port that closes
+ *    looks like a failure to the ring, but the speaker refutes its death in memberlist.
  * 3. Its Pod: a speaker that neither source knows is alive while its Pod is ready. Once all speakers had time to send a
  *    heartbeat and at least one was received, it is dead instead. If none was ever received, the Pods decide, so that
  *    not every node believes it is alone.
@@ -71,6 +80,10 @@ export class Members {
   readonly #pods = new Map<string, { address: string; isReady: boolean; since: number }>();
   readonly #verdicts = new Map<string, RingVerdict>();
   readonly #gossip = new Map<string, GossipMember>();
+  /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends, steady ms. */
+  readonly #awaited = new Map<string, number>();
+  /** The ring did not hear them in time. They are treated like MetalLB's speakers until it does. */
+  readonly #outsideRing = new Set<string>();
   #isSettled = false;
 
   constructor(node: string, { isDisabled = false }: MembersOptions = {}) {
@@ -102,6 +115,7 @@ export class Members {
     }
     for (const [node, member] of this.#gossip)
       if (!present.has(node) && !isThere(member)) this.#gossip.delete(node);
+    for (const node of this.#outsideRing) if (!this.#gossip.has(node)) this.#outsideRing.delete(node);
   }
 
   /**
@@ -111,6 +125,7 @@ export class Members {
   updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: number, at: number): boolean {
     const before = this.get(node)?.state;
     this.#verdicts.set(node, { state, since: at, lastHeardAt });
+    if (state !== "dead") this.#outsideRing.delete(node);
     return before === "dead" && this.get(node)?.state === "alive";
   }
 
@@ -121,13 +136,47 @@ export class Members {
     return before === "dead" && this.get(member.node)?.state === "alive";
   }
 
+  /**
+   * Call it after each update and at {@link nextDeadline}. Returns the speakers that are outside the ring from now on.
+   */
+  review(steadyMs: number): string[] {
+    for (const node of this.#awaited.keys()) if (!this.#isAwaited(node)) this.#awaited.delete(node);
+    const found: string[] = [];
+    for (const node of this.#gossip.keys()) {
+      if (!this.#isAwaited(node)) continue;
+      const endsAt = this.#awaited.get(node) ?? steadyMs + ringGraceMs;
+      if (steadyMs < endsAt) this.#awaited.set(node, endsAt);
+      else if (steadyMs > endsAt + lateMs) this.#awaited.set(node, steadyMs + lateMs);
+      else {
+        this.#awaited.delete(node);
+        this.#outsideRing.add(node);
+        found.push(node);
+      }
+    }
+    return found;
+  }
+
+  /** Steady ms; Infinity for none. */
+  nextDeadline(): number {
+    return Math.min(...this.#awaited.values());
+  }
+
+  /** The speakers that memberlist reports dead or left. */
+  goneForMemberlist(): string[] {
+    return [...this.#gossip.values()].filter((member) => !isThere(member)).map(({ node }) => node);
+  }
+
   isAlive(node: string): boolean {
     if (node === this.#node || this.#isDisabled) return true;
     return this.get(node)?.state === "alive";
   }
 
-  /** Whether the node runs our speaker: the ring knows it, or its memberlist metadata shows it. */
+  /**
+   * Whether the node's speaker sends facts and takes part in handovers: the ring knows it, or its memberlist metadata
+   * shows that it is ours. MetalLB's do not, nor do those that the ring cannot reach.
+   */
   isCapable(node: string): boolean {
+    if (this.#outsideRing.has(node)) return false;
     return (
       node === this.#node || this.#verdicts.has(node) || this.#gossip.get(node)?.capability !== undefined
     );
@@ -166,12 +215,22 @@ export class Members {
   #liveness(node: string): Pick<KnownSpeaker, "state" | "since" | "lastHeardAt" | "by"> {
     const verdict = this.#verdicts.get(node);
     const gossip = this.#gossip.get(node);
-    if (verdict && !isSuperseded(verdict, gossip)) return { ...verdict, by: "ring" };
+    if (verdict && !this.#outsideRing.has(node) && !isSuperseded(verdict, gossip))
+      return { ...verdict, by: "ring" };
     if (gossip) return { state: stateOf(gossip), since: gossip.since, by: "memberlist" };
     const { isReady = false, since = 0 } = this.#pods.get(node) ?? {};
     const hasContact = this.#verdicts.size > 0 || this.#gossip.size > 0;
     const isBelieved = isReady && !(this.#isSettled && hasContact);
     return { state: isBelieved ? "alive" : "dead", since, by: "pod" };
+  }
+
+  #isAwaited(node: string): boolean {
+    const verdict = this.#verdicts.get(node);
+    const gossip = this.#gossip.get(node);
+    if (gossip?.state !== "alive" || gossip.capability === undefined || this.#outsideRing.has(node))
+      return false;
+    // The ring's "dead" is passed on to memberlist at once, so "alive" is a refutation. Its "left" is not passed on.
+    return !verdict || verdict.state === "dead" || isSuperseded(verdict, gossip);
   }
 
   /** The Pod was replaced, so verdicts about the old one are dropped, unless memberlist knows the new one already. */

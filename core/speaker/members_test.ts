@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { PodView } from "#k8s/mod.ts";
-import { type GossipMember, Members } from "./members.ts";
+import { type GossipMember, Members, ringGraceMs } from "./members.ts";
 
 const gossip = (
   node: string,
@@ -204,5 +204,60 @@ describe("Members", () => {
     const members = new Members("node1", { isDisabled: true });
     members.setPods([pod("node2", { ready: false })], 0);
     expect([members.isAlive("node2"), members.isAlive("node7")]).toEqual([true, true]);
+  });
+});
+
+describe("a speaker of ours that the ring does not hear", () => {
+  const ours = { capability: 1, fastPort: 7947 };
+
+  /** The ring found node2 dead, and node2 refuted it in memberlist at 0 ms. */
+  function refuted(): Members {
+    const members = new Members("node1");
+    members.setPods([pod("node2")], 0);
+    members.updateFromRing("node2", "dead", 0, 0);
+    members.updateFromMemberlist(gossip("node2", "alive", ours));
+    members.review(0);
+    return members;
+  }
+
+  test("is left to memberlist after the grace, until the ring hears it again", () => {
+    const members = refuted();
+    expect([members.nextDeadline(), members.review(ringGraceMs - 1)]).toEqual([ringGraceMs, []]);
+    expect(members.get("node2")).toMatchObject({ state: "dead", by: "ring", isCapable: true });
+    expect([members.review(ringGraceMs), members.nextDeadline()]).toEqual([["node2"], Infinity]);
+    for (const state of ["alive", "dead", "alive"] as const) {
+      members.updateFromMemberlist(gossip("node2", state, ours));
+      expect(members.get("node2")).toMatchObject({ state, by: "memberlist", isCapable: false });
+    }
+    members.updateFromRing("node2", "alive", 0, 0);
+    expect(members.get("node2")).toMatchObject({ state: "alive", by: "ring", isCapable: true });
+  });
+
+  test.each<[string, (members: Members) => unknown]>([
+    [
+      "the ring hears it in time, as after a restart",
+      (members) => members.updateFromRing("node2", "alive", 0, 0),
+    ],
+    ["memberlist suspects it", (members) => members.updateFromMemberlist(gossip("node2", "suspect", ours))],
+    ["it said goodbye to the ring", (members) => members.updateFromRing("node2", "left", 100, 100)],
+  ])("is still decided by the ring if %s", (_, change) => {
+    const members = refuted();
+    change(members);
+    expect([members.review(ringGraceMs), members.nextDeadline()]).toEqual([[], Infinity]);
+    expect(members.get("node2")).toMatchObject({ by: "ring", isCapable: true });
+  });
+
+  test("gets more time if this thread was stalled, because the ring's report may be unread", () => {
+    const members = refuted();
+    expect([members.review(10_000), members.nextDeadline()]).toEqual([[], 10_500]);
+    expect(members.review(10_500)).toEqual(["node2"]);
+  });
+
+  test("takes no part in handovers if it was never heard; MetalLB's speakers are not awaited", () => {
+    const members = new Members("node1");
+    members.updateFromMemberlist(gossip("node2", "alive", ours));
+    members.updateFromMemberlist(gossip("node3", "alive"));
+    expect([members.review(0), members.isCapable("node2")]).toEqual([[], true]);
+    expect([members.review(ringGraceMs), members.isCapable("node2")]).toEqual([["node2"], false]);
   });
 });

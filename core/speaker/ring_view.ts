@@ -4,19 +4,19 @@ import type { KnownSpeaker } from "./members.ts";
 
 /**
  * The ring as shown to users. Its port counts as blocked if all speakers had time to send a heartbeat, others of ours
- * are alive, and none of them is reached over the ring. If only one is missing, the problem is on that node.
+ * are alive, and most of them are not reached over the ring. If fewer are missing, the problem is on their side.
  */
 export function ringView(ring: RingState, members: readonly KnownSpeaker[], port: number): RingSummary {
   const { isSettled, watchers, targets, awareness, verdicts } = ring;
   const expected = members.filter(
-    ({ state, by, isCapable }) => state === "alive" && (isCapable || by === "pod"),
+    ({ state, by, gossip }) => state === "alive" && (by !== "memberlist" || gossip?.capability !== undefined),
   );
-  const isReached = expected.some(({ by }) => by === "ring");
+  const missing = expected.filter(({ by }) => by !== "ring");
   const sum = (field: "accusations" | "vetoes") =>
     ring.members.reduce((total, member) => total + member[field], 0);
   return {
     port,
-    isBlocked: isSettled && expected.length > 0 && !isReached,
+    isBlocked: isSettled && missing.length * 2 > expected.length,
     watchers: [...watchers],
     targets: [...targets],
     awareness,

@@ -1,11 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import type { RingState } from "#core/membership/ring/mod.ts";
-import type { KnownSpeaker } from "./members.ts";
+import type { GossipMember, KnownSpeaker } from "./members.ts";
 import { membersView, ringView } from "./ring_view.ts";
 
 const report = (more: Partial<RingState> = {}): RingState => ({
   isSettled: true,
   hasCarrier: true,
+  hasSilentTarget: false,
   incarnation: 1,
   awareness: 0,
   flaps: 0,
@@ -27,15 +28,18 @@ const member = (node: string, by: KnownSpeaker["by"], more: Partial<KnownSpeaker
   isCapable: true,
   ...more,
 });
+const unheard = (node: string): KnownSpeaker =>
+  member(node, "memberlist", { isCapable: false, gossip: { capability: 1 } as GossipMember });
 
 describe("ringView()", () => {
   test.each<[string, KnownSpeaker[], Partial<RingState>, boolean]>([
     ["all are heard", [member("b", "ring")], {}, false],
-    ["one of several is heard", [member("b", "ring"), member("c", "memberlist")], {}, false],
-    ["others live, by memberlist's word only", [member("b", "memberlist")], {}, true],
+    ["one of two is heard", [member("b", "ring"), unheard("c")], {}, false],
+    ["one of three is heard", [member("b", "ring"), unheard("c"), unheard("d")], {}, true],
+    ["others live, by memberlist's word only", [unheard("b")], {}, true],
     ["nothing is heard at all, and the Pods decide", [member("b", "pod", { isCapable: false })], {}, true],
     ["the others are MetalLB's", [member("b", "memberlist", { isCapable: false })], {}, false],
-    ["the others are dead", [member("b", "memberlist", { state: "dead" })], {}, false],
+    ["the others are dead", [{ ...unheard("b"), state: "dead" }], {}, false],
     ["it is alone", [], {}, false],
     ["nobody had the time to be heard yet", [member("b", "pod")], { isSettled: false }, false],
   ])("the port, where %s", (_, members, more, isBlocked) => {

@@ -139,6 +139,7 @@ export class Speaker {
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
     const at = Math.min(
       this.#nextDecision(),
+      this.members.nextDeadline(),
       this.traffic.nextDeadline(),
       this.delivery.nextDeadline(),
       steadyMs + (records - epochMs),
@@ -228,12 +229,12 @@ export class Speaker {
       this.#servicesChanged(this.#announcements.setServingCheck(service, result)),
 
     pods: (event, { epochMs }) => this.#setPods(event, epochMs),
-    member: (event) => this.#setRingMember(event),
-    gossip: (event) => this.#setGossipMember(event),
+    member: (event, { steadyMs }) => this.#setRingMember(event, steadyMs),
+    gossip: (event, { steadyMs }) => this.#setGossipMember(event, steadyMs),
     facts: (event, { epochMs }) => this.#setFacts(event, epochMs),
     ring: ({ ring, isRefresh }) => {
       const services = this.#announcements.serviceCount;
-      this.#do({ do: "count-ring-verdicts", count: this.node.setRing(ring) });
+      this.#do({ do: "count-ring-verdicts", count: this.node.setRing(ring) }, this.#probeRate());
       this.#do(isRefresh ? { do: "publish-measurements", services } : { do: "publish" });
     },
 
@@ -330,6 +331,7 @@ export class Speaker {
 
   #tick(now: SpeakerTime): void {
     if (this.#phase === "waiting" || this.#phase === "stopped") return;
+    if (this.members.nextDeadline() <= now.steadyMs) this.#reviewMembers(now.steadyMs);
     if (this.#phase === "checking") {
       this.#startIfChecked(now);
       return;
@@ -461,11 +463,11 @@ export class Speaker {
     this.#do(
       { do: "set-ring", peers: ringPeers(this.#settings, members, this.#nodes) },
       { do: "join", addresses: members.list().map(({ address }) => address) },
-      { do: "probe-rarely", isRare: members.areAllInRing },
+      this.#probeRate(),
     );
   }
 
-  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">): void {
+  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, steadyMs: number): void {
     this.#log("info", memberMessages[state], { member: node, state });
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (this.members.updateFromRing(node, state, lastHeardAt, at)) this.#outdated.add("announcements");
@@ -474,18 +476,33 @@ export class Speaker {
     else this.layer2.speakerLost(node);
     // So MetalLB's speakers learn of a failure as fast as ours.
     if (state === "dead") this.#do({ do: "declare-dead", node });
-    this.#do({ do: "probe-rarely", isRare: this.members.areAllInRing }, { do: "publish" });
+    this.#reviewMembers(steadyMs);
   }
 
-  #setGossipMember({ member }: EventOf<"gossip">): void {
+  #setGossipMember({ member }: EventOf<"gossip">, steadyMs: number): void {
     const { node } = member;
     const previous = this.members.get(node)?.state;
     if (this.members.updateFromMemberlist(member)) this.#outdated.add("announcements");
     const { state, by } = this.members.get(node) ?? {};
     if (state !== previous) this.#outdated.add("nodes");
-    this.#do({ do: "probe-rarely", isRare: this.members.areAllInRing }, { do: "publish" });
+    this.#do({ do: "set-gone", nodes: this.members.goneForMemberlist() });
+    this.#reviewMembers(steadyMs);
     if (member.state === "suspect" && by === "ring" && state === "alive")
       this.#do({ do: "confirm-alive", node });
+  }
+
+  #reviewMembers(steadyMs: number): void {
+    for (const node of this.members.review(steadyMs)) {
+      this.#log("warn", "speaker is alive, but its heartbeats do not arrive", { member: node });
+      this.layer2.speakerBack(node);
+      this.#outdated.add("nodes").add("announcements");
+    }
+    this.#do(this.#probeRate(), { do: "publish" });
+  }
+
+  /** A ring that misses heartbeats may need memberlist's verdict. */
+  #probeRate(): SpeakerAction {
+    return { do: "probe-rarely", isRare: this.members.areAllInRing && !this.node.ring?.hasSilentTarget };
   }
 
   #setFacts({ node, facts: bytes }: EventOf<"facts">, epochMs: number): void {

@@ -3,6 +3,7 @@ import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
+import { TestRing } from "#core/membership/ring/testing/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { GossipMember } from "./members.ts";
 import { testSpeaker } from "./testing/mod.ts";
@@ -102,6 +103,21 @@ describe("Speaker", () => {
     expect(only("confirm-alive", play(ring("alive"), gossip("suspect")))).toMatchObject([{ node: "node2" }]);
     expect(only("declare-dead", play(ring("left")))).toEqual([]);
     expect(only("declare-dead", play(ring("dead")))).toMatchObject([{ node: "node2" }]);
+  });
+
+  test("tells the ring which speakers memberlist has lost", () => {
+    const actions = announcing().play(ring("alive"), gossip("suspect"), gossip("dead"), gossip("alive"));
+    expect(only("set-gone", actions)).toMatchObject([{ nodes: [] }, { nodes: ["node2"] }, { nodes: [] }]);
+  });
+
+  test("memberlist probes at its full rate while the ring misses heartbeats", () => {
+    const { play } = announcing();
+    play(ring("alive"));
+    const healthy = TestRing.among(2).ring.state(1_000);
+    const actions = [true, false].flatMap((hasSilentTarget) =>
+      play({ type: "ring", ring: { ...healthy, hasSilentTarget }, isRefresh: false }),
+    );
+    expect(only("probe-rarely", actions)).toMatchObject([{ isRare: false }, { isRare: true }]);
   });
 
   test("facts that cannot be read change nothing", () => {

@@ -58,6 +58,14 @@ export class DataPlane {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Resolves when the worker has answered; never if it hangs. */
+  ping(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const unsubscribe = this.onEvent(({ type }) => type === "ready" && resolve());
+    this.send({ type: "ping" });
+    return promise.then(unsubscribe);
+  }
+
   /** Sets all addresses that this node answers for. `losses`: how many losses the decision has taken into account. */
   own(addresses: OwnedAddress[], losses: number): void {
     if (this.#isStopping) return;

@@ -23,6 +23,10 @@ export type Command =
   | { type: "backups"; nodes: string[] }
   /** The heartbeat endpoints of all other speakers. */
   | { type: "peers"; peers: HeartbeatPeer[] }
+  /** All speakers that memberlist reports dead or left. */
+  | { type: "gone"; nodes: string[] }
+  /** The worker answers with `ready`. */
+  | { type: "ping" }
   /** Repeats the gratuitous burst, after a partition. */
   | { type: "announce"; addresses: string[] }
   /** All sessions. A session stays up if only its intervals change. */

@@ -154,6 +154,8 @@ function apply(command: WireCommand, now: number): void {
     layer2.setBackups(command.nodes);
     ring.setBackups(command.nodes, now);
   } else if (command.type === "peers") ring.setPeers(command.peers, now);
+  else if (command.type === "gone") ring.setGone(command.nodes, now);
+  else if (command.type === "ping") report({ type: "ready" });
   else if (command.type === "announce") layer2.announce(command.addresses, now);
   else if (command.type === "bfd") bfd.set(command.sessions, now);
   else if (command.type === "check-delivery") delivery.setSample(command.checks, now);

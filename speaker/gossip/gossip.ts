@@ -22,6 +22,8 @@ import type { GossipChange, GossipOptions, GossipState } from "./types.ts";
 const rebindAfterMs = 5000;
 /** MetalLB also takes a second for its goodbye. */
 const leaveLimitMs = 1000;
+/** Datagrams that are kept during a pause, about as many as a socket keeps. */
+const unreadMax = 256;
 
 /**
  * This node's member of the memberlist ring: adds UDP, TCP, time and randomness to {@link Memberlist}, which decides.
@@ -42,6 +44,9 @@ export class Gossip {
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
+  #proveAlive: (() => Promise<void>) | undefined;
+  /** Set during a pause: the datagrams that have arrived since it began. */
+  #unread: { bytes: Uint8Array; from: Endpoint }[] | undefined;
   #joinsAt = Infinity;
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
@@ -75,6 +80,7 @@ export class Gossip {
       wire: this.#wire,
       timeoutMs: settings.tcpTimeoutMs,
       answer: (message) => {
+        if (this.#unread) return undefined;
         const { answer, actions } = this.#machine.streamReceived(message, this.#now());
         this.#do(actions);
         return answer;
@@ -111,6 +117,14 @@ export class Gossip {
   /** The ring of watchers receives its heartbeats: a suspicion is delayed, and the node is asked to refute it. */
   confirmAlive(node: string): void {
     if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, this.#now()));
+  }
+
+  /**
+   * After an accusation this member pauses until `proveAlive` resolves, and only then sends its refutation. Otherwise a
+   * speaker whose worker thread hangs would get its addresses back.
+   */
+  refuteAfter(proveAlive: () => Promise<void>): void {
+    this.#proveAlive = proveAlive;
   }
 
   /** See {@link Memberlist.probeRarely}. */
@@ -191,12 +205,30 @@ export class Gossip {
 
   #received(bytes: Uint8Array, from: Endpoint): void {
     if (this.#phase !== "listening") return;
+    if (this.#unread) {
+      if (this.#unread.length < unreadMax) this.#unread.push({ bytes: Uint8Array.from(bytes), from });
+      return;
+    }
     this.#counters.datagramsReceived++;
     this.#do(this.#machine.packetReceived(bytes, from, this.#now()));
   }
 
+  async #pauseUntilProven(): Promise<void> {
+    if (!this.#proveAlive || this.#unread) return;
+    this.#unread = [];
+    await this.#proveAlive();
+    const unread = this.#unread;
+    this.#unread = undefined;
+    for (const { bytes, from } of unread) this.#received(bytes, from);
+    this.#join();
+  }
+
+  get #isActive(): boolean {
+    return this.#phase === "listening" && !this.#unread;
+  }
+
   #tick(): void {
-    if (this.#phase !== "listening") return;
+    if (!this.#isActive) return;
     const now = this.#now();
     if (this.#machine.nextDeadline() <= now) this.#do(this.#machine.tick(now));
     if (this.#joinsAt <= now) this.#join();
@@ -205,7 +237,7 @@ export class Gossip {
 
   /** Tries the members that are due, and schedules the next try. */
   #join(): void {
-    if (this.#phase !== "listening") return;
+    if (!this.#isActive) return;
     const members = new Set<string>();
     for (const { addr, state } of this.#machine.members())
       if (state === "alive" || state === "suspect") members.add(addr);
@@ -217,7 +249,7 @@ export class Gossip {
   }
 
   #arm(): void {
-    if (this.#phase !== "listening") return;
+    if (!this.#isActive) return;
     this.#wake.set(Math.min(this.#machine.nextDeadline(), this.#joinsAt));
   }
 
@@ -244,6 +276,7 @@ export class Gossip {
       case "refuted":
         this.#counters.refutations++;
         this.#options.log.debug("memberlist: denied to be dead or suspect", { accuser: action.accuser });
+        void this.#pauseUntilProven();
         return;
       case "exchanged":
         this.#complaints.settled(action.with.address);

@@ -62,6 +62,19 @@ afterEach(() => {
 });
 
 describe.skipIf(!isLinux)("a memberlist ring of three drivers, encrypted", () => {
+  test("an accused member refutes its death only when it has proved that it works", async () => {
+    const [node1, node2] = await ringOfThree();
+    const proof = Promise.withResolvers<void>();
+    node2.refuteAfter(() => proof.promise);
+    node1.declareDead("node2");
+    await eventually("node2 knows", () => node2.state().refutations > 0, patienceMs);
+    // Twenty rounds of gossip.
+    await Bun.sleep(1_000);
+    expect(stateOf(node1, "node2")).toBe("dead");
+    proof.resolve();
+    await sees(node1, "node2", "alive");
+  }, 60_000);
+
   test("all members find each other through one seed, with capability, port and round trip", async () => {
     const [node1] = await ringOfThree();
     const found = await eventually(

@@ -200,16 +200,17 @@ describe("the ring of watchers, simulated", () => {
     }
   });
 
-  test("a speaker that misses half of its targets needs the gateway's answer to find them dead; one that misses a third does not", () => {
-    for (const [count, belief] of [
-      [3, "alive"],
-      [4, "dead"],
-      [5, "dead"],
+  test("without the gateway's answer only a majority finds the others dead", () => {
+    for (const [count, killed, belief] of [
+      [3, ["node2"], "dead"],
+      [4, ["node2", "node3"], "alive"],
+      [5, ["node2", "node3"], "dead"],
+      [5, ["node2", "node3", "node4"], "alive"],
     ] as const) {
       const world = new RingWorld({ seed: 10, names: nodes(count) });
       world.witness = () => "silent";
       world.run(2_000);
-      world.kill("node2");
+      for (const node of killed) world.kill(node);
       world.run(5_000);
       expect([count, ...world.beliefsOf("node2")]).toEqual([count, belief]);
     }

@@ -59,6 +59,15 @@ describe("a silent member", () => {
     expect(own.actionsOf("ask-witness").map(({ at }) => at)).toEqual([1_500, 1_700, 1_900]);
   });
 
+  test("is dead although it sends probes, as it does when it holds this node dead", () => {
+    const own = TestRing.among(2);
+    for (let token = 1; token <= 6; token++) {
+      own.run(100, []);
+      own.receive("node2", { kind: "probe", token, digest: own.digest });
+    }
+    expect(own.changes()[0]).toBe("node2 dead at 1450");
+  });
+
   test("needs no second accuser in a ring of two", () => {
     expect(afterSilence(600, 2).changes()).toEqual(["node2 dead at 1450"]);
   });
@@ -114,6 +123,44 @@ describe("a silent member", () => {
   });
 });
 
+describe("a member that memberlist has lost", () => {
+  test.each([2, 5])("is dead without the gateway's answer if it is silent, in a ring of %d", (size) => {
+    const own = afterSilence(2_000, size, "silent");
+    expect([own.changes(), own.ring.state(own.now).hasSilentTarget]).toEqual([[], true]);
+    own.do(own.ring.setGone(["node2"], own.now));
+    own.run(200, own.without("node2"));
+    expect([own.member("node2")?.state, own.ring.state(own.now).hasSilentTarget]).toEqual(["dead", false]);
+  });
+
+  test("stays alive for a watcher without a carrier", () => {
+    const own = afterSilence(0, 2, "silent");
+    own.do(own.ring.setCarrier(false, own.now));
+    own.do(own.ring.setGone(["node2"], own.now));
+    own.run(2_000, []);
+    expect(own.changes()).toEqual([]);
+  });
+
+  test("stays alive while it answers probes; heartbeats are not enough", () => {
+    const own = TestRing.among(2);
+    own.do(own.ring.setGone(["node2"], own.now));
+    for (let round = 0; round < 10; round++) {
+      own.run(200);
+      const { token } = own.sent("probe", "node2").at(-1) ?? expect.unreachable();
+      own.receive("node2", { kind: "ack", token, ...node2, digest: own.digest });
+    }
+    expect(own.changes()).toEqual([]);
+    own.run(1_000);
+    expect(own.changes()).toEqual(["node2 dead at 3450"]);
+  });
+
+  test("needs only heartbeats again when memberlist has it back", () => {
+    const own = TestRing.among(2);
+    for (const gone of [["node2"], []]) own.do(own.ring.setGone(gone, own.now));
+    own.run(2_000);
+    expect(own.changes()).toEqual([]);
+  });
+});
+
 describe("an accusation by another watcher", () => {
   test("is vetoed to all watchers if this node heard the member within four intervals", () => {
     const own = afterSilence(399);
@@ -157,10 +204,17 @@ describe("a watcher that may be at fault itself", () => {
     expect([own.ring.state(own.now).awareness, own.member("node2")?.vetoes]).toEqual([awareness, 1]);
   });
 
-  test("accuses nobody while half of its targets and the gateway are silent", () => {
+  test("needs no gateway while it and the targets that it hears are a majority", () => {
+    const own = afterSilence(410, 3, "silent");
+    own.receive("node3", accusation);
+    own.run(50);
+    expect(own.changes()).toEqual(["node2 dead at 1460"]);
+  });
+
+  test("accuses nobody while most of its targets and the gateway are silent", () => {
     const own = TestRing.among(5);
     own.gateway = "silent";
-    own.run(810, ["node4", "node5"]);
+    own.run(810, ["node4"]);
     expect(own.actionsOf("ask-witness")[0]?.at).toBe(1_300);
     expect(own.sent("accuse")).toEqual([]);
     own.do(own.ring.witness("confirms", own.now));

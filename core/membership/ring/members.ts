@@ -86,6 +86,8 @@ export class Member {
   sequence = 0;
 
   heardAt = -Infinity;
+  /** memberlist reports it dead or left. */
+  isGoneForMemberlist = false;
   /** When another watcher last vouched for it. */
   vouchedAt = -Infinity;
   /** The members to notify first when it is found dead. */
@@ -198,6 +200,7 @@ export class Roster {
   readonly #hashes = new Map<NodeId, number>();
   #digest = 0;
   #unknown = 0;
+  #gone: ReadonlySet<string> = new Set();
   /** First sequence number for a new member: above all that a forgotten member was sent. */
   #sequenceFloor = 0;
   /** Increases with every change of the ring's members. */
@@ -259,6 +262,12 @@ export class Roster {
       this.version++;
     }
     return isChanged;
+  }
+
+  /** Replaces the nodes that memberlist reports dead or left. They need not be listed yet. */
+  setGone(nodes: readonly string[]): void {
+    this.#gone = new Set(nodes);
+    for (const member of this.#order) member.isGoneForMemberlist = this.#gone.has(member.node);
   }
 
   /** Replaces the standing and updates the counts and digests. */
@@ -348,6 +357,7 @@ export class Roster {
     const member = new Member(node);
     const snapshot = this.#snapshots.get(node);
     member.sequence = this.#sequenceFloor;
+    member.isGoneForMemberlist = this.#gone.has(node);
     if (snapshot) restore(member, snapshot);
     this.#byNode.set(node, member);
     this.#byId.set(member.id, member);

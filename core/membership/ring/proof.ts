@@ -1,6 +1,6 @@
 import type { Member, UnprovenRun } from "./members.ts";
 import { beatsToBelieve } from "./timing.ts";
-import type { Boot, Datagram } from "./wire.ts";
+import type { Boot, Datagram, RingMessage } from "./wire.ts";
 
 /** How far behind the highest number duplicates are still recognised. RFC 4303 §3.4.3 requires at least 32. */
 const windowSize = 32;
@@ -54,10 +54,19 @@ function assessKnown(member: Member, { boot, sequence, message }: Datagram, now:
   // After its goodbye a process only hands over addresses; everything else is late.
   if (member.standing?.state === "left") return message.kind === "data" ? "known" : "nothing";
   member.freshBoot = boot;
-  member.heardAt = now;
+  if (isSignOfLife(message, member)) member.heardAt = now;
   // While the trusted run still sends, no other run of the node can be starting.
   member.newRun = undefined;
   return "known";
+}
+
+/**
+ * Where datagrams pass in one direction only, both sides must lose each other, or they would elect differently. So a
+ * probe does not count: members send it to those they hold dead. A member that memberlist has lost may only be able to
+ * send, and must answer.
+ */
+function isSignOfLife({ kind }: RingMessage, member: Member): boolean {
+  return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe";
 }
 
 function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now: number): Trust {

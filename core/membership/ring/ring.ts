@@ -170,6 +170,14 @@ export class Ring {
     return this.#done(now);
   }
 
+  /** The nodes that memberlist reports dead or left. They stay alive here only while they answer probes. */
+  setGone(nodes: readonly string[], now: number): RingAction[] {
+    const { roster, watch } = this.#context;
+    roster.setGone(nodes);
+    watch.reconsider();
+    return this.#done(now);
+  }
+
   /** The answer to `ask-witness`. */
   witness(answer: WitnessAnswer, now: number): RingAction[] {
     const { witness, watch } = this.#context;
@@ -239,6 +247,7 @@ export class Ring {
       incarnation: self.incarnation,
       awareness: awareness.level,
       hasCarrier: watch.hasCarrier,
+      hasSilentTarget: watch.silentTargets(now).length > 0,
       isSettled: this.#settlesAt === Infinity,
       flapsOf: (member) => standings.flaps(member, now),
       flaps: this.flaps,

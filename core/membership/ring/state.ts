@@ -51,6 +51,8 @@ export interface RingMemberState {
 export interface RingState {
   readonly isSettled: boolean;
   readonly hasCarrier: boolean;
+  /** A member that this node watches counts as alive, but its heartbeats are missing. */
+  readonly hasSilentTarget: boolean;
   readonly incarnation: number;
   readonly awareness: number;
   readonly flaps: number;
@@ -71,7 +73,15 @@ export interface RingState {
 export function ringState(
   source: Pick<
     RingState,
-    "isSettled" | "hasCarrier" | "incarnation" | "awareness" | "flaps" | "verdicts" | "sent" | "received"
+    | "isSettled"
+    | "hasCarrier"
+    | "hasSilentTarget"
+    | "incarnation"
+    | "awareness"
+    | "flaps"
+    | "verdicts"
+    | "sent"
+    | "received"
   > & {
     roster: Roster;
     targets: readonly Member[];

@@ -158,6 +158,8 @@ export interface Finding {
  *   heard ──4 intervals of silence──► accused ──second accuser, or alone for 2 intervals──► probed for the last time
  *     ▲                                  │          confirmed by the witness                       │         │
  *     └──────── beat, ack, veto ─────────┴──────────── ack, direct or through another ─────────────┘    50 ms, dead
+ *
+ * The witness is the gateway. It may have failed with the target, so memberlist's report of the death counts as well.
  */
 export class Watch {
   readonly #roster: Roster;
@@ -190,6 +192,11 @@ export class Watch {
 
   targets(): readonly Member[] {
     return this.#targets;
+  }
+
+  /** The targets that have missed more than two heartbeats. */
+  silentTargets(now: number): Member[] {
+    return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.#timing.doubtMs);
   }
 
   nextDeadline(): number {
@@ -254,16 +261,14 @@ export class Watch {
   /** Accuses and verifies silent targets, and returns those found dead. The caller publishes them. */
   findFailures(now: number): Finding[] {
     this.#adopt(now);
-    const silent = this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.#timing.doubtMs);
-    // Half of the targets or more at once: more likely this node itself is cut off.
-    const isInDoubt = silent.length > 0 && silent.length * 2 >= this.#targets.length;
+    // This node and the targets that it hears are no majority: more likely they are the ones that are cut off.
+    const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
     if (isInDoubt) this.#witness.ask(now);
-    const isBarred = !this.hasCarrier || (isInDoubt && !this.#witness.confirms(now));
     const found: Finding[] = [];
     this.#nextAt = Infinity;
     for (const target of this.#targets) {
       if (now < this.#deadline(target)) this.#clear(target);
-      else if (isBarred) {
+      else if (!this.hasCarrier || (isInDoubt && !this.#isWitnessed(target, now))) {
         this.#clear(target);
         continue;
       } else if (this.#press(target, now)) found.push(this.#finding(target, isInDoubt, now));
@@ -294,11 +299,15 @@ export class Watch {
     const quorum = Math.min(2, otherWatchers.length + 1);
     const isQuorate = this.#accusers(target, now).length + 1 >= quorum;
     if (!isQuorate && now >= suspicion.since + intervalMs) this.#witness.ask(now);
-    if (isQuorate || (now >= suspicion.since + aloneMs && this.#witness.confirms(now))) {
+    if (isQuorate || (now >= suspicion.since + aloneMs && this.#isWitnessed(target, now))) {
       suspicion.verdictAt = now + verifyMs;
       this.#probes.verify(target, isQuorate ? helpersOfMany : helpersOfOne, now);
     }
     return false;
+  }
+
+  #isWitnessed(target: Member, now: number): boolean {
+    return target.isGoneForMemberlist || this.#witness.confirms(now);
   }
 
   #clear(target: Member): void {

@@ -132,6 +132,11 @@ export class RingDriver implements Source, Timed {
     this.#carryOut(this.#ring.setBackups(nodes, now), now);
   }
 
+  /** Sets the nodes that memberlist reports dead or left. */
+  setGone(nodes: readonly string[], now: number): void {
+    this.#carryOut(this.#ring.setGone(nodes, now), now);
+  }
+
   /** Sets this node's own facts, at most 1,000 bytes. Unchanged facts have no effect. */
   setFacts(facts: Uint8Array, now: number): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;

@@ -73,7 +73,7 @@ async function act(world: World, { addresses, announcers }: Invariants, action: 
   await Bun.sleep(action.atMs);
   scheduler.trace("operator", JSON.stringify(action));
   if ("fault" in action) {
-    if (action.fault === "crash" || action.fault === "replace" || action.fault === "reboot")
+    if (action.fault === "crash" || action.fault === "replace" || action.fault.startsWith("reboot"))
       announcers.restarted.add(action.node);
     // A speaker that misses the new Pod ignores its heartbeats.
     if (action.fault === "replace") announcers.areObjectsChanged = true;

@@ -56,6 +56,7 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
   // With dice of its own, so that it does not change what else a seed does.
   const second = new Dice(randomFrom(~seed));
   const third = new Dice(randomFrom(seed ^ 0x5555_5555));
+  const fourth = new Dice(randomFrom(seed ^ 0x0f0f_0f0f));
   const strangerHas = third.chance(0.25) ? poolStems.lan.map((stem) => `${stem}${third.between(2, 3)}`) : [];
   return {
     seed,
@@ -66,7 +67,9 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
     ...(seed % 2 === 0 && { clusterIps: "served" }),
     setup,
     episodes: Array.from({ length: episodes }, () =>
-      withOtherBalancer(withRivals(author.episode(), second), third),
+      fourth.chance(0.1)
+        ? [{ atMs: 0, ...new Author(fourth, nodes, controllers).membershipFault() }]
+        : withOtherBalancer(withRivals(author.episode(), second), third),
     ),
   };
 }
@@ -167,6 +170,19 @@ class Author {
       atMs += dice.between(0, dice.pick([2, 50, 300, 1_000, 3_000]));
       return { atMs, ...dice.pick(kinds).call(this) };
     });
+  }
+
+  /** The ring and memberlist see different things. These come alone, because memberlist needs longer for other faults. */
+  membershipFault(): Fault {
+    const { dice } = this;
+    const [node, forMs] = [dice.pick(this.#nodes), dice.between(100, dice.pick([5_000, 20_000, 80_000]))];
+    const nodes = [...new Set([node, ...dice.some(this.#nodes, dice.pick([0, 0.5, 1]))])];
+    return dice.pick<Fault>([
+      { fault: "firewall", nodes, direction: "in", forMs },
+      { fault: "firewall", nodes, direction: dice.pick(["out", "both"] as const), forMs },
+      { fault: "hang", component: "speaker", node, forMs },
+      { fault: "reboot-with-gateway", node, forMs },
+    ]);
   }
 
   change(): Change {

@@ -73,6 +73,8 @@ export class Lan {
   /** By IPv4 address. */
   readonly hosts = new Map<string, Host>();
   readonly cuts = new Set<Cut>();
+  /** They drop only datagrams to one port. */
+  readonly firewalls = new Set<{ readonly udpPort: number; readonly isCut: Cut }>();
   readonly noises = new Set<Noise>();
   /** Addresses that answer through these nodes only. */
   readonly filters = new Set<{ isAbout(address: string): boolean; nodes: readonly string[] }>();
@@ -109,7 +111,9 @@ export class Lan {
 
   sendUdp(packet: UdpPacket, address: string, port: number): void {
     const to = this.hosts.get(address);
-    if (to) this.#send(packet.from, to, () => to.udpPorts.get(port)?.(packet));
+    if (!to) return;
+    for (const { udpPort, isCut } of this.firewalls) if (udpPort === port && isCut(packet.from, to)) return;
+    this.#send(packet.from, to, () => to.udpPorts.get(port)?.(packet));
   }
 
   sendFrame(from: Host, frame: Uint8Array): void {

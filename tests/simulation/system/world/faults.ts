@@ -1,6 +1,6 @@
 import { resources } from "#k8s/mod.ts";
 import { ownNamespace } from "../../objects.ts";
-import type { Cut, Host, Noise } from "../os/lan.ts";
+import { type Cut, gatewayAddress, type Host, type Noise } from "../os/lan.ts";
 import type { ApiFault } from "./api.ts";
 import { isOfPool, namespaceOf, objectOf, otherBalancerAddress } from "./changes.ts";
 import type { Aspect } from "./disturbances.ts";
@@ -21,9 +21,15 @@ interface Parameters {
   /** The nodes reach only each other, and with `keepsUplinks` the routers and the API server. */
   partition: { nodes: string[]; keepsUplinks: boolean };
   "one-way": { from: string[]; to: string[] };
+  /** Host firewalls close the ring's port, and leave memberlist's open. */
+  firewall: { nodes: string[]; direction: "in" | "out" | "both" };
   unplug: OfNode;
   freeze: OfNode;
+  /** Only the speaker's worker thread stops. */
+  hang: OfNode & { component: "speaker" };
   reboot: OfNode;
+  /** The default gateway is a virtual machine on the node's host. */
+  "reboot-with-gateway": OfNode;
   /** The node and its speaker run, but it drops the packets of Services. */
   "no-delivery": OfNode;
   /** A policy or a firewall admits only these nodes to the Service's endpoints. */
@@ -53,6 +59,10 @@ type Last = (...disturbed: Aspect[]) => Promise<void>;
 
 const everything: readonly Aspect[] = ["members", "sessions", "copies"];
 
+const ringPort = 7947;
+/** The ring finds its members dead, and then has 3 s to hear those that refute it in memberlist. */
+const ringGivesUpMs = 2_000;
+
 const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last) => Promise<void> } = {
   async api({ api }, fault, last) {
     const end = api.inject(fault);
@@ -72,6 +82,17 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   },
   "one-way": (world, { from, to }, last) =>
     cut(world, (a, b) => from.includes(a.name) && to.includes(b.name), last("members", "links")),
+  async firewall({ lan, disturbances }, { nodes, direction, forMs }) {
+    const isCut: Cut = (from, to) =>
+      (direction !== "in" && nodes.includes(from.name)) || (direction !== "out" && nodes.includes(to.name));
+    const firewall = { udpPort: ringPort, isCut };
+    lan.firewalls.add(firewall);
+    // Only the start and the end excuse anything.
+    disturbances.add(["members", "links"], ringGivesUpMs);
+    await Bun.sleep(forMs);
+    lan.firewalls.delete(firewall);
+    disturbances.add(["members"]);
+  },
   unplug: onPods(async (pods, last) => {
     pods[0]?.host.changeLink({ hasCarrier: false });
     await last("copies");
@@ -81,6 +102,14 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     for (const thread of pods.flatMap(({ process }) => process?.threads ?? [])) thread.pause(forMs);
     return last();
   }),
+  hang: onPods(([pod], last, forMs) => {
+    pod?.process?.threads[1]?.pause(forMs);
+    return last();
+  }),
+  async "reboot-with-gateway"(world, { node, forMs }, last) {
+    const isCut: Cut = (from, to) => from.address === gatewayAddress || to.address === gatewayAddress;
+    await Promise.all([inject(world, { fault: "reboot", node, forMs }), cut(world, isCut, last("sessions"))]);
+  },
   reboot: onPods(async (pods, last) => {
     for (const { host } of pods) host.hasPower = false;
     for (const { process } of pods) process?.kill();

@@ -1,0 +1,84 @@
+// @lane quiet
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { join } from "node:path";
+import { eventually } from "../support/eventually.ts";
+import { must, run } from "../support/run.ts";
+import { FailoverEnvironment, lacking } from "./environment.ts";
+
+const main = join(import.meta.dir, "..", "..", "..", "main.ts");
+const nodes = ["node1", "node2", "node3"];
+/** memberlist takes longer on a node that reaches nobody. */
+const patienceMs = 60_000;
+
+const closeRingPort = `add table inet firewall
+add chain inet firewall input { type filter hook input priority 0; }
+add rule inet firewall input udp dport 7947 drop`;
+const openRingPort = "add table inet firewall; delete table inet firewall";
+
+describe.skipIf(lacking !== undefined)(
+  `the ring and memberlist${lacking ? ` (needs ${lacking})` : ""}`,
+  () => {
+    let env: FailoverEnvironment;
+    beforeAll(async () => {
+      env = await FailoverEnvironment.start();
+    }, 90_000);
+    afterEach(async () => {
+      if (!env) return;
+      await nftOnAll(openRingPort);
+      await env.lan.bridge("link", "set", env.lan.station("router").port, "master", "br0");
+      await env.cleanUp();
+    }, 30_000);
+    afterAll(() => env?.stop());
+
+    async function nftOnAll(script: string): Promise<void> {
+      await Promise.all(nodes.map((node) => must(env.lan.command(node, "nft", script))));
+    }
+
+    async function disconnect(station: string): Promise<void> {
+      await env.lan.bridge("link", "set", env.lan.station(station).port, "nomaster");
+    }
+
+    /** The one node that answers, when there is one. */
+    function onlyAnswerer(address: string): Promise<string> {
+      const only = async (): Promise<string | false | undefined> => {
+        const answerers = [...new Set(await env.lan.answerers(address, 5))];
+        return answerers.length === 1 && answerers[0];
+      };
+      return eventually(`one node answers for ${address}`, only, patienceMs);
+    }
+
+    async function status(): Promise<string> {
+      return (await run([process.execPath, main, "status"], { env: { KUBECONFIG: env.cluster.kubeconfig } }))
+        .stdout;
+    }
+
+    test("a firewall closes the ring's port: one node answers, and status names the port", async () => {
+      const { address } = await env.serve("firewalled");
+      await nftOnAll(closeRingPort);
+      await eventually(
+        "status names the port",
+        async () => (await status()).includes("UDP port 7947"),
+        patienceMs,
+      );
+      const announcer = await onlyAnswerer(address);
+      expect(await env.announced(address)).toEqual([announcer]);
+      await nftOnAll(openRingPort);
+      await eventually(
+        "the problem is gone",
+        async () => (await status()).includes("Nothing needs attention."),
+        patienceMs,
+      );
+      expect(nodes).toContain(await onlyAnswerer(address));
+    }, 180_000);
+
+    test("the announcer fails with the gateway: another node answers, also the last one", async () => {
+      const { address, announcer } = await env.serve("routerless");
+      await disconnect("router");
+      await disconnect(announcer);
+      const second = await onlyAnswerer(address);
+      await disconnect(second);
+      const third = await onlyAnswerer(address);
+      expect([announcer, second, third].sort()).toEqual(nodes);
+    }, 180_000);
+  },
+);
