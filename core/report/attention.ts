@@ -18,7 +18,14 @@ import { poolRows } from "./pools.ts";
 import { importProblems } from "./routing.ts";
 import type { AttentionItem, Problem } from "./shapes/overview.ts";
 import type { PoolCounts, PoolSummary } from "./shapes/pools.ts";
-import { deadNodes, membership, namedNodes, sessionRows, silentSpeakers } from "./speakers.ts";
+import {
+  deadNodes,
+  membership,
+  namedNodes,
+  nodesWithReadyPod,
+  sessionRows,
+  silentSpeakers,
+} from "./speakers.ts";
 import { troubles } from "./troubles.ts";
 
 /** One sign of a fault. `href` is left out where the subject is a Service. With `count`, its source has folded it already. */
@@ -136,9 +143,11 @@ function missingRights({ contact, speakers }: ClusterState): Sign[] {
 
 function speakerProblems(state: ClusterState): Sign[] {
   const dead = deadNodes(state);
+  const ready = nodesWithReadyPod(state);
   return [
     ...silentSpeakers(state).map(({ node: subject, problem: text, at: since }): Sign => {
-      const why = dead.has(subject) ? reason("node.down", { node: subject }) : undefined;
+      const hint = ready.has(subject) ? reason("speaker.ready-but-silent") : undefined;
+      const why = dead.has(subject) ? reason("node.down", { node: subject }) : hint;
       return { severity: "critical", kind: "speaker-silent", subject, why, text, href: "/speakers", since };
     }),
     ...membership(state).ringBlocked.map(({ node, port }): Sign => {

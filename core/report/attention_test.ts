@@ -2,6 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { announcement, configOf, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { attention } from "./attention.ts";
+import { membership } from "./speakers.ts";
 
 const poolOf = (range, name = "first-pool", more = {}) =>
   configOf("IPAddressPool", name, { addresses: [range], ...more });
@@ -115,6 +116,14 @@ describe("attention()", () => {
     expect(kinds(cluster.pass(8_000))).toEqual(["critical speaker-silent"]);
   });
 
+  test("a silent speaker is listed with the ports that it needs, but only while its Pod is ready", () => {
+    const cluster = calm().silence("node1");
+    expect(reasonText(attention(cluster.state)[0].why)).toContain("TCP 7472, TCP and UDP 7946, and UDP 7947");
+    const view = { name: "speaker-node1", nodeName: "node1", podIP: "node1", ready: false };
+    cluster.send({ type: "speakerPod", pod: view.name, view });
+    expect(attention(cluster.state)).toMatchObject([{ kind: "speaker-silent", why: undefined }]);
+  });
+
   test("lists findings, but an unadvertised pool only once", () => {
     const cluster = start(poolOf("192.0.2.0/24")).speaker("node1", { gateways: ["192.0.2.254"] });
     expect(attention(cluster.state).map(({ kind, subject, href }) => `${kind} ${subject} ${href}`)).toEqual([
@@ -122,6 +131,15 @@ describe("attention()", () => {
       "config-lint IPAddressPool first-pool /configuration",
     ]);
   });
+
+  test.each([true, false])(
+    "a speaker's facts count only if its ring port is open: blocked %p",
+    (isBlocked) => {
+      const facts = { interfaces: [], isTruncated: false, stableSince: 0, flaps: 0, isAnswering: true };
+      const { state } = calm().speaker("node1", { facts, ring: { port: 7947, isBlocked } });
+      expect(membership(state).extras.silent).toEqual(isBlocked ? ["node1"] : []);
+    },
+  );
 
   test("warns about a blocked ring port, and about many in one line", () => {
     const blocked = (count) => {

@@ -28,7 +28,9 @@ export const clusterOf: (state: ClusterState) => ReportedCluster = cachedByRevis
     const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
     const nodes = nodeFacts(views.values(), (name) => {
       const hasSpeaker = living.has(name);
-      const facts = hasSpeaker ? speakers.announcers.stateOf(name)?.facts : undefined;
+      const state = hasSpeaker ? speakers.announcers.stateOf(name) : undefined;
+      // Facts reach the other speakers over the ring.
+      const facts = state?.ring?.isBlocked ? undefined : state?.facts;
       return { hasSpeaker, facts: facts && parseFacts(facts) };
     });
     const ignoreExcludeLabel = speakers

@@ -104,6 +104,15 @@ export function deadNodes(state: ClusterState): Set<string> {
   return silent.intersection(new Set(lost.map(({ node }) => node)));
 }
 
+/** Nodes whose speaker's Pod is ready, as it is behind a firewall. MetalLB's speakers never answer, and are left out. */
+export function nodesWithReadyPod(state: ClusterState): Set<string> {
+  const { living } = clusterOf(state);
+  const ready = state.speakers
+    .all()
+    .filter(({ pod, node, state: last }) => pod.ready && (last || !living.has(node)));
+  return new Set(ready.map(({ node }) => node)).difference(state.failedNodes);
+}
+
 /** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
 export const sessionRows: (state: ClusterState) => BgpSessionRow[] = cachedByRevision((state) => {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));

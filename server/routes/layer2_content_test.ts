@@ -43,7 +43,7 @@ describe("speakers", () => {
   test("a blocked ring port is a warning with its consequences", async () => {
     const text = seen((await page("/speakers", {}, large())).html);
     expect(text).toContain(
-      "1 node hears no other speaker on UDP port 7947. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.",
+      "1 node hears few or no other speakers on UDP port 7947. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.",
     );
     expect(text).toContain("have no effect. 1 live speaker does not support them");
     expect(seen((await page("/speakers")).html)).toContain("another takes over in about 0.6 s");

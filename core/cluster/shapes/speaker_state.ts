@@ -136,7 +136,7 @@ export const ringSchema = about(
   "How the speaker takes part in the ring of heartbeats",
   v.object({
     port: about("UDP", count),
-    isBlocked: about("No heartbeat arrives on the port although there are other speakers", flag),
+    isBlocked: about("The heartbeats of most other speakers do not arrive on the port", flag),
     watchers: about("Nodes that watch this one", list(text, nodesMax)),
     targets: about("Nodes that this one watches", list(text, nodesMax)),
     awareness: about(

@@ -89,8 +89,10 @@ export const announcementsTexts = {
     "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
   "conflict.two-nodes": "several nodes report that they announce the address: {nodes}",
   "node.down": "the other speakers have lost node {node} too, so it is down or cut off",
+  "speaker.ready-but-silent":
+    "its Pod is ready, so a firewall on the node may be the cause. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947",
   "ring.blocked":
-    "node {node} receives nothing on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s; open the port between all nodes",
+    "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s; open the port between all nodes",
   "move.first": "announced for the first time",
   "move.node-lost": "node {from} stopped answering",
   "move.left": "the speaker on node {from} was stopped",

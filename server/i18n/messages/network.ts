@@ -141,7 +141,7 @@ export const en = {
   "speaker.ring": "Heartbeat ring",
   "speaker.ringNone": "This speaker is not part of the ring. MetalLB's own speakers are not either.",
   "speaker.ringBlocked":
-    "It hears no other speaker on UDP port {port}. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s. Open the port between all nodes.",
+    "It hears few or no other speakers on UDP port {port}. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s. Open the port between all nodes.",
   "speaker.watchers": "Watched by",
   "speaker.targets": "Watches",
   "speaker.nobody": "none",
@@ -203,11 +203,11 @@ export const en = {
   "membership.calm":
     "every speaker hears the others on the ring's port. If a node fails, another takes over in about 0.6 s.",
   "membership.blocked":
-    "{count} node hears no other speaker on UDP port {port}. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.|{count} nodes hear no other speaker on UDP port {port}. Only memberlist detects their failure, so a takeover takes 6–14 s instead of 0.6 s.",
+    "{count} node hears few or no other speakers on UDP port {port}. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.|{count} nodes hear few or no other speakers on UDP port {port}. Only memberlist detects their failure, so a takeover takes 6–14 s instead of 0.6 s.",
   "membership.extrasOn":
     "drain, flap damping, failback, spread and interface settings take effect. Every live speaker supports them.",
   "membership.extrasOff":
-    "drain, flap damping, failback, spread and interface settings have no effect. {count} live speaker does not support them, so MetalLB's order alone decides.|drain, flap damping, failback, spread and interface settings have no effect. {count} live speakers do not support them, so MetalLB's order alone decides.",
+    "drain, flap damping, failback, spread and interface settings have no effect. {count} live speaker does not support them or is not reached by the ring, so MetalLB's order alone decides.|drain, flap damping, failback, spread and interface settings have no effect. {count} live speakers do not support them or are not reached by the ring, so MetalLB's order alone decides.",
 } as const;
 
 export const ko: Record<keyof typeof en, string> = {
@@ -351,7 +351,7 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.ring": "하트비트 링",
   "speaker.ringNone": "이 스피커는 링에 참여하지 않습니다. MetalLB의 기존 스피커도 참여하지 않습니다.",
   "speaker.ringBlocked":
-    "UDP {port} 포트로 다른 스피커와 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요.",
+    "UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요.",
   "speaker.watchers": "감시자",
   "speaker.targets": "감시 대상",
   "speaker.nobody": "없음",
@@ -411,9 +411,9 @@ export const ko: Record<keyof typeof en, string> = {
   "membership.calm":
     "모든 스피커가 링 포트로 서로 통신합니다. 노드에 장애가 나면 약 0.6초 안에 다른 노드가 이어받습니다.",
   "membership.blocked":
-    "노드 {count}개가 UDP {port} 포트로 다른 스피커와 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다.",
+    "노드 {count}개가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다.",
   "membership.extrasOn":
     "드레인, 플랩 감쇠, 페일백, 분산, 인터페이스 설정이 적용됩니다. 동작 중인 모든 스피커가 지원합니다.",
   "membership.extrasOff":
-    "드레인, 플랩 감쇠, 페일백, 분산, 인터페이스 설정이 적용되지 않습니다. 동작 중인 스피커 {count}개가 지원하지 않아 MetalLB의 순서로만 선출합니다.",
+    "드레인, 플랩 감쇠, 페일백, 분산, 인터페이스 설정이 적용되지 않습니다. 동작 중인 스피커 {count}개가 지원하지 않거나 링에서 응답하지 않아 MetalLB의 순서로만 선출합니다.",
 };

@@ -91,8 +91,10 @@ export const announcementsKo = {
     "{node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. 그 호스트가 사용을 중지하면 광고합니다",
   "conflict.two-nodes": "여러 노드가 이 주소를 광고한다고 보고합니다: {nodes}",
   "node.down": "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나 네트워크가 끊겼습니다",
+  "speaker.ready-but-silent":
+    "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
   "ring.blocked":
-    "{node} 노드의 UDP {port} 포트로 아무것도 수신되지 않습니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요",
+    "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요",
   "move.first": "처음으로 광고했습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",
   "move.left": "{from} 노드의 스피커가 중지되었습니다",
