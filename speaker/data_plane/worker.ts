@@ -5,12 +5,13 @@
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
 import { systemClock } from "#clock/mod.ts";
-import { deliveryTopic } from "#core/delivery/mod.ts";
+import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
+import { StandInDriver } from "./delivery/stand_in_driver.ts";
 import { Ending } from "./ending.ts";
 import { Facts } from "./facts.ts";
 import { GarbageTimer } from "./garbage.ts";
@@ -43,10 +44,12 @@ const layer2 = new Layer2({
   random: Math.random,
 });
 // Addresses are taken over in the same turn as the ring's verdict.
-ring.onVerdict((node, why, now) => layer2.lost(node, why, now, { hasStandIn: delivery.hasStandIn(node) }));
-ring.onMessage((node, topic, payload, now) =>
-  (topic === deliveryTopic ? delivery : layer2).receive(node, topic, payload, now),
-);
+ring.onVerdict((node, why, now) => layer2.lost(node, why, now, { hasStandIn: standIns.hasStandIn(node) }));
+ring.onMessage((node, topic, payload, now) => {
+  if (topic !== deliveryTopic) return layer2.receive(node, topic, payload, now);
+  const message = decodeDelivery(payload);
+  if (message) for (const driver of [delivery, standIns]) driver.receive(node, message, now);
+});
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
 ring.onFlaps((count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now));
 const delivery = new DeliveryDriver(options, {
@@ -57,6 +60,7 @@ const delivery = new DeliveryDriver(options, {
   socketsChanged: watch,
   now: () => clock.steady(),
 });
+const standIns = new StandInDriver(options, { messenger: ring, facts, sender: delivery.sender });
 const selfCheck = new SelfCheck(
   layer2.owned,
   layer2.ports,
@@ -101,7 +105,7 @@ const ending = new Ending(
 const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
 const loop = new Loop(
   clock,
-  [ring, interfaces, layer2, selfCheck, bfd, delivery, garbage, outbox, ending],
+  [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, garbage, outbox, ending],
   (now) => {
     if (ring.isOverdue(now)) layer2.probeAgain(now);
   },
@@ -134,7 +138,7 @@ function watch(): void {
 }
 
 function reportOfRing(event: DataPlaneEvent): void {
-  delivery.observe(event, clock.steady());
+  standIns.observe(event, clock.steady());
   report(event);
 }
 
@@ -159,10 +163,10 @@ function apply(command: WireCommand, now: number): void {
   else if (command.type === "announce") layer2.announce(command.addresses, now);
   else if (command.type === "bfd") bfd.set(command.sessions, now);
   else if (command.type === "check-delivery") delivery.setSample(command.checks, now);
-  else if (command.type === "end-stand-in") delivery.endStandIn(now);
+  else if (command.type === "end-stand-in") standIns.end(now);
   else if (command.type === "routing") facts.set({ isRouting: command.isRouting || undefined }, now);
   else if (command.type === "stop")
-    delivery.leave(command.standIn, now, (at) => {
+    standIns.leave(command.standIn, now, (at) => {
       ring.leave(at);
       layer2.leave(at);
       ending.begin(at, command.graceMs);
