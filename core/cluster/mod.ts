@@ -46,7 +46,7 @@ export {
   servingNodes,
 } from "./services.ts";
 export type * from "./shapes/mod.ts";
-export { sharedLinks } from "./shared_links.ts";
+export { type SharedLink, sharedLinks } from "./shared_links.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
 export { ClusterState, graceMs, type ServiceRecord, type ServiceStatus } from "./state.ts";

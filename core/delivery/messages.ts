@@ -1,5 +1,6 @@
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
-import { macFromBytes, macToBytes } from "#core/net/mod.ts";
+import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
+import type { AnswerTest } from "./stand_in.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
 /** Of the ring's data messages; 1 and 2 are the handover's. Older speakers ignore it. */
@@ -7,12 +8,16 @@ export const deliveryTopic = 3;
 /** With these, the longest message fits into the 1,000 bytes that the ring carries. */
 export const triesMax = 5;
 const macsMax = 12;
+/** These fit beside the three tries of a request for a stand-in. */
+export const testAnswersMax = 4;
 
 /**
- * Big-endian: kind u8 | number u32 | count u8 | items.
+ * Big-endian: kind u8 | number u32 | count u8 | items | test, which only a request for a stand-in may have.
  *
  *     tries   syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs
  *     tally   sent u8 | answered u8 | refused u8 | elsewhere u8
+ *     frame   an item is one byte
+ *     test    witness text | count u8 | for each answer: address text | from text | MAC | witness's MAC
  *     text    length u8 | UTF-8
  */
 export type DeliveryMessage =
@@ -21,9 +26,18 @@ export type DeliveryMessage =
   /** Repeats the number of the check. */
   | { readonly kind: "result"; readonly number: number; readonly tallies: readonly Tally[] }
   /** Answer for me for `number` milliseconds at most, while one of these gets a reply. */
-  | { readonly kind: "stand-in"; readonly number: number; readonly tries: readonly Tries[] };
+  | {
+      readonly kind: "stand-in";
+      readonly number: number;
+      readonly tries: readonly Tries[];
+      readonly test?: AnswerTest;
+    }
+  /** Say when you listen for this frame, and when it arrives. */
+  | { readonly kind: "listen"; readonly number: number; readonly frame: Uint8Array }
+  /** Both repeat the number of `listen`. */
+  | { readonly kind: "listening" | "heard"; readonly number: number };
 
-const kinds = ["check", "result", "stand-in"] as const;
+const kinds = ["check", "result", "stand-in", "listen", "listening", "heard"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export function encodeDelivery(message: DeliveryMessage): Uint8Array {
@@ -32,10 +46,12 @@ export function encodeDelivery(message: DeliveryMessage): Uint8Array {
     writer.u8(message.tallies.length);
     for (const { sent, answered, refused, elsewhere } of message.tallies)
       writer.u8(sent).u8(answered).u8(refused).u8(elsewhere);
-  } else {
+  } else if ("tries" in message) {
     writer.u8(message.tries.length);
     for (const { syns, acks, target } of message.tries) writeTarget(writer.u8(syns).u8(acks), target);
-  }
+    if ("test" in message && message.test) writeTest(writer, message.test);
+  } else if (message.kind === "listen") writer.u8(message.frame.length).bytes(message.frame);
+  else writer.u8(0);
   return writer.finish();
 }
 
@@ -44,9 +60,14 @@ export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
   const reader = new Reader(bytes);
   try {
     const [kind, number, length] = [kinds[reader.u8()], reader.u32(), reader.u8()];
+    if (kind === "listen") return { kind, number, frame: Uint8Array.from(reader.bytes(length)) };
+    if (kind === "listening" || kind === "heard") return { kind, number };
     if (kind === undefined || length > triesMax) return undefined;
     if (kind === "result") return { kind, number, tallies: Array.from({ length }, () => readTally(reader)) };
-    return { kind, number, tries: Array.from({ length }, () => readTries(reader)) };
+    const tries = Array.from({ length }, () => readTries(reader));
+    if (kind === "check" || reader.remaining === 0) return { kind, number, tries };
+    const test = readTest(reader);
+    return test && { kind, number, tries, test };
   } catch (error) {
     if (error instanceof ShortReadError) return undefined;
     throw error;
@@ -55,18 +76,51 @@ export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
 
 function writeTarget(writer: Writer, { port, address, from, macs }: Target): void {
   writer.u16(port);
-  for (const text of [encoder.encode(address), encoder.encode(from)]) writer.u8(text.length).bytes(text);
+  writeTexts(writer, address, from);
   writer.u8(Math.min(macs.length, macsMax));
   for (const mac of macs.slice(0, macsMax)) writer.bytes(macToBytes(mac));
 }
 
 function readTries(reader: Reader): Tries {
-  const text = (): string => decoder.decode(reader.bytes(reader.u8()));
-  const [syns, acks, port, address, from] = [reader.u8(), reader.u8(), reader.u16(), text(), text()];
-  const macs = Array.from({ length: reader.u8() }, () => macFromBytes(reader.bytes(6)));
+  const [syns, acks, port] = [reader.u8(), reader.u8(), reader.u16()];
+  const [address, from] = [readText(reader), readText(reader)];
+  const macs = Array.from({ length: reader.u8() }, () => readMac(reader));
   return { syns, acks, target: { address, port, from, macs } };
 }
 
 function readTally(reader: Reader): Tally {
   return { sent: reader.u8(), answered: reader.u8(), refused: reader.u8(), elsewhere: reader.u8() };
+}
+
+function writeTest(writer: Writer, { witness, answers }: AnswerTest): void {
+  writeTexts(writer, witness);
+  writer.u8(answers.length);
+  for (const { address, from, mac, to } of answers) {
+    writeTexts(writer, address, from);
+    writer.bytes(macToBytes(mac)).bytes(macToBytes(to));
+  }
+}
+
+function readTest(reader: Reader): AnswerTest | undefined {
+  const [witness, length] = [readText(reader), reader.u8()];
+  if (length > testAnswersMax) return undefined;
+  const answers = Array.from({ length }, () => ({
+    address: readText(reader),
+    from: readText(reader),
+    mac: readMac(reader),
+    to: readMac(reader),
+  }));
+  return { witness, answers };
+}
+
+function writeTexts(writer: Writer, ...texts: string[]): void {
+  for (const bytes of texts.map((text) => encoder.encode(text))) writer.u8(bytes.length).bytes(bytes);
+}
+
+function readText(reader: Reader): string {
+  return decoder.decode(reader.bytes(reader.u8()));
+}
+
+function readMac(reader: Reader): Mac {
+  return macFromBytes(reader.bytes(6));
 }

@@ -9,7 +9,13 @@
  * ```
  */
 export { type CheckRequest, DeliveryCheck } from "./delivery_check.ts";
-export { type DeliveryMessage, decodeDelivery, deliveryTopic, encodeDelivery } from "./messages.ts";
+export {
+  type DeliveryMessage,
+  decodeDelivery,
+  deliveryTopic,
+  encodeDelivery,
+  testAnswersMax,
+} from "./messages.ts";
 export {
   decodeSegment,
   decodeTunnelled,
@@ -20,7 +26,7 @@ export {
   tcpFlag,
 } from "./segment.ts";
 export { Sender, type SenderLinks, type Source, sourcePortCount } from "./sender.ts";
-export { StandIn, type StandInRequest, StandInSearch } from "./stand_in.ts";
+export { type AnswerTest, StandIn, type StandInRequest, StandInSearch, type TestAnswer } from "./stand_in.ts";
 export { inTurns } from "./turns.ts";
 export type * from "./types.ts";
 export { clusterIpServices } from "./whole_node.ts";

@@ -1,3 +1,4 @@
+import type { Mac } from "#core/net/mod.ts";
 import type { Tally, Target } from "./types.ts";
 
 /*
@@ -5,12 +6,32 @@ import type { Tally, Target } from "./types.ts";
  * with that node's MACs, and no connection is cut.
  *
  * 1. The speaker that stops asks one other speaker (StandInSearch).
- * 2. That one checks the node. After the first reply it names the node in its own facts (StandIn).
+ * 2. That one checks the node (StandIn). After the first reply it sends test answers to a witness, because a switch with
+ *    ARP or ND inspection drops such answers. When they have arrived, it names the node in its own facts.
  * 3. Every election counts the node as if it had a speaker, for as long as these facts say so. The speaker says goodbye.
  * 4. The facts change again when the speaker is back, when the node no longer replies, or when the time is over.
  *
  * One speaker owns the decision, so all others agree, and it ends with that speaker. Times are monotonic ms.
  */
+
+/** An answer as the stand-in would send it, but to the witness. */
+export interface TestAnswer {
+  /** One that the absent node announces, so the answer is true. */
+  readonly address: string;
+  /** The absent node's. */
+  readonly mac: Mac;
+  /** The stand-in's interface. */
+  readonly from: string;
+  /** The witness's MAC. */
+  readonly to: Mac;
+}
+
+export interface AnswerTest {
+  /** The node whose speaker says whether the answers arrive. */
+  readonly witness: string;
+  /** One for each link and family. */
+  readonly answers: readonly TestAnswer[];
+}
 
 export interface StandInRequest {
   /** The other node. */
@@ -18,19 +39,25 @@ export interface StandInRequest {
   /** The node works while one of them gets a reply. */
   readonly targets: readonly Target[];
   readonly limitMs: number;
+  /** Absent while a speaker is of a release that has no such test. */
+  readonly test?: AnswerTest;
 }
 
 /** As in the ring, so that a node that goes down is given up as fast as after a crash. */
 const silentIntervals = 4;
 /** A speaker that is back must be known to all others before the facts change; they would move its addresses. */
 const overlapMs = 2_000;
+/** Of each test answer. One may be lost, and a switch counts each as a violation. */
+const sendsMax = 2;
 
 /** This speaker's standing in for another. */
 export class StandIn {
   #heardAt: number;
   #checkAt: number;
   #endsAt: number;
-  #isAccepted = false;
+  #hasReplied = false;
+  /** How often each test answer that has not arrived was sent, by its index. */
+  readonly #unheard: Map<number, number>;
 
   constructor(
     readonly request: StandInRequest,
@@ -39,18 +66,50 @@ export class StandIn {
   ) {
     this.#heardAt = this.#checkAt = now;
     this.#endsAt = now + request.limitMs;
+    this.#unheard = new Map(request.test?.answers.map((_, index) => [index, 0]));
   }
 
-  /** The node has replied once. */
+  get hasReplied(): boolean {
+    return this.#hasReplied;
+  }
+
+  /** The node has replied once, and every test answer has arrived. */
   get isAccepted(): boolean {
-    return this.#isAccepted;
+    return this.#hasReplied && this.#unheard.size === 0;
+  }
+
+  /** A test answer was sent as often as allowed, and has not arrived. */
+  get isDropped(): boolean {
+    return this.#unheard.values().some((sends) => sends === sendsMax);
+  }
+
+  /** The indexes of the test answers that the witness should listen for. None for a node that may be dead. */
+  get untested(): number[] {
+    if (!this.#hasReplied) return [];
+    return [...this.#unheard].flatMap(([index, sends]) => (sends < sendsMax ? index : []));
+  }
+
+  /** The witness listens for this test answer. True if it is to be sent now. */
+  listening(index: number): boolean {
+    if (!this.untested.includes(index)) return false;
+    this.#unheard.set(index, (this.#unheard.get(index) ?? 0) + 1);
+    return true;
+  }
+
+  heard(index: number): void {
+    if (this.#unheard.get(index)) this.#unheard.delete(index);
   }
 
   /** Any reply counts. A refusal comes from the application, and a move would not help. */
   result({ answered, refused, elsewhere }: Tally, now: number): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
-    this.#isAccepted = true;
+    this.#hasReplied = true;
+  }
+
+  /** The request is repeated, or a speaker that has just returned stops again. */
+  askedAgain(now: number): void {
+    this.#endsAt = now + this.request.limitMs;
   }
 
   speakerBack(now: number): void {

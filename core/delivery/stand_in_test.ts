@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { decodeDelivery, encodeDelivery, testAnswersMax } from "./messages.ts";
 import { StandIn, StandInSearch } from "./stand_in.ts";
 
 const request = { node: "node1", targets: [], limitMs: 60_000 };
@@ -36,6 +37,59 @@ describe("StandIn", () => {
     const standIn = new StandIn(request, 150, 0);
     standIn.tick(0);
     expect(standIn.tick(5_000)).toBe("check");
+  });
+});
+
+describe("the test of a stand-in's answers", () => {
+  const answer = { address: "192.0.2.1", mac: "02:00:00:00:00:01", from: "eth0", to: "02:00:00:00:00:03" };
+  const tested = { witness: "node3", answers: [answer, { ...answer, address: "2001:db8::1" }] };
+
+  function replied() {
+    const standIn = new StandIn({ ...request, test: tested }, 150, 0);
+    standIn.result({ ...silent, answered: 1 }, 1);
+    return standIn;
+  }
+
+  test("sends nothing for a node that has not replied", () => {
+    const standIn = new StandIn({ ...request, test: tested }, 150, 0);
+    standIn.heard(0);
+    expect([standIn.untested, standIn.listening(0)]).toEqual([[], false]);
+  });
+
+  test("is passed when the answers of both families have arrived", () => {
+    const standIn = replied();
+    const accepted = [0, 1].map((index) => {
+      standIn.listening(index);
+      standIn.heard(index);
+      return standIn.isAccepted;
+    });
+    expect([accepted, standIn.untested]).toEqual([[false, true], []]);
+  });
+
+  test("sends an answer twice at most, however often the speaker asks", () => {
+    const standIn = replied();
+    const sent = [100, 200, 300].map((now) => {
+      standIn.askedAgain(now);
+      return standIn.listening(0);
+    });
+    expect(sent).toEqual([true, true, false]);
+    expect(standIn).toMatchObject({ isAccepted: false, isDropped: true, untested: [1] });
+  });
+
+  test("has messages that fit into a datagram of the ring", () => {
+    const address = Array(8).fill("ffff").join(":");
+    const from = "e".repeat(15);
+    const target = { address, port: 80, from, macs: Array(12).fill(answer.mac) };
+    const answers = Array(testAnswersMax).fill({ ...answer, address, from });
+    const tries = Array(3).fill({ target, syns: 1, acks: 0 });
+    for (const message of [
+      { kind: "stand-in", number: 60_000, tries, test: { witness: "n".repeat(253), answers } },
+      { kind: "stand-in", number: 60_000, tries },
+      { kind: "listen", number: 1, frame: new Uint8Array(86).fill(7) },
+      { kind: "listening", number: 1 },
+      { kind: "heard", number: 1 },
+    ])
+      expect(decodeDelivery(encodeDelivery(message))).toEqual(message);
   });
 });
 

@@ -70,7 +70,7 @@ export {
   type Owned,
   OwnedTable,
 } from "./owned.ts";
-export { arpProbe, ndpProbe, ndpSolicitation } from "./probe_frames.ts";
+export { arpProbe, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
 export { defaultProbeTiming, type ProbesDue, type ProbeTiming, Probing } from "./probing.ts";
 export { type ArpLink, type DropReason, dropReasons, respond } from "./responder.ts";
 export { isLinkLocalPrefix, SpareInterfaces } from "./spare_interfaces.ts";

@@ -7,7 +7,7 @@ import {
   macToBytes,
 } from "#core/net/mod.ts";
 import { arpOperation, encodeArp, type Ipv4Number } from "./arp.ts";
-import { ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
+import { allNodes, ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
 import { encodeNdp, type NdpOption } from "./ndp.ts";
 import { ndpOptionType, ndpType } from "./ndp_frame.ts";
 
@@ -37,6 +37,36 @@ export function ndpProbe(mac: Mac, target: Uint8Array, nonce: Uint8Array): Uint8
 /** The Neighbor Solicitation of a host that wants to reach the address (RFC 4861 §7.2.2). */
 export function ndpSolicitation(mac: Mac, from: IpAddress, target: Uint8Array): Uint8Array {
   return solicitation(mac, from, target, { type: ndpOptionType.sourceLinkLayer, value: macToBytes(mac) });
+}
+
+/**
+ * An answer from `source` that gives the address another host's MAC, sent to one neighbour. It creates no cache entry
+ * there (RFC 826; RFC 4861 §7.2.5), and needs none of the neighbour's addresses.
+ */
+export function unaskedAnswer(source: Mac, destination: Mac, address: IpAddress, mac: Mac): Uint8Array {
+  if (address.family === "ipv4")
+    return encodeArp({
+      destination,
+      source,
+      operation: arpOperation.reply,
+      senderMac: mac,
+      senderAddress: Number(address.value),
+      targetMac: destination,
+      targetAddress: Number(address.value),
+      trailer: new Uint8Array(0),
+    });
+  return encodeNdp({
+    destination,
+    source,
+    trafficClassAndFlow: 0,
+    sourceAddress: address,
+    destinationAddress: addressFromBytes(allNodes) as IpAddress,
+    type: ndpType.advertisement,
+    flags: 0,
+    target: address,
+    options: [{ type: ndpOptionType.targetLinkLayer, value: macToBytes(mac) }],
+    trailer: new Uint8Array(0),
+  });
 }
 
 function solicitation(mac: Mac, from: IpAddress, target: Uint8Array, option: NdpOption): Uint8Array {

@@ -9,6 +9,7 @@ import {
   foreignProbe,
   ndpProbe,
   OwnedTable,
+  unaskedAnswer,
   writeGratuitous,
 } from "./mod.ts";
 import { ipv4Number } from "./testing/mod.ts";
@@ -80,5 +81,32 @@ describe("ndpProbe()", () => {
     expect(rival && [rival.entry.address, rival.mac]).toEqual(
       isForeign ? ["2001:db8::240", theirs] : undefined,
     );
+  });
+});
+
+describe("an unasked answer", () => {
+  const absent = "02:00:00:00:00:02";
+  const frameFor = (address: string) =>
+    unaskedAnswer(ours, theirs, parseAddress(address) as IpAddress, absent);
+
+  test("is an ARP reply to one neighbour, with another sender than source", () => {
+    expect(decodeArp(frameFor("192.0.2.240"))).toMatchObject({
+      source: ours,
+      destination: theirs,
+      operation: 2,
+      senderMac: absent,
+      senderAddress: vip,
+      targetMac: theirs,
+    });
+  });
+
+  test("is a valid advertisement that overrides no cache entry", () => {
+    expect(decodeNdp(frameFor("2001:db8::240"))).toMatchObject({
+      source: ours,
+      destination: theirs,
+      type: 136,
+      flags: 0,
+      options: [{ type: 2, value: macToBytes(absent) }],
+    });
   });
 });

@@ -6,6 +6,7 @@ import {
   inTurns,
   type ServiceCheck,
   type StandInRequest,
+  type Target,
 } from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import { type Mac, parseAddress } from "#core/net/mod.ts";
@@ -152,14 +153,18 @@ export class Delivery {
     const nodes = this.#nodes;
     if (!nodes || !isDeliveryKnown(this.#all) || failure || limitMs === 0) return undefined;
     const silent = new Set([...failedServices, ...unanswered, ...unchecked].map(({ service }) => service));
-    const chosen = chooseStandIn(nodes, records, (other) => {
+    const targetsFrom = (other: NodeFacts): Target[] => {
       const checks = this.#checks({ ...nodes, others: [other] }).filter(
         ({ service }) => !silent.has(service),
       );
       // Cluster IPs may never answer, and a tenant may delete its Services.
       const both = inTurns(checks, ({ isClusterIp }) => String(isClusterIp));
       return both.flatMap(({ askers }) => askers.map(({ target }) => target));
-    });
+    };
+    const { own, others } = nodes;
+    const areAllNew = this.#all.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
+    const witnesses = areAllNew ? [own] : undefined;
+    const chosen = chooseStandIn({ own, candidates: others, witnesses, targetsFrom }, records);
     return chosen && { ...chosen, limitMs };
   }
 

@@ -322,7 +322,19 @@ describe("a stand-in", () => {
       node: "node3",
       limitMs: 60_000,
       targets: [{ from: "eth3", macs: [macOf("node1")] }],
+      test: {
+        witness: "node1",
+        answers: [{ address: "10.0.0.1", mac: macOf("node1"), from: "eth3", to: macOf("node1") }],
+      },
     });
+  });
+
+  test("is asked without a test of its answers while a speaker is of the previous release", () => {
+    const { speaker, start, play, service, announce, facts } = cluster();
+    start(...service(1));
+    play(passed, facts("node3", { failingAddresses: undefined }));
+    announce();
+    expect(speaker.standIn()).toMatchObject({ node: "node2", test: undefined });
   });
 
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([

@@ -1,42 +1,87 @@
-import { type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
-import type { StandInRequest, Target } from "#core/delivery/mod.ts";
+import { type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
+import { type AnswerTest, type StandInRequest, type Target, testAnswersMax } from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
-import { parseAddress, prefixContains } from "#core/net/mod.ts";
-import type { CheckingNodes } from "./check_paths.ts";
+import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 
 const targetsMax = 3;
 
-/**
- * A speaker that can answer for all that this node announces, and check the node meanwhile. `targetsFrom` gives the
- * addresses that answer that speaker through this node.
- */
+export interface StandInChoice {
+  readonly own: NodeFacts;
+  /** In the order of preference. */
+  readonly candidates: readonly NodeFacts[];
+  /** The same. Undefined: the stand-in's answers are not tested. */
+  readonly witnesses: readonly NodeFacts[] | undefined;
+  /** The addresses that answer that speaker through this node. */
+  targetsFrom(other: NodeFacts): Target[];
+}
+
+/** One address, and the link on which the stand-in would answer for it. */
+interface Example {
+  readonly address: string;
+  readonly link: SharedLink;
+}
+
+/** A speaker that can answer for all that this node announces, and check the node meanwhile. */
 export function chooseStandIn(
-  { own, others }: CheckingNodes,
+  { own, candidates, witnesses, targetsFrom }: StandInChoice,
   records: readonly Layer2Address[],
-  targetsFrom: (other: NodeFacts) => Target[],
 ): Omit<StandInRequest, "limitMs"> | undefined {
   const announced = records.filter(({ state, standIn }) => state === "announced" && !standIn);
   if (own.isShuttingDown || announced.length === 0) return undefined;
-  for (const other of others) {
-    if (other.facts?.standsInFor !== undefined || other.isShuttingDown || !covers(other, own, announced))
-      continue;
+  for (const other of candidates) {
+    if (other.facts?.standsInFor !== undefined || other.isShuttingDown) continue;
+    const examples = examplesOf(other, own, announced);
+    const test = examples && witnesses && testOf(other, examples.slice(0, testAnswersMax), witnesses);
+    if (!examples || (witnesses && !test)) continue;
     const targets = targetsFrom(other).slice(0, targetsMax);
-    if (targets.length > 0) return { node: other.name, targets };
+    if (targets.length > 0) return { node: other.name, targets, test };
   }
   return undefined;
 }
 
-/** The other node is on a link on which each address is announced: on that of its subnet, if there is one. */
-function covers(other: NodeFacts, own: NodeFacts, announced: readonly Layer2Address[]): boolean {
-  const shared = new Set(sharedLinks(other.facts, own.facts).map(({ to }) => to));
-  return announced.every(({ address: text, sentOn }) => {
-    const address = parseAddress(text);
+/**
+ * One for each link and family. Undefined unless the other node is on a link on which each address is announced: on that
+ * of its subnet, if there is one.
+ */
+function examplesOf(
+  other: NodeFacts,
+  own: NodeFacts,
+  announced: readonly Layer2Address[],
+): Example[] | undefined {
+  // Other subnets than the node's may only look the same on both nodes, as those of a local bridge do.
+  const rank = ({ prefix }: SharedLink): number =>
+    own.addresses?.some((each) => isIn([prefix], each)) ? 0 : 1;
+  const shared = sharedLinks(other.facts, own.facts).sort((a, b) => rank(a) - rank(b));
+  const examples = new Map<string, Example>();
+  for (const { address, family, sentOn } of announced) {
     const used = own.facts?.interfaces.filter(({ name }) => sentOn.some((on) => on.name === name)) ?? [];
-    const home = used.filter(({ connected }) =>
-      connected.some((prefix) => address && prefixContains(prefix, address)),
-    );
-    return home.length > 0
-      ? home.some(({ name }) => shared.has(name))
-      : used.some(({ name }) => shared.has(name));
-  });
+    const home = used.length > 1 ? used.filter(({ connected }) => isIn(connected, address)) : [];
+    const link = shared.find(({ to }) => (home.length > 0 ? home : used).some(({ name }) => name === to));
+    if (!link) return undefined;
+    const key = `${family} ${link.from}`;
+    if (!examples.has(key)) examples.set(key, { address, link });
+  }
+  return [...examples.values()];
+}
+
+/** With the first witness that is on all the links. */
+function testOf(
+  standIn: NodeFacts,
+  examples: readonly Example[],
+  witnesses: readonly NodeFacts[],
+): AnswerTest | undefined {
+  for (const { name, facts } of witnesses) {
+    const links = name === standIn.name ? [] : sharedLinks(standIn.facts, facts);
+    const answers = examples.flatMap(({ address, link: { from, mac } }) => {
+      const to = links.find((link) => link.from === from)?.mac;
+      return to === undefined ? [] : { address, mac, from, to };
+    });
+    if (answers.length === examples.length) return { witness: name, answers };
+  }
+  return undefined;
+}
+
+function isIn(prefixes: readonly Prefix[], text: string): boolean {
+  const address = parseAddress(text);
+  return address !== undefined && prefixes.some((prefix) => prefixContains(prefix, address));
 }

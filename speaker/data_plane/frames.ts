@@ -61,6 +61,7 @@ export class Frames {
       const frame = this.#received.bytes;
       const outcome = protocol.respond(frame, length, port, this.#owned, this.#sent.bytes);
       if (outcome === "invalid") continue;
+      port.listener?.(frame, now);
       if (outcome !== "unanswered") this.#answer(port, outcome, now);
       let rival = protocol.claim(frame, port, this.#owned, ownMacs);
       if (!rival && isProbing && outcome === "unanswered")

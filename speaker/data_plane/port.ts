@@ -37,6 +37,8 @@ export class Port implements Source, PortLink {
   #filterLatestAt = Infinity;
   /** Since the last call of {@link refilter}. */
   #hasChanged = false;
+  /** Sees every valid frame; set by {@link listenToAll}. */
+  listener: ((frame: Uint8Array, now: number) => void) | undefined;
 
   /** Opens the socket; it receives nothing before {@link refilter}. Throws a SystemError. */
   constructor(
@@ -109,12 +111,21 @@ export class Port implements Source, PortLink {
     if (group) this.groups.drop(group);
   }
 
+  /** Passes the frames about all addresses to the listener, until that time. Throws a SystemError. */
+  listenToAll(listener: (frame: Uint8Array, now: number) => void, until: number): void {
+    this.#attach(this.protocol.filter(this.index, "all"));
+    this.listener = listener;
+    this.#isFilterStale = true;
+    this.#filterAt = until;
+  }
+
   /**
    * Builds a filter that accepts only requests for this interface's addresses. With thousands of addresses this takes
    * milliseconds, so it waits for a pause between changes; until then all requests are accepted.
    */
   refilter(owned: OwnedTable, now: number): void {
-    if (!this.#isFilterStale) return;
+    if (!this.#isFilterStale || (this.listener && now < this.#filterAt)) return;
+    this.listener = undefined;
     if (owned.size > promptFilterMax && now < this.#filterAt) {
       if (this.#filterAt === Infinity) this.#filterLatestAt = now + filterDelayMaxMs;
       if (this.#hasChanged) this.#filterAt = Math.min(now + filterDelayMs, this.#filterLatestAt);

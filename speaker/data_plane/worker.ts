@@ -60,7 +60,13 @@ const delivery = new DeliveryDriver(options, {
   socketsChanged: watch,
   now: () => clock.steady(),
 });
-const standIns = new StandInDriver(options, { messenger: ring, facts, sender: delivery.sender });
+const standIns = new StandInDriver(options, {
+  messenger: ring,
+  facts,
+  sender: delivery.sender,
+  ports: layer2.ports,
+  problems,
+});
 const selfCheck = new SelfCheck(
   layer2.owned,
   layer2.ports,

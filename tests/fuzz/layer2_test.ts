@@ -179,10 +179,20 @@ fuzz("requests of the delivery check", {
       acks: choose.below(20),
     }));
     const tallies = choose.list(5, () => ({ sent: 4, answered: 1, refused: 1, elsewhere: 1 }));
-    return damageBytes(
-      choose,
-      encodeDelivery({ kind: choose.pick(["check", "stand-in", "result"]), number: 7, tries, tallies }),
-    );
+    const answers = choose.list(4, () => ({
+      address: "192.0.2.1",
+      from: "eth0",
+      mac: checkedMac,
+      to: checkedMac,
+    }));
+    const kind = choose.pick(["check", "stand-in", "result", "listen", "listening", "heard"]);
+    const items = {
+      check: { tries },
+      "stand-in": { tries, test: { witness: "node3", answers } },
+      result: { tallies },
+      listen: { frame: new Uint8Array(42) },
+    }[kind];
+    return damageBytes(choose, encodeDelivery({ kind, number: 7, ...items }));
   },
   check(bytes) {
     const message = decodeDelivery(bytes);

@@ -12,16 +12,22 @@ import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { Facts } from "../facts.ts";
 import type { Timed } from "../loop.ts";
+import type { Ports } from "../ports.ts";
+import type { Problems } from "../problems.ts";
 import type { WorkerOptions } from "../protocol.ts";
+import { TestAnswers } from "./test_answers.ts";
 
 export interface StandInDependencies {
   readonly messenger: Messenger;
   readonly facts: Facts;
   readonly sender: Sender;
+  readonly ports: Ports;
+  readonly problems: Problems;
 }
 
 /** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
 export class StandInDriver implements Timed {
+  readonly #answers: TestAnswers;
   #standIn: StandIn | undefined;
   #search: { search: StandInSearch; done: (now: number) => void } | undefined;
   #isLeaving = false;
@@ -31,7 +37,9 @@ export class StandInDriver implements Timed {
   constructor(
     private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs">,
     private readonly dependencies: StandInDependencies,
-  ) {}
+  ) {
+    this.#answers = new TestAnswers(dependencies.ports, dependencies.problems);
+  }
 
   /** Whether the node's addresses stay there although its speaker is gone. */
   hasStandIn(node: string): boolean {
@@ -39,6 +47,11 @@ export class StandInDriver implements Timed {
   }
 
   end(now: number): void {
+    if (this.#standIn?.isDropped)
+      this.dependencies.problems.report(
+        `Cannot stand in for node ${this.#standIn.request.node}: answers with its MAC do not arrive. Does the switch inspect ARP or NDP?`,
+        now,
+      );
     this.#standIn = undefined;
     this.dependencies.facts.set({ standsInFor: undefined }, now);
   }
@@ -59,16 +72,32 @@ export class StandInDriver implements Timed {
       if (absent === this.options.node) this.#search?.search.accepted(now);
     } else if (event.type === "member") {
       if (event.state !== "alive") this.#standIns.delete(event.node);
-      else if (event.node === this.#standIn?.request.node) this.#standIn.speakerBack(now);
+      if (event.node !== this.#standIn?.request.node) return;
+      if (event.state === "alive") this.#standIn.speakerBack(now);
+      // Too late: the backups have taken the addresses.
+      else if (!this.#standIn.isAccepted) this.end(now);
     }
   }
 
   receive(node: string, message: DeliveryMessage, now: number): void {
-    if (message.kind !== "stand-in" || this.#isLeaving) return;
-    const request = { node, targets: message.tries.map(({ target }) => target), limitMs: message.number };
-    // A speaker that has just returned may stop again.
-    if (!this.#standIn || this.#standIn.request.node === node)
-      this.#standIn = new StandIn(request, this.options.heartbeatIntervalMs, now);
+    const { number } = message;
+    const standIn = this.#standIn;
+    if (message.kind === "listen") {
+      const heard = (at: number): void => this.#send(node, { kind: "heard", number }, at);
+      if (this.#answers.listenFor(message.frame, now, heard))
+        this.#send(node, { kind: "listening", number }, now);
+    } else if (message.kind === "stand-in" && !this.#isLeaving) {
+      const targets = message.tries.map(({ target }) => target);
+      const request = { node, targets, limitMs: number, test: message.test };
+      if (!standIn) this.#standIn = new StandIn(request, this.options.heartbeatIntervalMs, now);
+      else if (standIn.request.node === node) standIn.askedAgain(now);
+    } else if (standIn?.request.test?.witness === node) {
+      const answer = standIn.request.test.answers[number];
+      if (message.kind === "listening" && answer && standIn.listening(number)) this.#answers.send(answer);
+      if (message.kind !== "heard") return;
+      standIn.heard(number);
+      this.#publish(standIn, now);
+    }
   }
 
   nextDeadline(): number {
@@ -82,10 +111,10 @@ export class StandInDriver implements Timed {
     if (this.#standIn && this.#standIn.nextDeadline() <= now) this.#checkAbsent(this.#standIn, now);
     if (!this.#search || this.#search.search.nextDeadline() > now) return;
     const { search, done } = this.#search;
-    const { node, targets, limitMs } = search.request;
+    const { node, targets, limitMs, test } = search.request;
     if (search.tick(now) === "ask") {
       const tries = targets.map((target) => ({ target, syns: 1, acks: 0 }));
-      this.#send(node, { kind: "stand-in", number: limitMs, tries }, now);
+      this.#send(node, { kind: "stand-in", number: limitMs, tries, test }, now);
     } else {
       this.#search = undefined;
       done(now);
@@ -97,14 +126,28 @@ export class StandInDriver implements Timed {
       this.end(now);
       return;
     }
+    this.#askWitness(standIn, now);
     for (const target of standIn.request.targets)
       this.dependencies.sender.run([{ target, syns: 1, acks: 0 }], now, ([tally], at) => {
         if (!tally || this.#standIn !== standIn) return;
-        const wasAccepted = standIn.isAccepted;
+        const { hasReplied } = standIn;
         standIn.result(tally, at);
-        if (standIn.isAccepted !== wasAccepted)
-          this.dependencies.facts.set({ standsInFor: standIn.request.node }, at);
+        if (standIn.hasReplied === hasReplied) return;
+        this.#askWitness(standIn, at);
+        this.#publish(standIn, at);
       });
+  }
+
+  #askWitness({ request: { test }, untested }: StandIn, now: number): void {
+    for (const number of untested) {
+      const answer = test?.answers[number];
+      const frame = answer && this.#answers.frameOf(answer);
+      if (test && frame) this.#send(test.witness, { kind: "listen", number, frame }, now);
+    }
+  }
+
+  #publish({ isAccepted, request }: StandIn, now: number): void {
+    if (isAccepted) this.dependencies.facts.set({ standsInFor: request.node }, now);
   }
 
   #send(node: string, message: DeliveryMessage, now: number): void {

@@ -50,6 +50,11 @@ export class ClusterLan {
     return must(["ip", "-n", this.#lanNamespace, ...argv]);
   }
 
+  /** `nft` in the namespace of the bridge. */
+  nft(script: string): Promise<string> {
+    return must(["ip", "netns", "exec", this.#lanNamespace, "nft", script]);
+  }
+
   /**
    * A second segment, an `eth1` at the client and at each node, on a bridge of its own; a node's MAC there, for
    * {@link answerers}, is its name with the segment.

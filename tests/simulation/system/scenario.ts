@@ -290,7 +290,10 @@ class Author {
   #nodeFault(): Fault {
     const { dice } = this;
     const common = { node: dice.pick(this.#nodes), forMs: this.#durationMs() };
-    if (dice.chance(0.4)) return { fault: dice.pick(["crash", "replace"]), component: "speaker", ...common };
+    if (dice.chance(0.4)) {
+      const inspection = common.forMs % 4 === 3 && { isInspected: true };
+      return { fault: dice.pick(["crash", "replace"]), component: "speaker", ...common, ...inspection };
+    }
     const fault = dice.pick(["unplug", "freeze", "reboot"] as const);
     // In a quarter of the freezes only the packets of Services stop.
     return { fault: fault === "freeze" && common.forMs % 4 === 2 ? "no-delivery" : fault, ...common };

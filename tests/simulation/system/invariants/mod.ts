@@ -114,7 +114,8 @@ export class Invariants {
     const isSpread = this.world.operator.wanted.l2.values().some((each) => each.isSpread);
     const { failingNode, onlyFault } = this.announcers;
     if (!failingNode || this.isDamping) return;
-    this.announcers.checkMoves(onlyFault?.fault === "replace" ? 0 : isSpread ? 3 : 2);
+    const hasStandIn = onlyFault?.fault === "replace" && !onlyFault.isInspected;
+    this.announcers.checkMoves(hasStandIn ? 0 : isSpread ? 3 : 2);
   }
 
   #stirred(what: string): void {

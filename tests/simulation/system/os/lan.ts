@@ -1,4 +1,5 @@
 import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "#core/delivery/mod.ts";
+import { arpOffsets, ndpOffsets, ndpType } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import { Process, type Thread } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
@@ -78,6 +79,8 @@ export class Lan {
   readonly noises = new Set<Noise>();
   /** Addresses that answer through these nodes only. */
   readonly filters = new Set<{ isAbout(address: string): boolean; nodes: readonly string[] }>();
+  /** Above 0: the switch drops ARP and NDP that give an address another MAC than the port's. */
+  inspections = 0;
   /** Sees every ARP and NDP frame that a host sends. */
   readonly taps: ((from: Host, frame: Uint8Array) => void)[] = [];
   /** Called in the step in which a speaker starts or stops answering for an address. */
@@ -123,11 +126,18 @@ export class Lan {
       this.#sendSegment(from, segment);
       return;
     }
+    const isAnswer = frame[12] === 0x08 || frame[ndpOffsets.type] === ndpType.advertisement;
+    if (this.inspections > 0 && isAnswer && this.announcedIn(frame) !== from) return;
     for (const tap of this.taps) tap(from, frame);
     const isMulticast = ((frame[0] ?? 0) & 1) === 1;
     const receivers = isMulticast ? this.hosts.values() : [this.hostAt(frame, 0)];
     for (const to of receivers)
       if (to && to !== from && to.packetSockets.size > 0) this.#send(from, to, () => to.receiveFrame(frame));
+  }
+
+  /** The host whose MAC an ARP frame or a Neighbor Advertisement gives. A stand-in gives another node's. */
+  announcedIn(frame: Uint8Array): Host | undefined {
+    return this.hostAt(frame, frame[12] === 0x08 ? arpOffsets.senderMac : ndpOffsets.options + 2);
   }
 
   /** By the MAC at an offset. A host's MAC ends with its IPv4 address. */

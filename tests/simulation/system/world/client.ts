@@ -29,8 +29,7 @@ export class Client {
       const target = this.#byHex.get(frame.subarray(offset, offset + length).toHex());
       if (!target) return;
       target.answers++;
-      // A stand-in answers with another node's MAC.
-      const node = lan.hostAt(frame, frame[12] === 0x08 ? arpOffsets.senderMac : ndpOffsets.options + 2);
+      const node = lan.announcedIn(frame);
       if (node) target.answering.add(node);
     });
   }

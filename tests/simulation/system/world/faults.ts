@@ -13,6 +13,8 @@ interface OfNode {
 
 interface OfPod extends OfNode {
   component: Pod["component"];
+  /** Meanwhile the switch inspects ARP and NDP. */
+  isInspected?: boolean;
 }
 
 interface Parameters {
@@ -227,7 +229,9 @@ function onPods(strike: (pods: Pod[], last: Last, forMs: number) => Promise<void
       component === "speaker" ? ["members", "sessions"] : ["leader"],
     );
     for (const pod of pods) struck.add(pod);
+    if (fault.isInspected) world.lan.inspections++;
     await strike(pods, (...more) => last(...disturbed, ...more), fault.forMs);
+    if (fault.isInspected) world.lan.inspections--;
     for (const pod of pods) struck.delete(pod);
     world.disturbances.add(disturbed);
   };

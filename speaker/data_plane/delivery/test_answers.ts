@@ -1,0 +1,76 @@
+import type { TestAnswer } from "#core/delivery/mod.ts";
+import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import { MemoryBlock, SystemError } from "#io/mod.ts";
+import type { Port } from "../port.ts";
+import type { Ports } from "../ports.ts";
+import type { Problems } from "../problems.ts";
+
+const frameBytesMax = 128;
+const listenMs = 500;
+/** Bounds what other speakers can make this one wait for. */
+const awaitedMax = 64;
+
+interface Awaited {
+  readonly frame: Uint8Array;
+  readonly until: number;
+  heard(now: number): void;
+}
+
+/** Sends a stand-in's test answers, and listens for those of other speakers, on the responder's sockets. */
+export class TestAnswers {
+  readonly #sent = new MemoryBlock(frameBytesMax).carve(frameBytesMax);
+  #awaited: Awaited[] = [];
+
+  constructor(
+    private readonly ports: Ports,
+    private readonly problems: Problems,
+  ) {}
+
+  /** Undefined if this node cannot answer there. */
+  frameOf(answer: TestAnswer): Uint8Array | undefined {
+    return this.#prepare(answer)?.frame;
+  }
+
+  /** A frame that cannot be sent counts as lost. */
+  send(answer: TestAnswer): void {
+    const { port, frame } = this.#prepare(answer) ?? {};
+    if (!port || !frame) return;
+    this.#sent.bytes.set(frame);
+    port.socket.send(this.#sent, frame.length);
+  }
+
+  /** Calls back if the frame arrives soon, and unchanged. False if this node cannot receive it. */
+  listenFor(frame: Uint8Array, now: number, heard: Awaited["heard"]): boolean {
+    // VLANs of one interface have the same MAC.
+    const ports = this.ports.all.filter(
+      ({ mac, protocol }) => frame.length === protocol.frameBytes && sameMacBytes(frame, 0, mac, 0),
+    );
+    const until = now + listenMs;
+    try {
+      for (const port of ports) port.listenToAll((received, at) => this.#receive(received, at), until);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      this.problems.report(error.message, now);
+      return false;
+    }
+    this.#awaited = [{ frame, until, heard }, ...this.#awaited.filter((each) => each.until > now)].slice(
+      0,
+      awaitedMax,
+    );
+    return ports.length > 0;
+  }
+
+  #receive(received: Uint8Array, now: number): void {
+    for (const { frame, until, heard } of this.#awaited)
+      if (now < until && frame.every((byte, at) => byte === received[at])) heard(now);
+  }
+
+  #prepare({ address: text, mac, from, to }: TestAnswer): { port: Port; frame: Uint8Array } | undefined {
+    const address = parseAddress(text);
+    const port = this.ports.all.find(
+      ({ name, protocol }) => name === from && protocol.family === address?.family,
+    );
+    return address && port && { port, frame: unaskedAnswer(port.macText, to, address, mac) };
+  }
+}
