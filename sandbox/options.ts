@@ -8,6 +8,8 @@ export interface SandboxOptions {
   controllers: number;
   /** Duration of the controllers' Lease; by default as in a real cluster. */
   leaseDuration?: string | undefined;
+  /** The speakers' `--stand-in-time`. */
+  standInTime?: string | undefined;
   lan: string;
   lan6: string;
   podCidr: string;
@@ -42,7 +44,7 @@ export const defaultOptions = {
   demo: false,
   logLevel: "info",
   recordOnly: false,
-} as const satisfies Omit<SandboxOptions, "version" | "auditLog" | "data" | "leaseDuration">;
+} as const satisfies Omit<SandboxOptions, "version" | "auditLog" | "data" | "leaseDuration" | "standInTime">;
 
 export const metallbNamespace = "metallb-system";
 /** Of /metrics and the console, in every namespace. */

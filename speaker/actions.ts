@@ -47,6 +47,7 @@ const handlers: {
   "set-gone": ({ nodes }, { dataPlane }) => dataPlane?.send({ type: "gone", nodes }),
   "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
   "check-delivery": ({ checks }, { dataPlane }) => dataPlane?.send({ type: "check-delivery", checks }),
+  "ask-in-advance": ({ standIn }, { dataPlane }) => dataPlane?.send({ type: "ask-in-advance", standIn }),
   "end-stand-in": (_, { dataPlane }) => dataPlane?.send({ type: "end-stand-in" }),
   "set-routing": ({ isRouting }, { dataPlane }) => dataPlane?.send({ type: "routing", isRouting }),
 

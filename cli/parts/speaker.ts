@@ -190,7 +190,7 @@ function markMask(text: string): number {
   );
 }
 
-function standInMs(text: string): number {
+export function standInMs(text: string): number {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 0 && ms <= 600_000) return Math.round(ms);
   throw new InvalidArgumentError(`It is a duration from 0s to 10m, such as 60s, not "${text}".`);

@@ -80,7 +80,7 @@ function suggestions(sandbox: Sandbox, caller: Caller): string[] {
   const lines = [example("layer2.yaml"), "kubectl get service metallb-demo"];
   if (support.ok) lines.push(verb("exec client -- curl -s http://192.168.1.240/"));
   if (router) lines.push(`${example("bgp.yaml")}`, verb("exec router -- ip route"));
-  return [...lines, verb(`kill speaker ${first?.name}`), verb("status")];
+  return [...lines, verb(`${support.ok ? "cut" : "kill speaker"} ${first?.name}`), verb("status")];
 }
 
 /** `./run packages` may have put kubectl into the checkout, outside the shell's PATH. */

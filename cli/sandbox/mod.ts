@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import type { Part, SandboxError, SandboxOptions } from "#sandbox/mod.ts";
 import { leaseMs } from "../parts/election.ts";
 import { port } from "../parts/flags.ts";
+import { standInMs } from "../parts/speaker.ts";
 import { translatorFor } from "./texts.ts";
 
 type Flags = Record<string, unknown>;
@@ -18,6 +19,11 @@ export function sandboxCommand(version: string): Command {
       "--lease-duration <duration>",
       "how long the others wait for a leader that crashed",
       leaseDuration,
+    )
+    .option(
+      "--stand-in-time <duration>",
+      "the speakers' flag; with 0s the addresses of a killed speaker move",
+      standInTime,
     )
     .option("--node-prefix <name>", "name the nodes <name>1, <name>2, …", "node")
     .option("--lan <prefix>", "addresses of nodes, router and client", "192.168.1.0/24")
@@ -186,6 +192,10 @@ function directoryOf(command: Command): string {
 function number(text: string): number {
   if (/^\d{1,5}$/.test(text)) return Number(text);
   throw new InvalidArgumentError(`A whole number is expected, not "${text}".`);
+}
+
+function standInTime(text: string): string {
+  return `${standInMs(text)}ms`;
 }
 
 function leaseDuration(text: string): string {

@@ -33,7 +33,11 @@ export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
 
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
   const living = nodes.filter(({ hasSpeaker }) => hasSpeaker);
-  const standIns = new Map(living.map(({ name, facts }) => [facts?.standsInFor, name]));
+  // Two may stand in for one node if the withdrawal of a request was lost. Every process must pick the same.
+  const standing = living
+    .filter(({ facts }) => facts?.standsInFor)
+    .sort((a, b) => (a.name < b.name ? 1 : -1));
+  const standIns = new Map(standing.map(({ name, facts }) => [facts?.standsInFor, name]));
   const areAddressesKnown = living.every(({ facts }) => facts?.failingAddresses);
   return nodes.map((node) => {
     const { name, hasSpeaker, facts } = node;

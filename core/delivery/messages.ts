@@ -25,9 +25,9 @@ export type DeliveryMessage =
   | { readonly kind: "check"; readonly number: number; readonly tries: readonly Tries[] }
   /** Repeats the number of the check. */
   | { readonly kind: "result"; readonly number: number; readonly tallies: readonly Tally[] }
-  /** Answer for me for `number` milliseconds at most, while one of these gets a reply. */
+  /** Answer for me for `number` milliseconds at most, while one of these gets a reply. In advance: once I fall silent. */
   | {
-      readonly kind: "stand-in";
+      readonly kind: "stand-in" | "in-advance";
       readonly number: number;
       readonly tries: readonly Tries[];
       readonly test?: AnswerTest;
@@ -37,7 +37,7 @@ export type DeliveryMessage =
   /** Both repeat the number of `listen`. */
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
-const kinds = ["check", "result", "stand-in", "listen", "listening", "heard"] as const;
+const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export function encodeDelivery(message: DeliveryMessage): Uint8Array {

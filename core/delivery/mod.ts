@@ -8,6 +8,7 @@
  * for (const { id, by, tries } of check.tick(now)) send(by, id, tries); // later: check.result(id, tallies, now)
  * ```
  */
+export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";
 export { type CheckRequest, DeliveryCheck } from "./delivery_check.ts";
 export {
   type DeliveryMessage,

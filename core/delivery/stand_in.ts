@@ -5,7 +5,8 @@ import type { Tally, Target } from "./types.ts";
  * While a speaker restarts, its node's kernel goes on forwarding. So another speaker, the stand-in, answers ARP and NDP
  * with that node's MACs, and no connection is cut.
  *
- * 1. The speaker that stops asks one other speaker (StandInSearch).
+ * 1. The speaker that stops asks one other speaker (StandInSearch). For the case that it is killed, it has left a
+ *    request in advance (advance_requests.ts).
  * 2. That one checks the node (StandIn). After the first reply it sends test answers to a witness, because a switch with
  *    ARP or ND inspection drops such answers. When they have arrived, it names the node in its own facts.
  * 3. Every election counts the node as if it had a speaker, for as long as these facts say so. The speaker says goodbye.
@@ -47,6 +48,8 @@ export interface StandInRequest {
 const silentIntervals = 4;
 /** A speaker that is back must be known to all others before the facts change; they would move its addresses. */
 const overlapMs = 2_000;
+/** The ring's verdict follows the silence within this time, unless the speaker is alive. */
+const verdictIntervals = 10;
 /** Of each test answer. One may be lost, and a switch counts each as a violation. */
 const sendsMax = 2;
 
@@ -54,6 +57,7 @@ const sendsMax = 2;
 export class StandIn {
   #heardAt: number;
   #checkAt: number;
+  #limitAt: number;
   #endsAt: number;
   #hasReplied = false;
   /** How often each test answer that has not arrived was sent, by its index. */
@@ -63,9 +67,14 @@ export class StandIn {
     readonly request: StandInRequest,
     private readonly intervalMs: number,
     now: number,
+    cause: "asked" | "silent" = "asked",
   ) {
     this.#heardAt = this.#checkAt = now;
-    this.#endsAt = now + request.limitMs;
+    this.#limitAt = now + request.limitMs;
+    this.#endsAt = Math.min(
+      this.#limitAt,
+      cause === "silent" ? now + verdictIntervals * intervalMs : Infinity,
+    );
     this.#unheard = new Map(request.test?.answers.map((_, index) => [index, 0]));
   }
 
@@ -109,7 +118,12 @@ export class StandIn {
 
   /** The request is repeated, or a speaker that has just returned stops again. */
   askedAgain(now: number): void {
-    this.#endsAt = now + this.request.limitMs;
+    this.#endsAt = this.#limitAt = now + this.request.limitMs;
+  }
+
+  /** The ring's verdict. A speaker that comes back and crashes again gets no more time by that. */
+  speakerFailed(): void {
+    this.#endsAt = this.#limitAt;
   }
 
   speakerBack(now: number): void {

@@ -33,6 +33,20 @@ describe("StandIn", () => {
     expect(endOf(standIn, Infinity)).toBe(2_100);
   });
 
+  test("that began with missing heartbeats ends soon, unless the ring finds the speaker dead", () => {
+    const [alive, dead] = [0, 1].map(() => new StandIn(request, 150, 0, "silent"));
+    dead.speakerFailed();
+    expect([endOf(alive, Infinity), endOf(dead, Infinity)]).toEqual([1_500, 60_000]);
+  });
+
+  test("gives a speaker that comes back and crashes again no more time", () => {
+    const standIn = new StandIn(request, 150, 0, "silent");
+    standIn.speakerFailed();
+    standIn.speakerBack(100);
+    standIn.speakerFailed();
+    expect(endOf(standIn, Infinity)).toBe(60_000);
+  });
+
   test("does not blame the node for a pause of its own thread", () => {
     const standIn = new StandIn(request, 150, 0);
     standIn.tick(0);
@@ -85,6 +99,7 @@ describe("the test of a stand-in's answers", () => {
     for (const message of [
       { kind: "stand-in", number: 60_000, tries, test: { witness: "n".repeat(253), answers } },
       { kind: "stand-in", number: 60_000, tries },
+      { kind: "in-advance", number: 0, tries: [] },
       { kind: "listen", number: 1, frame: new Uint8Array(86).fill(7) },
       { kind: "listening", number: 1 },
       { kind: "heard", number: 1 },

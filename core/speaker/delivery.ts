@@ -43,6 +43,8 @@ export class Delivery {
   /** The revision of each Service whose cluster IPs are checked. */
   readonly #clusterIps: Map<string, number>;
   #all: readonly NodeFacts[] = [];
+  /** The other speakers that know the check, in the order in which they are asked. */
+  #others: readonly NodeFacts[] = [];
   #nodes: CheckingNodes | undefined;
   #sent: readonly ServiceCheck[] | undefined;
   #isOutdated = true;
@@ -70,18 +72,17 @@ export class Delivery {
     // Each node asks those that follow it by name, which spreads the work.
     const turn = ({ name, failsCheck }: NodeFacts): string =>
       `${failsCheck ? 1 : 0}${name > this.node ? 0 : 1}${name}`;
-    const others = nodes
+    this.#others = nodes
       .filter(
         ({ name, hasSpeaker, standIn, facts }) =>
           name !== this.node && hasSpeaker && !standIn && facts?.knowsDelivery,
       )
-      .sort((a, b) => (turn(a) < turn(b) ? -1 : 1))
-      .slice(0, searchedNodesMax);
+      .sort((a, b) => (turn(a) < turn(b) ? -1 : 1));
     // An address that leaves another node may come to this one.
     for (const address of failureChange(this.#all, nodes))
       for (const service of this.services.holdersOf(address)) this.#sample.prefer(service);
     this.#all = nodes;
-    this.#nodes = own && { own, ownMacs, others };
+    this.#nodes = own && { own, ownMacs, others: this.#others.slice(0, searchedNodesMax) };
     this.#isOutdated = true;
   }
 
@@ -133,6 +134,11 @@ export class Delivery {
     return this.#isOutdated ? this.#updatedAt + updateGapMs : this.#sample.rotateAt;
   }
 
+  /** The next tick follows a change, and is not just the sample's rotation. */
+  get isOutdated(): boolean {
+    return this.#isOutdated;
+  }
+
   /** Brings the sample up to date, and sends it if it changed. */
   tick(now: number): void {
     const { failedServices = [], unanswered = [] } = this.state ?? {};
@@ -146,8 +152,8 @@ export class Delivery {
     this.actions.push({ do: "check-delivery", checks });
   }
 
-  /** The speaker to ask when this one stops. */
-  standInFor(records: readonly Layer2Address[]): StandInRequest | undefined {
+  /** The speaker to ask when this one stops. With `watchers`: the one of them to ask in advance. */
+  standInFor(records: readonly Layer2Address[], watchers?: readonly string[]): StandInRequest | undefined {
     const { standInMs: limitMs = 0 } = this.settings;
     const { failure, failedServices = [], unanswered = [], unchecked = [] } = this.state ?? {};
     const nodes = this.#nodes;
@@ -163,8 +169,11 @@ export class Delivery {
     };
     const { own, others } = nodes;
     const areAllNew = this.#all.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
-    const witnesses = areAllNew ? [own] : undefined;
-    const chosen = chooseStandIn({ own, candidates: others, witnesses, targetsFrom }, records);
+    if (watchers && !areAllNew) return undefined;
+    const candidates = watchers ? this.#others.filter(({ name }) => watchers.includes(name)) : others;
+    // A speaker that was killed cannot say whether the test answers arrive.
+    const witnesses = areAllNew ? (watchers ? others : [own]) : undefined;
+    const chosen = chooseStandIn({ own, candidates, witnesses, targetsFrom }, records);
     return chosen && { ...chosen, limitMs };
   }
 

@@ -354,6 +354,44 @@ describe("a stand-in", () => {
     expect(given.speaker.standIn()).toBeUndefined();
   });
 
+  function watchedBy(...watchers: string[]) {
+    const given = cluster();
+    given.start(...given.service(1));
+    given.play(passed, { type: "ring", ring: { watchers, verdicts: [] } });
+    given.announce();
+    given.play();
+    return given;
+  }
+
+  test("is asked in advance among the watchers, with a third node as the witness", () => {
+    expect(watchedBy("node3").last("ask-in-advance").standIn).toMatchObject({
+      node: "node3",
+      limitMs: 60_000,
+      test: { witness: "node2", answers: [{ mac: macOf("node1"), from: "eth3", to: macOf("node2") }] },
+    });
+  });
+
+  const failure = { service: "default/s1", address: "10.0.0.1", port: 80, by: "node2", reference: "node3" };
+
+  test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent]>([
+    ["the node fails the check", () => ({ ...passed, state: { ...passed.state, failure } })],
+    ["the node shuts down", ({ node }) => node("node1", { isShuttingDown: true })],
+    ["no third speaker is left", ({ member }) => member("node3", "left")],
+    ["a speaker is of the previous release", ({ facts }) => facts("node3", { failingAddresses: undefined })],
+  ])("that was asked in advance is released if %s", (_, event) => {
+    const given = watchedBy("node2", "node3");
+    expect(given.last("ask-in-advance").standIn.node).toBe("node2");
+    given.play(event(given));
+    given.play();
+    expect(given.last("ask-in-advance").standIn).toBeUndefined();
+  });
+
+  test("is the first by name if two speakers say so", () => {
+    const { play, last, facts } = standingIn();
+    play(facts("node3", { standsInFor: "node2" }));
+    expect(last("answer").addresses).toMatchObject([{ macs: { eth1: macOf("node2") } }]);
+  });
+
   function standingIn() {
     const given = cluster({ preferred: "node2" });
     given.start(...given.service(1));

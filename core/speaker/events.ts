@@ -1,7 +1,7 @@
 import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
-import type { ServiceCheck } from "#core/delivery/mod.ts";
+import type { ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
@@ -82,6 +82,8 @@ export type SpeakerAction =
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
   | { do: "check-delivery"; checks: readonly ServiceCheck[] }
+  /** The stand-in for the case that this speaker is killed. */
+  | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
   /** Whether a BGP session is established, for this node's facts. */
   | { do: "set-routing"; isRouting: boolean }

@@ -6,6 +6,7 @@ import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
+import { AdvanceRequest } from "./advance_request.ts";
 import { Announcements } from "./announcements.ts";
 import { BfdPeers } from "./bfd_peers.ts";
 import { BgpAnnouncer } from "./bgp_announcer.ts";
@@ -84,6 +85,7 @@ export class Speaker {
   readonly #kernel: KernelTables;
   readonly #actions: SpeakerAction[] = [];
   readonly #announcements: Announcements;
+  readonly #advance: AdvanceRequest;
   readonly #facts: ReportedFacts;
   readonly #nodes = new Map<string, NodeView>();
   #nodeFacts: readonly NodeFacts[] = [];
@@ -123,6 +125,10 @@ export class Speaker {
     this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
     const checking = settings.hasDataPlane ? settings : {};
     this.delivery = new Delivery(node, settings.namespace, checking, this.#announcements, actions);
+    this.#advance = new AdvanceRequest(
+      (watchers) => this.delivery.standInFor(this.layer2.records.values(), watchers),
+      actions,
+    );
     this.#kernel = kernel;
   }
 
@@ -142,6 +148,7 @@ export class Speaker {
       this.members.nextDeadline(),
       this.traffic.nextDeadline(),
       this.delivery.nextDeadline(),
+      this.#advance.nextDeadline(),
       steadyMs + (records - epochMs),
     );
     return at === Infinity ? undefined : Math.max(at, steadyMs);
@@ -234,6 +241,7 @@ export class Speaker {
     facts: (event, { epochMs }) => this.#setFacts(event, epochMs),
     ring: ({ ring, isRefresh }) => {
       const services = this.#announcements.serviceCount;
+      this.#advance.setWatchers(ring.watchers);
       this.#do({ do: "count-ring-verdicts", count: this.node.setRing(ring) }, this.#probeRate());
       this.#do(isRefresh ? { do: "publish-measurements", services } : { do: "publish" });
     },
@@ -251,9 +259,15 @@ export class Speaker {
       this.node.faults = faults;
       this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
     },
-    delivery: ({ state }, { epochMs }) => this.delivery.setState(state, epochMs),
+    delivery: ({ state }, { epochMs }) => {
+      this.delivery.setState(state, epochMs);
+      this.#advance.changed();
+    },
     taken: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
-    announced: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
+    announced: (event, { epochMs }) => {
+      this.layer2.confirm(event, epochMs);
+      this.#advance.changed();
+    },
     released: (event, { epochMs, steadyMs }) => {
       this.layer2.confirm(event, epochMs);
       this.traffic.released(event.address, event.to, steadyMs);
@@ -344,7 +358,10 @@ export class Speaker {
     this.traffic.tick(now.steadyMs);
     if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
     if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
-    else if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
+    else if (this.delivery.nextDeadline() <= now.steadyMs) {
+      if (this.delivery.isOutdated) this.#advance.changed();
+      this.delivery.tick(now.steadyMs);
+    } else if (this.#advance.nextDeadline() <= now.steadyMs) this.#advance.tick(now.steadyMs);
   }
 
   /** Steady ms. */

@@ -34,7 +34,12 @@ function webhookPort({ port }: Place): number {
 }
 
 export function speakerCommand(
-  common: Common & { node: string; secretDirectory: string; recordOnly: boolean },
+  common: Common & {
+    node: string;
+    secretDirectory: string;
+    recordOnly: boolean;
+    standInTime?: string | undefined;
+  },
 ): string[] {
   return [
     ...metallbProgram(),
@@ -43,6 +48,7 @@ export function speakerCommand(
     ...["--node-name", common.node],
     ...["--ml-bindaddr", common.place.address, "--ml-bindport", "7946"],
     ...["--ml-secret-key-path", common.secretDirectory],
+    ...(common.standInTime ? ["--stand-in-time", common.standInTime] : []),
     common.recordOnly ? "--record-only" : "--net-admin",
   ];
 }

@@ -114,7 +114,7 @@ export class Processes implements Launcher {
     const controller = { webhookSocket: this.webhookSocketOf(pod), leaseDuration: options.leaseDuration };
     const argv = isController
       ? controllerCommand({ ...common, ...controller })
-      : speakerCommand({ ...common, ...speaker });
+      : speakerCommand({ ...common, ...speaker, standInTime: options.standInTime });
     const child = this.#start(name, station, argv, output);
     if (isController) this.#slots.started(pod.uid, child);
     return child;

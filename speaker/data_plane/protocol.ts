@@ -33,6 +33,8 @@ export type Command =
   | { type: "bfd"; sessions: BfdSessionSettings[] }
   /** The whole sample of the delivery check. */
   | { type: "check-delivery"; checks: readonly ServiceCheck[] }
+  /** The stand-in for the case that this speaker is killed. */
+  | { type: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { type: "end-stand-in" }
   | { type: "routing"; isRouting: boolean }
   /**

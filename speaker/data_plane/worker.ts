@@ -65,6 +65,7 @@ const standIns = new StandInDriver(options, {
   facts,
   sender: delivery.sender,
   ports: layer2.ports,
+  heardAt: (node) => ring.heardAt(node),
   problems,
 });
 const selfCheck = new SelfCheck(
@@ -169,6 +170,7 @@ function apply(command: WireCommand, now: number): void {
   else if (command.type === "announce") layer2.announce(command.addresses, now);
   else if (command.type === "bfd") bfd.set(command.sessions, now);
   else if (command.type === "check-delivery") delivery.setSample(command.checks, now);
+  else if (command.type === "ask-in-advance") standIns.askInAdvance(command.standIn, now);
   else if (command.type === "end-stand-in") standIns.end(now);
   else if (command.type === "routing") facts.set({ isRouting: command.isRouting || undefined }, now);
   else if (command.type === "stop")

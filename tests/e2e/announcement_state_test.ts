@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import type { HistoryPage, Overview, ServiceRow } from "#core/report/mod.ts";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { type Finished, run } from "./support/run.ts";
@@ -19,7 +19,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
   let cluster: TestCluster;
   let cookie = "";
   beforeAll(async () => {
-    cluster = await TestCluster.start();
+    cluster = await TestCluster.start({ flags: withoutStandIns });
     const login = await fetch(cluster.loginUrl, { redirect: "manual" });
     cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
     for (const manifest of [firstPool, l2Advertisement, demo, bgp, bgpService]) await cluster.apply(manifest);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { externalIp, leaderOf } from "./support/observe.ts";
@@ -37,7 +37,7 @@ describe.skipIf(lacking !== undefined)(
     });
     beforeAll(async () => {
       mkdirSync(artifacts, { recursive: true });
-      cluster = await TestCluster.start();
+      cluster = await TestCluster.start({ flags: withoutStandIns });
     }, 120_000);
 
     afterAll(() => cluster?.stop());

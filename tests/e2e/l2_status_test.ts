@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import type { Overview, SpeakerDetail } from "#server/mod.ts";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, leaderOf, macOf, serviceEvents } from "./support/observe.ts";
@@ -29,7 +29,7 @@ describe.skipIf(lacking !== undefined)(
     let leader: string;
 
     beforeAll(async () => {
-      cluster = await TestCluster.start();
+      cluster = await TestCluster.start({ flags: withoutStandIns });
       const answer = await fetch(cluster.loginUrl, { redirect: "manual" });
       cookie = answer.headers
         .getSetCookie()

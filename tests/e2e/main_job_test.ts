@@ -1,6 +1,6 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, externalIp, leaderOf, macOf, serviceEvents } from "./support/observe.ts";
@@ -11,7 +11,7 @@ const vip = "192.168.1.240";
 describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start();
+    cluster = await TestCluster.start({ flags: withoutStandIns });
   }, 90_000);
   afterAll(() => cluster?.stop());
 

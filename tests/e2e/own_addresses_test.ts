@@ -2,7 +2,7 @@
 /** A speaker takes no address that is not its own, and draws no traffic to a card that drops it. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
@@ -18,7 +18,7 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
   let cluster: TestCluster;
   let lan: ClusterLan;
   beforeAll(async () => {
-    cluster = await TestCluster.start();
+    cluster = await TestCluster.start({ flags: withoutStandIns });
     lan = new ClusterLan(cluster);
     await cluster.apply([firstPool, l2Advertisement, demo].join("---"));
     await announcerOf(address);

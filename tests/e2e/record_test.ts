@@ -3,6 +3,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
+import { withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService } from "./support/manifests.ts";
 import { must } from "./support/run.ts";
@@ -15,7 +16,7 @@ describe.skipIf(lacking !== undefined)(
     let env: FailoverEnvironment;
     let token: string;
     beforeAll(async () => {
-      env = await FailoverEnvironment.start();
+      env = await FailoverEnvironment.start(3, withoutStandIns);
       token = await env.cluster.kubectl("config", "view", "--raw", "-o", "jsonpath={.users[0].user.token}");
     }, 90_000);
     afterEach(() => env?.cleanUp(), 30_000);

@@ -2,7 +2,7 @@
 /** The features of docs/small_sites.md on the sandbox, as a client on the LAN sees them. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { type DhcpServer, startDhcpServer } from "./support/dhcp_server.ts";
 import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
@@ -69,7 +69,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
   };
 
   beforeAll(async () => {
-    cluster = await TestCluster.start();
+    cluster = await TestCluster.start({ flags: withoutStandIns });
     lan = new ClusterLan(cluster);
     await cluster.apply(demo.replace("LoadBalancer", "ClusterIP"));
     await apply(

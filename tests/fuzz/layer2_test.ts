@@ -185,10 +185,11 @@ fuzz("requests of the delivery check", {
       mac: checkedMac,
       to: checkedMac,
     }));
-    const kind = choose.pick(["check", "stand-in", "result", "listen", "listening", "heard"]);
+    const kind = choose.pick(["check", "stand-in", "result", "listen", "listening", "heard", "in-advance"]);
     const items = {
       check: { tries },
       "stand-in": { tries, test: { witness: "node3", answers } },
+      "in-advance": { tries },
       result: { tallies },
       listen: { frame: new Uint8Array(42) },
     }[kind];

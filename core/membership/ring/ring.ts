@@ -118,6 +118,12 @@ export class Ring {
     return living.length > 0 && living.every(({ heardAt }) => now - heardAt >= timing.silenceMs);
   }
 
+  /** The last sign of life of a member that this node watches; Infinity for any other. */
+  heardAt(node: string): number {
+    const member = this.#context.roster.get(node);
+    return member?.watch.isTarget ? Math.max(member.lastSignAt, member.watch.adoptedAt) : Infinity;
+  }
+
   /** All other speakers that the cluster lists. One that is missing from the list is forgotten, without a verdict. */
   setPeers(peers: readonly RingPeer[], now: number): RingAction[] {
     const { roster, self, timing } = this.#context;

@@ -1,5 +1,7 @@
 import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import {
+  AdvanceRequests,
+  advanceRepeatMs,
   type DeliveryMessage,
   deliveryTopic,
   encodeDelivery,
@@ -23,11 +25,16 @@ export interface StandInDependencies {
   readonly sender: Sender;
   readonly ports: Ports;
   readonly problems: Problems;
+  /** The last sign of life of a speaker; Infinity if this one does not watch it. */
+  heardAt(node: string): number;
 }
 
 /** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
 export class StandInDriver implements Timed {
   readonly #answers: TestAnswers;
+  readonly #requests: AdvanceRequests;
+  /** What this speaker has asked for in advance. */
+  #own: { request: StandInRequest; repeatAt: number } | undefined;
   #standIn: StandIn | undefined;
   #search: { search: StandInSearch; done: (now: number) => void } | undefined;
   #isLeaving = false;
@@ -39,6 +46,12 @@ export class StandInDriver implements Timed {
     private readonly dependencies: StandInDependencies,
   ) {
     this.#answers = new TestAnswers(dependencies.ports, dependencies.problems);
+    this.#requests = new AdvanceRequests(options.heartbeatIntervalMs, dependencies.heardAt);
+  }
+
+  /** The repetition of a request waits for the next heartbeat. */
+  get slackMs(): number {
+    return this.#own?.repeatAt === this.nextDeadline() ? this.options.heartbeatIntervalMs : 0;
   }
 
   /** Whether the node's addresses stay there although its speaker is gone. */
@@ -56,6 +69,15 @@ export class StandInDriver implements Timed {
     this.dependencies.facts.set({ standsInFor: undefined }, now);
   }
 
+  /** Replaces the earlier request. */
+  askInAdvance(request: StandInRequest | undefined, now: number): void {
+    const earlier = this.#own?.request.node;
+    if (earlier !== undefined && earlier !== request?.node)
+      this.#ask("in-advance", { node: earlier, targets: [], limitMs: 0 }, now);
+    this.#own = request && { request, repeatAt: now + advanceRepeatMs };
+    if (request) this.#ask("in-advance", request, now);
+  }
+
   /** Looks for a stand-in, and calls back when it is time for the goodbye. */
   leave(request: StandInRequest | undefined, now: number, done: (now: number) => void): void {
     this.#isLeaving = true;
@@ -70,12 +92,18 @@ export class StandInDriver implements Timed {
       const absent = typeof facts === "string" ? undefined : facts.standsInFor;
       this.#standIns.set(event.node, absent);
       if (absent === this.options.node) this.#search?.search.accepted(now);
+      // Its main thread withdraws the request too, but later.
+      if (typeof facts !== "string" && facts.failsCheck) this.#requests.forget(event.node);
     } else if (event.type === "member") {
-      if (event.state !== "alive") this.#standIns.delete(event.node);
+      if (event.state !== "alive") {
+        this.#standIns.delete(event.node);
+        this.#requests.forget(event.node);
+      }
       if (event.node !== this.#standIn?.request.node) return;
       if (event.state === "alive") this.#standIn.speakerBack(now);
       // Too late: the backups have taken the addresses.
       else if (!this.#standIn.isAccepted) this.end(now);
+      else if (event.state === "dead") this.#standIn.speakerFailed();
     }
   }
 
@@ -86,11 +114,12 @@ export class StandInDriver implements Timed {
       const heard = (at: number): void => this.#send(node, { kind: "heard", number }, at);
       if (this.#answers.listenFor(message.frame, now, heard))
         this.#send(node, { kind: "listening", number }, now);
-    } else if (message.kind === "stand-in" && !this.#isLeaving) {
+    } else if (message.kind === "stand-in" || message.kind === "in-advance") {
       const targets = message.tries.map(({ target }) => target);
       const request = { node, targets, limitMs: number, test: message.test };
-      if (!standIn) this.#standIn = new StandIn(request, this.options.heartbeatIntervalMs, now);
-      else if (standIn.request.node === node) standIn.askedAgain(now);
+      if (message.kind === "in-advance") this.#requests.set(request, now);
+      else if (standIn?.request.node === node) standIn.askedAgain(now);
+      else this.#begin(request, "asked", now);
     } else if (standIn?.request.test?.witness === node) {
       const answer = standIn.request.test.answers[number];
       if (message.kind === "listening" && answer && standIn.listening(number)) this.#answers.send(answer);
@@ -102,23 +131,34 @@ export class StandInDriver implements Timed {
 
   nextDeadline(): number {
     return Math.min(
+      this.#requests.nextDeadline(),
+      this.#own?.repeatAt ?? Infinity,
       this.#standIn?.nextDeadline() ?? Infinity,
       this.#search?.search.nextDeadline() ?? Infinity,
     );
   }
 
   tick(now: number): void {
+    for (const request of this.#requests.takeSilent(now)) this.#begin(request, "silent", now);
+    if (this.#own && this.#own.repeatAt <= now) this.askInAdvance(this.#own.request, now);
     if (this.#standIn && this.#standIn.nextDeadline() <= now) this.#checkAbsent(this.#standIn, now);
     if (!this.#search || this.#search.search.nextDeadline() > now) return;
     const { search, done } = this.#search;
-    const { node, targets, limitMs, test } = search.request;
-    if (search.tick(now) === "ask") {
-      const tries = targets.map((target) => ({ target, syns: 1, acks: 0 }));
-      this.#send(node, { kind: "stand-in", number: limitMs, tries, test }, now);
-    } else {
+    if (search.tick(now) === "ask") this.#ask("stand-in", search.request, now);
+    else {
       this.#search = undefined;
       done(now);
     }
+  }
+
+  #ask(kind: "stand-in" | "in-advance", { node, targets, limitMs, test }: StandInRequest, now: number): void {
+    const tries = targets.map((target) => ({ target, syns: 1, acks: 0 }));
+    this.#send(node, { kind, number: limitMs, tries, test }, now);
+  }
+
+  #begin(request: StandInRequest, cause: "asked" | "silent", now: number): void {
+    if (!this.#isLeaving)
+      this.#standIn ??= new StandIn(request, this.options.heartbeatIntervalMs, now, cause);
   }
 
   #checkAbsent(standIn: StandIn, now: number): void {

@@ -110,6 +110,11 @@ export class RingDriver implements Source, Timed {
     return this.#ring.mayCountAsFailed(now);
   }
 
+  /** The last sign of life of a speaker that this node watches; Infinity for any other. */
+  heardAt(node: string): number {
+    return this.#ring.heardAt(node);
+  }
+
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
   setPeers(peers: readonly HeartbeatPeer[], now: number): void {
     const others = peers.filter(({ node }) => node !== this.#node);

@@ -56,6 +56,8 @@ export class FailoverCluster {
       kubeconfig: this.#file("kubeconfig"),
       namespace: "metallb-system",
       "ring-interval": this.#ringInterval,
+      // A killed speaker stands for a node that fails.
+      "stand-in-time": "0s",
       "pod-name": `speaker-${node}`,
       "node-name": node,
       "ml-bindaddr": address,

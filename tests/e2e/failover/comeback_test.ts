@@ -1,6 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { AnswerLog } from "../support/answer_log.ts";
+import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { l2Advertisement } from "../support/manifests.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
@@ -10,7 +11,7 @@ describe.skipIf(lacking !== undefined)(
   () => {
     let env: FailoverEnvironment;
     beforeAll(async () => {
-      env = await FailoverEnvironment.start();
+      env = await FailoverEnvironment.start(3, withoutStandIns);
     }, 90_000);
     afterEach(async () => {
       await env?.cleanUp();

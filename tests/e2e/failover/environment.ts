@@ -40,8 +40,8 @@ export class FailoverEnvironment {
     this.lan = new ClusterLan(cluster, nodes);
   }
 
-  static async start(nodes = 3): Promise<FailoverEnvironment> {
-    const cluster = await TestCluster.start({ flags: ["--nodes", `${nodes}`] });
+  static async start(nodes = 3, flags: readonly string[] = []): Promise<FailoverEnvironment> {
+    const cluster = await TestCluster.start({ flags: ["--nodes", `${nodes}`, ...flags] });
     const witness = await Witness.start(new ClusterLan(cluster, nodes), "client");
     const env = new FailoverEnvironment(cluster, witness, nodes);
     await cluster.apply(firstPool);
@@ -143,11 +143,22 @@ export class FailoverEnvironment {
 
   /** It answers on its socket, but its caches may still be filling. */
   async speakerServes(node: string): Promise<void> {
+    await eventually(`the speaker of ${node} serves`, async () =>
+      (await this.metrics(node)).includes('metallb_speaker_members{state="alive"}'),
+    );
+  }
+
+  /** Empty if the speaker does not answer. */
+  async metrics(node: string): Promise<string> {
     const socket = `${this.cluster.stateDirectory}/sockets/speaker-${node}.sock`;
-    await eventually(`the speaker of ${node} serves`, async () => {
-      const argv = ["curl", "-sS", "--max-time", "2", "--unix-socket", socket, "http://speaker/metrics"];
-      return (await run(argv)).stdout.includes('metallb_speaker_members{state="alive"}');
-    });
+    return (await run(["curl", "-sS", "--max-time", "2", "--unix-socket", socket, "http://speaker/metrics"]))
+      .stdout;
+  }
+
+  async speakerLog(node: string): Promise<string> {
+    const selected = ["-l", "component=speaker", `--field-selector=spec.nodeName=${node}`, "-o", "name"];
+    const pod = await this.cluster.kubectl("get", "pods", "-n", "metallb-system", ...selected);
+    return this.cluster.kubectl("logs", "-n", "metallb-system", pod.trim());
   }
 
   async #speakers(): Promise<Map<string, { pid: number; state: string }>> {

@@ -1,5 +1,6 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { l2Advertisement } from "../support/manifests.ts";
@@ -10,7 +11,7 @@ const statusNodes = 'jsonpath={.items[?(@.status.serviceName=="staying")].status
 describe.skipIf(lacking !== undefined)(`failback and drain${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await FailoverEnvironment.start();
+    env = await FailoverEnvironment.start(3, withoutStandIns);
   }, 90_000);
   afterEach(async () => {
     await env?.cleanUp();

@@ -1,12 +1,13 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment, lacking, type Served } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await FailoverEnvironment.start();
+    env = await FailoverEnvironment.start(3, withoutStandIns);
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());

@@ -1,5 +1,6 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
@@ -10,7 +11,7 @@ const gapMaxMs = 3_000;
 describe.skipIf(lacking !== undefined)(`an address that moves${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
   beforeAll(async () => {
-    env = await FailoverEnvironment.start();
+    env = await FailoverEnvironment.start(3, withoutStandIns);
   }, 90_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());

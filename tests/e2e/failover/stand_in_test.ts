@@ -1,6 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
+import { whileHolding } from "../support/held_connections.ts";
 import { firstPool } from "../support/manifests.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
@@ -26,6 +27,33 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
     await env?.cleanUp();
   }, 60_000);
   afterAll(() => env?.stop());
+
+  test("a killed speaker cuts no connection, and new clients are answered until it is back", async () => {
+    const { address, announcer } = await env.serve("killed", { families: "RequireDualStack" });
+    const others = ["node1", "node2", "node3"].filter((node) => node !== announcer);
+    const hasStandIn = async (): Promise<boolean> => {
+      const all = await Promise.all(others.map((node) => env.metrics(node)));
+      return all.some((text) =>
+        new RegExp(`^metallb_speaker_standing_in.*absent="${announcer}".* 1$`, "m").test(text),
+      );
+    };
+    await eventually("a stand-in is asked in advance", async () => {
+      const log = await env.speakerLog(announcer);
+      return log
+        .match(/(a|no) stand-in is asked in advance/g)
+        ?.at(-1)
+        ?.startsWith("a");
+    });
+    const held = await whileHolding(env.lan, [address], 20, async () => {
+      await env.cluster.sandbox("kill", "speaker", announcer);
+      await eventually("another speaker stands in", hasStandIn);
+      expect(await eventually("ARP is answered", () => env.lan.answerer(address))).toBe(announcer);
+      await env.startSpeaker(announcer);
+      await eventually("the stand-in is over", async () => !(await hasStandIn()));
+    });
+    expect(held[address]).toMatchObject({ connections: 20, cut: 0 });
+    expect(await env.announcer(address)).toBe(announcer);
+  }, 90_000);
 
   test.each(inspections)(
     "behind %s inspection the addresses of a speaker that stops move, after two dropped frames",

@@ -26,6 +26,9 @@ export function missing(...programs: string[]): string | undefined {
 /** The first line of output is the sandbox's process id. */
 const launcher = [...outlastTimeouts("TERM"), "sh", "-c", 'echo $$; exec "$@"', "sh"];
 
+/** Flags of a sandbox in which the addresses of a killed speaker move, as those of a dead node do. */
+export const withoutStandIns = ["--stand-in-time", "0s"];
+
 interface ClusterOptions {
   flags?: string[];
   stateDirectory?: string;

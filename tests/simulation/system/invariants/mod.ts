@@ -72,7 +72,7 @@ export class Invariants {
       if (!isWrong) await checkVerdict(this.world, failAfter(contestedMs));
       if (!isWrong) await this.#reports.checkStatuses(failAfter(contestedMs));
     }
-    this.#checkFlaps();
+    await this.#checkFlaps();
   }
 
   /** Waits out the time that recovery may take, and then expects a correct cluster in which nothing happens. */
@@ -82,7 +82,7 @@ export class Invariants {
     await Bun.sleep(disturbances.calmAtMs() - scheduler.nowMs);
     const isDamping = await this.#isAnyNodeDamped();
     await Bun.sleep(settleMs);
-    this.#checkFlaps();
+    await this.#checkFlaps();
     this.isDamping = isDamping;
     this.forgetPast();
     this.#checkNetwork(scheduler.fail);
@@ -109,12 +109,14 @@ export class Invariants {
     checkRoutes(this.world, this.addresses, fail);
   }
 
-  /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. An update moves nothing. */
-  #checkFlaps(): void {
+  /** An address moves away from the node that failed, and back. Bounded spread may move it on from the backup. A speaker's update or crash moves nothing, unless it is damped for that crash. */
+  async #checkFlaps(): Promise<void> {
     const isSpread = this.world.operator.wanted.l2.values().some((each) => each.isSpread);
     const { failingNode, onlyFault } = this.announcers;
     if (!failingNode || this.isDamping) return;
-    const hasStandIn = onlyFault?.fault === "replace" && !onlyFault.isInspected;
+    const isKept =
+      onlyFault?.fault === "replace" || (onlyFault?.fault === "crash" && !(await this.#isAnyNodeDamped()));
+    const hasStandIn = isKept && !onlyFault.isInspected;
     this.announcers.checkMoves(hasStandIn ? 0 : isSpread ? 3 : 2);
   }
 

@@ -11,3 +11,6 @@ episodes:
   - - { atMs: 0, fault: replace, component: speaker, node: node1, forMs: 8000, isInspected: true }
   - - { atMs: 0, fault: replace, component: speaker, node: node2, forMs: 8000, isInspected: true }
   - - { atMs: 0, fault: replace, component: speaker, node: node3, forMs: 8000, isInspected: true }
+  - - { atMs: 0, fault: crash, component: speaker, node: node1, forMs: 8000, isInspected: true }
+  - - { atMs: 0, fault: crash, component: speaker, node: node2, forMs: 8000, isInspected: true }
+  - - { atMs: 0, fault: crash, component: speaker, node: node3, forMs: 8000, isInspected: true }
