@@ -15,6 +15,7 @@ test("Facts sends all facts after each change, without link-local networks", () 
   const alone = {
     ranksReadiness: true,
     knowsDelivery: true,
+    failingAddresses: [],
     isTruncated: false,
     stableSince: 1_000,
     flaps: 0,
