@@ -24,8 +24,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "one-announcer",
     seed: 727,
     file: "core/speaker/members.ts",
-    find: "this.#verdicts.set(node,",
-    replace: `if (this.#verdicts.get(node)?.state !== "dead") $&`,
+    find: `return this.get(node)?.state === "alive";`,
+    replace: `if (this.#verdicts.get(node)?.state === "dead") this[node] = "lost"; if (this[node]) return false; $&`,
   },
   /** A session ignores that the node's addresses changed. */
   "stale-next-hop": {
@@ -79,9 +79,17 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unranked-delivery": {
     breaks: "delivering",
     seed: 39,
-    file: "core/l2/election/criteria.ts",
-    find: "node.failsCheck === true",
+    file: "core/cluster/nodes.ts",
+    find: "hasSpeaker && (failsCheck || failingAddresses)",
     replace: "false",
+  },
+  /** One Service is enough to make a node fail. */
+  "condemning-service": {
+    breaks: "moves-alone",
+    seed: 6,
+    file: "core/delivery/delivery_check.ts",
+    find: "? wholeNodeFailures(all)",
+    replace: "? all.filter(({ failure }) => failure)",
   },
   /** A backup takes the addresses of a node that has a stand-in. */
   "hasty-backup": {
