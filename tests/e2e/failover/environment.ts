@@ -137,7 +137,7 @@ export class FailoverEnvironment {
   }
 
   async startSpeaker(node: string): Promise<void> {
-    await this.cluster.sandbox("start", "speaker", node);
+    await this.cluster.control({ verb: "start", part: "speaker", node });
     await this.speakerServes(node);
   }
 
@@ -162,9 +162,7 @@ export class FailoverEnvironment {
   }
 
   async #speakers(): Promise<Map<string, { pid: number; state: string }>> {
-    const { stations } = JSON.parse(await this.cluster.sandbox("status", "--json")) as {
-      stations: { name: string; processes: { name: string; pid: number; state: string }[] }[];
-    };
+    const { stations } = await this.cluster.status();
     const found = stations.flatMap(({ name, processes }) =>
       processes.filter((process) => process.name === "speaker").map((speaker) => [name, speaker] as const),
     );

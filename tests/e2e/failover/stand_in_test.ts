@@ -45,9 +45,12 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
         ?.startsWith("a");
     });
     const held = await whileHolding(env.lan, [address], 20, async () => {
-      await env.cluster.sandbox("kill", "speaker", announcer);
+      await env.cluster.control({ verb: "kill", part: "speaker", node: announcer });
       await eventually("another speaker stands in", hasStandIn);
-      expect(await eventually("ARP is answered", () => env.lan.answerer(address))).toBe(announcer);
+      await eventually("ARP is answered", () => env.lan.answerer(address));
+      await env.lan.run("client", "ip", "neigh", "flush", "all");
+      const { stdout } = await env.lan.run("client", "curl", "-sS", "--max-time", "10", `http://${address}/`);
+      expect(stdout).toContain(`received by ${announcer}`);
       await env.startSpeaker(announcer);
       await eventually("the stand-in is over", async () => !(await hasStandIn()));
     });
