@@ -281,6 +281,7 @@ function isDue({ status, hasPassed, since, triedAt }: Entry, now: number): boole
 }
 
 function depthOf({ status, since }: Entry, now: number): Depth {
-  if (status === "failed" || (status === "new" && now - since < newServiceMs)) return "one-try";
+  if (status === "failed") return "unless-reference-passes";
+  if (status === "new" && now - since < newServiceMs) return "one-try";
   return status === "unanswered" ? "if-reference-passes" : "full";
 }

@@ -23,7 +23,7 @@ function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceChec
       isClusterIp,
       ports: [{ port: 80, nodePort: 30_080 }],
     },
-    ...{ isLocal: false, hasOwnPods: false, isAskedByPodsNode: false, revision: 0 },
+    ...{ isLocal: false, hasOwnPods: false, hasAllPods: false, isAskedByPodsNode: false, revision: 0 },
     askers: others.map((node) => path(node, "own")),
     references: others.map((node) => path(node, node)),
     ...more,
@@ -292,6 +292,16 @@ describe("only the Services that fail are listed, and never the node", () => {
     expect(failedOf(node)).toEqual(new Set("ab"));
   });
 
+  test("if all namespaces admit only clients, and this node has the Pods", () => {
+    const [cluster, own] = [{ hasAllPods: true }, local];
+    const node = working(
+      ["a", "b"].flatMap((owner) => [checkOf(`${owner}/cluster`, cluster), checkOf(`${owner}/local`, own)]),
+    );
+    node.network = (packet) => (packet.target.from.endsWith("local") ? undefined : ownDrops(packet));
+    node.run(60_000);
+    expect(node.hasFailed).toEqual(new Set(["a/cluster", "b/cluster"]));
+  });
+
   test("if the control plane goes away while two namespaces fail", () => {
     const node = working([...clusterIps, ...many("a", 1), ...many("b", 1)]);
     node.network = withoutClusterIps(ownDrops);
@@ -416,6 +426,22 @@ describe("DeliveryCheck", () => {
       return Math.floor(node.run(60_000, isOver) / 5_000) * 5;
     });
     expect(holds).toEqual([5, 10, 20]);
+  });
+
+  test("no longer lists a Service once it fails through the references too", () => {
+    const node = working();
+    node.network = ownDrops;
+    node.untilFailing("web");
+    node.network = () => undefined;
+    node.run(20_000);
+    expect(node.state).toMatchObject({ failedServices: [], unanswered: [{ service: "web" }] });
+  });
+
+  test("keeps listing a Service that fails, though SYNs through the references are lost", () => {
+    const [node, lost] = [working(), chance(0.3)];
+    node.network = (packet) => (lost() ? undefined : ownDrops(packet));
+    node.untilFailing("web");
+    expect(node.run(hourMs, () => node.state?.failedServices.length === 0)).toBe(hourMs);
   });
 
   test("clears a node that has nothing left to check", () => {

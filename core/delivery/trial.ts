@@ -38,9 +38,10 @@ export type Outcome =
 
 /**
  * How far a trial goes when its first SYN gets no answer. "if-reference-passes" is for a Service that is known not to
- * answer, which should not get a burst each time. "urgent" is "full" without the first round.
+ * answer, which should not get a burst each time, and "unless-reference-passes" for one that is known to fail. "urgent"
+ * is "full" without the first round.
  */
-export type Depth = "one-try" | "if-reference-passes" | "full" | "urgent";
+export type Depth = "one-try" | "if-reference-passes" | "unless-reference-passes" | "full" | "urgent";
 
 /** What one node sends to one target in a round. */
 export interface RoundPart {
@@ -114,8 +115,10 @@ export class Trial {
     // A busy sender may have left tries out.
     this.#passes += Math.min(reference?.answered ?? 0, own.sent);
     if (this.#passes >= passesToFail) return this.#failed();
-    if (this.#passes > 0) return isLast || this.depth === "one-try" ? { outcome: "unknown" } : undefined;
-    return isFull && this.#round < roundsWithoutPassMax ? undefined : this.#changePort();
+    const isFailing = this.depth === "unless-reference-passes";
+    if (this.#passes > 0)
+      return isLast || isFailing || this.depth === "one-try" ? { outcome: "unknown" } : undefined;
+    return (isFull || isFailing) && this.#round < roundsWithoutPassMax ? undefined : this.#changePort();
   }
 
   #part(

@@ -59,6 +59,8 @@ export interface ServiceCheck {
   readonly isLocal: boolean;
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
   readonly hasOwnPods: boolean;
+  /** Under the policy Cluster, this node has all Pods. */
+  readonly hasAllPods: boolean;
   /** The asker has all Pods. With direct server return their replies stay inside it, where it does not hear them. */
   readonly isAskedByPodsNode: boolean;
   /** Changes with the Service and its endpoints. */

@@ -18,7 +18,7 @@ export function clusterIpServices(ownNamespace: string): string[] {
 
 /** What is known about one address. */
 export interface Evidence {
-  readonly check: Pick<ServiceCheck, "owner" | "address" | "isClusterIp">;
+  readonly check: Pick<ServiceCheck, "owner" | "address" | "isClusterIp" | "hasAllPods">;
   readonly status: "new" | "passed" | "unanswered" | "failed";
   /** It has answered through this node at some time. */
   readonly hasPassed: boolean;
@@ -38,9 +38,10 @@ export function wholeNodeFailures<One extends Evidence>(all: readonly One[]): On
 
 function failuresOfFamily<One extends Evidence>(all: readonly One[], isAnyPassing: boolean): One[] {
   const passing = all.filter(({ status }) => status === "passed");
-  const failing = all.filter(
-    ({ status, hasStopped }) => status === "failed" && (hasStopped || !isAnyPassing),
-  );
+  const failing = all
+    .filter(({ status, hasStopped }) => status === "failed" && (hasStopped || !isAnyPassing))
+    // With Cilium a policy sees that the SYN is a node's only on the Pod's own node. Other nodes translate the source.
+    .filter(({ check }) => check.isClusterIp || !check.hasAllPods);
   const owners = ownersOf(failing);
   if (owners.size < 2) return [];
   const clusterIps = failing.filter(({ check }) => check.isClusterIp).length;

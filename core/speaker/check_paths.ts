@@ -78,6 +78,7 @@ export function checksOf(
       ports,
       isLocal,
       hasOwnPods,
+      hasAllPods: !isLocal && endpoints.every(({ nodeName }) => nodeName === own.name),
       isAskedByPodsNode: trusted.length === 0,
       askers,
       references,

@@ -217,6 +217,12 @@ describe("the sample", () => {
     expect(speaker.standIn()?.targets).toHaveLength(2);
   });
 
+  test("says which Services have all their Pods on this node", () => {
+    const { start, last, service } = cluster();
+    start(...service(1, {}, ["node1"]), ...service(2, {}, ["node1", "node2"]));
+    expect(last("check-delivery").checks.map(({ hasAllPods }) => hasAllPods)).toEqual([true, false]);
+  });
+
   test("is sent by the node with all Pods only if there is no other", () => {
     const { start, play, last, member, service } = cluster();
     start(...service(1, {}, ["node2"]));

@@ -54,7 +54,7 @@ export const announcementsTexts = {
   "delivery.failed-by-others":
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was tried. Check its forwarding, firewall, routes to Pods and kube-proxy",
   "delivery.unanswered":
-    "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves. Check the application and its network policies",
+    '{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves. Check the application and its network policies. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
   "bgp.no-graceful-restart":
     "BGPPeer {peer} asks for graceful restart, but the router did not agree with {nodes}. A speaker's restart withdraws its routes and cuts connections. Turn on the router's helper mode",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain)",

@@ -56,7 +56,7 @@ export const announcementsKo = {
   "delivery.failed-by-others":
     "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다. 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
   "delivery.unanswered":
-    "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다. 애플리케이션과 네트워크 정책을 확인하세요",
+    '{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다. 애플리케이션과 네트워크 정책을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
   "bgp.no-graceful-restart":
     "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다. 라우터의 헬퍼 모드를 켜세요",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain)",

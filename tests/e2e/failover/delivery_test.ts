@@ -124,7 +124,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
   test("one namespace cannot make a node fail, but all together can", async () => {
     const expose = async (namespace: string, ...flags: string[]) => {
       const kubectl = (...args: string[]) => env.cluster.kubectl("-n", namespace, ...args);
-      await kubectl("create", "deployment", "app", "--image=nginx", "--port=80");
+      await kubectl("create", "deployment", "app", "--image=nginx", "--port=80", "--replicas=3");
       await kubectl("expose", "deployment/app", "--type=LoadBalancer", "--port=80", ...flags);
       const path = "-o=jsonpath={.status.loadBalancer.ingress[0].ip}";
       return eventually(
@@ -134,7 +134,8 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     };
     const address = await expose("kube-public", "--protocol=UDP");
     const announcer = await env.announcer(address);
-    const own = await Promise.all(["first", "second"].map((name) => env.serve(name)));
+    const app = nodes.find((node) => node !== announcer);
+    const own = await Promise.all(["first", "second"].map((name) => env.serve(name, { app })));
     await Bun.sleep(firstChecksMs);
     await drop(announcer, "ip daddr 192.168.1.240/28");
     for (const { name } of own)
