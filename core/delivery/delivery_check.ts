@@ -187,7 +187,8 @@ export class DeliveryCheck {
     if (outcome) conclude(entry, outcome, now);
     else this.#tried.push(entry);
     if (before !== "passed" || entry.status !== "passed") this.#judgeAt = now;
-    if (!isAlarm && !(before === "failed" && entry.status === "passed")) return;
+    const isMended = (before === "failed" || before === "unanswered") && entry.status === "passed";
+    if (!isAlarm && !isMended) return;
     entry.raisesAlarm = false;
     for (const other of all)
       if (other.status === before) this.#beginTrial(other, isAlarm ? "urgent" : "one-try", now);
@@ -251,7 +252,8 @@ function newEntry(check: ServiceCheck, since: number): Entry {
 }
 
 function conclude(entry: Entry, result: Outcome, now: number): void {
-  const isDoubtful = result.outcome === "failed" && entry.check.isAskedByPodsNode && !entry.isProven;
+  const { isAskedByPodsNode, hasAllPods } = entry.check;
+  const isDoubtful = result.outcome === "failed" && (isAskedByPodsNode || hasAllPods) && !entry.isProven;
   const status = isDoubtful ? "unanswered" : result.outcome;
   entry.trial = undefined;
   if (status === "unknown") return;

@@ -369,6 +369,12 @@ describe("a Service that has never answered", () => {
       { unchecked: [web], unanswered: [] },
     ],
     [
+      "is not checked through the node with all its Pods",
+      { hasAllPods: true },
+      ownDrops,
+      { unchecked: [web] },
+    ],
+    [
       "points to the network if its node port answers",
       {},
       ({ target }) => (target.port === 80 ? undefined : "answered"),
@@ -442,6 +448,16 @@ describe("DeliveryCheck", () => {
     node.network = (packet) => (lost() ? undefined : ownDrops(packet));
     node.untilFailing("web");
     expect(node.run(hourMs, () => node.state?.failedServices.length === 0)).toBe(hourMs);
+  });
+
+  test("ends the problems of all Services together when they answer again", () => {
+    const node = working(many("a", 16));
+    node.network = () => undefined;
+    node.run(60_000);
+    expect(node.state?.unanswered).toHaveLength(16);
+    node.network = () => "answered";
+    node.run(3_000);
+    expect(node.state?.unanswered).toEqual([]);
   });
 
   test("clears a node that has nothing left to check", () => {

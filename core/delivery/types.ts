@@ -59,7 +59,10 @@ export interface ServiceCheck {
   readonly isLocal: boolean;
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
   readonly hasOwnPods: boolean;
-  /** Under the policy Cluster, this node has all Pods. */
+  /**
+   * Under the policy Cluster, this node has all Pods. A network policy then sees the asker's address, while other nodes
+   * translate it to one that the policy may admit.
+   */
   readonly hasAllPods: boolean;
   /** The asker has all Pods. With direct server return their replies stay inside it, where it does not hear them. */
   readonly isAskedByPodsNode: boolean;

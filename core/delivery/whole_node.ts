@@ -40,7 +40,7 @@ function failuresOfFamily<One extends Evidence>(all: readonly One[], isAnyPassin
   const passing = all.filter(({ status }) => status === "passed");
   const failing = all
     .filter(({ status, hasStopped }) => status === "failed" && (hasStopped || !isAnyPassing))
-    // With Cilium a policy sees that the SYN is a node's only on the Pod's own node. Other nodes translate the source.
+    // One policy for the whole cluster would make them all fail.
     .filter(({ check }) => check.isClusterIp || !check.hasAllPods);
   const owners = ownersOf(failing);
   if (owners.size < 2) return [];
