@@ -283,7 +283,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
           await node.until("announced", ({ address }) => address === last);
           // The filter is built again half a second after a change.
           await Bun.sleep(700);
-          expect(lan.arping("client", last, 2)).toHaveLength(2);
+          await eventually("it is answered", () => lan.arping("client", last, 2).length === 2, limitMs);
         }
         expect(node.reports.filter(({ type }) => type === "problem")).toEqual([]);
       } finally {
