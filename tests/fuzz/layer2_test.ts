@@ -203,6 +203,7 @@ fuzz("requests of the delivery check", {
         address: new Uint8Array(family === "ipv4" ? 4 : 16),
         ports: [50_000],
       }),
+      renewPorts() {},
       send: (segment) => void (encodeSegment(segment) && sent++),
     };
     if (message && "tries" in message) new Sender(links, () => 0.5).run(message.tries, 0, () => {});
