@@ -23,6 +23,11 @@ export const systemClock: Clock = {
   random: () => Math.random(),
 };
 
+/** Both clocks now, as core's `Moment`. */
+export function momentOf(clock: TimeSource): { wallMs: number; steadyMs: number } {
+  return { wallMs: clock.now(), steadyMs: clock.steady() };
+}
+
 /** Resolves after `delayMs`, or at once when the signal aborts. */
 export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -129,7 +129,7 @@ describe("ConfigurationEvents", () => {
     await nodeAt("198.51.100.9", 60_000);
     expect(events).toEqual([]);
     await nodeAt("192.0.2.9", 60_000);
-    expect([reasons(events), events[0].endsWith("(lint.node-address)")]).toEqual([
+    expect([reasons(events), events[0].endsWith("(docs/problems.md#lint.node-address)")]).toEqual([
       ["ConfigurationWarning IPAddressPool/lan"],
       true,
     ]);

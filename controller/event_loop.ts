@@ -1,5 +1,5 @@
-import { Deadline } from "#clock/mod.ts";
-import { type ClusterEvent, ClusterState, type Moment, type StateChanges } from "#core/cluster/mod.ts";
+import { Deadline, momentOf } from "#clock/mod.ts";
+import { type ClusterEvent, ClusterState, type StateChanges } from "#core/cluster/mod.ts";
 import type { Runtime } from "./context.ts";
 
 /** `tookMs`: the time to apply the event. */
@@ -21,7 +21,7 @@ export class EventLoop {
 
   constructor({ clock, signal }: Pick<Runtime, "clock" | "signal">, options: ClusterState["options"]) {
     this.#clock = clock;
-    this.state = new ClusterState(options, this.#now());
+    this.state = new ClusterState(options, momentOf(clock));
     this.#deadline = new Deadline(clock, signal, () => this.send({ type: "tick" }));
   }
 
@@ -38,18 +38,14 @@ export class EventLoop {
     this.#isRunning = true;
     try {
       for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
-        const now = this.#now();
+        const now = momentOf(this.#clock);
         const changes = this.state.apply(next, now);
-        const tookMs = this.#clock.steady() - now.steady;
+        const tookMs = this.#clock.steady() - now.steadyMs;
         for (const listener of this.#listeners) listener(changes, tookMs);
       }
     } finally {
       this.#isRunning = false;
       this.#deadline.set(this.state.nextDeadline());
     }
-  }
-
-  #now(): Moment {
-    return { wall: this.#clock.now(), steady: this.#clock.steady() };
   }
 }

@@ -36,11 +36,11 @@ export class Lasting<Value> {
     for (const value of values) {
       const key = this.keyOf(value);
       const { since = now, hasLasted: wasReported = false } = this.#known.get(key) ?? {};
-      const dueAt = since.steady + this.durationMsOf(value);
-      const hasLasted = now.steady >= dueAt;
+      const dueAt = since.steadyMs + this.durationMsOf(value);
+      const hasLasted = now.steadyMs >= dueAt;
       known.set(key, { value, since, hasLasted });
       if (!hasLasted) nextAt = Math.min(nextAt ?? dueAt, dueAt);
-      else lasting.push({ ...value, since: since.wall });
+      else lasting.push({ ...value, since: since.wallMs });
       if (hasLasted && !wasReported) started.push(value);
     }
     const ended = [...this.#known].flatMap(([key, one]) =>

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { Lasting } from "./lasting.ts";
 
 /** The wall clock is an hour ahead. */
-const at = (steady: number) => ({ steady, wall: steady + 3_600_000 });
+const at = (steadyMs: number) => ({ steadyMs, wallMs: steadyMs + 3_600_000 });
 const values = (...names: string[]) => names.map((name) => ({ name }));
 
 describe("Lasting", () => {

@@ -3,11 +3,10 @@ import {
   type ClusterEvent,
   type ClusterState,
   isEqual,
-  type ServiceStatus,
   type ValidatedConfiguration,
 } from "#core/cluster/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
-import { countByStatus, issuesOf, speakerRows, waitingServices } from "#core/report/mod.ts";
+import { isAnnouncedElsewhere, issuesOf, speakerRows } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
 import type { EventLoop } from "./event_loop.ts";
 
@@ -159,17 +158,21 @@ export class ControllerMetrics extends ComponentMetrics {
   }
 
   #services(state: ClusterState, clock: Pick<Clock, "now">): void {
-    const counts = (): Record<ServiceStatus, number> => countByStatus(state.services.values());
+    const { pending } = state.byStatus;
     this.live(
       "metallb_controller_services",
-      "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending",
+      "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending, elsewhere (not announced on purpose)",
       ["state"],
       (gauge) => {
-        for (const [status, count] of Object.entries(counts())) gauge.set({ state: status }, count);
+        const { unannounced } = state.byStatus;
+        const elsewhere = [...unannounced].filter(({ key }) => isAnnouncedElsewhere(state, key)).length;
+        for (const [status, { size }] of Object.entries(state.byStatus)) gauge.set({ state: status }, size);
+        gauge.set({ state: "unannounced" }, unannounced.size - elsewhere);
+        if (elsewhere > 0) gauge.set({ state: "elsewhere" }, elsewhere);
       },
     );
     this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
-      gauge.set(counts().pending),
+      gauge.set(pending.size),
     );
     this.live(
       "metallb_controller_service_pending_oldest_seconds",
@@ -177,7 +180,10 @@ export class ControllerMetrics extends ComponentMetrics {
       [],
       (gauge) => {
         const now = clock.now();
-        gauge.set((now - Math.min(now, waitingServices(state)[0]?.since ?? now)) / 1000);
+        let oldest = now;
+        for (const { key } of pending)
+          oldest = Math.min(oldest, state.book.view(key)?.creationTimestampMs ?? now);
+        gauge.set((now - oldest) / 1000);
       },
     );
   }

@@ -24,9 +24,24 @@ async function* outputOf([name = "", ...args]: readonly string[], input = ""): A
   throw new Error(`${name} failed: ${complaint?.slice(0, 200) || (child.signalCode ?? child.exitCode)}`);
 }
 
-/** Runs an nftables script as one transaction. Needs CAP_NET_ADMIN, as do the functions below. */
-export async function runNft(script: string): Promise<void> {
-  await Array.fromAsync(outputOf(["nft", "--file", "-"], script));
+let hasNftCrashed = false;
+
+/**
+ * Runs an nftables script for one table as one transaction. Needs CAP_NET_ADMIN, as do the functions below.
+ *
+ * Before a change, nft 1.0.6 reads the sets of all tables, and crashes on those that nft 1.1 has made. If the script ends
+ * with a listing, it reads only that table. That is slower, and leaves an empty table in place of a deleted one.
+ */
+export async function runNft(table: string, script: string): Promise<void> {
+  const listing = `add table ${table}\nadd chain ${table} listed\nlist chain ${table} listed\n`;
+  const isListed = hasNftCrashed;
+  try {
+    await Array.fromAsync(outputOf(["nft", "--file", "-"], isListed ? script + listing : script));
+  } catch (error) {
+    if (isListed || !`${error}`.endsWith("SIGSEGV")) throw error;
+    hasNftCrashed = true;
+    await runNft(table, script);
+  }
 }
 
 /** A table such as `ip filter`, as JSON. */

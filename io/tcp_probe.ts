@@ -59,8 +59,8 @@ export class TcpProbePorts {
 }
 
 /**
- * For a packet socket of every EtherType: passes the headers of SYN-ACKs and resets to the ports, on exactly this
- * interface. A tunnel's packets begin with the IP header.
+ * For a packet socket of every EtherType: passes the headers of SYN-ACKs and resets to the ports, and of SYNs from
+ * them, on exactly this interface. A tunnel's packets begin with the IP header.
  */
 export function tcpReplyFilter(
   interfaceIndex: number,
@@ -72,9 +72,13 @@ export function tcpReplyFilter(
     { load: 1, at: ipAt + protocolAt },
     { ifEqual: tcp, otherwise: "drop" },
     { load: 1, at: ipAt + tcpAt + 13 },
+    { ifEqual: tcpFlag.syn, matched: `SYN at ${tcpAt}` },
     { and: tcpFlag.syn | tcpFlag.reset },
     { ifEqual: 0, matched: "drop" },
     { load: 2, at: ipAt + tcpAt + 2 },
+    { goto: "port" },
+    { label: `SYN at ${tcpAt}` },
+    { load: 2, at: ipAt + tcpAt },
     { goto: "port" },
   ];
   return assemble([

@@ -52,6 +52,6 @@ test("servingCount() counts each Pod that can serve once, although only one endp
     for (const slice of slices) handler.changed(slice, undefined, slice.name);
   };
   const index = new EndpointIndex({ subscribe }, () => {});
-  expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([1, 1, 0]);
+  expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([1, 1, 1]);
   expect([index.servingCount("shop/web"), index.servingCount("shop/other")]).toEqual([3, 0]);
 });

@@ -1,4 +1,5 @@
-import { unreachableCodes } from "#core/config/mod.ts";
+import { isEqual } from "#core/cluster/mod.ts";
+import { rowOf } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { PoolRefusal, ServiceDetail, ServiceExplanation, ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
@@ -6,7 +7,8 @@ import { serviceState } from "./service_state.ts";
 
 /** The answer of `GET /api/v1/services/{namespace}/{name}/explain`. */
 export function explanationOf(service: ServiceDetail, words: Words): ServiceExplanation {
-  const { namespace, name, addresses, pool, missing, refusals, trace } = service;
+  const { namespace, name, addresses, pool, isReachable, problem, missing, shares, refusals, trace } =
+    service;
   const state = serviceState(service).key;
   return {
     namespace,
@@ -15,7 +17,10 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
     summary: summaryOf(service, words),
     addresses,
     pool,
+    isReachable,
+    problem,
     missing,
+    shares,
     refusals,
     trace,
   };
@@ -25,15 +30,33 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
 export function summaryOf(service: ServiceDetail, words: Words): string {
   const unusual = [
     service.trace.find(({ why }) => why.code.startsWith("address.kept-")),
-    service.trace.find(({ why }) => unreachableCodes.has(why.code)),
-  ].flatMap((step) => (step ? [words.reason(step.why)] : []));
-  const summary = joined([outcome(service, words), ...partialText(service, words), ...unusual], words);
+    service.trace.find(({ why }) => rowOf(why)?.effect === "some-clients"),
+  ].flatMap((step) => (step && !isEqual(step.why, service.problem?.why) ? [words.reason(step.why)] : []));
+  const summary = joined(
+    [outcome(service, words), ...partialText(service, words), ...problemText(service, words), ...unusual],
+    words,
+  );
   return /[.!?]$/.test(summary) ? summary : `${summary}.`;
 }
 
 function partialText(service: ServiceDetail, { t, reason }: Words): string[] {
   const [first] = serviceState(service).key === "partial" ? (service.missing ?? []) : [];
   return first ? [t("summary.partial", { why: reason(first.why) })] : [];
+}
+
+/** The problem that the overview shows for it, unless its own reason has said that. */
+function problemText(
+  { problem, pending, missing, announcers, isReachable }: ServiceDetail,
+  { t, reason }: Words,
+): string[] {
+  const { code, why } = problem ?? {};
+  if (!why) return [];
+  if (announcers.length > 0 && !isReachable) return [t("summary.unreachable", { why: reason(why) })];
+  const isSaid =
+    code === "pool.full" ||
+    code === "lint.pool-unadvertised" ||
+    why.code === (pending ?? missing?.[0]?.why)?.code;
+  return isSaid ? [] : [t("summary.cause", { why: reason(why) })];
 }
 
 function outcome(service: ServiceDetail, words: Words): string {
@@ -47,6 +70,7 @@ function outcome(service: ServiceDetail, words: Words): string {
   const held = { service: subject, addresses, pool: service.pool ?? "–" };
   if (state === "announced" || state === "partial")
     return t("summary.announced", { ...held, who: announcersText(service, words) });
+  if (service.isReachable) return t("summary.elsewhere", held);
   const why = service.pending === undefined ? undefined : words.reason(service.pending);
   return why === undefined ? t("summary.notYet", held) : t("summary.unannounced", { ...held, why });
 }

@@ -1,4 +1,6 @@
 /** The words of a problem, for its card and for `metallb status`. */
+import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import type { Problem } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 
@@ -16,4 +18,26 @@ export function effectTexts({ effect }: Problem, { t }: Words): string[] {
   return (["down", "waiting", "partial"] as const).flatMap((state) =>
     effect?.[state] ? t(`problems.${state}`, { count: effect[state] }) : [],
   );
+}
+
+/** The entry of a code in the manual. */
+export function problemEntry(
+  code: ProblemCode,
+  words: Words,
+): { title: string; message: string; facts: string[] } {
+  const { t } = words;
+  const { kind, severity, effect, mayBeIntended, needsSpeakers, remedy } = problemTable[code];
+  const facts = [
+    `${t(`severity.${severity}`)}.`,
+    t(`help.effect.${effect}`),
+    mayBeIntended && t("help.intended"),
+    mayBeIntended && effect === "unannounced" && t("help.elsewhere"),
+    needsSpeakers && t("help.speakers"),
+    remedy && remedy !== "remedy.edit" && t("help.remedy", { label: words.reason(reason(remedy)) }),
+  ];
+  return {
+    title: t(`attention.${kind}`),
+    message: words.reason(reason(code)),
+    facts: facts.flatMap((fact) => fact || []),
+  };
 }

@@ -12,8 +12,11 @@ export function serviceState(service: ServiceRow): { key: ServiceState; tone: To
   return { key: "announced", tone: "good" };
 }
 
-/** The state as a mark. */
+/** The state as a mark, unless it says nothing about whether clients reach the Service. */
 export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; word: string } {
   const { key, tone } = serviceState(service);
+  if (key === "unannounced" && service.isReachable) return { tone: "idle", word: t("service.elsewhere") };
+  if (service.announcers.length > 0 && !service.isReachable)
+    return { tone: "critical", word: t("service.unreachable") };
   return { tone, word: t(`service.${key}`) };
 }

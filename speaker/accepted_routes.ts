@@ -1,5 +1,4 @@
 /** Keeps the node's routing table in line with the routes that its BGPPeers may give it (`metallb.io/accept-routes`). */
-import { sleep } from "#clock/mod.ts";
 import {
   type ClusterNetworks,
   type KernelRoutes,
@@ -14,24 +13,22 @@ import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { listIp, runIp } from "#io/mod.ts";
 import { type PeerImport, restartTimeSeconds } from "./bgp/mod.ts";
 import type { Connection } from "./options.ts";
+import { type KernelPart, Reconciler } from "./traffic/mod.ts";
 
-/** The table is read this often, to restore what another program has removed. */
-const checkEveryMs = 5_000;
 /** The UPDATEs of this time become one change of the table. */
 const pauseMs = 100;
 /** For each peer, of the installed routes and of the refused ones. */
 const listedMax = 50;
 
 /** A failure of `ip` never stops the speaker: it is reported, and tried again. */
-export class AcceptedRoutes {
+export class AcceptedRoutes implements KernelPart {
   readonly #connection: Connection;
   readonly #startedAt: number;
-  readonly #stopped = new AbortController();
+  readonly #reconciler: Reconciler;
+  #isStopping = false;
   #peers: readonly PeerImport[] = [];
   /** Of the routes in `#peers` at the last plan. */
-  #revision = "";
-  #wake = new AbortController();
-  #running: Promise<void> | undefined;
+  #revision: string | undefined;
   /** Until the table is read, it may hold routes of the previous speaker. */
   #mayOwnRoutes: boolean;
   #inherited: ReadonlySet<string> | undefined;
@@ -41,28 +38,43 @@ export class AcceptedRoutes {
     this.#connection = connection;
     this.#startedAt = connection.clock.steady();
     this.#mayOwnRoutes = this.#hasRight;
+    this.#reconciler = new Reconciler(this, connection.clock, pauseMs);
   }
 
   /** Call it once the configuration is known, and whenever a session has changed. */
   set(peers: readonly PeerImport[]): void {
-    if (this.#stopped.signal.aborted) return;
+    if (this.#isStopping) return;
     this.#peers = peers;
-    if (revisionOf(peers) !== this.#revision) this.#wake.abort();
-    if (peers.length > 0 || this.#mayOwnRoutes) this.#running ??= this.#run();
+    if (this.isInUse && revisionOf(peers) !== this.#revision) this.#reconciler.changed();
   }
 
   state(): AcceptedState[] | undefined {
     return this.#states.length > 0 ? this.#states : undefined;
   }
 
-  /** Routes of peers with graceful restart stay for the next speaker, if there will be one. */
+  /** The routes of peers without graceful restart end with their sessions. */
   async stop(sessionsEnded: Promise<unknown>, isUninstalled: () => Promise<boolean>): Promise<void> {
-    this.#stopped.abort();
-    if (!this.#running || !this.#hasRight) return;
-    const isKept = this.#peers.some(({ isGraceful }) => isGraceful);
-    const [isLast] = await Promise.all([isKept && isUninstalled(), this.#running, sessionsEnded]);
-    if (isLast) this.#peers = [];
-    await this.#update();
+    this.#isStopping = true;
+    await Promise.all([this.#reconciler.stop(isUninstalled), sessionsEnded]);
+    if (this.#hasRoutes) await this.reconcile();
+  }
+
+  get isInUse(): boolean {
+    return this.#peers.length > 0 || this.#mayOwnRoutes || this.#states.length > 0;
+  }
+
+  get isKept(): boolean {
+    return this.#hasRoutes && this.#peers.some(({ isGraceful }) => isGraceful);
+  }
+
+  /** {@link stop} removes them once the sessions have ended. */
+  async remove(): Promise<void> {
+    this.#peers = [];
+  }
+
+  /** Before the first plan, the routes are still those of the previous speaker. */
+  get #hasRoutes(): boolean {
+    return this.#revision !== undefined && this.#mayOwnRoutes && this.#hasRight;
   }
 
   get #protocol(): number {
@@ -73,20 +85,7 @@ export class AcceptedRoutes {
     return this.#connection.options.keepConnectionsMs !== undefined;
   }
 
-  async #run(): Promise<void> {
-    const { clock } = this.#connection;
-    const { signal } = this.#stopped;
-    do {
-      this.#wake = new AbortController();
-      await this.#update();
-      await sleep(clock, pauseMs, signal);
-      if (this.#peers.length > 0 || this.#mayOwnRoutes)
-        await sleep(clock, checkEveryMs, AbortSignal.any([signal, this.#wake.signal]));
-    } while (!signal.aborted && (this.#peers.length > 0 || this.#mayOwnRoutes || this.#states.length > 0));
-    if (!signal.aborted) this.#running = undefined;
-  }
-
-  async #update(): Promise<void> {
+  async reconcile(): Promise<void> {
     const peers = this.#peers;
     for (const peer of peers) peer.tick();
     this.#revision = revisionOf(peers);

@@ -49,9 +49,11 @@ const handlers: {
   "check-delivery": ({ checks }, { dataPlane }) => dataPlane?.send({ type: "check-delivery", checks }),
   "ask-in-advance": ({ standIn }, { dataPlane }) => dataPlane?.send({ type: "ask-in-advance", standIn }),
   "end-stand-in": (_, { dataPlane }) => dataPlane?.send({ type: "end-stand-in" }),
-  "set-routing": ({ isRouting }, { dataPlane }) => dataPlane?.send({ type: "routing", isRouting }),
+  "set-routing": ({ isRouting }, { dataPlane }) =>
+    dataPlane?.send({ type: "facts", facts: { isRouting: isRouting || undefined } }),
 
   "set-rules": ({ rules, revision }, { traffic }) => traffic?.set(rules, revision),
+  "set-buckets": ({ rules }, { traffic }) => traffic?.setBuckets(rules),
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));

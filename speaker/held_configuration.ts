@@ -55,9 +55,8 @@ export class HeldConfiguration<Kind extends string, Item extends Named> {
   }
 
   /** When the result may change without a new object; undefined if only objects can change it. */
-  nextDeadline(): number | undefined {
-    const deadlines = [...this.#kinds.values()].flatMap((vanished) => vanished.nextDeadline() ?? []);
-    return deadlines.length > 0 ? Math.min(...deadlines) : undefined;
+  nextDeadline(): number {
+    return Math.min(...this.#kinds.values().map((vanished) => vanished.nextDeadline()));
   }
 
   async #ask(

@@ -37,7 +37,7 @@ describe("HeldConfiguration", () => {
     expect(take(1)).toEqual(["pools:q", "l2:", "bgp:b"]);
     live.pools = [];
     expect(await settled(2)).toEqual(["pools:", "l2:", "bgp:b"]);
-    expect([held.isHolding, held.nextDeadline()]).toEqual([false, undefined]);
+    expect([held.isHolding, held.nextDeadline()]).toEqual([false, Infinity]);
   });
 
   test("keeps objects that were lost with their kind until they are restored", async () => {
@@ -50,7 +50,7 @@ describe("HeldConfiguration", () => {
     await settled(1_500);
     live.l2 = [];
     expect(await settled(90_000_000)).toEqual(["pools:p,q", "l2:l", "bgp:b"]);
-    expect([held.isHolding, held.nextDeadline()]).toEqual([true, undefined]);
+    expect([held.isHolding, held.nextDeadline()]).toEqual([true, Infinity]);
 
     for (const kind of ["pools", "l2", "bgp"] as const) defined.add(kind);
     live.pools = named("q", "p");

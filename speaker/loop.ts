@@ -1,4 +1,4 @@
-import { type Clock, Deadline } from "#clock/mod.ts";
+import { type Clock, Deadline, momentOf } from "#clock/mod.ts";
 import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
 
 /** The events that wait for the speaker's loop, in the order in which they happened. */
@@ -39,15 +39,14 @@ export async function runLoop(
   clock: Clock,
   carryOut: (action: SpeakerAction) => void,
 ): Promise<void> {
-  const now = () => ({ epochMs: clock.now(), steadyMs: clock.steady() });
   const closed = new AbortController();
   const deadline = new Deadline(clock, closed.signal, () => inbox.send({ type: "tick" }));
   for (let events = await inbox.receive(); events.length > 0; events = await inbox.receive()) {
-    for (const event of events) for (const action of speaker.apply(event, now())) carryOut(action);
-    const time = now();
+    for (const event of events) for (const action of speaker.apply(event, momentOf(clock))) carryOut(action);
+    const time = momentOf(clock);
     const at = speaker.nextDeadline(time);
     // An earlier timer stays, so that a stream of events cannot put the tick off.
-    if (at !== undefined) deadline.within(Math.ceil(at - time.steadyMs));
+    if (at !== Infinity) deadline.within(Math.ceil(at - time.steadyMs));
   }
   closed.abort();
 }

@@ -51,8 +51,16 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
-  watchTraffic(tables: Pick<TrafficTables, "state">): void {
+  watchTraffic(tables: Pick<TrafficTables, "state">, { traffic }: Speaker): void {
     const node = this.#node;
+    this.live(
+      "metallb_traffic_share_ratio",
+      "With metallb.io/serve-from: all-nodes, the part of a Service's new connections that this node serves",
+      ["service", "node"],
+      (gauge) => {
+        for (const [service, share] of traffic.buckets.shares()) gauge.set({ service, node }, share);
+      },
+    );
     const families = [
       ["received_packets", "Packets to the address", "packetsReceived"],
       ["received_bytes", "Bytes of IP packets to the address", "bytesReceived"],

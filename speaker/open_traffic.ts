@@ -1,6 +1,7 @@
 import { sleep } from "#clock/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import { announcedAddresses, KubeError, type KubeObject, resources, speakerSelector } from "#k8s/mod.ts";
+import type { DataPlane } from "./data_plane/mod.ts";
 import type { Connection } from "./options.ts";
 import { TrafficTables } from "./traffic/mod.ts";
 
@@ -11,8 +12,9 @@ const answerLimitMs = 2_000;
 
 /** Undefined without `--net-admin`. */
 export function openTraffic(
-  { options: { keepConnectionsMs }, cluster, version, log, clock }: Connection,
+  { options: { keepConnectionsMs, answersPing = true }, cluster, version, log, clock }: Connection,
   speaker: Speaker,
+  dataPlane: DataPlane | undefined,
   send: (event: SpeakerEvent) => void,
 ): TrafficTables | undefined {
   if (keepConnectionsMs === undefined) return undefined;
@@ -26,7 +28,9 @@ export function openTraffic(
   });
   return new TrafficTables({
     keepConnectionsMs,
+    answersPing,
     send,
+    setPassing: (passesOn) => dataPlane?.send({ type: "facts", facts: { passesOn: passesOn || undefined } }),
     drainedAddresses: () => speaker.traffic.drainedAddresses(clock.steady()),
     changed: (what) => (what === "state" ? version.bump() : version.refresh(0)),
     log,
@@ -34,37 +38,26 @@ export function openTraffic(
   });
 }
 
-/** Whether all speakers are being deleted, and not one after the other as in an update. The caches have stopped by now. */
+/**
+ * Whether all speakers are being deleted, and the controller too: a restart of a cluster's only speaker leaves that. It
+ * is the Pod with their image. The caches have stopped by now.
+ */
 export async function isUninstalled({ options, client, namespace, clock }: Connection): Promise<boolean> {
   await sleep(clock, deletionMs, new AbortController().signal);
-  const labelSelector = options.memberlistLabels || speakerSelector;
+  const imageOf = (pod?: KubeObject): unknown => Object(pod?.spec).containers?.[0]?.image;
   const signal = AbortSignal.timeout(answerLimitMs);
+  const list = async (labelSelector?: string): Promise<KubeObject[]> =>
+    (await Array.fromAsync(client.pages(resources.pods, { namespace, labelSelector, signal }))).flatMap(
+      ({ items }) => items,
+    );
   try {
-    for await (const { items } of client.pages(resources.pods, { namespace, labelSelector, signal }))
-      if (items.some(({ metadata }) => !metadata.deletionTimestamp)) return false;
-    return true;
+    const [speakers, all] = await Promise.all([list(options.memberlistLabels || speakerSelector), list()]);
+    const own = imageOf(all.find(({ metadata }) => metadata.name === options.podName));
+    return [...speakers, ...all.filter((pod) => imageOf(pod) === own)].every(
+      ({ metadata }) => metadata.deletionTimestamp,
+    );
   } catch (error) {
     // An uninstall also deletes the speakers' account and rights.
     return error instanceof KubeError && (error.code === 401 || error.code === 403);
-  }
-}
-
-/**
- * Stricter than {@link isUninstalled}: all speakers are also deleted at once by a restart of a cluster's only one. Then
- * the controller stays, which is the Pod with their image.
- */
-export async function isGoneForGood(connection: Connection): Promise<boolean> {
-  if (!(await isUninstalled(connection))) return false;
-  const { options, client, namespace } = connection;
-  const imageOf = (pod?: KubeObject): unknown => Object(pod?.spec).containers?.[0]?.image;
-  try {
-    const signal = AbortSignal.timeout(answerLimitMs / 2);
-    const pods = (await Array.fromAsync(client.pages(resources.pods, { namespace, signal }))).flatMap(
-      ({ items }) => items,
-    );
-    const own = imageOf(pods.find(({ metadata }) => metadata.name === options.podName));
-    return !pods.some((pod) => !pod.metadata.deletionTimestamp && imageOf(pod) === own);
-  } catch {
-    return true;
   }
 }

@@ -65,6 +65,8 @@ export interface SpeakerOptions extends DeliverySettings {
   gratuitousRefresh?: string;
   /** For how long after a move connections are kept; undefined without `--net-admin`. */
   keepConnectionsMs?: number;
+  /** With NET_ADMIN; true if absent. */
+  answersPing?: boolean;
   /** The protocol number of the routes and rules that the speaker installs. Default: 109. */
   routeProtocol?: number;
   /** For `metallb.io/return-via`; undefined without `--net-admin`. */

@@ -78,7 +78,7 @@ export function openOutputs(
     servingChecks,
     l2Statuses,
     bgpStatuses,
-    traffic: openTraffic(connection, speaker, send),
+    traffic: openTraffic(connection, speaker, dataPlane, send),
     events,
     metrics,
     version,

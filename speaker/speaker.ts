@@ -17,7 +17,7 @@ import { Inbox, runLoop } from "./loop.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import { openDataPlane } from "./open_data_plane.ts";
 import { openMemberlist } from "./open_memberlist.ts";
-import { isGoneForGood, isUninstalled } from "./open_traffic.ts";
+import { isUninstalled } from "./open_traffic.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { Prober } from "./probe.ts";
@@ -60,7 +60,7 @@ export async function runSpeaker(
   const outputs: Outputs = openOutputs(connection, { dataPlane, gossip }, speaker, send);
   const configuration = new SpeakerConfiguration(connection, send);
   metrics.watch(speaker, outputs.bgp);
-  if (outputs.traffic) metrics.watchTraffic(outputs.traffic);
+  if (outputs.traffic) metrics.watchTraffic(outputs.traffic, speaker);
   await outputs.traffic?.start();
   const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
@@ -94,12 +94,17 @@ export async function runSpeaker(
       if (ended.signal.aborted) return;
       ended.abort();
       const left = leave(speaker, outputs, inbox);
+      let answer: Promise<boolean> | undefined;
+      const isLast = (): Promise<boolean> => {
+        answer ??= isUninstalled(connection);
+        return answer;
+      };
       await Promise.all([
         left,
-        outputs.accepted.stop(left, () => isGoneForGood(connection)),
+        outputs.accepted.stop(left, isLast),
         connection.recorder.flush(),
-        outputs.traffic?.stop(() => isUninstalled(connection)),
-        returnPaths.stop(() => isGoneForGood(connection)),
+        outputs.traffic?.stop(isLast),
+        returnPaths.stop(isLast),
       ]);
       inbox.close();
       await Promise.all([loop, served.stop()]);

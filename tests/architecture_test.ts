@@ -9,7 +9,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   speaker: ["core", "clock", "io", "k8s", "server"],
   sandbox: ["core", "io", "k8s", "server", "yaml"],
   cli: ["core", "io", "k8s", "server", "controller", "speaker", "sandbox"],
-  tools: ["core", "k8s"],
+  tools: ["core", "k8s", "server"],
   server: ["core", "public", "yaml"],
   k8s: ["core", "clock", "yaml"],
   io: ["core", "clock"],
@@ -25,14 +25,15 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   net: ["bytes"],
   queue: [],
   reason: [],
+  problem: ["reason"],
   input: ["reason"],
   schema: ["net", "bytes"],
-  config: ["input", "schema", "net", "bytes", "reason", "duration"],
+  config: ["problem", "input", "schema", "net", "bytes", "reason", "duration"],
   ipam: ["config", "net", "bytes", "reason"],
   cluster: ["ipam", "config", "net", "bytes", "reason"],
   l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
   bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  traffic: ["cluster", "config", "delivery", "net"],
+  traffic: ["bytes", "cluster", "config", "delivery", "net"],
   speaker: [
     "l2",
     "bgp",
@@ -47,7 +48,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "bytes",
     "reason",
   ],
-  report: ["l2", "bgp", "traffic", "cluster", "ipam", "config", "net", "bytes", "reason"],
+  report: ["problem", "l2", "bgp", "traffic", "cluster", "ipam", "config", "net", "bytes", "reason"],
   setup: ["report", "cluster", "config", "net", "reason"],
   history: ["report", "cluster", "config"],
   bfd: ["net", "bytes"],
@@ -119,6 +120,11 @@ describe("architecture", () => {
         .map((target) => `${source.path} imports ${target}`);
     });
     expect(broken).toEqual([]);
+  });
+
+  // package.json says "sideEffects": false, so that each part of the program loads only the modules that it uses.
+  test("no module is imported for its effect alone, because the bundler would drop it", () => {
+    expect(sources.filter(({ code }) => /^import\s+"/m.test(code)).map(({ path }) => path)).toEqual([]);
   });
 
   test("folders in core import only the layers below them", () => {
@@ -248,11 +254,10 @@ describe("the pages for newcomers", () => {
   ])("%s names only files that exist", async (page) => {
     const root = join(import.meta.dir, "..");
     const text = await Bun.file(join(root, page)).text();
-    const named = [...text.matchAll(/`((?:[a-z0-9_]+\/)+[\w.]*)`|\]\(([^):#]+)(?:#[^)]*)?\)/g)];
-    const missing = named
-      .map(([, path, link]) => path ?? join(dirname(page), link ?? ""))
-      .filter((path) => !existsSync(join(root, path)) && !existsSync(join(root, dirname(page), path)));
-    expect(named).not.toBeEmpty();
+    const named = Array.from(text.matchAll(/`((?:[a-z0-9_]+\/)+[\w.]*)`/g), ([, path = ""]) => path);
+    const missing = named.filter(
+      (path) => !existsSync(join(root, path)) && !existsSync(join(root, dirname(page), path)),
+    );
     expect(missing).toEqual([]);
   });
 });

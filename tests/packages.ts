@@ -19,6 +19,7 @@ const packages = [
   { name: "exabgp", program: "exabgp", use: "BGP tests against ExaBGP" },
   { name: "openbgpd", program: "bgpctl", use: "BGP tests against OpenBGPD" },
   { name: "arping", program: "arping", use: "ARP tests" },
+  { name: "iputils-ping", program: "ping", use: "the test that an address answers ping" },
   { name: "arp-scan", program: "arp-scan", use: "ARP tests" },
   { name: "python3-scapy", program: "scapy3", use: "tests that send malformed frames" },
   { name: "ndisc6", program: "ndisc6", use: "NDP tests" },

@@ -48,6 +48,10 @@ object like a wrong field, and its last accepted version stays in force. \`metal
   columns: { en: "| annotation | values | default | effect |", ko: "| 애너테이션 | 값 | 기본값 | 동작 |" },
   example: { en: "Example", ko: "예" },
   formerName: { en: "Also read as", ko: "옛 이름" },
+  foreignNames: {
+    en: "Of [other load balancers](migration.md#from-other-load-balancers)",
+    ko: "[다른 로드 밸런서](migration.ko.md#다른-로드-밸런서에서)의 이름",
+  },
   stateTitle: { en: "Written by the product", ko: "제품이 기록하는 애너테이션" },
   stateColumns: { en: "| on | annotation | holds |", ko: "| 대상 | 애너테이션 | 내용 |" },
 } satisfies Record<string, Translated>;
@@ -114,14 +118,18 @@ function page(language: Language): string {
 }
 
 function cellsOf(annotation: Annotation, language: Language): string[] {
-  const { name, formerName, value, example, help } = annotation;
+  const { name, formerName, foreignNames, value, example, help } = annotation;
   const withNote = (text: string, title: Translated, note: string | undefined) =>
     note === undefined ? text : `${text}. ${title[language]}: ${code(note)}`;
   return [
     code(name),
     withNote(value.allowed[language], texts.example, example),
     annotation.default === undefined ? "" : code(annotation.default),
-    withNote(help[language], texts.formerName, formerName),
+    withNote(
+      withNote(help[language], texts.formerName, formerName),
+      texts.foreignNames,
+      foreignNames && Object.keys(foreignNames).join("`, `"),
+    ),
   ];
 }
 

@@ -8,6 +8,8 @@ const files = [
   "k8s/manifests/base/controller.yaml",
   "k8s/manifests/base/speaker.yaml",
   "docs/examples/migration/shadow.yaml",
+  "docs/start.md",
+  "docs/start.ko.md",
   "docs/installation.md",
   "docs/installation.ko.md",
   "README.md",

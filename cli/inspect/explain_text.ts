@@ -1,4 +1,5 @@
 import { isFinding } from "#core/config/mod.ts";
+import { problemLink } from "#core/problem/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
 import type { Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
@@ -8,7 +9,7 @@ const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·" } as 
 
 /** The result in a sentence, then every step with its reason, in order. */
 export function explainText(
-  { summary, trace }: ServiceExplanation,
+  { summary, problem, trace }: ServiceExplanation,
   notes: readonly string[],
   words: Words,
   translate: Translate,
@@ -19,5 +20,6 @@ export function explainText(
     words.reason(why),
   ]);
   const details = steps.length > 0 ? ["", translate("looked"), table(steps)] : [];
-  return [printable(summary), ...notes, ...details].join("\n");
+  const link = problem ? [problemLink(problem.code, words.language)] : [];
+  return [printable(summary), ...link, ...notes, ...details].join("\n");
 }

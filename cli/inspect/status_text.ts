@@ -2,16 +2,15 @@ import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
-import type { PoolSummary } from "#core/report/mod.ts";
+import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
-  type AttentionItem,
+  needsAttention,
+  type Overview,
   overview,
+  type PoolSummary,
   type Problem,
   type Remedy,
-  type ServicePage,
-  type ServiceQuery,
   type SpeakerRow,
-  servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
 import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
@@ -24,22 +23,12 @@ const shownMax = 20;
 
 export interface ClusterStatus {
   text: string;
-  /** Whether anything is waiting, not announced, rejected, not ready, down or not known. Findings do not count: they may be intended. */
+  /** Whether there is a problem that cannot be intended or that Services suffer from, or something is not known. */
   needsAttention: boolean;
 }
 
-/** As warnings these do not change the exit code. */
-const mayBeIntended: ReadonlySet<AttentionItem["kind"]> = new Set([
-  "config-lint",
-  "pool-full",
-  "pool-nearly-full",
-  "pool-unadvertised",
-] as const);
 /** These have a section of their own, and are listed as problems only if Services suffer. */
 const inOtherSections: ReadonlySet<Problem["kind"]> = new Set(["config-rejected", "config-lint"] as const);
-
-/** States of Services with a problem, the worst first. */
-const troubledStates = ["pending", "unannounced", "partial"] as const;
 
 /** The cluster on one screen: problems are listed with their reasons, everything else is only counted. */
 export async function statusText(
@@ -49,14 +38,18 @@ export async function statusText(
 ): Promise<ClusterStatus> {
   const { state, connection, refused, rejectedBySpeakers } = reading;
   const failures = await readAnnounceFailures(connection.client);
-  const { attention, problems, sessions, issues, pools, findings: found = [] } = overview(state);
-  const findings = found.map(({ kind, name, why }) => `${kind} ${name}: ${words.reason(why)} (${why.code})`);
+  const { problems, services, sessions, issues, pools, findings: found = [] } = overview(state);
+  const findings = found
+    .filter(({ why }) => rowOf(why)?.kind === "config-lint")
+    .map(
+      ({ kind, name, why }) =>
+        `${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
+    );
   const unwritten = unwrittenLines(reading, translate);
   const unknown = unknownLines(reading, translate);
   const pods = state.speakers.all().map(({ pod }) => pod);
-  const needsAttention =
-    attention.some(({ kind, severity }) => severity === "critical" || !mayBeIntended.has(kind)) ||
-    troubledStates.some((one) => rows(reading, one).total > 0) ||
+  const isWrong =
+    problems.some(needsAttention) ||
     [rejectedBySpeakers, unwritten, refused, unknown].some(({ length }) => length > 0) ||
     pods.length === 0 ||
     pods.some(({ ready }) => !ready);
@@ -66,10 +59,13 @@ export async function statusText(
       ? []
       : [translate(title), ...shown, ...more(lines.length - shown.length, translate)];
   };
+  const { alarms = [], hints = [] } = Object.groupBy(problems, ({ severity }) =>
+    severity === "info" ? "hints" : "alarms",
+  );
   const sections = [
     [translate("of", { namespace: connection.namespace })],
-    problemLines(problems, { failures, namespace: connection.namespace }, words, translate),
-    servicesHead(reading, translate),
+    problemLines("attention", alarms, { failures, namespace: connection.namespace }, words, translate),
+    [servicesHead(services, translate)],
     [
       ...poolLines(pools, translate),
       ...(reading.hasOldConfig
@@ -87,16 +83,17 @@ export async function statusText(
       rejectedBySpeakers.map(({ message, nodes }) => `${message} (${nodes.join(", ")})`),
     ),
     findings.length === 0 ? [] : [...titled("findings", findings, "!"), `  ${translate("silence")}`],
+    problemLines("hints", hints, { failures, namespace: connection.namespace }, words, translate),
     titled("unwritten", unwritten),
     titled("refused", refused),
     titled("unknown", unknown, "?"),
-    needsAttention || attention.length + findings.length > 0 ? [] : [translate("calm")],
+    isWrong || problems.some(({ severity }) => severity !== "info") ? [] : [translate("calm")],
   ];
   const text = sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join("\n"))
     .join("\n\n");
-  return { text, needsAttention };
+  return { text, needsAttention: isWrong };
 }
 
 /** The overview of `/api/v1`, and results that only a reading from outside has. */
@@ -117,12 +114,15 @@ export function statusData(reading: ClusterReading): object {
 }
 
 /** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
-function unwrittenDecisions({ book }: ClusterState): Decision[] {
-  return [...book.decisions()].filter(({ needsWrite }) => needsWrite);
+function unwrittenDecisions({ book, otherWriters }: ClusterState): Decision[] {
+  const isPaused = (service: string): boolean =>
+    otherWriters.get(service)?.code === "service.annotation-removed";
+  return [...book.decisions()].filter(({ service, needsWrite }) => needsWrite && !isPaused(service));
 }
 
 /** The console's cards: what is wrong and its effect, then the cause and the remedy. */
 function problemLines(
+  heading: TextKey,
   problems: readonly Problem[],
   { failures, namespace }: { failures: AnnounceFailures; namespace: string },
   words: Words,
@@ -130,8 +130,7 @@ function problemLines(
 ): string[] {
   const all = problems.filter(({ kind, effect }) => effect || !inOtherSections.has(kind));
   const lines = all.slice(0, shownMax).flatMap((problem) => {
-    const { kind, severity, why, text, effect, remedy } = problem;
-    const isIntended = severity !== "critical" && kind !== "service-partial" && mayBeIntended.has(kind);
+    const { code, why, text, effect, remedy } = problem;
     const { title, subject } = problemTitle(problem, words);
     const message = lastFailureOf(failures.get(problem.subject) ?? [], why);
     const cause =
@@ -142,16 +141,15 @@ function problemLines(
     const examples = [...services, ...(down + waiting + partial > services.length ? ["…"] : [])].join(", ");
     const command = remedy && commandOf(remedy, namespace);
     return [
-      `  ${isIntended ? "!" : "✗"} ${title}: ${subject}${cause ? `: ${cause}` : ""}`,
+      `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}${cause ? `: ${cause}` : ""}`,
       ...(effect && examples !== problem.subject
         ? [`      ${effectTexts(problem, words).join(", ")}: ${examples}`]
         : []),
       ...(command ? [`      ${words.reason(remedy.label)}: ${command}`] : []),
+      `      ${problemLink(code, words.language)}`,
     ].map(printable);
   });
-  return all.length === 0
-    ? []
-    : [translate("attention"), ...lines, ...more(all.length - shownMax, translate)];
+  return all.length === 0 ? [] : [translate(heading), ...lines, ...more(all.length - shownMax, translate)];
 }
 
 function commandOf({ target, patch, object }: Remedy, ownNamespace: string): string | undefined {
@@ -184,22 +182,13 @@ export function unknownLines(
   ];
 }
 
-function rows(reading: ClusterReading, state: ServiceQuery["state"]): ServicePage {
-  return servicePage(reading.state, {
-    search: "",
-    sort: "name",
-    descending: false,
-    state,
-    page: 1,
-    pageSize: 1,
-  });
-}
-
-function servicesHead(reading: ClusterReading, translate: Translate): string[] {
-  const { counts } = rows(reading, "all");
-  if (!counts || counts.all === 0) return [translate("noServices")];
-  const { all, assigned, pending, unannounced } = counts;
-  return [translate("services", { total: all, announced: assigned - unannounced, unannounced, pending })];
+function servicesHead(
+  { total, assigned, pending, reachable }: Overview["services"],
+  translate: Translate,
+): string {
+  return total === 0
+    ? translate("noServices")
+    : translate("services", { total, reachable, down: assigned - reachable, pending });
 }
 
 function poolLines(pools: readonly PoolSummary[], translate: Translate): string[] {

@@ -3,8 +3,7 @@ import { type Translate as TranslateOf, translator } from "../translate.ts";
 /** Texts of `metallb status` and `metallb explain`; reasons and summaries come from the console. */
 const english = {
   of: "MetalLB in namespace {namespace}",
-  services:
-    "Services of type LoadBalancer: {total}, announced {announced}, not announced {unannounced}, waiting {pending}",
+  services: "Services of type LoadBalancer: {total}, reachable {reachable}, down {down}, waiting {pending}",
   noServices: "Services of type LoadBalancer: none",
   lastEvent: "last event: {message}",
   more: "… and {count} more",
@@ -30,6 +29,7 @@ const english = {
   notReady: "not ready",
   silent: "does not answer",
   attention: "Needs attention",
+  hints: "Good to know",
   unknown: "Not known",
   controllerDown: "no controller is running: nobody renews its Lease",
   unreported:
@@ -45,7 +45,8 @@ const english = {
   rejected: "Rejected configuration",
   rejectedBySpeakers: "Configuration rejected by speakers",
   findings: "Configuration warnings",
-  silence: "If one is intended, put its code into the object's annotation metallb.io/ignore-findings.",
+  silence:
+    "If one is intended, put its code, the part after #, into the object's annotation metallb.io/ignore-findings.",
   unwritten:
     "Addresses that no controller has written yet: it is not running, or another version decides differently",
   unwrittenOne: "{service}: {wanted} (now in its status: {seen})",
@@ -71,8 +72,7 @@ export type TextKey = keyof typeof english;
 
 const korean: Readonly<Record<TextKey, string>> = {
   of: "{namespace} 네임스페이스의 MetalLB",
-  services:
-    "LoadBalancer 타입 서비스: {total}, 광고 중 {announced}, 광고되지 않음 {unannounced}, 대기 {pending}",
+  services: "LoadBalancer 타입 서비스: {total}, 연결 가능 {reachable}, 중단 {down}, 대기 {pending}",
   noServices: "LoadBalancer 타입 서비스: 없음",
   lastEvent: "마지막 이벤트: {message}",
   more: "… 그 밖에 {count}개",
@@ -98,6 +98,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   notReady: "준비되지 않음",
   silent: "응답 없음",
   attention: "확인이 필요한 문제",
+  hints: "참고",
   unknown: "알 수 없는 내용",
   controllerDown: "실행 중인 컨트롤러가 없습니다. Lease가 갱신되지 않고 있습니다",
   unreported:
@@ -113,7 +114,8 @@ const korean: Readonly<Record<TextKey, string>> = {
   rejected: "거부된 설정",
   rejectedBySpeakers: "스피커가 거부한 설정",
   findings: "확인이 필요한 설정",
-  silence: "의도한 설정이라면 해당 오브젝트의 metallb.io/ignore-findings 애너테이션에 코드를 적으세요.",
+  silence:
+    "의도한 설정이라면 해당 오브젝트의 metallb.io/ignore-findings 애너테이션에 코드(# 뒤의 부분)를 적으세요.",
   unwritten: "아직 기록되지 않은 주소: 컨트롤러가 실행 중이 아니거나 다른 버전이 다르게 결정했습니다",
   unwrittenOne: "{service}: {wanted} (현재 상태는 {seen})",
   nothing: "없음",

@@ -5,7 +5,7 @@ import { boolean, common, everyAddress, flag, given, PartCommand, port, shared }
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
-/** All members know of a crash after 0.2, 0.4, 0.6 or 1.1 s (docs/membership.md). */
+/** All members know of a crash after 0.2, 0.4, 0.6 or 1.1 s. */
 const ringIntervals = ["50ms", "100ms", "150ms", "300ms"] as const;
 /** `metallb speaker`. The speaker is loaded only when it runs. */
 export function speakerCommand(version: string): Command {
@@ -115,6 +115,11 @@ export function speakerCommand(version: string): Command {
         .argParser(keepConnectionsMs),
     )
     .addOption(
+      boolean("--answer-ping", "with --net-admin: Services' addresses answer ping", true).env(
+        "METALLB_ANSWER_PING",
+      ),
+    )
+    .addOption(
       flag(
         "--route-protocol <number>",
         "with --net-admin: the protocol number that marks the speaker's routes and rules",
@@ -207,6 +212,7 @@ interface Own {
   mlBindport: number;
   mlWanConfig: boolean;
   deliveryCheck: boolean;
+  answerPing: boolean;
   ignoreExcludeLb: boolean;
   recordOnly: boolean;
 }
@@ -231,6 +237,7 @@ export function speakerStart(flags: Flags, version: string) {
     ignoreExcludeLabel: flags.ignoreExcludeLb,
     recordOnly: flags.recordOnly,
     keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
+    answersPing: flags.answerPing,
     routeProtocol: flags.routeProtocol,
     returnNumbers:
       flags.netAdmin && !flags.recordOnly

@@ -32,6 +32,7 @@ import { lineDiff } from "./line_diff.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
 import { faultsOf } from "./object_faults.ts";
 import { ownerOf } from "./owner.ts";
+import { secretFaults } from "./password_secret.ts";
 import { warningsOf } from "./preview_warnings.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
 import { shownText, writtenPart } from "./shown_object.ts";
@@ -122,13 +123,20 @@ export class UserActions implements ActionPort {
       const client = this.connection.as(token, (text) => warnings.push(text));
       const { target, before, after } = await this.#write(client, change, { dryRun: true });
       const text = after ? shownText(after) : "";
-      const prediction = await this.#predict(this.#eventOf(target, after));
+      const { configuration } = this.state;
+      const isPeer = after && configuration && target.kind === "BGPPeer";
+      const rejected = isPeer ? await secretFaults(client, after, configuration) : [];
+      // The speakers keep what they have.
+      const prediction = await this.#predict(
+        rejected.length > 0 ? { type: "tick" } : this.#eventOf(target, after),
+      );
       return {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
-        warnings: warningsOf(prediction, target, warnings),
+        warnings: [...rejected, ...warningsOf(prediction, target, warnings)],
         effects: prediction.effects(),
+        outcome: prediction.outcome(),
         owner: before && ownerOf(before),
         change:
           before && change.what !== "create"

@@ -1,4 +1,4 @@
-import { Deadline } from "#clock/mod.ts";
+import { Deadline, momentOf } from "#clock/mod.ts";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import {
   annotationFindings,
@@ -6,9 +6,8 @@ import {
   concernsService,
   listOfKind,
   mayEndSoon,
-  mayResolveItself,
-  unreachableCodes,
 } from "#core/config/mod.ts";
+import { problemLink, rowOf } from "#core/problem/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { lintFindings, speakerIssues } from "#core/report/mod.ts";
 import { configKinds, type EventRecorder, type EventSubject } from "#k8s/mod.ts";
@@ -22,7 +21,8 @@ const missingSettleMs = 10_000;
 /** A pool may have ten thousand Services. */
 const servicesMax = 20;
 
-interface Problem {
+/** The event about a problem. */
+interface Notice {
   readonly reason: "ConfigurationRejected" | "UnknownAnnotation" | "ConfigurationWarning";
   readonly kind: string;
   readonly name: string;
@@ -45,9 +45,9 @@ const logMessages = {
 export class ConfigurationEvents {
   readonly #context: Context;
   readonly #recorder: Pick<EventRecorder, "record"> | undefined;
-  readonly #problems = new Lasting<Problem>(
+  readonly #notices = new Lasting<Notice>(
     ({ key }) => key,
-    (problem) => problem.settleMs,
+    (notice) => notice.settleMs,
   );
   /** By the problem's key: the Services that have its event. */
   readonly #told = new Map<string, Set<string>>();
@@ -72,11 +72,8 @@ export class ConfigurationEvents {
 
   #update(): void {
     const { loop, clock, log } = this.#context;
-    const problems = [...this.#ofObjects(loop.state), ...this.#findings.flatMap(ofFinding)];
-    const { lasting, started, ended, nextAt } = this.#problems.set(problems, {
-      wall: clock.now(),
-      steady: clock.steady(),
-    });
+    const notices = [...this.#ofObjects(loop.state), ...this.#findings.flatMap(ofFinding)];
+    const { lasting, started, ended, nextAt } = this.#notices.set(notices, momentOf(clock));
     this.#settling.set(nextAt);
     for (const { reason, kind, name, text, finding } of started) {
       const object = `${kind}/${name}`;
@@ -86,16 +83,16 @@ export class ConfigurationEvents {
     }
     for (const { reason, kind, name, key } of ended) {
       this.#told.delete(key);
-      const isRejected = (other: Problem): boolean =>
+      const isRejected = (other: Notice): boolean =>
         other.reason === reason && other.kind === kind && other.name === name;
-      if (reason === "ConfigurationRejected" && !problems.some(isRejected))
+      if (reason === "ConfigurationRejected" && !notices.some(isRejected))
         log.info("configuration accepted", { object: `${kind}/${name}` });
     }
-    for (const problem of lasting) this.#tellServices(problem);
+    for (const notice of lasting) this.#tellServices(notice);
   }
 
   /** An object's issues are one event. It is recorded again for each new version of the object. */
-  #ofObjects(state: ClusterState): Problem[] {
+  #ofObjects(state: ClusterState): Notice[] {
     const issues = [
       ...(state.configuration?.issues ?? []),
       ...speakerIssues(state).map(({ issue }) => issue),
@@ -107,7 +104,7 @@ export class ConfigurationEvents {
           kind,
           metadata: { name, uid, generation },
         } = object;
-        const problem = (reason: Problem["reason"], texts: readonly string[], waitMs: number): Problem[] => {
+        const notice = (reason: Notice["reason"], texts: readonly string[], waitMs: number): Notice[] => {
           const text = texts.join("; ");
           return text
             ? [{ reason, kind, name, text, settleMs: waitMs, key: `${reason} ${uid} ${generation} ${text}` }]
@@ -115,12 +112,12 @@ export class ConfigurationEvents {
         };
         const own = issuesOf.get(`${kind}/${name}`) ?? [];
         return [
-          ...problem(
+          ...notice(
             "ConfigurationRejected",
             own.map(({ message }) => message),
             own.every(mayEndSoon) ? settleMs : 0,
           ),
-          ...problem(
+          ...notice(
             "UnknownAnnotation",
             annotationFindings(object).map(({ why }) => reasonText(why)),
             0,
@@ -130,8 +127,8 @@ export class ConfigurationEvents {
     );
   }
 
-  #tellServices({ finding, key, text }: Problem): void {
-    if (!finding || !unreachableCodes.has(finding.why.code)) return;
+  #tellServices({ finding, key, text }: Notice): void {
+    if (!finding || rowOf(finding.why)?.effect === "none") return;
     const { book, config } = this.#context.loop.state;
     const told = this.#told.get(key) ?? new Set<string>();
     this.#told.set(key, told);
@@ -152,11 +149,14 @@ export class ConfigurationEvents {
 }
 
 /** Configuration and Services get the event UnknownAnnotation where they are read. */
-function ofFinding(finding: ConfigFinding): Problem[] {
+function ofFinding(finding: ConfigFinding): Notice[] {
   const { kind, name, path, why } = finding;
   if (why.code.startsWith("annotation.") && kind !== "Node") return [];
-  const [text, key] = [`${reasonText(why)} (${why.code})`, `${kind}/${name} ${path} ${why.code}`];
-  const waitMs = mayResolveItself(finding) ? missingSettleMs : settleMs;
+  const [text, key] = [
+    `${reasonText(why)} (${problemLink(why.code)})`,
+    `${kind}/${name} ${path} ${why.code}`,
+  ];
+  const waitMs = rowOf(why)?.awaitsObject ? missingSettleMs : settleMs;
   return [{ reason: "ConfigurationWarning", kind, name, text, key, finding, settleMs: waitMs }];
 }
 

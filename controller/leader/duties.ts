@@ -7,6 +7,7 @@ import type { ControllerMetrics } from "../metrics.ts";
 import type { ControllerOptions } from "../options.ts";
 import { publishedReports, reportsAnnotation } from "../reading/published_reports.ts";
 import { Allocation } from "./allocation.ts";
+import { ApiServerEndpoints } from "./api_server_endpoints.ts";
 import { ConfigurationEvents } from "./configuration_events.ts";
 import { writeConfigurationStatus } from "./configuration_status.ts";
 import { OtherWriters } from "./other_writers.ts";
@@ -28,10 +29,14 @@ export function startDuties(
   metrics: ControllerMetrics,
 ): EventRecorder {
   const { client, caches, loop, log, clock, signal } = context;
-  const otherWriters = new OtherWriters(context);
-  const writer = new StatusWriter(
+  const otherWriters = new OtherWriters(context, (service) => writer.enqueue(service));
+  const writer: StatusWriter = new StatusWriter(
     { ...context, services: caches.services, book: loop.state.book },
-    { ready: (service) => otherWriters.lookUp(service), failed: () => metrics.updateErrors.inc() },
+    {
+      ready: (service) => otherWriters.lookUp(service),
+      isPaused: (service) => otherWriters.isPaused(service),
+      failed: () => metrics.updateErrors.inc(),
+    },
   );
   const recorder = new EventRecorder(client, {
     component: "metallb-controller",
@@ -44,13 +49,16 @@ export function startDuties(
   new ConfigurationEvents(context, recorder);
   if (isWebhookOnly) return recorder;
   new Allocation(context, writer, recorder, metrics);
+  new ApiServerEndpoints(context);
   writePoolStatus(context, recorder);
   writeConfigurationStatus(context, configuration);
   const publishing = new Deadline(clock, signal, () =>
     ownState.annotate({ [reportsAnnotation]: publishedReports(loop.state, podName ?? hostname()) }),
   );
   loop.subscribe(({ event }) => {
-    if (event.type !== "service" && event.type !== "endpoints") publishing.within(publishAfterMs);
+    const hasYoung = event.type === "endpoints" && loop.state.endpointHistory.young().length > 0;
+    if (hasYoung || (event.type !== "service" && event.type !== "endpoints"))
+      publishing.within(publishAfterMs);
   }, signal);
   return recorder;
 }

@@ -1,7 +1,8 @@
 import * as v from "valibot";
+import { isEqual } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
-import { eventView, type KubeObject, resources, sleep } from "#k8s/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { type KubeObject, resources, sleep } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { statusFieldManager } from "./status_writer.ts";
 
@@ -11,6 +12,8 @@ interface Contest {
   lookedUpAt?: number | undefined;
   lookUp?: Promise<void> | undefined;
   cancel?: () => void;
+  /** Set while our annotation is not written again. */
+  endPause?: (() => void) | undefined;
 }
 
 export const overwrittenEvent = "StatusOverwritten";
@@ -19,42 +22,81 @@ export const overwrittenEvent = "StatusOverwritten";
 const overwritesMin = 3;
 /** A contest is over after this time without an overwrite. */
 const quietMs = 600_000;
-/** The event is repeated this often, for the commands that read it. */
+/** The other writer is looked up again after this time, and its event repeated. */
 const repeatMs = 300_000;
 /** The status is corrected after this time, even if the look-up has no answer yet. */
 const lookUpMaxMs = 1_000;
 
-/** Finds other programs that keep overwriting the status of a Service, such as a second load balancer. */
+/** The wait before a removed annotation is written again. It doubles up to `repeatMs`. */
+const firstPauseMs = 2_000;
+
+/** Finds other programs that keep undoing our writes to a Service: a second load balancer, or an operator that owns it. */
 export class OtherWriters {
   readonly #contests = new Map<string, Contest>();
 
-  constructor(private readonly context: Omit<Context, "caches" | "namespace">) {
+  /** `resume` is called when a pause is over. */
+  constructor(
+    private readonly context: Omit<Context, "caches" | "namespace">,
+    private readonly resume: (service: string) => void,
+  ) {
     const { loop, signal } = context;
     loop.subscribe(({ event, isOverwritten }) => {
       if (event.type !== "service") return;
       if (isOverwritten) this.#overwritten(event.service);
-      else if (!event.view) this.#contests.get(event.service)?.cancel?.();
-      if (!event.view) this.#contests.delete(event.service);
+      else if (!event.view) this.#end(event.service);
     }, signal);
     signal.addEventListener("abort", () => {
-      for (const { cancel } of this.#contests.values()) cancel?.();
+      for (const service of this.#contests.keys()) this.#end(service);
     });
   }
 
-  /** The status was as decided, and was changed. */
+  /** Whether a write can wait, because it would only put our annotation back. */
+  isPaused(service: string): boolean {
+    return this.#contests.get(service)?.endPause !== undefined && this.#hasRightStatus(service);
+  }
+
+  #hasRightStatus(service: string): boolean {
+    const { book } = this.context.loop.state;
+    const view = book.view(service);
+    return !view?.hasIngressHostname && isEqual(view?.ingress, book.decision(service)?.addresses);
+  }
+
+  #end(service: string): void {
+    const { cancel, endPause } = this.#contests.get(service) ?? {};
+    cancel?.();
+    endPause?.();
+    this.#contests.delete(service);
+  }
+
+  #pause(service: string, contest: Contest): void {
+    const pauseMs = Math.min(repeatMs, firstPauseMs * 2 ** (contest.overwrites - overwritesMin));
+    contest.endPause?.();
+    contest.endPause = this.context.clock.after(pauseMs, () => {
+      contest.endPause = undefined;
+      this.resume(service);
+    });
+  }
+
+  /** The Service was as decided, and was changed. */
   #overwritten(service: string): void {
     const contest = this.#contests.get(service) ?? { overwrites: 0 };
     this.#contests.set(service, contest);
     contest.cancel?.();
     const { loop, clock, signal } = this.context;
     contest.cancel = clock.after(quietMs, () => {
-      this.#contests.delete(service);
+      this.#end(service);
       loop.send({ type: "otherWriter", service });
     });
     const isRecent = contest.lookedUpAt !== undefined && clock.steady() - contest.lookedUpAt < repeatMs;
-    if (++contest.overwrites < overwritesMin || isRecent) return;
+    if (++contest.overwrites < overwritesMin) return;
+    const isOfStatus = !this.#hasRightStatus(service);
+    if (!isOfStatus) this.#pause(service, contest);
+    if (isRecent) return;
     contest.lookedUpAt = clock.steady();
-    contest.lookUp = Promise.race([this.#identify(service, contest), sleep(clock, lookUpMaxMs, signal)]);
+    contest.lookUp = Promise.race([
+      this.#identify(service, contest, isOfStatus),
+      sleep(clock, lookUpMaxMs, signal),
+    ]);
   }
 
   /** The next write has to wait for this, because it removes the other writer from `managedFields`. */
@@ -62,26 +104,29 @@ export class OtherWriters {
     return this.#contests.get(service)?.lookUp;
   }
 
-  async #identify(service: string, contest: Contest): Promise<void> {
-    const managers = await this.#statusManagers(service);
+  async #identify(service: string, contest: Contest, isOfStatus: boolean): Promise<void> {
+    // Whoever removes a field leaves no trace, but most likely owns other fields.
+    const managers = await this.#managers(service, isOfStatus ? ingressOwnerSchema : ownerSchema);
     if (this.#contests.get(service) !== contest || this.context.signal.aborted) return;
     const manager = managers.filter((name) => name !== statusFieldManager).join(", ");
-    if (manager === "" && managers.length > 0) {
+    if (isOfStatus && manager === "" && managers.length > 0) {
       // It was a late write of our own, or it is corrected already. The next overwrite is looked up again.
       contest.lookedUpAt = undefined;
       return;
     }
-    this.context.loop.send({ type: "otherWriter", service, why: whyOf(manager) });
+    const ofStatus = manager ? reason("service.other-writer", { manager }) : reason("service.unknown-writer");
+    const why = isOfStatus ? ofStatus : reason("service.annotation-removed", { manager: manager || "-" });
+    this.context.loop.send({ type: "otherWriter", service, why });
   }
 
   /** The watch leaves `managedFields` out, and the controller may list Services, but not get one. */
-  async #statusManagers(service: string): Promise<string[]> {
+  async #managers(service: string, schema: OwnerSchema): Promise<string[]> {
     const { client, log } = this.context;
     const { namespace, name } = splitServiceKey(service);
     try {
       const fieldSelector = `metadata.name=${name}`;
       const { items } = await client.list(resources.services, { namespace, fieldSelector });
-      return items.flatMap(ingressManagers);
+      return items.flatMap((item) => managersOf(item, schema));
     } catch (error) {
       log.warn("cannot read the field managers of a service", { service, error: String(error) });
       return [];
@@ -89,26 +134,16 @@ export class OtherWriters {
   }
 }
 
-/** For a process that reads the cluster once: learns the contests from the leader's events. */
-export async function readOtherWriters({ client, loop, clock }: Context): Promise<void> {
-  const { items } = await client.list(resources.events, { fieldSelector: `reason=${overwrittenEvent}` });
-  for (const { about: service, message, at } of items.map(eventView).sort((a, b) => a.at - b.at)) {
-    if (clock.now() - at > quietMs + repeatMs || !loop.state.book.view(service)) continue;
-    loop.send({ type: "otherWriter", service, why: whyOf(/field manager "(.*)"/.exec(message)?.[1]) });
-  }
-}
+type OwnerSchema = v.GenericSchema<{ manager: string }>;
 
-function whyOf(manager: string | undefined): Reason {
-  return manager ? reason("service.other-writer", { manager }) : reason("service.unknown-writer");
-}
-
+const ownerSchema = v.object({ manager: v.string() });
 const ingressOwnerSchema = v.object({
   manager: v.string(),
   fieldsV1: v.object({ "f:status": v.object({ "f:loadBalancer": v.object({ "f:ingress": v.object({}) }) }) }),
 });
 
-/** Empty if the list was removed: then nobody owns it. */
-function ingressManagers({ metadata: { managedFields } }: KubeObject): string[] {
+/** Nobody owns a status whose list was removed. */
+function managersOf({ metadata: { managedFields } }: KubeObject, schema: OwnerSchema): string[] {
   if (!Array.isArray(managedFields)) return [];
-  return managedFields.flatMap((entry) => (v.is(ingressOwnerSchema, entry) ? entry.manager : []));
+  return managedFields.flatMap((entry) => (v.is(schema, entry) ? entry.manager : []));
 }

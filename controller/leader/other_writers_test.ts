@@ -18,11 +18,9 @@ function start(...ingressOwners: string[]) {
   const items = [{ apiVersion: "v1", kind: "Service", metadata: { name: "web", managedFields } }];
   const runtime = { clock, log: keptLog(), signal: new AbortController().signal };
   const loop = new EventLoop(runtime, { loadBalancerClass: "" });
-  const writers = new OtherWriters({
-    ...runtime,
-    loop,
-    client: { list: async () => ({ items, resourceVersion: "1" }) },
-  });
+  const resumed: string[] = [];
+  const client = { list: async () => ({ items, resourceVersion: "1" }) };
+  const writers = new OtherWriters({ ...runtime, loop, client }, (service) => resumed.push(service));
   loop.subscribe(
     ({ event }) => event.type === "otherWriter" && event.why && warnings.push(reasonText(event.why)),
   );
@@ -32,14 +30,14 @@ function start(...ingressOwners: string[]) {
     .lead()
     .service("web");
   const view = loop.state.book.view("default/web");
-  const overwrite = async (times: number) => {
+  const overwrite = async (times: number, change = { ingress: [] }) => {
     for (let count = 0; count < times; count++) {
-      cluster.send({ type: "service", service: "default/web", view: { ...view, ingress: [] } });
+      cluster.send({ type: "service", service: "default/web", view: { ...view, ...change } });
       await writers.lookUp("default/web");
       cluster.send({ type: "service", service: "default/web", view });
     }
   };
-  return { state: loop.state, clock, warnings, overwrite };
+  return { state: loop.state, clock, warnings, overwrite, writers, resumed, loop };
 }
 
 test("the third overwrite is reported, then every five minutes, until ten minutes pass without one", async () => {
@@ -67,4 +65,29 @@ test("the controller's own writes are not reported", async () => {
   const { warnings, overwrite } = start("metallb-controller");
   await overwrite(9);
   expect(warnings).toEqual([]);
+});
+
+test("an annotation that is removed again and again is written after longer and longer pauses", async () => {
+  const { clock, warnings, overwrite, writers, resumed } = start();
+  const stripped = { annotations: {} };
+  await overwrite(2, stripped);
+  expect(writers.isPaused("default/web")).toBe(false);
+  for (const pauseMs of [2_000, 4_000, 8_000]) {
+    await overwrite(1, stripped);
+    await clock.advance(pauseMs - 1);
+    expect(writers.isPaused("default/web")).toBe(true);
+    await clock.advance(1);
+    expect(resumed.splice(0)).toEqual(["default/web"]);
+  }
+  expect(warnings).toEqual([
+    expect.stringMatching(/ip-allocated-from-pool.*helm|helm.*ip-allocated-from-pool/),
+  ]);
+});
+
+test("a wrong status is corrected during such a pause", async () => {
+  const { overwrite, writers, loop } = start();
+  await overwrite(3, { annotations: {} });
+  const view = { ...loop.state.book.view("default/web"), ingress: [] };
+  loop.send({ type: "service", service: "default/web", view });
+  expect(writers.isPaused("default/web")).toBe(false);
 });

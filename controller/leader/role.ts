@@ -4,6 +4,7 @@ import type { Context } from "../context.ts";
 import { provideMemberlistSecret } from "../memberlist_secret.ts";
 import type { ControllerMetrics } from "../metrics.ts";
 import type { ControllerOptions } from "../options.ts";
+import { followLeaderFindings } from "../reading/leader_findings.ts";
 import { ConfigurationEvents } from "./configuration_events.ts";
 import { startDuties } from "./duties.ts";
 import { fence } from "./fence.ts";
@@ -75,9 +76,12 @@ export class LeaderRole {
     if (leadership.leads || context.signal.aborted) return;
     this.#standby.abort();
     this.#standby = new AbortController();
-    new ConfigurationEvents({ ...context, signal: AbortSignal.any([context.signal, this.#standby.signal]) });
+    const standby = { ...context, signal: AbortSignal.any([context.signal, this.#standby.signal]) };
+    new ConfigurationEvents(standby);
     this.#configuration.start("standby");
-    if (!options.isWebhookOnly) context.loop.send({ type: "role", role: "standby" });
+    if (options.isWebhookOnly) return;
+    context.loop.send({ type: "role", role: "standby" });
+    if (!options.isShadow) followLeaderFindings(standby);
   }
 }
 

@@ -26,6 +26,8 @@ export interface ServiceSources extends Omit<ApiContext, "namespace"> {
 interface Hooks {
   /** What has to happen before the Service is written. */
   ready?(service: string): Promise<void> | undefined;
+  /** The write is left out. Whoever says so queues the Service again. */
+  isPaused?(service: string): boolean;
   failed(): void;
 }
 
@@ -112,7 +114,7 @@ export class StatusWriter {
     if (awaited) await awaited;
     const decision = book.decision(service);
     const seen = services.get(service);
-    if (!decision?.needsWrite || !seen) return this.#settle(service);
+    if (!decision?.needsWrite || !seen || this.hooks.isPaused?.(service)) return this.#settle(service);
     const written = this.#written.get(service);
     if (written !== undefined && isOlderVersion(seen.resourceVersion, written))
       return this.#awaitWatch(service, written);

@@ -13,8 +13,9 @@ import {
   dampedUntilMs,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
+import { reasonSchema } from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations } from "#core/config/mod.ts";
-import { clusterOf, deadNodes, silentSpeakers } from "#core/report/mod.ts";
+import { addressesOnNodes, clusterOf, deadNodes, silentSpeakers } from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
 export const reportsAnnotation: string = configurationStateAnnotations.speakerReports.name;
@@ -25,6 +26,8 @@ const bytesMax = 200_000;
 const unpackedBytesMax = 64_000_000;
 /** For each speaker. */
 const recordsMax = 20;
+/** Of each list about Services. */
+const servicesMax = 200;
 
 const publishedSchema = v.object({
   /** The leader's Pod. */
@@ -32,6 +35,11 @@ const publishedSchema = v.object({
   denials: v.array(
     v.object({ verb: v.string(), resource: v.string(), since: v.number(), message: v.string() }),
   ),
+  /** Services whose status or annotation another program keeps changing. */
+  otherWriters: v.optional(v.array(v.tuple([v.string(), reasonSchema]))),
+  apiAddress: v.optional(v.array(v.object({ service: v.string(), why: reasonSchema }))),
+  /** Those that `metallb.io/endpoint-delay` holds back: EndpointSlices have no times. */
+  youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** By Pod. */
   speakers: v.record(
     v.string(),
@@ -64,9 +72,19 @@ export function publishedReports(state: ClusterState, by: string): string {
     return silent.has(node) && !isMetallb ? [[pod.name, { silent: speaker.silent }]] : [];
   });
   all.sort(([a, one], [b, other]) => Number(!one.silent) - Number(!other.silent) || (a < b ? -1 : 1));
+  const otherWriters = [...state.otherWriters].slice(0, servicesMax);
+  const young = state.endpointHistory.young().slice(-servicesMax);
+  const own = {
+    by,
+    denials: [...state.contact.denials],
+    otherWriters: otherWriters.length > 0 ? otherWriters : undefined,
+    apiAddress:
+      state.apiAddressFindings.length > 0 ? state.apiAddressFindings.slice(0, servicesMax) : undefined,
+    youngEndpoints: young.length > 0 ? young : undefined,
+  };
   for (let count = all.length; ; count = Math.floor(count * 0.75)) {
     const speakers = Object.fromEntries(all.slice(0, count));
-    const text = encoded({ by, denials: [...state.contact.denials], speakers });
+    const text = encoded({ ...own, speakers });
     if (text.length <= bytesMax || count === 0) return text;
   }
 }
@@ -84,6 +102,7 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
   const summary: Partial<SpeakerState> = {
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
     members: report.members,
+    interfaces: withServiceAddresses(state, report),
     netAdmin: report.netAdmin,
     returnPath: report.returnPath,
     delivery: report.delivery,
@@ -107,6 +126,19 @@ function summaryOf(state: ClusterState, report: SpeakerState): PublishedSpeaker 
         : { downSince, lastError: lastError && { ...lastError, at: downSince ?? 0 } },
     ]);
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
+}
+
+function withServiceAddresses(
+  state: ClusterState,
+  { interfaces = [] }: SpeakerState,
+): SpeakerState["interfaces"] {
+  const found = interfaces
+    .map((each) => ({
+      ...each,
+      addresses: each.addresses.filter((address) => addressesOnNodes(state).has(address)),
+    }))
+    .filter(({ addresses }) => addresses.length > 0);
+  return found.length > 0 ? found : undefined;
 }
 
 /** Reasons that the reader finds by itself, or that end within a moment. */

@@ -1,5 +1,4 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { issuesOf } from "#core/report/mod.ts";
 import {
   type Connection,
   connectKubernetes,
@@ -21,8 +20,8 @@ import { Configuration } from "../configuration.ts";
 import type { Context } from "../context.ts";
 import { EventLoop } from "../event_loop.ts";
 import { leaseName } from "../leader/leadership.ts";
-import { readOtherWriters } from "../leader/other_writers.ts";
 import { watchObjects } from "../watch_objects.ts";
+import { leaderFindings } from "./leader_findings.ts";
 import {
   type PublishedReports,
   parsePublishedReports,
@@ -81,15 +80,13 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
   const { state } = context.loop;
   try {
-    const { rejected, ...speakers } = await within(limitMs, load(context), refused);
-    const own = issuesOf(state).map(({ kind, name, message }) => `${kind} "${name}": ${message}`);
+    const speakers = await within(limitMs, load(context), refused);
     const reports = state.speakers.announcers.states();
     const classes = new Set(reports.flatMap(({ flags }) => flags?.loadBalancerClass ?? []));
     return {
       ...speakers,
       connection,
       state,
-      rejectedBySpeakers: rejected.filter(({ message }) => !own.some((known) => known.startsWith(message))),
       hasOldConfig: caches.pools.size === 0 && (await hasConfigMap(connection)),
       refused: [...refused],
       outOfDate: reports.flatMap(({ node, cachedSince }) => (cachedSince === undefined ? [] : node)).sort(),
@@ -102,9 +99,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   }
 }
 
-interface Loaded extends Pick<ClusterReading, "isControllerDown" | "unreported"> {
-  rejected: ClusterReading["rejectedBySpeakers"];
-}
+type Loaded = Pick<ClusterReading, "isControllerDown" | "unreported" | "rejectedBySpeakers">;
 
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
 async function load(context: Context): Promise<Loaded> {
@@ -118,23 +113,29 @@ async function load(context: Context): Promise<Loaded> {
   const [objects, configurationStates] = await Promise.all([
     Promise.all(statusKinds.map(list)),
     list(resources.configurationStates),
-    readOtherWriters(context).catch((error) => noteRefusal(context, resources.events, error)),
   ]);
   const own = configurationStates.find(({ metadata }) => metadata.name === "controller");
   const { published, isControllerDown } = await readLeader(context, own);
   const written = new WrittenStates(loop.state, objects);
-  const unreported: string[] = [];
-  for (const { pod, node } of loop.state.speakers.all()) {
-    const known = published?.speakers[pod.name];
-    const event = known && publishedEvent(written.stateOf(pod), known);
-    if (!event && pod.ready) unreported.push(node);
-    loop.send(event ?? written.eventOf(pod));
-  }
+  const unreported = new Set<string>();
+  const sendSpeakers = (): void => {
+    for (const { pod, node } of loop.state.speakers.all()) {
+      const known = published?.speakers[pod.name];
+      const event = known && publishedEvent(written.stateOf(pod), known);
+      if (!event && pod.ready) unreported.add(node);
+      loop.send(event ?? written.eventOf(pod));
+    }
+  };
+  sendSpeakers();
+  written.addUnsentRoutes();
+  sendSpeakers();
   loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
+  loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
+  for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {
     isControllerDown,
-    unreported: unreported.sort(),
-    rejected: rejectedBySpeakers(configurationStates),
+    unreported: [...unreported].sort(),
+    rejectedBySpeakers: rejectedBySpeakers(loop.state, configurationStates),
   };
 }
 

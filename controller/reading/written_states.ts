@@ -6,7 +6,8 @@ import {
   peersOf,
   type SpeakerPodView,
 } from "#core/cluster/mod.ts";
-import { announcedService } from "#core/report/mod.ts";
+import { formatPrefix } from "#core/net/mod.ts";
+import { announcedService, clusterOf, issuesOf, offeredRoutes } from "#core/report/mod.ts";
 import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
@@ -23,20 +24,31 @@ interface NodeState {
   sessions: SpeakerState["sessions"];
 }
 
-/** Issues that speakers report in their ConfigurationStates, each with its nodes, sorted. */
+/** What speakers reject, and is no problem of the report yet. Each has its nodes, sorted. */
 export function rejectedBySpeakers(
+  state: ClusterState,
   configurationStates: readonly KubeObject[],
 ): { message: string; nodes: string[] }[] {
+  const lineOf = ({ kind, name, message }: SpeakerState["issues"][number]): string =>
+    `${kind} "${name}": ${message}`;
+  const known = issuesOf(state).map(lineOf);
   const found = new Map<string, string[]>();
   for (const object of configurationStates) {
     if (object.metadata.labels?.["metallb.io/component-type"] !== "speaker") continue;
-    const { result, errorSummary } = fields(object);
-    if (result !== "Invalid" || typeof errorSummary !== "string") continue;
     const node = object.metadata.name.replace(/^speaker-/, "");
-    for (const message of errorSummary.replace(/^configuration error: /, "").split("\n"))
-      found.set(message, [...(found.get(message) ?? []), node].sort());
+    const report = state.speakers.announcers.stateOf(node);
+    for (const message of report?.build ? report.issues.map(lineOf) : errorLines(object))
+      if (!known.some((line) => line.startsWith(message)))
+        found.set(message, [...(found.get(message) ?? []), node].sort());
   }
   return Array.from(found, ([message, nodes]) => ({ message, nodes }));
+}
+
+/** Of MetalLB's speakers, and of those on which no controller reports, there is only this text. */
+function errorLines(configurationState: KubeObject): string[] {
+  const { result, errorSummary } = fields(configurationState);
+  if (result !== "Invalid" || typeof errorSummary !== "string") return [];
+  return errorSummary.replace(/^configuration error: /, "").split("\n");
 }
 
 /** The speakers' states, as far as their status objects contain them, for readers that cannot reach the Pods. */
@@ -73,7 +85,32 @@ export class WrittenStates {
       moves: [],
       issues: [],
       ...known,
+      // The cluster's state keeps this list, and compares the next one with it.
+      routes: [...known.routes],
     };
+  }
+
+  /**
+   * A route that reached no peer has no status. Adds those that a node offers to peers whose sessions are down. That
+   * depends on the other speakers, so the cluster's state must have them already.
+   */
+  addUnsentRoutes(): void {
+    for (const node of clusterOf(this.state).nodes) {
+      const { routes, sessions } = this.#of(node.name);
+      const down = sessions.filter(({ state }) => state !== "Established");
+      if (down.length === 0) continue;
+      const written = new Set(routes.flatMap(({ services }) => services));
+      for (const service of this.state.services.keys()) {
+        const announced = written.has(service) ? undefined : announcedService(this.state, service);
+        for (const route of announced ? offeredRoutes(this.state, announced, node).routes : []) {
+          const peers = down
+            .map(({ peer }) => peer)
+            .filter((peer) => route.peers.length === 0 || route.peers.includes(peer));
+          if (peers.length > 0)
+            routes.push({ prefix: formatPrefix(route.prefix), services: [service], peers, since: 0 });
+        }
+      }
+    }
   }
 
   #addLayer2(object: KubeObject): void {

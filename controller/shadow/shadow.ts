@@ -1,4 +1,4 @@
-import { Deadline } from "#clock/mod.ts";
+import { Deadline, momentOf } from "#clock/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
 import {
@@ -108,7 +108,7 @@ export class Shadow {
     const [layer2] = this.#statuses;
     if (!state.configuration) return;
     this.#readSpeakers();
-    const now = { wall: clock.now(), steady: clock.steady() };
+    const now = momentOf(clock);
     const { loadBalancerClass } = state.options;
     const services = [...state.services.keys()].flatMap((service) => state.book.view(service) ?? []);
     const namespaces = Array.from(state.namespaces, ([name, labels]) => ({ name, labels }));
@@ -122,9 +122,12 @@ export class Shadow {
     const elections = this.#elections.set(others, now);
     this.#logDifferences(changes, elections);
     this.#logChoices(chosen);
-    const choices = [...chosen.map((one) => ({ ...one, since: now.wall })), ...(this.#report.choices ?? [])];
+    const choices = [
+      ...chosen.map((one) => ({ ...one, since: now.wallMs })),
+      ...(this.#report.choices ?? []),
+    ];
     this.#report = {
-      comparedAt: now.wall,
+      comparedAt: now.wallMs,
       services: taken.services,
       changes: changes.lasting,
       choices: choices.slice(0, choicesMax),
@@ -133,7 +136,7 @@ export class Shadow {
       notCompared: layer2?.synced ? undefined : (layer2?.lastError ?? "no answer yet"),
     };
     for (const listener of this.#listeners) listener();
-    this.#restMs = Math.max(settleMs, (clock.steady() - now.steady) * restShare);
+    this.#restMs = Math.max(settleMs, (clock.steady() - now.steadyMs) * restShare);
     if (changes.nextAt ?? elections.nextAt) this.#comparing.within(this.#restMs);
   }
 

@@ -5,11 +5,11 @@ import {
   type ConfigIssue,
   isSameContent,
   listOfKind,
-  mayResolveItself,
   type Resource,
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
+import { rowOf } from "#core/problem/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { lintFindings, Prediction } from "#core/report/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
@@ -70,7 +70,7 @@ export class Admission implements AdmissionPort {
     const findings = lintFindings(prediction.after).filter((finding) => {
       // One `kubectl apply` creates pools, peers and advertisements in any order, and each kind arrives by its own
       // watch.
-      if (operation !== "DELETE" && mayResolveItself(finding)) return false;
+      if (operation !== "DELETE" && rowOf(finding.why)?.awaitsObject) return false;
       return isAbout(finding, kind, name) || caused.has(finding);
     });
     return [

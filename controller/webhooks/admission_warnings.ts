@@ -1,6 +1,6 @@
 import { poolAnnotations, type Resource } from "#core/config/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { reasonText } from "#core/reason/mod.ts";
+import { type Reason, reasonText } from "#core/reason/mod.ts";
 import type { Effects, Prediction } from "#core/report/mod.ts";
 
 /** How many names one warning lists; the others are counted. */
@@ -27,17 +27,27 @@ export function fieldWarnings({ kind, spec }: Resource, namespace: string): stri
 
 /** What the write takes away: addresses of that pool, announcements and sessions. */
 export function effectWarnings(prediction: Prediction, pool: string | undefined): string[] {
-  const { addresses, announcers, sessions, isPartial } = prediction.effects(Number.POSITIVE_INFINITY);
+  const { addresses, announcers, unreachable, sessions, isPartial } = prediction.effects(
+    Number.POSITIVE_INFINITY,
+  );
   const lost = announcers.filter(({ after }) => after.length === 0);
-  const count = `${isPartial ? "at least " : ""}${lost.length}`;
-  const why = lost[0]?.why;
+  const named = new Set(
+    [...lost, ...addresses.filter(({ after }) => after.length === 0)].map(({ service }) => service),
+  );
+  const warning = (fate: string, all: readonly { service: string; why?: Reason }[]): string[] => {
+    const why = all[0]?.why;
+    const count = `${isPartial ? "at least " : ""}${all.length}`;
+    return why
+      ? [`Services that ${fate} (${count}): ${listed(all.map(({ service }) => service))}; ${reasonText(why)}`]
+      : [];
+  };
   return [
     ...(pool === undefined ? [] : leavingPool(prediction, pool, addresses)),
-    ...(why
-      ? [
-          `Services that no node will announce (${count}): ${listed(lost.map(({ service }) => service))}; ${reasonText(why)}`,
-        ]
-      : []),
+    ...warning("no node will announce", lost),
+    ...warning(
+      "clients will not reach",
+      unreachable.filter(({ service }) => !named.has(service)),
+    ),
     ...sessions.flatMap(({ peer, nodes, before, after, why: cause }) =>
       before === "up" && cause
         ? `BGP sessions with ${peer} that ${after === "down" ? "end" : "may end"} (${nodes.length}): ${listed(nodes)}; ${reasonText(cause)}`

@@ -126,11 +126,10 @@ export class AnnouncerIndex {
 
   /** Where the Service should be announced and is not. */
   missingOf(service: string): Missing[] {
-    // If other nodes have routers, a node without one is configured that way.
-    const isSent = this.#routed.has(service);
+    // A node without a router is configured that way. If no node has one, the report finds that by itself.
     return (this.#missing.get(service) ?? none)
       .flatMap((node) => this.#nodes.get(node)?.missing.get(service) ?? none)
-      .filter(({ why }) => !isSent || why.code !== "state.no-peer");
+      .filter(({ why }) => why.code !== "state.no-peer");
   }
 }
 
@@ -144,7 +143,8 @@ function indexOf(state: SpeakerState): NodeIndex {
       for (const service of services) missing.set(service, [...(missing.get(service) ?? none), ...found]);
   };
   for (const record of addresses) miss(record.services, missingOfRecord(node, record));
-  const down = sessions.filter(isDown);
+  // A Service's problem names the first, whatever the order of the report.
+  const down = sessions.filter(isDown).sort((a, b) => (a.peer < b.peer ? -1 : 1));
   for (const { services, peers } of routes) {
     const lacking = down.filter(({ peer }) => peers.includes(peer));
     miss(

@@ -99,14 +99,10 @@ describe("AnnouncerIndex", () => {
     expect(index.missingOf(service)).toEqual([{ node: "node1", protocol: "layer2", why }]);
   });
 
-  test("a node without a router is missing only while no node sent the route", () => {
+  test("a node without a router is not missing", () => {
     const index = new AnnouncerIndex();
     const why = reason("state.no-peer", { node: "node2" });
-    const alone = speakerState({ node: "node2", addresses: [record({ state: "blocked", why })] });
-    index.set("node2", alone);
-    expect(index.missingOf(service)).toEqual([{ node: "node2", protocol: "bgp", why }]);
-    const routes = [{ prefix: "192.0.2.1/32", services: [service], peers: ["tor"], since: 1 }];
-    index.set("node1", speakerState({ node: "node1", routes, addresses: [record({})] }));
+    index.set("node2", speakerState({ node: "node2", addresses: [record({ state: "blocked", why })] }));
     expect(index.missingOf(service)).toEqual([]);
   });
 

@@ -1,5 +1,9 @@
+import type { Config } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { servingNodes } from "./services.ts";
+
+/** Since when a node has had an endpoint of a Service, epoch ms. */
+export type EndpointAge = [service: string, node: string, sinceMs: number];
 
 interface Arrival {
   readonly service: string;
@@ -16,9 +20,14 @@ const rememberedMs = 60_000;
 const lingeringMax = 256;
 const noNodes: ReadonlySet<string> = new Set();
 
+/** The values of `metallb.io/endpoint-delay`, ms. */
+export function endpointDelays({ l2Advertisements }: Config): number[] {
+  return l2Advertisements.map(({ policy }) => policy?.endpointDelayMs ?? 0);
+}
+
 /**
- * Since when each node has had an endpoint of a Service without a gap, as seen by this speaker, because EndpointSlices
- * have no times. Endpoints that existed when the speaker started count as old, so that a restart moves no address.
+ * Since when each node has had an endpoint of a Service without a gap, as seen by this process, because EndpointSlices
+ * have no times. Endpoints that existed when it started count as old, so that a restart moves no address.
  */
 export class EndpointHistory {
   /** By Service: a chain with one for each node. */
@@ -35,7 +44,6 @@ export class EndpointHistory {
     private readonly nodesOf: (endpoints: readonly EndpointView[]) => ReadonlySet<string> = servingNodes,
   ) {}
 
-  /** The values of `metallb.io/endpoint-delay`, ms. */
   setDelays(delays: Iterable<number>): void {
     this.#delays = [...new Set(delays)].filter((ms) => ms > 0);
   }
@@ -82,6 +90,21 @@ export class EndpointHistory {
     for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs))) this.#unlink(old);
     this.#nowMs = nowMs;
     return due;
+  }
+
+  /** The endpoints that a delay still holds back, the oldest first. */
+  young(): EndpointAge[] {
+    if (this.#delays.length === 0) return [];
+    return this.#arrivals
+      .slice(this.#after(this.#nowMs - Math.max(...this.#delays)))
+      .filter((arrival) => this.#find(arrival.service, arrival.node) === arrival)
+      .map(({ service, node, sinceMs }) => [service, node, sinceMs]);
+  }
+
+  /** Takes over the result of another process's {@link young}. */
+  restore(ages: readonly EndpointAge[]): void {
+    for (const [service, node, sinceMs] of ages)
+      this.#remember({ service, node, sinceMs, next: undefined }, sinceMs);
   }
 
   /** When the next endpoint passes a delay, or many have become old, epoch ms. */

@@ -2,6 +2,7 @@ import type { ConfigFinding } from "#core/config/mod.ts";
 import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
+import type { EndpointAge } from "./endpoint_history.ts";
 import type { Instant, MissingRight } from "./shapes/mod.ts";
 import type { ReportEvent } from "./speaker_reports.ts";
 
@@ -15,6 +16,8 @@ export type ClusterEvent =
       /** How many can serve. */
       readonly ready: number;
     }
+  /** For a process that reads the cluster once: what the leader has seen. */
+  | { readonly type: "endpointAges"; readonly ages: readonly EndpointAge[] }
   | { readonly type: "node"; readonly name: string; readonly view?: NodeView }
   | { readonly type: "namespace"; readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }
@@ -22,8 +25,13 @@ export type ClusterEvent =
   | { readonly type: "storedFindings"; readonly pool: string; readonly findings: readonly ConfigFinding[] }
   /** All lists are complete. A leader allocates; a standby takes the addresses from the Services' status. */
   | { readonly type: "role"; readonly role: "leader" | "standby" }
-  /** Another program keeps overwriting the Service's status; without `why` it has stopped. */
+  /** Another program keeps undoing what we write to the Service; without `why` it has stopped. */
   | { readonly type: "otherWriter"; readonly service: string; readonly why?: Reason }
+  /** All that the leader has found about Services with `metallb.io/endpoints-from`. */
+  | {
+      readonly type: "apiAddress";
+      readonly findings: readonly { readonly service: string; readonly why: Reason }[];
+    }
   | { readonly type: "contact"; readonly contact: ApiStatus }
   /** Only in predictions: the node's speaker and Pods are gone. */
   | { readonly type: "nodeFailure"; readonly node: string }
@@ -52,12 +60,14 @@ export interface StateChanges {
   readonly services: ReadonlySet<string>;
   /** Nodes, the configuration, or what speakers say about their nodes changed: that may concern every Service. */
   readonly areFactsChanged: boolean;
-  /** The event's Service had the decided status, and somebody has changed it. */
+  /** The event's Service was as decided, and somebody has changed its status or removed our annotation. */
   readonly isOverwritten: boolean;
 }
 
-/** Milliseconds by the wall clock, for people, and by the steady clock, for durations. */
+/** One instant by the two clocks of a machine. */
 export interface Moment {
-  readonly wall: Instant;
-  readonly steady: number;
+  /** For times that people and other nodes read. It can be set, and goes on while the machine sleeps. */
+  readonly wallMs: Instant;
+  /** For durations and deadlines. It cannot be set, but may stop while the machine sleeps. */
+  readonly steadyMs: number;
 }

@@ -5,7 +5,7 @@ export { whyDown } from "./announcers.ts";
 export { cachedByRecord, cachedByRevision, cachedByService } from "./cache.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
-export { EndpointHistory } from "./endpoint_history.ts";
+export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export { compareNames, compareText, isEqual } from "./equal.ts";
 export type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
@@ -20,6 +20,7 @@ export {
   hasInterface,
   isDeliveryKnown,
   isDraining,
+  isPassingKnown,
   isReadinessRanked,
   NodeAddresses,
   nodeChange,
@@ -35,8 +36,10 @@ export {
 export { ReportedFacts } from "./reported_facts.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export {
+  announcedServiceOf,
   hasEndpoint,
   isReadyOn,
+  isServedFromAll,
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,

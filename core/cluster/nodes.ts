@@ -80,6 +80,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     ranksReadiness: true,
     knowsDelivery: true,
     failingAddresses: [],
+    hasNetAdmin: true,
   };
 }
 
@@ -162,6 +163,11 @@ export function areExtrasInForce(nodes: readonly NodeFacts[]): boolean {
 /** Whether every live speaker puts ready endpoints before terminating ones. The first release did not. */
 export function isReadinessRanked(nodes: readonly NodeFacts[]): boolean {
   return nodes.every((node) => !node.hasSpeaker || node.facts?.ranksReadiness === true);
+}
+
+/** Whether every live speaker passes the ports of a shared address to the nodes with their Pods. */
+export function isPassingKnown(nodes: readonly NodeFacts[]): boolean {
+  return nodes.every((node) => !node.hasSpeaker || node.facts?.hasNetAdmin === true);
 }
 
 /** Flap damping starts with this many failures within ten minutes. */
@@ -249,6 +255,7 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.flaps === b.flaps &&
     a.isAnswering === b.isAnswering &&
     a.ranksReadiness === b.ranksReadiness &&
+    a.hasNetAdmin === b.hasNetAdmin &&
     sameEach(a.interfaces, b.interfaces, (one, other) => {
       if (one.name !== other.name) return false;
       return sameEach(

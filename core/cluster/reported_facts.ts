@@ -81,8 +81,9 @@ export class ReportedFacts {
       return facts;
     }
     const stableSince = Math.floor(awaitedSince / 1000);
+    // After a reboot its rules are gone.
     return facts
-      ? { ...facts, stableSince, flaps: Math.max(facts.flaps, flaps) }
+      ? { ...facts, passesOn: undefined, stableSince, flaps: Math.max(facts.flaps, flaps) }
       : this.#assumed(stableSince);
   }
 
@@ -92,11 +93,11 @@ export class ReportedFacts {
   }
 
   /** When the time of the next awaited speaker is over, epoch ms. */
-  nextDeadline(nowMs: number): number | undefined {
-    let next: number | undefined;
+  nextDeadline(nowMs: number): number {
+    let next = Infinity;
     for (const { awaitedSince = Number.NEGATIVE_INFINITY } of this.#reported.values()) {
       const at = awaitedSince + factsGraceMs;
-      if (at > nowMs && Number.isFinite(at) && (next === undefined || at < next)) next = at;
+      if (at > nowMs && at < next) next = at;
     }
     return next;
   }

@@ -35,7 +35,7 @@ describe("ReportedFacts", () => {
     expect(reported.of("node2", alive, 200_000)).toEqual({ ...facts(1), stableSince: 200 });
     expect(reported.nextDeadline(200_000)).toBe(200_000 + factsGraceMs);
     expect(reported.receive("node2", facts(1))).toBe(true);
-    expect(reported.nextDeadline(200_000)).toBeUndefined();
+    expect(reported.nextDeadline(200_000)).toBe(Infinity);
     expect(reported.of("node2", alive, 200_001)).toEqual(facts(1));
   });
 
@@ -67,12 +67,13 @@ describe("ReportedFacts", () => {
     reported.of("node2", dead, 1_000);
     reported.of("node2", alive, 200_000);
     expect(reported.of("node2", alive, 200_000 + factsGraceMs)).toEqual(facts(1));
-    expect(reported.nextDeadline(200_000 + factsGraceMs)).toBeUndefined();
+    expect(reported.nextDeadline(200_000 + factsGraceMs)).toBe(Infinity);
   });
 
   test("a new speaker is assumed able and just started, so that it does not change another node's place", () => {
     const reported = ring();
     expect(reported.of("node2", alive, 5_000)).toEqual({
+      hasNetAdmin: true,
       interfaces: [],
       isTruncated: true,
       ranksReadiness: true,

@@ -35,6 +35,7 @@ const rows: readonly Row[] = [
   ["controller", "read", "namespaces", warning("right.namespaces")],
   ["controller", "read", "nodes", warning("right.controller-nodes")],
   ["controller", "read", "endpointslices", warning("right.controller-endpoints")],
+  ["controller", "write", "endpointslices", warning("right.api-endpoints")],
   ["controller", "read", "pods", warning("right.controller-pods")],
   ["controller", "read", "events", warning("right.read-events")],
   ["controller", "any", "secrets", warning("right.controller-secrets")],

@@ -1,6 +1,19 @@
-import { matchesAnySelector } from "#core/config/mod.ts";
+import { matchesAnySelector, serviceAnnotations } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
+import type { EndpointHistory } from "./endpoint_history.ts";
+import type { NodeAddresses } from "./nodes.ts";
 import type { AnnouncedService } from "./types.ts";
+
+/** The input of elections and routes. Speakers and the report both make it here, so that they get the same result. */
+export function announcedServiceOf(
+  service: string,
+  { view, pool, endpoints }: Pick<AnnouncedService, "view" | "pool" | "endpoints">,
+  history: EndpointHistory,
+  nodeAddresses: NodeAddresses,
+): AnnouncedService {
+  const endpointsSince = view.externalTrafficPolicy === "Local" ? history.of(service) : undefined;
+  return { view, pool, endpoints, endpointsSince, owners: nodeAddresses.ownersOf(view.ingress) };
+}
 
 /** Nodes with an endpoint that can serve; `terminating` makes no difference, as in MetalLB. */
 export function servingNodes(endpoints: readonly EndpointView[]): Set<string> {
@@ -66,6 +79,18 @@ export function matchingAdvertisements<Advertisement extends Selection>(
       matchesAnySelector(advertisement.serviceSelectors, service.view.labels),
   );
   return matching.length === advertisements.length ? advertisements : matching;
+}
+
+/** `metallb.io/serve-from: all-nodes`. A node's own address stays with that node. */
+export function isServedFromAll(
+  service: AnnouncedService,
+  ...advertisements: readonly (readonly (Selection & { readonly serveFrom?: string })[])[]
+): boolean {
+  if (service.owners) return false;
+  const own = serviceAnnotations.serveFrom.read(service.view);
+  if (own !== undefined) return own === "all-nodes";
+  const asking = advertisements.flat().filter(({ serveFrom }) => serveFrom === "all-nodes");
+  return matchingAdvertisements(service, asking).length > 0;
 }
 
 /**

@@ -17,14 +17,14 @@ import type { SpeakerFacts } from "./types.ts";
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
  *
  *      0       1       2               6       8       9
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - -
- *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor | failingAddresses
- *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - -
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
+ *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor | failingAddresses | flags |
+ *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
  *
  * An interface: length and UTF-8 of its name, the count of its prefixes; a prefix: 4 or 6, its length in bits, and as
  * many bytes of the address as these bits need. A MAC: 6 bytes. `standsInFor`, only with its flag: length and UTF-8.
- * `failingAddresses`, only with its flag: a count, and each as a prefix of full length. The message may end before it if
- * it is empty. Older releases end earlier; what a later one adds is ignored.
+ * `failingAddresses`, only with its flag: a count, and each as a prefix of full length. The message may end where
+ * the rest is empty. Older releases end earlier; what a later one adds is ignored.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
@@ -34,6 +34,10 @@ const marks = [
   ["knowsDelivery", 8],
   ["failsCheck", 16],
   ["isRouting", 32],
+] as const;
+const lastMarks = [
+  ["hasNetAdmin", 1],
+  ["passesOn", 2],
 ] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
@@ -50,8 +54,11 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
  */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const absent = new TextEncoder().encode(facts.standsInFor);
+  const lastFlags = bitsOf(lastMarks, facts);
+  // With the two counts before them.
+  const lastBytes = lastFlags > 0 ? 3 : 0;
   const interfaces = new Writer(
-    speakerFactsBytesMax - headBytes - (absent.length > 0 ? absent.length + 2 : 0),
+    speakerFactsBytesMax - headBytes - lastBytes - (absent.length > 0 ? absent.length + 2 : 0),
   );
   const listed: number[] = [];
   let { isTruncated } = facts;
@@ -79,7 +86,7 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const writer = new Writer(speakerFactsBytesMax)
     .u8(version)
     .u8(
-      marks.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0) |
+      bitsOf(marks, facts) |
         (absent.length > 0 ? flag.standsInFor : 0) |
         (facts.failingAddresses ? flag.failingAddresses : 0) |
         (isTruncated ? flag.isTruncated : 0) |
@@ -90,19 +97,30 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     .u8(listed.length)
     .bytes(interfaces.finish());
   const failing = (facts.failingAddresses ?? []).slice(0, 255).flatMap((text) => parseAddress(text) ?? []);
-  if (macs.length + absent.length + failing.length > 0 && writer.free > 0) writer.u8(macs.length);
+  if (macs.length + absent.length + failing.length + lastFlags > 0 && writer.free > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
   if (absent.length > 0) writer.u8(absent.length).bytes(absent);
-  let room = writer.free - 1;
+  let room = writer.free - (lastFlags > 0 ? 2 : 1);
   const fitting = failing
     .map((address) => prefixBytes({ address, length: familyBits(address.family) }))
     .filter(({ length }) => {
       room -= length;
       return room >= 0;
     });
-  if (fitting.length > 0) writer.u8(fitting.length);
+  if (facts.failingAddresses && fitting.length + lastFlags > 0) writer.u8(fitting.length);
   for (const bytes of fitting) writer.bytes(bytes);
+  if (lastFlags > 0) writer.u8(lastFlags);
   return writer.finish();
+}
+
+type Marks = readonly (readonly [keyof SpeakerFacts, number])[];
+
+function bitsOf(all: Marks, facts: SpeakerFacts): number {
+  return all.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0);
+}
+
+function marksIn(all: Marks, bits: number): Partial<SpeakerFacts> {
+  return Object.fromEntries(all.filter(([, bit]) => bits & bit).map(([name]) => [name, true]));
 }
 
 export function decodeSpeakerFacts(bytes: Uint8Array): SpeakerFacts | SpeakerFactsFault {
@@ -150,7 +168,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     stableSince,
     flaps,
     isAnswering: (flags & flag.isAnswering) !== 0,
-    ...Object.fromEntries(marks.filter(([, bit]) => flags & bit).map(([name]) => [name, true])),
+    ...marksIn(marks, flags),
+    ...marksIn(lastMarks, reader.remaining > 0 ? reader.u8() : 0),
     ...(standsInFor !== undefined && { standsInFor }),
     ...((flags & flag.failingAddresses) !== 0 && { failingAddresses }),
     ...(macs.length > 0 && { macs }),

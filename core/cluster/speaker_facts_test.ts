@@ -126,8 +126,8 @@ describe("SpeakerFacts as bytes", () => {
     expect(decodeSpeakerFacts(new Uint8Array(Buffer.from(hex, "hex")))).toBe(fault as never);
   });
 
-  test("of a later speaker may go on after the MACs", () => {
-    const known = { ...facts, macs: ["02:00:00:00:00:01"] };
+  test("of a later speaker may go on after the last flags", () => {
+    const known = { ...facts, macs: ["02:00:00:00:00:01"], failingAddresses: [], hasNetAdmin: true };
     const longer = new Uint8Array([...encodeSpeakerFacts(known), 7, 7, 7]);
     expect(decodeSpeakerFacts(longer)).toEqual(known);
   });

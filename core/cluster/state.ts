@@ -10,11 +10,13 @@ import {
   type Decision,
   type EndpointView,
   type NodeView,
+  poolAnnotation,
   ServiceBook,
   type ServiceView,
 } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
+import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import { isEqual } from "./equal.ts";
 import type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
@@ -79,6 +81,8 @@ export class ClusterState {
   readonly basis: ClusterState | undefined;
   readonly book: ServiceBook;
   readonly speakers: SpeakerReports;
+  /** A prediction shares that of the real state, and takes its own new endpoints for old ones. */
+  readonly endpointHistory: EndpointHistory;
   readonly groups = new AddressGroups();
   readonly services = new Map<string, ServiceRecord>();
   /** In the order in which they got their status. Every page counts them, and looks for those with a problem. */
@@ -94,6 +98,7 @@ export class ClusterState {
   readonly storedFindings = new Map<string, readonly ConfigFinding[]>();
   /** By Service. */
   readonly otherWriters = new Map<string, Reason>();
+  apiAddressFindings: Extract<ClusterEvent, { type: "apiAddress" }>["findings"] = [];
   /** Since when several nodes answer for an address. */
   readonly contested = new Map<string, Instant>();
   readonly failedNodes = new Set<string>();
@@ -114,14 +119,15 @@ export class ClusterState {
   now: Moment;
   /** When grace periods end, by the steady clock. */
   readonly #ticks = new Set<number>();
-  #settleAt: number | undefined;
+  #settleAt = Infinity;
 
   constructor(options: StateOptions, now: Moment, basis?: ClusterState) {
     this.options = options;
     this.basis = basis;
     this.now = now;
-    this.contact = { api: { connected: true, since: now.wall }, denials: [] };
+    this.contact = { api: { connected: true, since: now.wallMs }, denials: [] };
     this.speakers = basis?.speakers ?? new SpeakerReports();
+    this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
     this.book = new ServiceBook(
@@ -134,22 +140,22 @@ export class ClusterState {
   }
 
   hasLasted(since: Instant, durationMs: number): boolean {
-    return this.options.isSnapshot === true || this.now.wall - since >= durationMs;
+    return this.options.isSnapshot === true || this.now.wallMs - since >= durationMs;
   }
 
   /** When to apply a `tick`, by the steady clock. */
-  nextDeadline(): number | undefined {
-    const at = Math.min(
-      ...[this.book.nextDeadline(), this.#settleAt, ...this.#ticks].filter((one) => one !== undefined),
-    );
-    return Number.isFinite(at) ? at : undefined;
+  nextDeadline(): number {
+    const { wallMs, steadyMs } = this.now;
+    // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
+    const agedAt = steadyMs + (this.endpointHistory.next ?? Infinity) - wallMs + 1;
+    return Math.min(this.book.nextDeadline(), agedAt, this.#settleAt, ...this.#ticks);
   }
 
   apply(event: ClusterEvent, now: Moment): StateChanges {
     this.now = now;
     const revision = ++this.revisions.any;
-    for (const at of this.#ticks) if (at <= now.steady) this.#ticks.delete(at);
-    const due = this.book.tick(now.steady);
+    for (const at of this.#ticks) if (at <= now.steadyMs) this.#ticks.delete(at);
+    const due = this.book.tick(now.steadyMs);
     const {
       decisions = none,
       services = none,
@@ -158,19 +164,19 @@ export class ClusterState {
     } = this.#store(event);
     if (areFactsChanged) this.revisions.facts = revision;
     const decided = due.length === 0 ? decisions : [...due, ...decisions];
-    if (event.type === "role" || (this.#settleAt ?? Number.POSITIVE_INFINITY) <= now.steady) {
+    if (event.type === "role" || this.#settleAt <= now.steadyMs) {
       this.revisions.settled = revision;
-      this.#settleAt = undefined;
+      this.#settleAt = Infinity;
     } else if (
       areFactsChanged ||
       decided.length > 0 ||
       (event.type !== "endpoints" && event.type !== "speakerState")
     ) {
-      const at = now.steady + (areFactsChanged ? settleMs.facts : settleMs.others);
-      this.#settleAt = Math.min(this.#settleAt ?? at, at);
+      const at = now.steadyMs + (areFactsChanged ? settleMs.facts : settleMs.others);
+      this.#settleAt = Math.min(this.#settleAt, at);
     }
     const changed = new Set<string>();
-    for (const service of services) this.#update(service, changed);
+    for (const service of [...services, ...this.#agedEndpoints()]) this.#update(service, changed);
     for (const { service } of decided) this.#update(service, changed);
     return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten };
   }
@@ -181,6 +187,16 @@ export class ClusterState {
     for (const event of [...this.#asEvents(), { type: "role", role: "leader" } as const, ...events])
       copy.apply(event, this.now);
     return copy;
+  }
+
+  /** Endpoints that were listed at the start count as old, as for a speaker. */
+  #agedEndpoints(): Iterable<string> {
+    const { basis, book, endpointHistory, now } = this;
+    if (basis || book.phase === "adopting") return none;
+    return endpointHistory.tick(
+      now.wallMs,
+      (service) => book.view(service)?.externalTrafficPolicy !== "Cluster",
+    );
   }
 
   *#asEvents(): Iterable<ClusterEvent> {
@@ -200,12 +216,17 @@ export class ClusterState {
     switch (event.type) {
       case "service":
         return this.#storeService(event.service, event.view);
-      case "endpoints":
-        Object.assign(this.#record(event.service), {
-          endpoints: event.endpoints,
-          endpointsReady: event.ready,
-        });
-        return { services: [event.service] };
+      case "endpoints": {
+        const { service, endpoints, ready } = event;
+        const record = this.#record(service);
+        if (!this.basis && book.phase !== "adopting")
+          this.endpointHistory.changed(service, record.endpoints, endpoints);
+        Object.assign(record, { endpoints, endpointsReady: ready });
+        return { services: [service] };
+      }
+      case "endpointAges":
+        this.endpointHistory.restore(event.ages);
+        return { areFactsChanged: true };
       case "node": {
         const areFactsChanged = !isEqual(this.nodes.get(event.name), event.view);
         put(this.nodes, event.name, event.view);
@@ -217,14 +238,19 @@ export class ClusterState {
       case "configuration": {
         const { config, heldPools, lostPools } = event.configuration;
         this.configuration = event.configuration;
+        if (!this.basis) this.endpointHistory.setDelays(endpointDelays(config));
         return { decisions: book.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
       }
       case "storedFindings":
         put(this.storedFindings, event.pool, event.findings.length > 0 ? event.findings : undefined);
         return {};
       case "role":
-        if (event.role === "standby") this.otherWriters.clear();
+        this.otherWriters.clear();
+        this.apiAddressFindings = [];
         return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
+      case "apiAddress":
+        this.apiAddressFindings = event.findings;
+        return {};
       case "otherWriter":
         put(this.otherWriters, event.service, event.why);
         return { services: [event.service] };
@@ -254,26 +280,29 @@ export class ClusterState {
     const wasAsDecided = book.decision(service)?.needsWrite === false;
     const decisions = book.upsert(view, service);
     // When the type changes, the API server itself clears the status.
-    const isStatusEdit =
-      previous?.type === view.type && (view.hasIngressHostname || !isEqual(view.ingress, previous.ingress));
+    const isEdit =
+      previous?.type === view.type &&
+      (view.hasIngressHostname ||
+        !isEqual(view.ingress, previous.ingress) ||
+        view.annotations[poolAnnotation] !== previous.annotations[poolAnnotation]);
     return {
       services,
       decisions,
-      isOverwritten: wasAsDecided && isStatusEdit && book.decision(service)?.needsWrite,
+      isOverwritten: wasAsDecided && isEdit && book.decision(service)?.needsWrite,
     };
   }
 
   #storeReport(event: Parameters<SpeakerReports["apply"]>[0]): Stored {
     const { speakers, contested, now } = this;
     const wasKnown = speakers.get(event.pod) !== undefined;
-    const { addresses, services, areFactsChanged } = speakers.apply(event, now.wall);
+    const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
     if (!wasKnown) this.#tickAfter(graceMs.firstReport);
     if (addresses.size > 0) this.revisions.addresses = this.revisions.any;
     for (const address of addresses) {
       if (speakers.announcers.answeringFor(address).length < 2) contested.delete(address);
       else if (!contested.has(address)) {
-        contested.set(address, now.wall);
+        contested.set(address, now.wallMs);
         this.#tickAfter(graceMs.twoAnnouncers);
       }
     }
@@ -293,8 +322,8 @@ export class ClusterState {
     if (status !== record.status) {
       if (record.status) this.byStatus[record.status].delete(record);
       if (status) this.byStatus[status].add(record);
-      Object.assign(record, { status, since: this.now.wall });
-      if (status === "unannounced") this.#tickAfter(graceMs.unannounced);
+      Object.assign(record, { status, since: this.now.wallMs });
+      if (status === "unannounced" || status === "partial") this.#tickAfter(graceMs.unannounced);
     }
     for (const service of groups.set(key, addresses)) {
       this.#record(service).revision = revisions.any;
@@ -327,7 +356,7 @@ export class ClusterState {
   }
 
   #tickAfter(delayMs: number): void {
-    this.#ticks.add((Math.floor((this.now.steady + delayMs) / tickStepMs) + 1) * tickStepMs);
+    this.#ticks.add((Math.floor((this.now.steadyMs + delayMs) / tickStepMs) + 1) * tickStepMs);
   }
 }
 

@@ -1,16 +1,16 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
 
-/** A Service with addresses, and the facts that decide which nodes may announce it. */
+/** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
   readonly view: ServiceView;
   /** Pool of its addresses. */
   readonly pool: string;
   readonly endpoints: readonly EndpointView[];
   /** Since when a node has had one of them, epoch ms; without nodes that have had theirs for more than a minute. */
-  readonly endpointsSince?: ReadonlyMap<string, number> | undefined;
+  readonly endpointsSince: ReadonlyMap<string, number> | undefined;
   /** Those of its addresses that are a node's own. No other node announces the Service. */
-  readonly owners?: readonly AddressOwner[] | undefined;
+  readonly owners: readonly AddressOwner[] | undefined;
 }
 
 export interface AddressOwner {
@@ -75,6 +75,10 @@ export interface SpeakerFacts {
   readonly failingAddresses?: readonly string[];
   /** One of its BGP sessions is established. */
   readonly isRouting?: true;
+  /** It has NET_ADMIN, and knows `metallb.io/serve-from`. */
+  readonly hasNetAdmin?: true;
+  /** Its rules are in place, so other nodes may pass packets to it. */
+  readonly passesOn?: true;
   /** The node whose speaker restarts, and for which this one answers. */
   readonly standsInFor?: string;
 }

@@ -14,6 +14,7 @@
 
 export { isSameContent } from "./accept.ts";
 export type { Annotated, Annotation, Translated } from "./annotations/annotation.ts";
+export { foreignRequest, foreignSharingKey } from "./annotations/foreign.ts";
 export { ignoreFindingsAnnotation, isFinding, isIgnored } from "./annotations/ignored_findings.ts";
 export {
   type AnnotationIssue,
@@ -40,10 +41,8 @@ export {
   interfaceTo,
   type LintFacts,
   lint,
-  mayResolveItself,
+  lintWithSilenced,
   type NodeNetwork,
-  networkCodes,
-  unreachableCodes,
 } from "./lint/mod.ts";
 export { type NodeOverrides, overridePeers } from "./node_overrides.ts";
 export { parseConfig } from "./parse_config.ts";

@@ -28,6 +28,7 @@ export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource):
       return { weight: weight ?? 1, preference: parseSelector(entry.object("preference")) };
     }),
     policy,
+    serveFrom: l2Annotations.serveFrom.check(metadata, "advertisement", spec.report),
   };
 }
 
@@ -62,6 +63,7 @@ export function parseBgpAdvertisement(
     asPathPrepend: bgpAnnotations.asPathPrepend.check(metadata, "advertisement", spec.report) || undefined,
     med: bgpAnnotations.med.check(metadata, "advertisement", spec.report),
     isWeighted: bgpAnnotations.weightByEndpoints.check(metadata, "advertisement", spec.report) || undefined,
+    serveFrom: bgpAnnotations.serveFrom.check(metadata, "advertisement", spec.report),
   };
 }
 

@@ -116,6 +116,7 @@ interface Advertisement {
   readonly nodeSelectors: readonly LabelSelector[];
   /** Any of them must match; an empty list selects every Service. */
   readonly serviceSelectors: readonly LabelSelector[];
+  readonly serveFrom?: "announcer" | "all-nodes";
 }
 
 export interface L2Advertisement extends Advertisement {

@@ -39,7 +39,7 @@ export class VanishedObjects<Item extends Named> {
     for (const name of this.#present.keys()) this.#vanished.delete(name);
     if (isRestoring && this.isHolding) this.#restoringSince ??= now;
     else this.#restoringSince = undefined;
-    if (now >= (this.nextDeadline() ?? Number.POSITIVE_INFINITY)) this.#endRestoring();
+    if (now >= this.nextDeadline()) this.#endRestoring();
     return [...this.#vanished.values()].map(({ item }) => item);
   }
 
@@ -69,8 +69,8 @@ export class VanishedObjects<Item extends Named> {
   }
 
   /** When lost objects are given up; undefined if that does not depend on time alone. */
-  nextDeadline(): number | undefined {
-    return this.#restoringSince === undefined ? undefined : this.#restoringSince + restoreMs;
+  nextDeadline(): number {
+    return (this.#restoringSince ?? Infinity) + restoreMs;
   }
 
   #endRestoring(): void {

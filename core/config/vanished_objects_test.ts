@@ -19,7 +19,7 @@ describe("VanishedObjects", () => {
     expect([vanished.ask(), vanished.ask()]).toEqual([true, false]);
     vanished.answer(true);
     expect(take(2, "b")).toEqual([]);
-    expect([vanished.isHolding, vanished.nextDeadline()]).toEqual([false, undefined]);
+    expect([vanished.isHolding, vanished.nextDeadline()]).toEqual([false, Infinity]);
   });
 
   test("so does the last one", () => {
@@ -48,7 +48,7 @@ describe("VanishedObjects", () => {
     vanished.ask();
     vanished.answer(false);
     expect(take(90_000_000)).toEqual(["a", "b", "c"]);
-    expect([vanished.isHolding, vanished.ask(), vanished.nextDeadline()]).toEqual([true, false, undefined]);
+    expect([vanished.isHolding, vanished.ask(), vanished.nextDeadline()]).toEqual([true, false, Infinity]);
     expect(take(90_000_100, "a")).toEqual(["b", "c"]);
     expect(vanished.nextDeadline()).toBe(90_060_100);
     expect(take(90_000_200, "a", "b")).toEqual(["c"]);
@@ -62,7 +62,7 @@ describe("VanishedObjects", () => {
     vanished.ask();
     vanished.answer(false);
     expect(take(2, "a")).toEqual([]);
-    expect([vanished.isHolding, vanished.nextDeadline()]).toEqual([false, undefined]);
+    expect([vanished.isHolding, vanished.nextDeadline()]).toEqual([false, Infinity]);
   });
 
   test("where the objects that belong to them are back, it is asked once more whether their kind is", () => {

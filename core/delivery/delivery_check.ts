@@ -1,5 +1,6 @@
 import { Hold } from "./hold.ts";
 import { triesMax } from "./messages.ts";
+import { type Passing, RouterCheck } from "./router_check.ts";
 import { replyWithinMs } from "./sender.ts";
 import { type Approach, type Depth, firstApproach, type Outcome, type RoundPart, Trial } from "./trial.ts";
 import { inTurns } from "./turns.ts";
@@ -74,6 +75,8 @@ export class DeliveryCheck {
   #phase: "waiting" | "first-check" | "running" = "waiting";
   #firstCheckEndsAt = Infinity;
   readonly #hold = new Hold();
+  /** Undefined while no Service of the sample has a router. */
+  #routers: RouterCheck | undefined;
 
   /** Replaces the sample. The first one is checked at once, and its Services do not count as new. */
   set(checks: readonly ServiceCheck[], now: number): void {
@@ -89,6 +92,7 @@ export class DeliveryCheck {
     });
     this.#tried = this.#entries.filter(({ trial }) => trial);
     this.#judgeAt = now;
+    this.#routers = checks.some(({ routers }) => routers) ? (this.#routers ?? new RouterCheck()) : undefined;
     if (this.#phase === "waiting") {
       this.#phase = "first-check";
       this.#firstCheckEndsAt = now + firstCheckMaxMs;
@@ -122,12 +126,16 @@ export class DeliveryCheck {
   tick(now: number): CheckRequest[] {
     const all = this.#entries;
     for (const entry of this.#tried.splice(0)) this.#endRound(entry, all, now);
-    if (now >= this.#judgeAt) this.#judge(all, now);
+    this.#routers?.end(now);
+    if (now >= this.#judgeAt || this.#state?.notForwarded || this.#routers?.notForwarded.length)
+      this.#judge(all, now);
     const isFirstCheck = this.#phase === "first-check";
     if (isFirstCheck && this.#turn === 0) for (const entry of all) this.#beginTrial(entry, "full", now);
-    if (now >= this.#routineAt && !(isFirstCheck && this.#turn > 0)) this.#beginRoutine(all, now);
+    const isRoutine = now >= this.#routineAt && !(isFirstCheck && this.#turn > 0);
+    if (isRoutine) this.#beginRoutine(all, now);
+    const toRouters = (isRoutine && this.#routers?.begin(all.flatMap(passing), now)) || [];
     this.#awaited.clear();
-    const requests = this.#tried.length > 0 ? this.#beginRound() : [];
+    const requests = this.#beginRound(toRouters);
     this.#roundEndsAt = requests.length > 0 ? now + roundMs : Infinity;
     if (requests.length === 0 || now >= this.#firstCheckEndsAt) this.#phase = "running";
     return requests;
@@ -166,8 +174,8 @@ export class DeliveryCheck {
   }
 
   /** One request for each node that sends something, or more if its tries do not fit. */
-  #beginRound(): CheckRequest[] {
-    const parts = this.#tried.flatMap(({ trial }) => trial?.begin() ?? []);
+  #beginRound(toRouters: readonly RoundPart[]): CheckRequest[] {
+    const parts = this.#tried.flatMap(({ trial }) => trial?.begin() ?? []).concat(toRouters);
     const requests: CheckRequest[] = [];
     for (const [by, own] of Map.groupBy(parts, (part) => part.by))
       while (own.length > 0) {
@@ -203,7 +211,11 @@ export class DeliveryCheck {
     // The event goes to this Service, where its owner finds it.
     const shown = failures.find(({ check }) => !check.isClusterIp) ?? failures[0];
     this.#hold.update(shown?.failure, now);
-    this.#state = stateOf(all, this.#hold.failure, now);
+    const notForwarded = this.#routers?.notForwarded ?? [];
+    this.#state = {
+      ...stateOf(all, this.#hold.failure, now),
+      ...(notForwarded.length > 0 && { notForwarded }),
+    };
     const isWaiting = ({ hold, status, since }: Entry): boolean =>
       hold.failure !== undefined || (status === "unanswered" && now - since < unansweredMs);
     this.#judgeAt = this.#hold.failure || all.some(isWaiting) ? now : Infinity;
@@ -212,6 +224,12 @@ export class DeliveryCheck {
 
 function keyOf({ service, address }: ServiceCheck): string {
   return `${service} ${address}`;
+}
+
+/** If only the node port answers, replies from the address are not heard here. */
+function passing({ check, status, approach: { portIndex, usesNodePort } }: Entry): Passing | [] {
+  const { port } = check.ports[portIndex % check.ports.length] ?? {};
+  return check.routers && status === "passed" && !usesNodePort && port !== undefined ? { check, port } : [];
 }
 
 function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, now: number): DeliveryState {

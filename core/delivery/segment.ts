@@ -16,6 +16,8 @@ export interface Segment {
   readonly sequence: number;
   readonly acknowledgment: number;
   readonly flags: number;
+  /** It passes a router first, and starts with a higher hop limit. */
+  readonly isRouted?: true;
 }
 
 const etherType = { ipv4: 0x0800, ipv6: 0x86dd } as const;
@@ -31,16 +33,17 @@ const mssOption = Uint8Array.of(2, 4, 0x04, 0xc4);
 
 export function encodeSegment(segment: Segment): Uint8Array {
   const { source, destination } = segment;
+  const hops = segment.isRouted ? hopLimit + 1 : hopLimit;
   const body = tcpHeader(segment);
   const frame = new Writer(ethernetBytes + headerBytes.ipv6 + body.length)
     .bytes(macToBytes(segment.destinationMac))
     .bytes(macToBytes(segment.sourceMac));
   if (source.length === 4) {
     const header = new Writer(headerBytes.ipv4).u16(0x4500).u16(headerBytes.ipv4 + body.length);
-    header.u16(0).u16(dontFragment).u8(hopLimit).u8(tcp).u16(0).bytes(source).bytes(destination);
+    header.u16(0).u16(dontFragment).u8(hops).u8(tcp).u16(0).bytes(source).bytes(destination);
     frame.u16(etherType.ipv4).bytes(withChecksum(header.finish(), 10, 0));
   } else {
-    frame.u16(etherType.ipv6).u32(0x6000_0000).u16(body.length).u8(tcp).u8(hopLimit);
+    frame.u16(etherType.ipv6).u32(0x6000_0000).u16(body.length).u8(tcp).u8(hops);
     frame.bytes(source).bytes(destination);
   }
   return frame.bytes(body).finish();

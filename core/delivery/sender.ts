@@ -71,10 +71,15 @@ export class Sender {
   receive(reply: Segment, now: number): void {
     const { flags, sequence, acknowledgment, destinationPort } = reply;
     // RFC 9293 §3.10.7.1: a reset for an ACK has that ACK's number as its sequence number.
-    const key = flags & tcpFlag.ack ? acknowledgment : sequence;
+    const key = flags & tcpFlag.ack ? acknowledgment : sequence + (flags & tcpFlag.syn ? 1 : 0);
     const found = this.#open.get(key);
-    if (found?.segment.sourcePort !== destinationPort) return;
-    found.tally[kindOf(reply, found)]++;
+    if (!found) return;
+    const { segment, target, tally } = found;
+    // A router whose next hop is this node sends the SYN back.
+    const isOwn = flags === tcpFlag.syn;
+    if (isOwn && (!target.isRouter || reply.sourceMac === segment.sourceMac)) return;
+    if (segment.sourcePort !== (isOwn ? reply.sourcePort : destinationPort)) return;
+    tally[isOwn ? "elsewhere" : kindOf(reply, found)]++;
     this.#end(key, found, now);
   }
 
@@ -109,6 +114,7 @@ export class Sender {
         sequence: isSyn ? key - 1 : key,
         acknowledgment: isSyn ? 0 : key,
         flags: isSyn ? tcpFlag.syn : tcpFlag.ack,
+        isRouted: target.isRouter,
       };
       this.#open.set(key, { segment, source, target, tally, batch, endsAt: now + replyWithinMs });
       batch.open++;

@@ -11,6 +11,8 @@ export interface Target {
   readonly macs: readonly Mac[];
   /** The sender's interface if there are MACs, and its address otherwise. */
   readonly from: string;
+  /** The MAC is a router's, which may send the SYN back. Only for a node's own tries: messages leave it out. */
+  readonly isRouter?: true;
 }
 
 export interface Tries {
@@ -44,6 +46,22 @@ export interface Path {
   readonly nodePort?: Target;
 }
 
+/** A router that was sent the route for an address. */
+export interface RouterPath {
+  /** The same for the addresses of one pool and family. */
+  readonly key: string;
+  readonly peer: string;
+  /** Through the router to another node. */
+  readonly toNode: Target;
+}
+
+/** An address for which the router of that BGPPeer has a route that it does not use. */
+export interface NotForwarded {
+  readonly peer: string;
+  readonly service: string;
+  readonly address: string;
+}
+
 /** How this node is checked for one address of a Service. */
 export interface ServiceCheck {
   /** `namespace/name`. */
@@ -72,6 +90,7 @@ export interface ServiceCheck {
   readonly askers: readonly Path[];
   /** To the nodes that this one is compared with. */
   readonly references: readonly Path[];
+  readonly routers?: readonly RouterPath[];
 }
 
 /** A check that this node fails while another node passes it. */
@@ -105,4 +124,6 @@ export interface DeliveryState {
   readonly unanswered: readonly Unanswered[];
   /** They have never answered, so the check knows nothing about them. */
   readonly unchecked: readonly Unanswered[];
+  /** Absent if there are none. */
+  readonly notForwarded?: readonly NotForwarded[];
 }

@@ -86,7 +86,7 @@ export class DhcpClient {
     return this.#failure;
   }
 
-  get nextDeadline(): number {
+  nextDeadline(): number {
     return Math.min(this.#sendAt, this.#lease?.expiresAt ?? Number.POSITIVE_INFINITY);
   }
 

@@ -21,7 +21,7 @@ function bound(ack: Partial<DhcpReply> = {}): DhcpClient {
 /** The requests to a silent server, with the second of each. */
 function sentUntil(client: DhcpClient, seconds: number): (DhcpRequest & { at: number })[] {
   const sent = [];
-  for (let now = client.nextDeadline; now <= seconds * 1000; now = client.nextDeadline) {
+  for (let now = client.nextDeadline(); now <= seconds * 1000; now = client.nextDeadline()) {
     const request = client.tick(now);
     if (request) sent.push({ ...request, at: now / 1000 });
   }
@@ -67,7 +67,7 @@ test.each([
   const client = bound();
   sentUntil(client, 400);
   client.receive(stray, 400_000);
-  expect([client.lease, client.nextDeadline]).toEqual([
+  expect([client.lease, client.nextDeadline()]).toEqual([
     { address, server, serverMac, expiresAt: 800_000 },
     404_000,
   ]);
@@ -102,5 +102,5 @@ test("it gives an address back by a release or a decline", () => {
   expect(bound().release()).toMatchObject({ type: "release", address, server, serverMac });
   const client = bound();
   expect(client.decline(1_000)).toMatchObject({ type: "decline", address, server });
-  expect([client.lease, client.nextDeadline, client.release()]).toEqual([undefined, 11_000, undefined]);
+  expect([client.lease, client.nextDeadline(), client.release()]).toEqual([undefined, 11_000, undefined]);
 });

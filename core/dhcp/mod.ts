@@ -3,7 +3,7 @@
  *
  * ```ts
  * const client = new DhcpClient({ mac, hostName: "web", random }, now);
- * const request = client.tick(now); // again at client.nextDeadline, and after each reply
+ * const request = client.tick(now); // again at client.nextDeadline(), and after each reply
  * if (request) send(encodeDhcpRequest(request, macOfTheInterface));
  * const reply = decodeDhcpReply(frame);
  * if (typeof reply !== "string") client.receive(reply, now); // then see client.lease and client.failure

@@ -48,6 +48,8 @@ export interface Cooling {
 export class AddressBlock {
   readonly #records = new Map<bigint, AddressUse>();
   readonly #shared = new Map<string, SharedAddresses>();
+  /** The `sharingId` of each shared address: that of its first holder. */
+  readonly #sharedAs = new Map<bigint, string>();
   #givenBack = new MinHeap();
   #frontier: bigint;
   #excluded: readonly AddressRange[] = [];
@@ -191,7 +193,7 @@ export class AddressBlock {
   /** Other Services may share the address now, so searches that passed it check it again. */
   #offerToSharers(record: AddressUse): void {
     for (const { sharing } of record.holdings) {
-      if (sharing.key !== "") this.openShared(record.address.value, sharing);
+      if (sharing.key !== "") this.openShared(record.address.value);
     }
   }
 
@@ -211,18 +213,20 @@ export class AddressBlock {
       this.#shared.set(id, addresses);
     }
     addresses.add(value);
+    this.#sharedAs.set(value, id);
   }
 
-  unshare(value: bigint, sharing: Sharing): void {
-    const id = sharingId(sharing);
+  unshare(value: bigint): void {
+    const id = this.#sharedAs.get(value) ?? "";
+    this.#sharedAs.delete(value);
     const addresses = this.#shared.get(id);
     addresses?.remove(value);
     if (addresses?.isEmpty) this.#shared.delete(id);
   }
 
   /** A sharing Service left the address or released ports. */
-  openShared(value: bigint, sharing: Sharing): void {
-    this.#shared.get(sharingId(sharing))?.open(value);
+  openShared(value: bigint): void {
+    this.#shared.get(this.#sharedAs.get(value) ?? "")?.open(value);
   }
 
   #forgetFree({ address: { value }, holdings, reservedFor, cooling }: AddressUse): void {

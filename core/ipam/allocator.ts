@@ -161,7 +161,7 @@ export class Allocator {
     return this.#coolDown.tick(now).map(({ address, pool }) => ({ address, pool }));
   }
 
-  nextDeadline(): number | undefined {
+  nextDeadline(): number {
     return this.#coolDown.nextDeadline();
   }
 

@@ -51,13 +51,12 @@ export class CoolDown {
     return over;
   }
 
-  nextDeadline(): number | undefined {
-    let least: number | undefined;
+  nextDeadline(): number {
+    let least = Infinity;
     for (const [pool, all] of this.#byPool) {
       const [first] = all;
       if (!first?.cooling) continue;
-      const deadline = first.cooling.freedAtMs + pool.reuseAfterMs;
-      if (least === undefined || deadline < least) least = deadline;
+      least = Math.min(least, first.cooling.freedAtMs + pool.reuseAfterMs);
     }
     return least;
   }

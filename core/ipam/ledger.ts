@@ -195,7 +195,7 @@ export class Ledger {
     holding.addresses.splice(at, 0, record);
     index(record, holding);
     // Other Services may now share an address that is reserved for this one, and searches have passed it before.
-    if (record.reservedFor && holding.sharing.key !== "") block?.openShared(address.value, holding.sharing);
+    if (record.reservedFor && holding.sharing.key !== "") block?.openShared(address.value);
   }
 
   #detach(record: AddressUse, holding: Holding, { coolDown }: { coolDown: boolean }): Opening {
@@ -269,9 +269,9 @@ function unindex(record: AddressUse, holding: Holding): void {
     if (record.ports.get(port) === holding) record.ports.delete(port);
   }
   if (record.holdings.some((other) => other !== holding)) {
-    record.block?.openShared(record.address.value, holding.sharing);
+    record.block?.openShared(record.address.value);
   } else {
-    record.block?.unshare(record.address.value, holding.sharing);
+    record.block?.unshare(record.address.value);
     record.ports = undefined;
   }
 }

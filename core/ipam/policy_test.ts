@@ -176,7 +176,7 @@ describe("reuse-after", () => {
     const allocator = withPools(pool("p", ["10.0.0.0/31"], waiting(600_000)));
     allocator.tick(1_000_000);
     give(allocator, "a");
-    expect(allocator.nextDeadline()).toBeUndefined();
+    expect(allocator.nextDeadline()).toBe(Infinity);
     allocator.release("default/a");
     expect(allocator.nextDeadline()).toBe(1_600_000);
     expect(states(allocator)).toBe("cooling free");
@@ -212,7 +212,7 @@ describe("reuse-after", () => {
     allocator.setPools([pool("p", ["10.0.0.0/29"], waiting(30_000))]);
     expect(allocator.nextDeadline()).toBe(30_000);
     allocator.setPools([pool("p", ["10.0.0.4/30"], waiting(30_000))]);
-    expect(allocator.nextDeadline()).toBeUndefined();
+    expect(allocator.nextDeadline()).toBe(Infinity);
     allocator.setPools([pool("p", ["10.0.0.0/29"])]);
     expect(give(allocator, "b")).toBe("p: 10.0.0.0");
   });

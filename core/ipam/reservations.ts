@@ -39,7 +39,7 @@ class ReservationList {
 
 /**
  * Addresses reserved for Services by name, the strongest first: those that pools declare, those recorded for Services
- * that requested it, and those in `spec.externalIPs`.
+ * that requested it, and external ones: in `spec.externalIPs`, or given out by another load balancer.
  */
 export class Reservations {
   #declared = new ReservationList();

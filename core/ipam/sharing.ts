@@ -10,14 +10,14 @@ interface SharedAddress {
 
 export const notShared: Sharing = { key: "", backend: "", ports: [] };
 
-/** Identifies Services that may share with each other: key and backend, with a separator that neither can contain. */
+/** Identifies Services that share without asking for the address: key and backend, with a separator that neither can contain. */
 export function sharingId({ key, backend }: Sharing): string {
   return `${key.length}:${key}${backend}`;
 }
 
 /**
  * Why the claimant may not take an address that others hold; undefined if it may. As in MetalLB, both sharing keys must
- * be set and equal, the backends must be equal, and no port may be used twice. A Service that is alone on an address
+ * be set and equal, the backends must be equal or both passed on, and no port may be used twice. A Service that is alone on an address
  * may change all three.
  */
 export function sharingRefusal(held: SharedAddress, { service, sharing }: Claimant): Reason | undefined {
@@ -28,7 +28,8 @@ export function sharingRefusal(held: SharedAddress, { service, sharing }: Claima
   if (other.sharing.key !== sharing.key) {
     return reason("address.sharing-key", { ...params, theirs: other.sharing.key, ours: sharing.key });
   }
-  if (other.sharing.backend !== sharing.backend) return reason("address.sharing-policy", params);
+  const rival = held.holdings.find((each) => each.service !== service && !fitsBackend(each.sharing, sharing));
+  if (rival) return reason("address.sharing-policy", { ...params, holder: rival.service });
   for (const port of sharing.ports) {
     const holder = held.ports?.get(port);
     if (holder && holder.service !== service) {
@@ -42,12 +43,22 @@ export function sharingRefusal(held: SharedAddress, { service, sharing }: Claima
 export function mayAllShare(sharings: readonly Sharing[]): boolean {
   if (sharings.length < 2) return true;
   const ports = sharings.flatMap((each) => [...new Set(each.ports)]);
-  const isOneGroup = sharings[0]?.key !== "" && new Set(sharings.map(sharingId)).size === 1;
-  return isOneGroup && new Set(ports).size === ports.length;
+  const isOneGroup = sharings.every((a) => sharings.every((b) => a.key === b.key && fitsBackend(a, b)));
+  return sharings[0]?.key !== "" && isOneGroup && new Set(ports).size === ports.length;
+}
+
+function fitsBackend(a: Sharing, b: Sharing): boolean {
+  return a.backend === b.backend || Boolean(a.isPassedOn && b.isPassedOn);
 }
 
 export function sameSharing(a: Sharing, b: Sharing): boolean {
   if (a === b) return true;
-  if (a.key !== b.key || a.backend !== b.backend || a.ports.length !== b.ports.length) return false;
+  if (
+    a.key !== b.key ||
+    a.backend !== b.backend ||
+    a.isPassedOn !== b.isPassedOn ||
+    a.ports.length !== b.ports.length
+  )
+    return false;
   return a.ports.every((port, at) => port === b.ports[at]);
 }

@@ -8,6 +8,8 @@ export interface Sharing {
   readonly key: string;
   /** "" under externalTrafficPolicy Cluster, else the Service's selector in canonical form. */
   readonly backend: string;
+  /** `metallb.io/serve-from: all-nodes`: each port goes to the nodes with its own backends. */
+  readonly isPassedOn?: boolean;
   /** `80/TCP`: only one Service may use each of these on an address. */
   readonly ports: readonly string[];
 }

@@ -36,9 +36,9 @@ export class LinkTable {
     return [...(this.#addresses.get(index)?.keys() ?? [])].sort();
   }
 
-  /** The directly connected networks, including link-local ones, sorted as text. */
-  connected(index: number): Prefix[] {
-    const prefixes = new Map<string, Prefix>();
+  /** The directly connected networks, including link-local ones, sorted as text. `routed` are on the link by a route. */
+  connected(index: number, routed: readonly Prefix[] = []): Prefix[] {
+    const prefixes = new Map(routed.map((prefix) => [formatPrefix(prefix), prefix]));
     for (const [address, { prefixLength: length }] of this.#addresses.get(index) ?? []) {
       const prefix = parsePrefix(`${address}/${length}`);
       if (prefix) prefixes.set(formatPrefix(prefix), prefix);

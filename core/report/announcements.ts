@@ -2,9 +2,17 @@
  * Who announces a Service, and why nobody does. The real state has the speakers' reports. A predicted state has none, so
  * there the expected announcements take their place, and everything that builds on this file works for both.
  */
-import { type ClusterState, cachedByService, compareNames } from "#core/cluster/mod.ts";
+import {
+  type AnnouncedService,
+  type ClusterState,
+  cachedByService,
+  compareNames,
+  matchingAdvertisements,
+} from "#core/cluster/mod.ts";
+import { isSentTo } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
+  addressesOnNodes,
   announcedService,
   expectedAnswer,
   expectedRoutes,
@@ -77,22 +85,47 @@ export function announcerList(layer2: readonly string[], bgp: readonly string[])
 
 /** Why a node that should send the Service's route does not. */
 export function whyNoRoute(state: ClusterState, node: string, service: string): Reason {
-  const sessions = expectedSessions(state).get(node) ?? [];
   const missing = missingOf(state, service).find((one) => one.node === node && one.protocol === "bgp");
   if (missing) return missing.why;
+  const announced = announcedService(state, service);
+  const advertisements = announced ? matchingAdvertisements(announced, state.config.bgpAdvertisements) : [];
+  const sessions = (expectedSessions(state).get(node) ?? []).filter(({ peer }) =>
+    isSentTo(advertisements, peer),
+  );
   if (sessions.length === 0) return reason("state.no-peer", { node });
   const [first] = sessions.every((session) => session.state === "down") ? sessions : [];
-  return first?.why ?? reason(state.basis ? "state.no-peer" : "announce.not-yet", { node });
+  return first?.why ?? (state.basis ? reason("state.no-peer", { node }) : whyNotYet(state, node));
+}
+
+/** Why a node does not announce although nothing that we know is against it. */
+export function whyNotYet({ speakers }: ClusterState, node: string, address?: string): Reason {
+  const report = speakers.announcers.stateOf(node);
+  // Status objects have no build.
+  if (!report?.build) return reason("announce.not-yet", { node });
+  if (report.cachedSince !== undefined) return reason("announce.speaker-behind", { node });
+  const isProbing = speakers.announcers
+    .layer2Of(address ?? "")
+    .some(([each, { phase }]) => each === node && phase);
+  return reason(isProbing ? "state.probing" : "announce.about-to", { node });
 }
 
 /** Why no node announces a Service that has addresses: the reason that a speaker reports, or else the expected one. */
 export function whyUnannounced(state: ClusterState, service: string): Reason {
   const cause = causeOf(state, service);
-  return typeof cause === "string" ? whyNoRoute(state, cause, service) : cause;
+  if ("code" in cause) return cause;
+  const { node, address } = cause;
+  if (address === undefined) return whyNoRoute(state, node, service);
+  return addressesOnNodes(state).get(address) ?? whyNotYet(state, node, address);
 }
 
-/** A reason, or the node that should send a route. Cached, because thousands of Services may be unannounced. */
-const causeOf = cachedByService((state, service): Reason | string => {
+/** The node that should answer for the address, or without one send a route. */
+interface Awaited {
+  readonly node: string;
+  readonly address?: string;
+}
+
+/** Cached, because thousands of Services may be unannounced. */
+const causeOf = cachedByService((state, service): Reason | Awaited => {
   for (const address of state.groups.addressesOf(service)) {
     const why = whyProbing(state, address);
     if (why) return why;
@@ -100,19 +133,31 @@ const causeOf = cachedByService((state, service): Reason | string => {
   return missingOf(state, service)[0]?.why ?? expectedCause(state, service);
 });
 
-function expectedCause(state: ClusterState, key: string): Reason | string {
+function expectedCause(state: ClusterState, key: string): Reason | Awaited {
   const service = announcedService(state, key);
   if (!service) return reason("announce.no-candidate");
   if (isAdvertised(state, key, "l2Advertisements")) {
-    const { node, why } = expectedAnswer(state, service.view.ingress[0] ?? "");
-    return why ?? reason("announce.not-yet", { node });
+    const [address = ""] = service.view.ingress;
+    const { node, why } = expectedAnswer(state, address);
+    return why ?? { node, address };
   }
   if (!isAdvertised(state, key, "bgpAdvertisements"))
     return reason("announce.no-advertisement", { protocol: "layer 2 or BGP", pool: service.pool });
+  return bgpCause(state, service);
+}
+
+/** Why no node sends a route for a Service that a BGPAdvertisement selects. */
+export function whyUnrouted(state: ClusterState, key: string): Reason {
+  const service = announcedService(state, key);
+  const cause = service ? bgpCause(state, service) : reason("announce.no-candidate");
+  return "code" in cause ? cause : whyNoRoute(state, cause.node, key);
+}
+
+function bgpCause(state: ClusterState, service: AnnouncedService): Reason | Awaited {
   let first: Reason | undefined;
   for (const node of clusterOf(state).nodes) {
     const { blocked } = offeredRoutes(state, service, node);
-    if (!blocked) return node.name;
+    if (!blocked) return { node: node.name };
     first ??= blocked;
   }
   return first ?? reason("announce.no-candidate");

@@ -7,8 +7,9 @@ import type { ConnectionEffect } from "./shapes/prediction.ts";
 
 /** Why the nftables rules of a speaker with `--net-admin` have no effect; undefined if they work, or it has none. */
 export function whyRulesFail({ node, netAdmin }: SpeakerState): Reason | undefined {
-  const { problem, ebpfProxy: proxy } = netAdmin ?? {};
+  const { problem, lacksDup, ebpfProxy: proxy } = netAdmin ?? {};
   if (problem !== undefined) return reason("connections.rules-fail", { node, problem });
+  if (lacksDup) return reason("connections.no-dup", { node });
   return proxy === undefined ? undefined : reason("connections.ebpf", { node, proxy });
 }
 

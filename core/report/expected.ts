@@ -7,6 +7,7 @@ import {
   type AddressConflict,
   type AddressGroup,
   type AnnouncedService,
+  announcedServiceOf,
   type ClusterState,
   cachedByRevision,
   hasInterface,
@@ -23,8 +24,8 @@ export function announcedService(state: ClusterState, service: string): Announce
   const [record, view] = [state.services.get(service), state.book.view(service)];
   const { pool, addresses = [] } = state.book.announced(service) ?? {};
   if (!record?.status || !view || pool === undefined || addresses.length === 0) return undefined;
-  const owners = clusterOf(state).nodeAddresses.ownersOf(addresses);
-  return { view: { ...view, ingress: addresses }, pool, endpoints: record.endpoints, owners };
+  const facts = { view: { ...view, ingress: addresses }, pool, endpoints: record.endpoints };
+  return announcedServiceOf(service, facts, state.endpointHistory, clusterOf(state).nodeAddresses);
 }
 
 /** Whether an advertisement of that kind has the Service's pool. */
@@ -43,7 +44,7 @@ export function electionOf(state: ClusterState, address: string): Layer2Election
   const group = holder === undefined ? undefined : state.groups.groupOf(holder);
   if (!group) return undefined;
   const spread = spreadPlaces(state).get(group.firstAddress);
-  const elections = elect(electionGroup(state, group), clusterOf(state).electorate, state.now.wall, spread);
+  const elections = elect(electionGroup(state, group), clusterOf(state).electorate, state.now.wallMs, spread);
   return elections.find(({ addresses }) => addresses.includes(address));
 }
 
@@ -53,7 +54,8 @@ function electionGroup(state: ClusterState, group: AddressGroup): ElectionGroup 
     .flatMap((address) => state.speakers.announcers.answeringFor(address))
     .find((node) => !state.failedNodes.has(node));
   const services = group.services.flatMap((service) => announcedService(state, service) ?? []);
-  return new ElectionGroup({ ...group, services, incumbent }, state.config.l2Advertisements);
+  const { isPassingKnown } = clusterOf(state).electorate;
+  return new ElectionGroup({ ...group, services, incumbent, isPassingKnown }, state.config.l2Advertisements);
 }
 
 const spreadPlaces = cachedByRevision((state) => {
@@ -63,7 +65,7 @@ const spreadPlaces = cachedByRevision((state) => {
     const group = state.groups.groupOf(service);
     if (group && !groups.has(group.firstAddress)) groups.set(group.firstAddress, electionGroup(state, group));
   }
-  return planSpread([...groups.values()], clusterOf(state).electorate, state.now.wall);
+  return planSpread([...groups.values()], clusterOf(state).electorate, state.now.wallMs);
 });
 
 /** The node that should answer for an address and its interfaces (none: all), or why no node does. */
@@ -104,6 +106,26 @@ export function whyProbing(state: ClusterState, address: string): Reason | undef
   const conflict = state.speakers.announcers.conflictsOf(address).find(({ phase }) => phase === "probe");
   return conflict && whyConflict(conflict);
 }
+
+/**
+ * Addresses of Services at layer 2 that a node has on an interface, where another program put them. Its kernel answers
+ * for them, and to a probe that looks like the answer of a speaker. A node's InternalIP is announced by that node.
+ */
+export const addressesOnNodes: (state: ClusterState) => ReadonlyMap<string, Reason> = cachedByRevision(
+  (state) => {
+    const found = new Map<string, Reason>();
+    for (const { node, interfaces = [] } of state.speakers.announcers.states())
+      for (const { name, isUsable, addresses } of interfaces)
+        for (const address of isUsable ? addresses : []) {
+          if (!state.groups.isHeld(address) || state.nodes.get(node)?.internalIPs.includes(address)) continue;
+          const isOfLayer2 = [...state.groups.holdersOf(address)].some((each) =>
+            isAdvertised(state, each, "l2Advertisements"),
+          );
+          if (isOfLayer2) found.set(address, reason("conflict.on-node", { address, node, interface: name }));
+        }
+    return found;
+  },
+);
 
 /** A sentence: which host, where, and what to do. */
 export function whyConflict(conflict: AddressConflict & { node: string }): Reason {

@@ -2,9 +2,10 @@ import { type ClusterState, isEqual, selectsPool } from "#core/cluster/mod.ts";
 import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { answeringFor, missingOf, routingNodes, whyNoRoute } from "./announcements.ts";
+import { answeringFor, missingOf, routingNodes, whyNoRoute, whyNotYet } from "./announcements.ts";
 import { failingNodes, servicesFailingAlone, unansweredServices, uncheckedServices } from "./delivery.ts";
 import {
+  addressesOnNodes,
   announcedService,
   electionOf,
   expectedAnswer,
@@ -15,8 +16,10 @@ import {
 } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
 import { clusterOf } from "./nodes.ts";
+import { obstacleOf } from "./problems/reach.ts";
 import { returnSteps } from "./return_paths.ts";
 import { routingSteps } from "./routing.ts";
+import { sharesOf, whyNotPassing } from "./shares.ts";
 
 /**
  * Every decision about a Service in order: the allocator's, the advertisements that select it, what each node can do,
@@ -30,13 +33,30 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
     routingSteps,
     layer2Steps,
     bgpSteps,
+    shareSteps,
     returnSteps,
     missingSteps,
     deliverySteps,
+    routerSteps,
     conflictSteps,
     findingSteps,
   ];
   return [...decision.trace, ...stages.flatMap((steps) => steps(state, decision))];
+}
+
+function shareSteps(state: ClusterState, { service }: Decision): TraceStep[] {
+  const why = whyNotPassing(state, service);
+  return [
+    ...sharesOf(state, service).map(
+      (share): TraceStep => ({
+        stage: "node",
+        subject: share.node,
+        verdict: "noted",
+        why: reason("connections.share", share),
+      }),
+    ),
+    ...(why ? [{ stage: "service", subject: service, verdict: "noted", why } as const] : []),
+  ];
 }
 
 const findingStages: Readonly<Record<string, TraceStep["stage"]>> = {
@@ -87,11 +107,16 @@ function deliverySteps(state: ClusterState, { service, addresses }: Decision): T
   ];
 }
 
-/** Other hosts that use an address, and other programs that write the status. */
-function conflictSteps(
-  { speakers, otherWriters }: ClusterState,
-  { service, addresses }: Decision,
-): TraceStep[] {
+function routerSteps(state: ClusterState, { service }: Decision): TraceStep[] {
+  const { subject, why } = obstacleOf(state, service) ?? {};
+  return subject?.kind === "BGPPeer" && why
+    ? [{ stage: "announcer", subject: subject.name, verdict: "blocked", why }]
+    : [];
+}
+
+/** Other hosts and nodes that have an address, and other programs that write the status. */
+function conflictSteps(state: ClusterState, { service, addresses }: Decision): TraceStep[] {
+  const { speakers, otherWriters } = state;
   const steps = addresses
     .flatMap((address) => speakers.announcers.conflictsOf(address))
     .map((conflict): TraceStep => {
@@ -102,6 +127,12 @@ function conflictSteps(
         why: whyConflict(conflict),
       };
     });
+  for (const subject of addresses) {
+    const why = addressesOnNodes(state).get(subject);
+    if (why) steps.push({ stage: "announcer", subject, verdict: "blocked", why });
+  }
+  for (const { why } of state.apiAddressFindings.filter((each) => each.service === service))
+    steps.push({ stage: "service", subject: service, verdict: "noted", why });
   const why = otherWriters.get(service);
   return why ? [...steps, { stage: "service", subject: service, verdict: "blocked", why }] : steps;
 }
@@ -187,7 +218,7 @@ function electionSteps(state: ClusterState, address: string): TraceStep[] {
       stage: "announcer",
       subject: node,
       verdict: "blocked",
-      why: cause ?? reason("announce.not-yet", { node }),
+      why: cause ?? whyNotYet(state, node, address),
     };
   });
   return blocked

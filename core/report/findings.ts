@@ -5,9 +5,11 @@ import {
   isIgnored,
   type LintFacts,
   lint,
+  lintWithSilenced,
   type NodeNetwork,
-  networkCodes,
+  serviceAnnotations,
 } from "#core/config/mod.ts";
+import { rowOf } from "#core/problem/mod.ts";
 import { clusterOf, parseFacts } from "./nodes.ts";
 import { namedNodes } from "./speakers.ts";
 
@@ -40,14 +42,24 @@ export function issuesOf(state: ClusterState): ConfigIssue[] {
  * Findings about the configuration in force. Those that need the speakers' reports are also stored in the pool's status,
  * and are taken from there while a report is missing. A search checks every Service, so their changes show with a delay.
  */
-export const lintFindings: (state: ClusterState) => readonly ConfigFinding[] = cachedByRevision(
-  (state) => lint(state.config, lintFacts(state)),
+export function lintFindings(state: ClusterState): readonly ConfigFinding[] {
+  return linted(state).shown ?? none;
+}
+
+/** Those that `metallb.io/ignore-findings` hides. */
+export function silencedFindings(state: ClusterState): readonly ConfigFinding[] {
+  return linted(state).silenced ?? none;
+}
+
+const none: readonly never[] = [];
+const linted = cachedByRevision(
+  (state) => lintWithSilenced(state.config, lintFacts(state)),
   ["facts", "settled"],
 );
 
 /** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */
 export function networkFindings(state: ClusterState): ConfigFinding[] {
-  return lint(state.config, nodeLintFacts(state)).filter(({ why }) => networkCodes.has(why.code));
+  return lint(state.config, nodeLintFacts(state)).filter(({ why }) => rowOf(why)?.needsSpeakers);
 }
 
 /** Everything that is in force and may not do what was meant. */
@@ -55,9 +67,21 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
   const overwritten = [...state.otherWriters]
     .filter(([service, why]) => !isIgnored(why, state.book.view(service)?.annotations))
     .map(([name, why]): ConfigFinding => {
-      return { severity: "warning", kind: "Service", name, path: "status.loadBalancer", why };
+      const path = why.code === "service.annotation-removed" ? "metadata.annotations" : "status.loadBalancer";
+      return { severity: "warning", kind: "Service", name, path, why };
     });
-  return [...lintFindings(state), ...overwritten];
+  const ofApi = state.apiAddressFindings
+    .filter(({ service, why }) => !isIgnored(why, state.book.view(service)?.annotations))
+    .map(
+      ({ service: name, why }): ConfigFinding => ({
+        severity: "warning",
+        kind: "Service",
+        name,
+        path: serviceAnnotations.endpointsFrom.path,
+        why,
+      }),
+    );
+  return [...lintFindings(state), ...overwritten, ...ofApi];
 }
 
 function lintFacts(state: ClusterState): LintFacts {
@@ -77,6 +101,9 @@ function lintFacts(state: ClusterState): LintFacts {
       annotations,
       externalTrafficPolicy,
       hasSelector,
+      foreign: book.isForeign(view)
+        ? { loadBalancerClass: view.loadBalancerClass ?? "", ingress: view.ingress }
+        : undefined,
     });
   }
   return { ...nodeLintFacts(state), services };
@@ -99,7 +126,7 @@ function nodeLintFacts(state: ClusterState): LintFacts {
 /** The last report of each node's interfaces; undefined while one is still to come. */
 export function networksOf(state: ClusterState): Map<string, NodeNetwork> | undefined {
   const { speakers, now } = state;
-  if (now.wall - speakers.deletedAt < graceMs.speakerStart) return undefined;
+  if (now.wallMs - speakers.deletedAt < graceMs.speakerStart) return undefined;
   const networks = new Map<string, NodeNetwork>();
   for (const { node, state: last, addedAt } of speakers.all()) {
     if (last?.facts)
@@ -108,7 +135,8 @@ export function networksOf(state: ClusterState): Map<string, NodeNetwork> | unde
         hasNetAdmin: !!last.netAdmin,
         returnPath: last.returnPath,
       });
-    else if (now.wall - addedAt < graceMs.firstReport || clusterOf(state).living.has(node)) return undefined;
+    else if (now.wallMs - addedAt < graceMs.firstReport || clusterOf(state).living.has(node))
+      return undefined;
   }
   return networks.size > 0 ? networks : undefined;
 }

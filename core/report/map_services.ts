@@ -2,7 +2,7 @@
 import { type ClusterState, cachedByRecord, podsByNode, type ServiceRecord } from "#core/cluster/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
-import { unreachableServices } from "./troubles.ts";
+import { isAnnouncedElsewhere, isReachable, unreachableServices } from "./problems/reach.ts";
 
 /** The nodes that announce a Service. */
 export interface Announcers {
@@ -63,7 +63,11 @@ export function mapServices(
   for (const some of records)
     for (const record of some) {
       let service = predicted ? afterChange(state, record, predicted) : reported(state, record);
-      if (unreachable.size > 0 && unreachable.has(record.key)) service = { ...service, state: "down" };
+      const isChanged = predicted?.changed.has(record.key);
+      if (!isChanged && unreachable.size > 0 && unreachable.has(record.key))
+        service = { ...service, state: "down" };
+      if (record.status === "unannounced" && isAnnouncedElsewhere(state, record.key))
+        service = { ...service, state: "good" };
       const move = moves.size > 0 ? moves.get(record.key) : undefined;
       all.push(
         move && service.announcers.layer2.includes(move.to) ? { ...service, movedFrom: move.from } : service,
@@ -76,7 +80,7 @@ export function mapServices(
 function recentMoves({ speakers, groups, now }: ClusterState): Map<string, { from: string; to: string }> {
   const moves = new Map<string, { from: string; to: string }>();
   for (const { at, address, from, to } of speakers.moves.list(Number.POSITIVE_INFINITY).reverse())
-    if (from && to && from !== to && now.wall - at < movedMs)
+    if (from && to && from !== to && now.wallMs - at < movedMs)
       for (const service of groups.holdersOf(address)) moves.set(service, { from, to });
   return moves;
 }
@@ -95,7 +99,7 @@ function afterChange(
   const [from, to] = [current.announcers.layer2[0], next.layer2[0]];
   return {
     ...current,
-    state: next.layer2.length + next.bgp.length === 0 ? "down" : "good",
+    state: isReachable(after, record.key) ? "good" : "down",
     announcers: sharedAnnouncers(next),
     movedFrom: to !== undefined && from !== to ? from : undefined,
   };

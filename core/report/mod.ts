@@ -12,8 +12,14 @@
  */
 
 export { remainingSenders, servicesBehind } from "./announcements.ts";
-export { waitingServices } from "./attention.ts";
-export { announcedService, electionOf, expectedRoutes, isAdvertised } from "./expected.ts";
+export {
+  addressesOnNodes,
+  announcedService,
+  electionOf,
+  expectedRoutes,
+  isAdvertised,
+  offeredRoutes,
+} from "./expected.ts";
 export {
   findingsOf,
   issuesOf,
@@ -28,9 +34,11 @@ export { clusterOf } from "./nodes.ts";
 export { contactOf, overview } from "./overview.ts";
 export { peerRoutes } from "./peer_routes.ts";
 export { poolDetail, poolRows } from "./pools.ts";
-export { eventOfNode, Prediction } from "./prediction.ts";
+export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
+export { isAnnouncedElsewhere } from "./problems/reach.ts";
+export { needsAttention } from "./problems/views.ts";
 export { acceptedRoutes } from "./routing.ts";
-export { countByStatus, serviceDetail, servicePage } from "./services.ts";
+export { serviceDetail, servicePage } from "./services.ts";
 export type { Page, Topic } from "./shapes/common.ts";
 export {
   type HistoryGroup,
@@ -62,6 +70,7 @@ export type {
   NodeEvent,
   NodeOutcome,
   RouteEffect,
+  ServiceNote,
   ServiceTrial,
   SessionEffect,
   TrialRoute,

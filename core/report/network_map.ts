@@ -8,6 +8,8 @@ import { type Filled, intoBoxes, type Thing } from "./map_boxes.ts";
 import { type MapService, mapServices, type Predicted } from "./map_services.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
+import type { Share } from "./shapes/services.ts";
+import { sharesOf } from "./shares.ts";
 import { deadNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 
 /** The whole cluster. */
@@ -25,7 +27,9 @@ export function serviceMap(state: ClusterState, key: string): NetworkMap | undef
   const record = state.services.get(key);
   const [service] = record?.status ? mapServices(state, [[record]]) : [];
   if (!service) return undefined;
+  const shares = sharesOf(state, key);
   const nodes = new Set([
+    ...shares.map(({ node }) => node),
     ...service.announcers.layer2,
     ...service.announcers.bgp,
     ...missingOf(state, key).map(({ node }) => node),
@@ -33,6 +37,7 @@ export function serviceMap(state: ClusterState, key: string): NetworkMap | undef
   const advertisements = state.config.bgpAdvertisements.filter(({ pools }) => pools.has(service.group));
   return draw(state, [service], state, {
     nodes,
+    shares,
     hasPeer: (peer) => advertisements.some(({ peers }) => peers.length === 0 || peers.includes(peer)),
     pool: isAdvertised(state, key, "l2Advertisements") ? service.group : undefined,
   });
@@ -54,6 +59,7 @@ export function trafficOf(
 /** What a Service's own map shows of the cluster. */
 interface Part {
   readonly nodes: ReadonlySet<string>;
+  readonly shares: readonly Share[];
   hasPeer(peer: string): boolean;
   /** Its pool, if that is announced on layer 2. */
   readonly pool: string | undefined;
@@ -82,6 +88,13 @@ function draw(state: ClusterState, all: readonly MapService[], shown: ClusterSta
   const nodeBoxes = boxesByName(nodes);
   const services = intoBoxes("service", all);
   for (const filled of services) connectService(filled, nodeBoxes, lines);
+  for (const { node, percent } of part?.shares ?? []) {
+    const [from, to] = [nodeBoxes.get(node), services[0]?.box];
+    if (!from || !to) continue;
+    from.percent = (from.percent ?? 0) + percent;
+    if (!lines.all.values().some((line) => line.from === from.id && line.to === to.id))
+      lines.between(from, to, "share");
+  }
   if (shown === state) addTraffic(state, services, nodeBoxes, lines);
   return {
     networks: networks(state, shown, nodeBoxes, lines, part),

@@ -1,11 +1,10 @@
 import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
-import { attention } from "./attention.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { poolRows } from "./pools.ts";
-import { problems } from "./problems.ts";
+import { isAnnouncedElsewhere, unreachableServices } from "./problems/reach.ts";
+import { attention, problems } from "./problems/views.ts";
 import type { Contact, Overview } from "./shapes/overview.ts";
 import { sessionRows, speakerRows } from "./speakers.ts";
-import { unreachableServices } from "./troubles.ts";
 
 const movesShown = 20;
 
@@ -14,7 +13,8 @@ export const overview: (state: ClusterState) => Overview = cachedByRevision((sta
   const speakers = speakerRows(state);
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
-  const reachable = partial.size + announced.size - unreachableServices(state).size;
+  const elsewhere = [...unannounced].filter(({ key }) => isAnnouncedElsewhere(state, key));
+  const reachable = partial.size + announced.size + elsewhere.length - unreachableServices(state).size;
   return {
     problems: problems(state),
     attention: attention(state),

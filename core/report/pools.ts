@@ -3,9 +3,9 @@ import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { announcersOf } from "./announcements.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
+import { isReachable } from "./problems/reach.ts";
 import { gatewaysInUse } from "./return_paths.ts";
 import type { PoolCounts, PoolDetail, PoolSummary } from "./shapes/pools.ts";
-import { unreachableServices } from "./troubles.ts";
 
 /** The most ranges that a page draws. */
 const cellsMax = 4_096;
@@ -26,8 +26,7 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   if (!use) return undefined;
   const { cells, cellSize } = allocator.cells(name, cellsMax);
   const held = allocator.heldIn(name);
-  const isDown = (service: string): boolean =>
-    state.services.get(service)?.status === "unannounced" || unreachableServices(state).has(service);
+  const isDown = (service: string): boolean => !isReachable(state, service);
   const down = countByCell(
     cells,
     held.filter(({ services }) => services.every(isDown)).map(({ address }) => address),
@@ -46,7 +45,8 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
         holder: holder === undefined ? undefined : splitServiceKey(holder),
         reservedFor: reservedFor?.map(splitServiceKey),
         // The allocator has the steady clock.
-        coolsUntil: coolsUntilMs === undefined ? undefined : Math.round(now.wall + coolsUntilMs - now.steady),
+        coolsUntil:
+          coolsUntilMs === undefined ? undefined : Math.round(now.wallMs + coolsUntilMs - now.steadyMs),
       }),
     ),
     holders: held.map(({ address, pool, services, kept }) => {

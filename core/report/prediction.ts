@@ -4,6 +4,7 @@
  * count as an effect of the change.
  */
 
+import { sha256 } from "#core/bytes/mod.ts";
 import {
   type ClusterEvent,
   type ClusterState,
@@ -22,6 +23,7 @@ import { lintFindings } from "./findings.ts";
 import type { Announcers } from "./map_services.ts";
 import { predictedMap } from "./network_map.ts";
 import { clusterOf } from "./nodes.ts";
+import { isAnnouncedElsewhere, obstacleOf } from "./problems/reach.ts";
 import { returnEffects } from "./return_paths.ts";
 import { importEffects } from "./routing.ts";
 import type { NetworkMap } from "./shapes/map.ts";
@@ -32,8 +34,11 @@ import type {
   NodeEvent,
   NodeOutcome,
   RouteEffect,
+  ServiceNote,
   SessionEffect,
 } from "./shapes/prediction.ts";
+import type { Share } from "./shapes/services.ts";
+import { sharesOf, whyNotPassing } from "./shares.ts";
 
 /** How many Services and addresses are listed; the others are counted. */
 const servicesShown = 50;
@@ -46,6 +51,7 @@ interface Placement {
   readonly bgp: readonly string[];
   /** By `peer prefix`: its senders and attributes, as a text to compare. */
   readonly routes: ReadonlyMap<string, string>;
+  readonly shares: Share[];
 }
 
 interface Compared {
@@ -101,9 +107,16 @@ export class Prediction {
     const connections = this.#compared.flatMap((one) => this.#connectionEffects(one));
     const distinct = [...new Map(connections.map((each) => [JSON.stringify(each), each])).values()];
     distinct.sort((a, b) => Number(a.areKept) - Number(b.areKept));
+    const unreachable = this.#compared.flatMap((one) => this.#lostReach(one) ?? []);
+    const staying = this.#staying();
+    const totals = { unreachable: unreachable.length, staying: staying.length };
     return {
+      unreachable: unreachable.slice(0, limit),
+      staying: staying.slice(0, limit),
+      totals: Math.max(totals.unreachable, totals.staying) > limit ? totals : undefined,
       addresses: addresses.slice(0, limit),
       announcers: announcers.slice(0, limit),
+      shares: this.#shareEffects(limit),
       refused: refused.slice(0, limit),
       sessions,
       routes: routeEffects(this.#compared),
@@ -116,6 +129,24 @@ export class Prediction {
       ),
       isPartial: this.#left.length > 0 || undefined,
     };
+  }
+
+  /**
+   * A digest of which Services and sessions suffer, for {@link isSameOutcome}. Which free address a Service gets is left
+   * out, because that changes with every other Service.
+   */
+  outcome(): string {
+    const { addresses, refused, sessions, unreachable, staying, announcers, isPartial } =
+      this.effects(Infinity);
+    const names = (all: readonly { service: string }[]): string[] => all.map(({ service }) => service);
+    const losses = addresses.map(({ service, before, after }) => [service, before, after.length]);
+    const complete = [
+      losses,
+      names(refused),
+      sessions.map(({ peer, nodes, after }) => [peer, nodes.toSorted(), after]),
+    ];
+    const compared = [unreachable, staying, announcers].map(names);
+    return (isPartial ? [complete] : [complete, compared]).map(digestOf).join(".");
   }
 
   /** The map after the change. */
@@ -167,10 +198,50 @@ export class Prediction {
       takenBy: [...Map.groupBy(all, ({ to }) => to)].flatMap(([to, { length }]) =>
         to === undefined ? [] : { node: to, addresses: length },
       ),
+      shares: this.#shareEffects(servicesShown),
       staying: staying.size + stillRouted,
       bgp: { kept: routed.length - lost - stillRouted, lost },
       isPartial: this.#left.length > 0 || undefined,
     };
+  }
+
+  #shareEffects(limit: number): Effects["shares"] {
+    const changed = this.#compared
+      .map(({ service, before, after }) => ({ service, before: before.shares, after: after.shares }))
+      .filter(({ before, after }) => !isEqual(before, after));
+    return changed.length > 0 ? changed.slice(0, limit) : undefined;
+  }
+
+  #lostReach({ service, before, after }: Compared): ServiceNote | undefined {
+    const isReached = (state: ClusterState, placement: Placement): boolean =>
+      announcersIn(placement).length > 0
+        ? !obstacleOf(state, service)
+        : state.groups.addressesOf(service).length > 0 && isAnnouncedElsewhere(state, service);
+    const status = this.after.services.get(service)?.status;
+    // One that is deleted, or no longer a LoadBalancer, is meant to go.
+    if (!status || isReached(this.after, after) || !isReached(this.before, before)) return undefined;
+    const { pending } = this.after.book.decision(service) ?? {};
+    const obstacle = announcersIn(after).length > 0 ? obstacleOf(this.after, service) : undefined;
+    return { service, why: pending ?? obstacle?.why ?? whyUnannounced(this.after, service) };
+  }
+
+  /** The Services of nodes that the change drains, and that they go on announcing. */
+  #staying(): ServiceNote[] {
+    const drained = clusterOf(this.after).nodes.filter(
+      ({ name, isDraining }) => isDraining && !clusterOf(this.before).electorate.node(name)?.isDraining,
+    );
+    return drained.flatMap(({ name: node }) =>
+      this.#compared.flatMap(({ service, after }) => {
+        const nodes = [
+          ...Array.from(after.layer2.values(), (answer) => answer.node),
+          ...preferredNodes(this.after, after),
+        ];
+        const isLocal = this.after.book.view(service)?.externalTrafficPolicy === "Local";
+        return nodes.includes(node)
+          ? { service, why: reason(isLocal ? "predict.stays-local" : "predict.stays", { node }) }
+          : [];
+      }),
+    );
   }
 
   #addressEffect(service: string): Effects["addresses"][number] | undefined {
@@ -201,7 +272,9 @@ export class Prediction {
     ];
   }
 
-  #connectionEffects({ before, after }: Compared): ConnectionEffect[] {
+  #connectionEffects({ service, before, after }: Compared): ConnectionEffect[] {
+    if (before.shares.length > 1 && !whyNotPassing(this.before, service))
+      return isEqual(before, after) ? [] : [{ areKept: true, why: reason("connections.all-nodes") }];
     const moved = [...after.layer2].flatMap(([address, { node: to }]) => {
       const from = before.layer2.get(address)?.node;
       return from && to && from !== to ? connectionsAfterMove(this.before, address, { from, to }) : [];
@@ -243,6 +316,17 @@ export class Prediction {
   }
 }
 
+/** Of a prediction that ran out of time, only the complete part is compared. */
+export function isSameOutcome(one: string, other: string): boolean {
+  return one !== "" && (one.startsWith(other) || other.startsWith(one));
+}
+
+function digestOf(value: unknown): string {
+  return sha256(new TextEncoder().encode(JSON.stringify(value)))
+    .subarray(0, 12)
+    .toHex();
+}
+
 /** The event that a what-if predicts. */
 export function eventOfNode({ nodes }: ClusterState, node: string, event: NodeEvent): ClusterEvent {
   if (event === "fails") return { type: "nodeFailure", node };
@@ -257,6 +341,7 @@ function placementOf(state: ClusterState, service: string): Placement {
   const routes = Map.groupBy(expected, ({ peer, route }) => `${peer} ${formatPrefix(route.prefix)}`);
   return {
     layer2: new Map(addresses.map((address) => [address, expectedAnswer(state, address)])),
+    shares: sharesOf(state, service),
     bgp: [...new Set(expected.map(({ node }) => node.name))],
     routes: new Map(
       Array.from(routes, ([key, all]) => [

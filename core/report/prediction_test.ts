@@ -10,6 +10,8 @@ const bgp = (spec = {}) => configOf("BGPAdvertisement", "bgp", spec);
 const peer = (spec = {}) =>
   configOf("BGPPeer", "tor", { myASN: 64512, peerASN: 64513, peerAddress: "198.51.100.1", ...spec });
 const nothing = {
+  unreachable: [],
+  staying: [],
   addresses: [],
   announcers: [],
   refused: [],

@@ -30,7 +30,7 @@ describe("whyUnannounced()", () => {
   test.each([
     ["no advertisement", [], nodes, {}, ["node2"], "announce.no-advertisement"],
     ["no endpoint", [layer2], nodes, {}, [], "announce.no-endpoints"],
-    ["no report yet", [layer2], nodes, {}, ["node2"], "announce.not-yet"],
+    ["no report yet", [layer2], nodes, {}, ["node2"], "announce.about-to"],
     ["no speaker", [layer2], [], {}, ["node2"], "announce.no-candidate"],
     ["speakers of another class", [layer2], nodes, { flags }, ["node2"], "announce.speaker-other-class"],
     ["no speaker for BGP", [bgp, peer], [], {}, ["node2"], "announce.speaker-absent"],
@@ -53,7 +53,7 @@ describe("whyUnannounced()", () => {
   test("follows every change of the facts and of the Service", () => {
     const cluster = clusterWith([layer2]).service("web", { externalTrafficPolicy: "Local" });
     const code = () => whyUnannounced(cluster.state, web).code;
-    expect(code()).toBe("announce.not-yet");
+    expect(code()).toBe("announce.about-to");
     cluster.silence("node2");
     expect(code()).toBe("announce.speaker-absent");
     cluster.send({ type: "endpoints", service: web, endpoints: [], ready: 0 });
@@ -119,7 +119,7 @@ describe("explain()", () => {
 
   test("names the node that answers, also where the election expects another", () => {
     const cluster = clusterWith([layer2]).service("web");
-    expect(lines(cluster)).toContain("announcer blocked announce.not-yet");
+    expect(lines(cluster)).toContain("announcer blocked announce.about-to");
     const other = electionOf(cluster.state, "192.0.2.0").ranking[1].node;
     cluster.speaker(other, { announcements: [announcement("192.0.2.0")] });
     expect(explain(cluster.state, web).slice(-3, -1)).toMatchObject([
@@ -135,7 +135,7 @@ describe("explain()", () => {
     };
     const cluster = clusterWith([]).configure(keeping, layer2).service("web").configure(layer2);
     expect(lines(cluster)).toContain("advertisement chosen announce.selected");
-    expect(lines(cluster)).toContain("announcer blocked announce.not-yet");
+    expect(lines(cluster)).toContain("announcer blocked announce.about-to");
   });
 
   test("reports that no advertisement selects the pool", () => {
@@ -220,8 +220,8 @@ describe("servicePage()", () => {
 
   test("counts the results of a search by state, whatever state is selected", () => {
     const counts = (search) => servicePage(filled().state, { ...asked, state: "pending", search }).counts;
-    expect(counts("")).toEqual({ all: 4, assigned: 3, pending: 1, unannounced: 1, partial: 0 });
-    expect(counts("node1")).toEqual({ all: 1, assigned: 1, pending: 0, unannounced: 0, partial: 0 });
+    expect(counts("")).toEqual({ all: 4, assigned: 3, pending: 1, down: 1, unannounced: 1, partial: 0 });
+    expect(counts("node1")).toEqual({ all: 1, assigned: 1, pending: 0, down: 0, unannounced: 0, partial: 0 });
   });
 
   test("a Service is partly announced if a node announces it and another one fails to", () => {

@@ -4,7 +4,7 @@ import { reasonText } from "#core/reason/mod.ts";
 import { explain } from "./explain.ts";
 import { poolDetail } from "./pools.ts";
 import { Prediction } from "./prediction.ts";
-import { problems } from "./problems.ts";
+import { problems } from "./problems/views.ts";
 import { sessionRows } from "./speakers.ts";
 
 function objects(via?: string) {

@@ -8,10 +8,13 @@ import {
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
 import { explain } from "./explain.ts";
 import { pageOf } from "./pages.ts";
 import { poolRefusals } from "./pool_refusals.ts";
+import { problemsByService } from "./problems/explained.ts";
+import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import type {
   ServiceCounts,
   ServiceDetail,
@@ -19,6 +22,7 @@ import type {
   ServiceQuery,
   ServiceRow,
 } from "./shapes/services.ts";
+import { sharesOf } from "./shares.ts";
 
 /** The Services of this load balancer, by name. */
 export const listedServices: (state: ClusterState) => readonly ServiceRecord[] = cachedByRevision(
@@ -27,7 +31,7 @@ export const listedServices: (state: ClusterState) => readonly ServiceRecord[] =
   ["addresses"],
 );
 
-export function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, number> {
+function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, number> {
   const counts = { pending: 0, unannounced: 0, partial: 0, announced: 0 };
   for (const { status } of records) if (status) counts[status]++;
   return counts;
@@ -40,21 +44,31 @@ export function servicePage(state: ClusterState, query: ServiceQuery): ServicePa
     ({ key }) => (namespaces?.includes(key.slice(0, key.indexOf("/"))) ?? true) && matches(key),
   );
   const { pending, unannounced, partial } = countByStatus(found);
+  const down = found.filter((record) => isDown(state, record));
   const counts: ServiceCounts = {
     all: found.length,
     assigned: found.length - pending,
     pending,
+    down: down.length,
     unannounced,
     partial,
   };
-  const wanted = found.filter(({ status }) =>
-    query.state === "assigned" ? status !== "pending" : query.state === "all" || query.state === status,
-  );
+  const wanted =
+    query.state === "down"
+      ? down
+      : found.filter(({ status }) =>
+          query.state === "assigned" ? status !== "pending" : query.state === "all" || query.state === status,
+        );
   if (descending) wanted.reverse();
   // Equal entries stay in the order of their names.
   const order = orders[query.sort]?.(state);
   if (order) wanted.sort((a, b) => (descending ? -1 : 1) * order(a, b));
   return { ...pageOf(wanted, query, ({ key }) => serviceRow(state, key) as ServiceRow), counts };
+}
+
+/** It has an address that clients do not reach. */
+function isDown(state: ClusterState, { key, status }: ServiceRecord): boolean {
+  return status !== "pending" && !isReachable(state, key);
 }
 
 /** Names, addresses and pools are lower case already. */
@@ -77,7 +91,8 @@ function searchFor(state: ClusterState, text: string): (service: string) => bool
 
 type Order = (a: ServiceRecord, b: ServiceRecord) => number;
 
-const statusRank: Record<ServiceStatus, number> = { pending: 0, unannounced: 1, partial: 2, announced: 3 };
+/** Those that are down have rank 1. */
+const statusRank: Record<ServiceStatus, number> = { pending: 0, partial: 2, unannounced: 3, announced: 4 };
 
 /** Services without an address come last. */
 const byAddress = cachedByRevision(
@@ -108,7 +123,11 @@ const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | un
     const createdAt = ({ key }: ServiceRecord): number => book.view(key)?.creationTimestampMs ?? 0;
     return (a, b) => createdAt(b) - createdAt(a);
   },
-  state: () => (a, b) => statusRank[a.status ?? "pending"] - statusRank[b.status ?? "pending"],
+  state: (state) => {
+    const rank = (record: ServiceRecord): number =>
+      isDown(state, record) ? 1 : statusRank[record.status ?? "pending"];
+    return (a, b) => rank(a) - rank(b);
+  },
 };
 
 export function serviceRow(state: ClusterState, service: string): ServiceRow | undefined {
@@ -133,6 +152,8 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     endpointsReady: record.endpointsReady,
     announcers,
     createdAt: view.creationTimestampMs,
+    isReachable: isReachable(state, service),
+    problem: shownProblem(state, service),
     pending:
       decision.pending ?? (isWaiting || announcers.length > 0 ? undefined : whyUnannounced(state, service)),
     missing: missing.length > 0 ? missing : undefined,
@@ -140,11 +161,33 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
   };
 }
 
+/** Of a problem that many Services have by themselves, each has its own reason. */
+function shownProblem(state: ClusterState, service: string): ServiceRow["problem"] {
+  const problem = state.basis ? obstacleOf(state, service) : problemsByService(state).get(service);
+  if (!problem) return undefined;
+  const { code, subject, why } = problem;
+  const isOfOther = subject.kind === "Service" && subject.name !== service;
+  return { code, why: (isOfOther ? undefined : why) ?? obstacleWhileAnnounced(state, service) };
+}
+
+function obstacleWhileAnnounced(state: ClusterState, service: string): Reason | undefined {
+  return state.basis ? undefined : unreachableServices(state).get(service)?.why;
+}
+
 /** Without events, which are not part of the state. */
 export function serviceDetail(state: ClusterState, service: string): ServiceDetail | undefined {
   const row = serviceRow(state, service);
   const asks = asksOf(state.book.view(service) ?? {});
-  return row && { ...row, asks, trace: explain(state, service), events: [] };
+  const shares = sharesOf(state, service);
+  return (
+    row && {
+      ...row,
+      asks,
+      shares: shares.length > 0 ? shares : undefined,
+      trace: explain(state, service),
+      events: [],
+    }
+  );
 }
 
 function asksOf(view: Partial<ServiceView>): ServiceDetail["asks"] {

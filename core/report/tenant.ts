@@ -41,9 +41,9 @@ export function visibleTo<Value>(tenant: Tenant, value: Value): Value {
 
 /** Without sessions and routes, which belong to the whole cluster. */
 export function visibleEffects(tenant: Tenant, effects: Effects): Effects {
-  const { addresses, announcers, refused, unknown, isPartial } = effects;
+  const { unreachable, staying, addresses, announcers, refused, unknown, isPartial } = effects;
   return visibleTo(tenant, {
-    ...{ addresses, announcers, refused, isPartial, sessions: [], routes: [], more: 0 },
+    ...{ unreachable, staying, addresses, announcers, refused, isPartial, sessions: [], routes: [], more: 0 },
     unknown: unknown.length > 0 ? [reason("predict.not-shown")] : [],
   });
 }

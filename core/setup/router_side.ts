@@ -111,6 +111,12 @@ function birdText(neighbors: readonly Neighbor[], { routerAsn, asn, families, pe
       "}",
     ]),
     "",
+    "# A drained node marks its routes with GRACEFUL_SHUTDOWN (RFC 8326).",
+    "filter metallb_in {",
+    "  if (65535, 0) ~ bgp_community then bgp_local_pref = 0;",
+    "  accept;",
+    "}",
+    "",
     "template bgp metallb {",
     `  local ${peer.peerPort === bgpPort ? "" : `port ${peer.peerPort} `}as ${routerAsn};`,
     // BIRD takes an iBGP neighbor for a distant one, and would look for a route to its next hop.
@@ -118,7 +124,7 @@ function birdText(neighbors: readonly Neighbor[], { routerAsn, asn, families, pe
     // After a mistake BIRD would refuse the node for one to five minutes.
     "  error wait time 1, 10;",
     options.filter(({ isSet }) => isSet(peer)).map(({ bird }) => `  ${bird}`),
-    families.map((family) => `  ${family} { import all; export none; };`),
+    families.map((family) => `  ${family} { import filter metallb_in; export none; };`),
     "}",
     neighbors.map(
       (one, index) =>

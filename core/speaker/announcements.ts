@@ -5,7 +5,9 @@ import {
   AddressGroups,
   AllocatedAddresses,
   allowedExternalIps,
+  announcedServiceOf,
   EndpointHistory,
+  endpointDelays,
   failureChange,
   isReadyOn,
   isServedOn,
@@ -109,7 +111,7 @@ export class Announcements {
   }
 
   setConfig(config: Config): void {
-    this.#history.setDelays(config.l2Advertisements.map(({ policy }) => policy?.endpointDelayMs ?? 0));
+    this.#history.setDelays(endpointDelays(config));
     this.#allocated.setPools(config.pools);
     this.#allowedExternalIps = allowedExternalIps(config.pools);
     for (const [key, view] of this.#stored) this.setService(key, view);
@@ -275,7 +277,7 @@ export class Announcements {
   }
 
   /** When to decide again without another change, epoch ms. */
-  nextDeadline(): number | undefined {
+  nextDeadline(): number {
     const moments = [
       this.#layer2.nextDeadline(),
       this.#history.next,
@@ -283,8 +285,7 @@ export class Announcements {
       this.#routes.nextBatchAtMs,
       ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
     ].filter((at) => at !== undefined);
-    const next = Math.min(...moments);
-    return next === Number.POSITIVE_INFINITY ? undefined : next;
+    return Math.min(...moments);
   }
 
   /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
@@ -357,8 +358,7 @@ export class Announcements {
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
     const pool = this.#allocated.poolOf(view);
     if (pool === undefined) return undefined;
-    const endpointsSince = view.externalTrafficPolicy === "Local" ? this.#history.of(key) : undefined;
-    return { view, pool, endpoints, endpointsSince, owners: this.#nodeAddresses.ownersOf(view.ingress) };
+    return announcedServiceOf(key, { view, pool, endpoints }, this.#history, this.#nodeAddresses);
   }
 
   /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */

@@ -373,7 +373,7 @@ describe("with metallb.io/endpoint-delay", () => {
     expect(speakers.get(first)?.nextDeadline()).toBe(15_000);
     expect(leads(14_999)).toEqual([third]);
     expect(leads(15_000)).toEqual([first]);
-    expect(speakers.get(first)?.nextDeadline()).toBeUndefined();
+    expect(speakers.get(first)?.nextDeadline()).toBe(Infinity);
   });
 
   test("the last candidate is never dropped: the only endpoint is served from at once", () => {

@@ -15,6 +15,9 @@ export interface CheckingNodes {
   readonly others: readonly NodeFacts[];
 }
 
+/** They are tried one after the other. */
+const portsMax = 8;
+
 export type CheckedService = Pick<AnnouncedService, "view" | "endpoints">;
 
 /**
@@ -45,13 +48,14 @@ export function checksOf(
   addresses: readonly string[],
   { own, ownMacs, others }: CheckingNodes,
 ): Omit<ServiceCheck, "service" | "owner" | "isClusterIp" | "revision">[] {
-  const tcp = view.ports.filter(({ protocol }) => protocol === "TCP");
+  const tcp = view.ports.filter(({ protocol }) => protocol === "TCP").slice(0, portsMax);
+  const serving = endpoints.filter(({ canServe }) => canServe);
   // All ports are tried on the same paths, which depend on whether there is a node port.
   const ports = tcp
     .filter(({ nodePort }) => !nodePort === !tcp[0]?.nodePort)
     .map(({ port, nodePort }) => ({ port, nodePort }));
   const isLocal = view.externalTrafficPolicy === "Local";
-  const withoutAllPods = others.filter(({ name }) => endpoints.some(({ nodeName }) => nodeName !== name));
+  const withoutAllPods = others.filter(({ name }) => serving.some(({ nodeName }) => nodeName !== name));
   const firsts = [false, true].flatMap(
     (isIpv6) => addresses.find((text) => text.includes(":") === isIpv6) ?? [],
   );
@@ -78,7 +82,7 @@ export function checksOf(
       ports,
       isLocal,
       hasOwnPods,
-      hasAllPods: !isLocal && endpoints.every(({ nodeName }) => nodeName === own.name),
+      hasAllPods: !isLocal && serving.every(({ nodeName }) => nodeName === own.name),
       isAskedByPodsNode: trusted.length === 0,
       askers,
       references,

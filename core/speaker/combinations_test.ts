@@ -154,7 +154,7 @@ describe("one change after another", () => {
     expect(own.nextDeadline()).toBe(160_000);
     expect(own.decide(159_999).layer2).toEqual([]);
     expect(own.decide(160_000).layer2[0]?.after?.place).toBe("first");
-    expect(own.nextDeadline()).toBeUndefined();
+    expect(own.nextDeadline()).toBe(Infinity);
   });
 
   test("an endpoint that goes does not change the age of another", () => {

@@ -15,6 +15,7 @@ import type { Announcements } from "./announcements.ts";
 import { type CheckingNodes, checksOf, isCheckable } from "./check_paths.ts";
 import { DeliverySample } from "./delivery_sample.ts";
 import type { SpeakerAction } from "./events.ts";
+import type { RouterPaths } from "./router_paths.ts";
 import { chooseStandIn } from "./stand_in_choice.ts";
 
 /** Nodes that one update looks at, so that its cost does not grow with the cluster. */
@@ -56,6 +57,7 @@ export class Delivery {
     private readonly settings: DeliverySettings,
     private readonly services: Announcements,
     private readonly actions: SpeakerAction[],
+    private readonly routers?: RouterPaths,
   ) {
     this.#sample = new DeliverySample(services, (service) => this.#kindOf(service));
     this.#clusterIps = new Map(clusterIpServices(namespace).map((service) => [service, 0]));
@@ -93,7 +95,12 @@ export class Delivery {
     this.#isOutdated = true;
   }
 
-  setState(state: DeliveryState, epochMs: number): void {
+  /** Sessions have changed, or the routes that they were sent. */
+  routesChanged(): void {
+    this.#isOutdated = true;
+  }
+
+  setState(state: DeliveryState, wallMs: number): void {
     const { failure: before, failedServices = [] } = this.state ?? {};
     const after = state.failure;
     this.state = state;
@@ -107,7 +114,7 @@ export class Delivery {
       this.#report("a Service fails the delivery check through this node", failure, why);
     }
     if (!before === !after) return;
-    this.#failingSince = epochMs;
+    this.#failingSince = wallMs;
     if (after) this.#report("this node fails the delivery check", after, this.#why(after));
     else
       this.actions.push({ do: "log", level: "info", message: "this node passes the delivery check again" });
@@ -115,7 +122,13 @@ export class Delivery {
 
   /** Its part of the speaker's state. */
   view() {
-    const { failure, failedServices = [], unanswered = [], unchecked = [] } = this.state ?? {};
+    const {
+      failure,
+      failedServices = [],
+      unanswered = [],
+      unchecked = [],
+      notForwarded = [],
+    } = this.state ?? {};
     const isOfTenant = ({ service }: { service: string }): boolean => !this.#clusterIps.has(service);
     const lists = {
       failingNodes: this.#all.flatMap(({ name, hasSpeaker, facts }) =>
@@ -124,6 +137,7 @@ export class Delivery {
       failedServices: failedServices.map(({ serviceAddress: _, ...tried }) => tried),
       unanswered: unanswered.filter(isOfTenant),
       unchecked: unchecked.filter(isOfTenant),
+      notForwarded: [...notForwarded],
     };
     if (!failure && Object.values(lists).every(({ length }) => length === 0)) return undefined;
     return { failure: failure && { why: this.#why(failure), since: this.#failingSince }, ...lists };
@@ -205,8 +219,11 @@ export class Delivery {
         ? view.clusterIPs.filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
         : this.services.addressesOf(service);
       const owner = isClusterIp ? service : sample.ownerOf(service);
+      const pool = isClusterIp || this.routers?.isEmpty ? undefined : this.services.announced(service)?.pool;
       return checksOf({ view, endpoints }, addresses, nodes).map((check) => {
-        return { ...check, service, owner, isClusterIp, revision };
+        const routers =
+          pool === undefined ? [] : (this.routers?.of(service, pool, check.address, nodes) ?? []);
+        return { ...check, service, owner, isClusterIp, revision, ...(routers.length > 0 && { routers }) };
       });
     });
   }

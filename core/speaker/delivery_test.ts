@@ -29,7 +29,7 @@ function cluster({
   const play = (...events: SpeakerEvent[]) => {
     for (const event of [...events, ...Array(3).fill({ type: "tick" })]) {
       steadyMs += event.type === "tick" ? 300 : 0;
-      actions.push(...speaker.apply(event, { epochMs: 1e9 + steadyMs, steadyMs }));
+      actions.push(...speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs }));
     }
   };
   const subnetOf = (node: string) => subnets[node] ?? "192.168.1";

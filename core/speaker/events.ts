@@ -5,7 +5,7 @@ import type { ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { AddressRule, TrafficRules } from "#core/traffic/mod.ts";
+import type { AddressRule, BucketRules, TrafficRules } from "#core/traffic/mod.ts";
 import type { ServingCheck } from "./announcements.ts";
 import type {
   BfdSessionSettings,
@@ -45,6 +45,8 @@ export type SpeakerEvent =
   | { type: "rules-found"; moved: readonly AddressRule[] }
   /** `nft` has ended for this "set-rules" and all before it, whether it succeeded or not. */
   | { type: "rules-set"; revision: number }
+  /** The same for a "set-buckets". */
+  | { type: "buckets-set" }
   // From the network
   | { type: "gossip"; member: GossipMember }
   | { type: "gateways"; gateways: string[] }
@@ -89,6 +91,7 @@ export type SpeakerAction =
   | { do: "set-routing"; isRouting: boolean }
   // nftables
   | { do: "set-rules"; rules: TrafficRules; revision: number }
+  | { do: "set-buckets"; rules: BucketRules }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }

@@ -108,13 +108,12 @@ export class Members {
       if (!isSame) this.#pods.set(pod.nodeName, { address: pod.podIP, isReady: pod.ready, since: now });
       if (before && before.address !== pod.podIP) this.#forget(pod.nodeName, pod.podIP);
     }
-    for (const node of this.#pods.keys()) {
-      if (present.has(node)) continue;
-      this.#pods.delete(node);
-      this.#verdicts.delete(node);
-    }
+    for (const node of this.#pods.keys()) if (!present.has(node)) this.#pods.delete(node);
     for (const [node, member] of this.#gossip)
       if (!present.has(node) && !isThere(member)) this.#gossip.delete(node);
+    // The ring keeps a member that memberlist still has, and does not repeat its verdict when the next Pod is seen.
+    for (const node of this.#verdicts.keys())
+      if (!present.has(node) && !this.#gossip.has(node)) this.#verdicts.delete(node);
     for (const node of this.#outsideRing) if (!this.#gossip.has(node)) this.#outsideRing.delete(node);
   }
 

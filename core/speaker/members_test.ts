@@ -99,6 +99,20 @@ describe("Members", () => {
     expect(members.list()).toEqual([]);
   });
 
+  test("a speaker stays in the ring if its Pod's replacement is seen only after the new one has joined", () => {
+    const members = new Members("node1");
+    members.setPods([pod("node2")], 0);
+    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1 }));
+    members.updateFromRing("node2", "alive", 0, 0);
+    members.setPods([], 1_000);
+    members.setPods([pod("node2")], 1_000);
+    members.review(1_000);
+    expect([members.review(1_000 + ringGraceMs), members.get("node2")]).toMatchObject([
+      [],
+      { by: "ring", isCapable: true },
+    ]);
+  });
+
   test("the ready one of two Pods on a node counts", () => {
     const members = new Members("node1");
     const old = pod("node2", { name: "speaker-old", ready: false, podIP: "192.168.1.12" });

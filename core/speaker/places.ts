@@ -76,7 +76,8 @@ export class Layer2Places {
   setNodes(electorate: Electorate, change: readonly NodeFacts[] | "any"): boolean {
     const isSameOrder =
       electorate.areExtrasInForce === this.#electorate.areExtrasInForce &&
-      electorate.isReadinessRanked === this.#electorate.isReadinessRanked;
+      electorate.isReadinessRanked === this.#electorate.isReadinessRanked &&
+      electorate.isPassingKnown === this.#electorate.isPassingKnown;
     this.#electorate = electorate;
     this.#isRefreshed = true;
     const wasStandingIn = this.#absent !== undefined;
@@ -111,8 +112,8 @@ export class Layer2Places {
   }
 
   /** When a result changes by time alone, epoch ms. */
-  nextDeadline(): number | undefined {
-    return this.#electorate.areExtrasInForce ? this.#deadlines.next : undefined;
+  nextDeadline(): number {
+    return this.#electorate.areExtrasInForce ? (this.#deadlines.next ?? Infinity) : Infinity;
   }
 
   /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
@@ -193,7 +194,8 @@ export class Layer2Places {
 
   #electionGroup({ addresses, firstAddress, services: keys }: AddressGroup): ElectionGroup {
     const services = keys.flatMap((key) => this.#services.announced(key) ?? []);
-    const members = { addresses, firstAddress, services, incumbent: this.#incumbentOf(keys) };
+    const { isPassingKnown } = this.#electorate;
+    const members = { addresses, firstAddress, services, incumbent: this.#incumbentOf(keys), isPassingKnown };
     return new ElectionGroup(members, this.#advertisements);
   }
 

@@ -158,7 +158,7 @@ test("BGP: the old route stays for 2 s beside the new one", () => {
     after: [],
     blocked: { code: "announce.endpoint-terminating" },
   });
-  expect(speaker.nextDeadline()).toBeUndefined();
+  expect(speaker.nextDeadline()).toBe(Infinity);
   // The other node fails while the Pod here still serves.
   speaker.setNodes(nodes().map((node) => (node.name === "node3" ? { ...node, hasSpeaker: false } : node)));
   expect(speaker.decide(12_500).routes[0]?.after).toHaveLength(1);
@@ -274,7 +274,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     expect(placeAt(at(first))).toEqual(["none", third]);
     at(first).decide(1_000 + limitMs);
     expect(placeAt(at(first))).toEqual(["first", first]);
-    expect(at(first).nextDeadline()).toBeUndefined();
+    expect(at(first).nextDeadline()).toBe(Infinity);
   });
 
   test("an address without an announcer is probed for when its first node is ready", () => {
@@ -305,7 +305,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     at(first).decide(1_000);
     endpoints(ready(third));
     at(first).decide(1_100);
-    expect([at(first).servingChecks(), at(first).nextDeadline()]).toEqual([[], undefined]);
+    expect([at(first).servingChecks(), at(first).nextDeadline()]).toEqual([[], Infinity]);
     expect(at(first).setServingCheck("default/web", "serves")).toBeFalse();
   });
 

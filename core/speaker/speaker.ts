@@ -1,5 +1,5 @@
 import { assert } from "#core/bytes/mod.ts";
-import type { NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
+import type { Moment, NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
 import { decodeSpeakerFacts, isDraining, nodeFacts, peersOf, ReportedFacts } from "#core/cluster/mod.ts";
 import { type Config, serviceAnnotations } from "#core/config/mod.ts";
 import type { StandInRequest } from "#core/delivery/mod.ts";
@@ -17,6 +17,7 @@ import { Layer2Announcer } from "./layer2_announcer.ts";
 import { LocalNode } from "./local_node.ts";
 import { Members } from "./members.ts";
 import { type RingSettings, ringPeers } from "./ring_peers.ts";
+import { RouterPaths } from "./router_paths.ts";
 import { Traffic, type TrafficSettings } from "./traffic.ts";
 
 /*
@@ -46,13 +47,6 @@ export interface KernelTables {
   neighbourMacs(): ReadonlyMap<string, string>;
   /** The address is in the subnet of one of the node's interfaces. */
   isConnected(address: IpAddress): boolean;
-}
-
-export interface SpeakerTime {
-  /** For times that people and other nodes read. It may be set. */
-  readonly epochMs: number;
-  /** Monotonic, for deadlines. */
-  readonly steadyMs: number;
 }
 
 type EventOf<Type extends SpeakerEvent["type"]> = Extract<SpeakerEvent, { type: Type }>;
@@ -85,6 +79,7 @@ export class Speaker {
   readonly #kernel: KernelTables;
   readonly #actions: SpeakerAction[] = [];
   readonly #announcements: Announcements;
+  readonly #routers: RouterPaths;
   readonly #advance: AdvanceRequest;
   readonly #facts: ReportedFacts;
   readonly #nodes = new Map<string, NodeView>();
@@ -124,7 +119,15 @@ export class Speaker {
     this.bfd = new BfdPeers(kernel.isConnected, actions);
     this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
     const checking = settings.hasDataPlane ? settings : {};
-    this.delivery = new Delivery(node, settings.namespace, checking, this.#announcements, actions);
+    this.#routers = new RouterPaths(this.bgp.records, kernel.neighbourMacs, settings.memberlistPort);
+    this.delivery = new Delivery(
+      node,
+      settings.namespace,
+      checking,
+      this.#announcements,
+      actions,
+      this.#routers,
+    );
     this.#advance = new AdvanceRequest(
       (watchers) => this.delivery.standInFor(this.layer2.records.values(), watchers),
       actions,
@@ -132,14 +135,14 @@ export class Speaker {
     this.#kernel = kernel;
   }
 
-  apply(event: SpeakerEvent, now: SpeakerTime): SpeakerAction[] {
+  apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
     this.#handlers[event.type](event as never, now);
     return this.#actions.splice(0).map((action) => this.traffic.withoutHeld(action));
   }
 
   /** When to send "tick", steady ms. */
-  nextDeadline({ epochMs, steadyMs }: SpeakerTime): number | undefined {
-    if (this.#phase === "waiting" || this.#phase === "stopped") return undefined;
+  nextDeadline({ wallMs, steadyMs }: Moment): number {
+    if (this.#phase === "waiting" || this.#phase === "stopped") return Infinity;
     if (this.#phase === "starting") return steadyMs;
     if (this.#phase === "checking") return steadyMs + checkingStepMs;
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
@@ -149,9 +152,9 @@ export class Speaker {
       this.traffic.nextDeadline(),
       this.delivery.nextDeadline(),
       this.#advance.nextDeadline(),
-      steadyMs + (records - epochMs),
+      steadyMs + (records - wallMs),
     );
-    return at === Infinity ? undefined : Math.max(at, steadyMs);
+    return Math.max(at, steadyMs);
   }
 
   /** Whether every cache is complete. */
@@ -198,7 +201,7 @@ export class Speaker {
   }
 
   readonly #handlers: {
-    readonly [Type in SpeakerEvent["type"]]: (event: EventOf<Type>, now: SpeakerTime) => void;
+    readonly [Type in SpeakerEvent["type"]]: (event: EventOf<Type>, now: Moment) => void;
   } = {
     tick: (_, now) => this.#tick(now),
     synced: ({ type }, now) => this.#arrived(type, now),
@@ -219,8 +222,7 @@ export class Speaker {
     service: (event) => this.#setService(event),
     endpoints: ({ service, endpoints }) => {
       this.#announcements.setEndpoints(service, endpoints);
-      this.delivery.serviceChanged(service);
-      this.#servicesChanged(true);
+      this.#serviceChanged(service);
     },
     incumbent: ({ service, node }) => {
       // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
@@ -235,10 +237,10 @@ export class Speaker {
     "serving-check": ({ service, result }) =>
       this.#servicesChanged(this.#announcements.setServingCheck(service, result)),
 
-    pods: (event, { epochMs }) => this.#setPods(event, epochMs),
+    pods: (event, { wallMs }) => this.#setPods(event, wallMs),
     member: (event, { steadyMs }) => this.#setRingMember(event, steadyMs),
     gossip: (event, { steadyMs }) => this.#setGossipMember(event, steadyMs),
-    facts: (event, { epochMs }) => this.#setFacts(event, epochMs),
+    facts: (event, { wallMs }) => this.#setFacts(event, wallMs),
     ring: ({ ring, isRefresh }) => {
       const services = this.#announcements.serviceCount;
       this.#advance.setWatchers(ring.watchers);
@@ -249,31 +251,31 @@ export class Speaker {
     gateways: ({ gateways }) => {
       this.node.gateways = gateways;
     },
-    interfaces: ({ interfaces }, { epochMs }) => {
+    interfaces: ({ interfaces }, { wallMs }) => {
       this.node.interfaces = interfaces;
-      this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
+      this.layer2.setInterfaces(this.node.usableInterfaces(), wallMs);
       this.#do({ do: "publish" });
     },
-    "self-check": ({ faults }, { epochMs }) => {
+    "self-check": ({ faults }, { wallMs }) => {
       if (faults.length > 0) this.#log("warn", "the self-check fails", { faults });
       this.node.faults = faults;
-      this.layer2.setInterfaces(this.node.usableInterfaces(), epochMs);
+      this.layer2.setInterfaces(this.node.usableInterfaces(), wallMs);
     },
-    delivery: ({ state }, { epochMs }) => {
-      this.delivery.setState(state, epochMs);
+    delivery: ({ state }, { wallMs }) => {
+      this.delivery.setState(state, wallMs);
       this.#advance.changed();
     },
-    taken: (event, { epochMs }) => this.layer2.confirm(event, epochMs),
-    announced: (event, { epochMs }) => {
-      this.layer2.confirm(event, epochMs);
+    taken: (event, { wallMs }) => this.layer2.confirm(event, wallMs),
+    announced: (event, { wallMs }) => {
+      this.layer2.confirm(event, wallMs);
       this.#advance.changed();
     },
-    released: (event, { epochMs, steadyMs }) => {
-      this.layer2.confirm(event, epochMs);
+    released: (event, { wallMs, steadyMs }) => {
+      this.layer2.confirm(event, wallMs);
       this.traffic.released(event.address, event.to, steadyMs);
     },
-    conflict: (event, { epochMs }) => {
-      if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, epochMs);
+    conflict: (event, { wallMs }) => {
+      if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, wallMs);
     },
     // Counters alone do not wake readers; they are delivered with the next change.
     counters: ({ addresses }) => this.layer2.records.count(addresses),
@@ -282,11 +284,15 @@ export class Speaker {
       this.traffic.announcedBy(node, addresses, steadyMs),
     "rules-found": ({ moved }) => this.traffic.found(moved),
     "rules-set": ({ revision }) => this.traffic.installed(revision),
+    "buckets-set": () => this.traffic.bucketsInstalled(),
 
-    "routes-delivered": ({ services }, { epochMs }) =>
-      this.bgp.delivered(services, { now: epochMs, isStarting: this.#phase === "starting" }),
+    "routes-delivered": ({ services }, { wallMs }) => {
+      this.bgp.delivered(services, { now: wallMs, isStarting: this.#phase === "starting" });
+      if (!this.#routers.isEmpty) this.delivery.routesChanged();
+    },
     "bgp-sessions": ({ sessions }) => {
       this.bfd.setSessions(sessions);
+      if (this.#routers.setSessions(sessions)) this.delivery.routesChanged();
       this.#do({ do: "set-routing", isRouting: sessions.some(({ state }) => state === "Established") });
       this.#do({ do: "publish" });
     },
@@ -299,7 +305,7 @@ export class Speaker {
 
   // Deciding
 
-  #arrived(what: "synced" | "settled", now: SpeakerTime): void {
+  #arrived(what: "synced" | "settled", now: Moment): void {
     if (what === "settled") {
       this.members.settle();
       this.#outdated.add("nodes");
@@ -308,20 +314,21 @@ export class Speaker {
     this.#awaited.delete(what);
     if (this.#awaited.size > 0 || this.#phase !== "waiting") return;
     this.#phase = "checking";
-    this.#updateFacts(now.epochMs);
+    this.#updateFacts(now.wallMs);
     this.#findAnnounced();
     this.#startIfChecked(now);
   }
 
-  #startIfChecked(now: SpeakerTime): void {
-    if (this.#settings.checksDelivery && this.#settings.hasDataPlane) {
-      this.#updateFacts(now.epochMs);
-      // Only their facts tell which speakers can check this node.
+  #startIfChecked(now: Moment): void {
+    const { checksDelivery, keepConnectionsMs, hasDataPlane } = this.#settings;
+    if (hasDataPlane && (checksDelivery || keepConnectionsMs !== undefined)) {
+      this.#updateFacts(now.wallMs);
+      // Only their facts tell which speakers can check this node, and which take packets from it.
       const awaitsFacts =
-        this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.epochMs) !== undefined;
+        this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.wallMs) < Infinity;
       if (awaitsFacts) return;
       if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
-      if (this.delivery.isAwaited) return;
+      if (!this.traffic.prepare(this.#nodeFacts, now) || this.delivery.isAwaited) return;
     }
     this.#phase = "starting";
     this.#outdated.add("nodes").add("peers");
@@ -343,7 +350,7 @@ export class Speaker {
     for (const service of this.#announcements.services()) this.#announcements.setAnnounced(service);
   }
 
-  #tick(now: SpeakerTime): void {
+  #tick(now: Moment): void {
     if (this.#phase === "waiting" || this.#phase === "stopped") return;
     if (this.members.nextDeadline() <= now.steadyMs) this.#reviewMembers(now.steadyMs);
     if (this.#phase === "checking") {
@@ -353,8 +360,8 @@ export class Speaker {
     // Not earlier: the first routes are reported in between.
     if (this.#phase === "starting") this.#do({ do: "delete-old-statuses" });
     this.#phase = "running";
-    this.layer2.tick(now.epochMs);
-    this.bgp.records.tick(now.epochMs);
+    this.layer2.tick(now.wallMs);
+    this.bgp.records.tick(now.wallMs);
     this.traffic.tick(now.steadyMs);
     if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
     if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
@@ -370,13 +377,13 @@ export class Speaker {
     return Math.min(this.#decideAgainAt, this.#areServicesChanged ? this.#pausedUntil : Infinity);
   }
 
-  #decide({ epochMs, steadyMs }: SpeakerTime): void {
+  #decide({ wallMs, steadyMs }: Moment): void {
     const isAnnouncedAgain = this.#outdated.has("announcements");
     const wasOutdated = this.#outdated.size > 0;
-    this.#refresh(epochMs);
-    const { layer2, routes, areBackupsChanged } = this.#announcements.decide(epochMs);
-    this.traffic.decided(layer2, this.#nodeFacts, steadyMs);
-    this.layer2.decided(layer2, { now: epochMs, isStarting: this.#phase === "starting" });
+    this.#refresh(wallMs);
+    const { layer2, routes, areBackupsChanged } = this.#announcements.decide(wallMs);
+    this.traffic.decided(layer2, this.#nodeFacts, { wallMs, steadyMs });
+    this.layer2.decided(layer2, { now: wallMs, isStarting: this.#phase === "starting" });
     if (areBackupsChanged) this.#sendBackups();
     if (isAnnouncedAgain) this.layer2.announceAgain();
     if (routes.length > 0) this.#do({ do: "change-routes", changes: routes });
@@ -386,21 +393,19 @@ export class Speaker {
     this.#areServicesChanged = false;
     const pauseMs = Math.floor(this.#announcements.serviceCount / servicesPerPauseMs);
     this.#pausedUntil = steadyMs + Math.min(pauseMaxMs, pauseMs);
-    const at = Math.min(
-      this.#announcements.nextDeadline() ?? Infinity,
-      this.#facts.nextDeadline(epochMs) ?? Infinity,
-    );
+    const at = Math.min(this.#announcements.nextDeadline(), this.#facts.nextDeadline(wallMs));
     // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
-    this.#decideAgainAt = steadyMs + Math.max(0, at - epochMs) + 1;
+    this.#decideAgainAt = Math.min(steadyMs + Math.max(0, at - wallMs) + 1, this.traffic.nextDecision());
   }
 
   /** Stores what changed about the configuration and the nodes, for elections and routes. */
-  #updateFacts(epochMs: number): void {
+  #updateFacts(wallMs: number): void {
     assert(this.#config, "the configuration comes before the first decision");
-    if (this.#config !== this.#configInForce) this.#announcements.setConfig(this.#config);
+    if (this.#config !== this.#configInForce)
+      for (const each of [this.#announcements, this.traffic]) each.setConfig(this.#config);
     this.#configInForce = this.#config;
     if (this.#outdated.has("nodes")) {
-      this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, epochMs));
+      this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, wallMs));
       this.#announcements.setNodes(this.#nodeFacts);
     }
     if (this.#outdated.size === 0) return;
@@ -412,8 +417,8 @@ export class Speaker {
   }
 
   /** Passes on what changed about the configuration and the nodes. */
-  #refresh(epochMs: number): void {
-    this.#updateFacts(epochMs);
+  #refresh(wallMs: number): void {
+    this.#updateFacts(wallMs);
     const [config, outdated] = [this.#config as Config, this.#outdated];
     const { nodeName: name, recordOnly } = this.#settings;
     if (!recordOnly && outdated.size > 0) {
@@ -430,7 +435,7 @@ export class Speaker {
     outdated.clear();
   }
 
-  #speakerOn(name: string, epochMs: number): Pick<NodeFacts, "hasSpeaker" | "facts"> {
+  #speakerOn(name: string, wallMs: number): Pick<NodeFacts, "hasSpeaker" | "facts"> {
     const isAlive = this.members.isAlive(name);
     const { state, by } = this.members.get(name) ?? {};
     const standing = {
@@ -438,7 +443,7 @@ export class Speaker {
       hasFailed: state === "dead" && by !== "pod",
       isCapable: this.members.isCapable(name),
     };
-    return { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, epochMs) };
+    return { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, wallMs) };
   }
 
   /** A member that finds this node dead informs its backups first. */
@@ -456,8 +461,7 @@ export class Speaker {
     const isOurs =
       view?.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === this.#settings.loadBalancerClass;
     this.#announcements.setService(service, isOurs ? view : undefined);
-    this.delivery.serviceChanged(service);
-    this.#servicesChanged(true);
+    this.#serviceChanged(service);
     if (!view || !previous) return;
     const { addresses, announcedAgain } = serviceAnnotations;
     const isChanged = (annotation: string) =>
@@ -467,15 +471,21 @@ export class Speaker {
       this.layer2.announceAgain([...view.ingress, ...(view.externalIPs ?? [])]);
   }
 
+  #serviceChanged(service: string): void {
+    this.delivery.serviceChanged(service);
+    this.traffic.serviceChanged(service);
+    this.#servicesChanged(true);
+  }
+
   #servicesChanged(isChanged: boolean): void {
     this.#areServicesChanged ||= isChanged;
   }
 
   // Other speakers
 
-  #setPods({ pods }: EventOf<"pods">, epochMs: number): void {
+  #setPods({ pods }: EventOf<"pods">, wallMs: number): void {
     const { members } = this;
-    members.setPods(pods, epochMs);
+    members.setPods(pods, wallMs);
     this.#outdated.add("nodes");
     this.#do(
       { do: "set-ring", peers: ringPeers(this.#settings, members, this.#nodes) },
@@ -522,14 +532,14 @@ export class Speaker {
     return { do: "probe-rarely", isRare: this.members.areAllInRing && !this.node.ring?.hasSilentTarget };
   }
 
-  #setFacts({ node, facts: bytes }: EventOf<"facts">, epochMs: number): void {
+  #setFacts({ node, facts: bytes }: EventOf<"facts">, wallMs: number): void {
     const facts = decodeSpeakerFacts(bytes);
     if (typeof facts === "string") {
       this.#log("warn", "cannot read the facts of a speaker", { member: node, fault: facts });
       return;
     }
     if (node === this.#settings.nodeName) this.node.facts = facts;
-    this.layer2.setMacs(node, facts.macs ?? [], epochMs);
+    this.layer2.setMacs(node, facts.macs ?? [], wallMs);
     if (this.#facts.receive(node, facts)) this.#outdated.add("nodes");
     this.#do({ do: "publish" });
   }

@@ -11,7 +11,7 @@ import { testSpeaker } from "./testing/mod.ts";
 const address = "10.0.0.1";
 const service = "default/web";
 const { config } = parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", {}, {})] });
-const now = { epochMs: 1_000_000, steadyMs: 1_000 };
+const now = { wallMs: 1_000_000, steadyMs: 1_000 };
 const settled = { type: "settled", at: 0 } as const;
 
 /** node1 with one Service; node2 has a speaker but may not announce. */
@@ -67,7 +67,7 @@ describe("Speaker", () => {
   test("answers for nothing until the caches are complete and the live speakers are known", () => {
     const { speaker, play } = listed();
     expect(only("answer", play({ type: "synced" }, { type: "tick" }))).toEqual([]);
-    expect(speaker.nextDeadline(now)).toBeUndefined();
+    expect(speaker.nextDeadline(now)).toBe(Infinity);
     expect(only("answer", play(settled))).toMatchObject([{ addresses: [{ address, isProbed: true }] }]);
   });
 
@@ -83,11 +83,11 @@ describe("Speaker", () => {
 
   test("has no deadline at rest, and none after it was stopped", () => {
     const { speaker, play } = announcing();
-    expect(speaker.nextDeadline(now)).toBeUndefined();
+    expect(speaker.nextDeadline(now)).toBe(Infinity);
     play(ring("dead"));
     expect(speaker.nextDeadline(now)).toBe(now.steadyMs);
     play({ type: "stop" });
-    expect([speaker.nextDeadline(now), play({ type: "tick" })]).toEqual([undefined, []]);
+    expect([speaker.nextDeadline(now), play({ type: "tick" })]).toEqual([Infinity, []]);
   });
 
   test.each([ring, gossip])("announces again when a dead speaker is back", (source) => {
@@ -127,6 +127,6 @@ describe("Speaker", () => {
     expect(play({ type: "facts", node: "node1", facts: new Uint8Array([9]) })).toMatchObject([
       { do: "log", level: "warn", fields: { fault: "version" } },
     ]);
-    expect([speaker.state().facts?.flaps, speaker.nextDeadline(now)]).toEqual([2, undefined]);
+    expect([speaker.state().facts?.flaps, speaker.nextDeadline(now)]).toEqual([2, Infinity]);
   });
 });

@@ -1,17 +1,22 @@
-import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual, type Moment, type NodeFacts } from "#core/cluster/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import { type AddressRule, gatewayTo, noRules, RecentAnnouncers } from "#core/traffic/mod.ts";
+import {
+  type AddressRule,
+  type Advertisements,
+  gatewayTo,
+  noRules,
+  portKey,
+  RecentAnnouncers,
+} from "#core/traffic/mod.ts";
 import type { Announcements } from "./announcements.ts";
+import { BucketTables, udpLearningMs } from "./bucket_tables.ts";
 import type { OwnedAddress } from "./data_plane.ts";
 import type { SpeakerAction } from "./events.ts";
 import type { Members } from "./members.ts";
+import { PassingNodes, restartLimitMs } from "./passing_nodes.ts";
 
 /** An address waits for its rules no longer than this. The old announcer answers meanwhile, for 10 s at most. */
 export const rulesLimitMs = 5_000;
-/** A node whose speaker has stopped still forwards packets, unless it is shutting down. */
-export const restartLimitMs = 30_000;
-/** Only UDP flows that send within this time after a move are passed on, so that later ones depend on no other node. */
-export const udpLearningMs = 10_000;
 
 type Answer = Extract<SpeakerAction, { do: "answer" }>;
 
@@ -27,6 +32,7 @@ interface HeldAddress {
 
 export interface TrafficSettings {
   readonly nodeName: string;
+  readonly ignoreExcludeLabel: boolean;
   /** For how long after a move connections are kept; undefined without NET_ADMIN, when there are no rules. */
   readonly keepConnectionsMs?: number;
 }
@@ -36,11 +42,21 @@ export interface TrafficSettings {
  * steady ms.
  */
 export class Traffic {
+  readonly buckets: BucketTables;
   readonly #node: string;
   readonly #isOn: boolean;
   readonly #announcers: RecentAnnouncers;
   readonly #counted = new Set<string>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
+  readonly #passing: PassingNodes;
+  #lastNodes: readonly NodeFacts[] = [];
+  /** The addresses that have buckets, and need no list of announcers. */
+  #shared: ReadonlySet<string> = new Set();
+  /** Until when the start waits for the first buckets. */
+  #startAtMs: number | undefined;
+  /** By Service: the ports on its addresses. */
+  readonly #open = new Map<string, readonly string[]>();
+  readonly #changedServices = new Set<string>();
   #rules = noRules;
   /** Of the last "set-rules"; 0 until the first decision. */
   #revision = 0;
@@ -53,11 +69,14 @@ export class Traffic {
   #answer: Answer | undefined;
 
   constructor(
-    { nodeName, keepConnectionsMs }: TrafficSettings,
-    private readonly announcements: Pick<Announcements, "addresses" | "incumbentOf" | "isServedBy">,
+    settings: TrafficSettings,
+    private readonly announcements: Announcements,
     private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
     private readonly actions: SpeakerAction[],
   ) {
+    const { nodeName, keepConnectionsMs } = settings;
+    this.buckets = new BucketTables(settings, announcements);
+    this.#passing = new PassingNodes(nodeName, members);
     this.#node = nodeName;
     this.#isOn = keepConnectionsMs !== undefined;
     this.#announcers = new RecentAnnouncers(nodeName, keepConnectionsMs ?? 0);
@@ -65,6 +84,32 @@ export class Traffic {
 
   found(moved: readonly AddressRule[]): void {
     this.#found = moved;
+  }
+
+  setConfig(config: Advertisements): void {
+    if (!this.#isOn) return;
+    this.buckets.setConfig(config);
+    for (const service of [...this.announcements.services(), ...this.#open.keys()])
+      this.serviceChanged(service);
+  }
+
+  /** The Service or its endpoints. */
+  serviceChanged(service: string): void {
+    if (!this.#isOn) return;
+    this.buckets.serviceChanged(service);
+    this.#changedServices.add(service);
+  }
+
+  /** A speaker that starts announces only when this is true: traffic that it attracts may belong to other nodes. */
+  prepare(nodes: readonly NodeFacts[], now: Moment): boolean {
+    if (!this.#isOn) return true;
+    this.#startAtMs ??= now.steadyMs + rulesLimitMs;
+    this.#updateBuckets(nodes, now);
+    return this.#shared.size === 0 || now.steadyMs >= this.#startAtMs;
+  }
+
+  bucketsInstalled(): void {
+    this.#startAtMs = -Infinity;
   }
 
   /** Another node's ServiceL2Status has begun to name these addresses. */
@@ -89,8 +134,10 @@ export class Traffic {
   }
 
   /** Call it with the changes of each decision, before they reach the data plane. */
-  decided(changes: readonly Layer2Change[], nodes: readonly NodeFacts[], now: number): void {
+  decided(changes: readonly Layer2Change[], nodes: readonly NodeFacts[], moment: Moment): void {
     if (!this.#isOn) return;
+    const now = moment.steadyMs;
+    this.#updateBuckets(nodes, moment);
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
     const arrivals = new Map<string, string>();
     let isCountedChanged = false;
@@ -104,7 +151,7 @@ export class Traffic {
     }
     for (const rule of this.#found) this.#continue(rule);
     this.#found = [];
-    this.#update(now, isCountedChanged ? [...this.#counted] : this.#rules.counted);
+    this.#update(now, isCountedChanged ? [...this.#counted] : this.#rules.counted, this.#openPorts());
     this.#hold(arrivals, now);
     this.#release(({ from }) => !this.#isUp(from));
   }
@@ -112,6 +159,11 @@ export class Traffic {
   /** `nft` has ended, whether it succeeded or not. */
   installed(revision: number): void {
     this.#release((held) => held.revision <= revision);
+  }
+
+  /** When to call {@link decided} again, although nothing has changed. */
+  nextDecision(): number {
+    return Math.min(this.buckets.nextDeadline(), this.#passing.nextDeadline());
   }
 
   nextDeadline(): number {
@@ -122,7 +174,7 @@ export class Traffic {
 
   tick(now: number): void {
     if (this.nextDeadline() > now) return;
-    this.#update(now, this.#rules.counted);
+    this.#update(now, this.#rules.counted, this.#rules.open);
     const { size } = this.#held;
     this.#release(({ untilMs }) => untilMs <= now);
     const message = "nft takes too long; announcing without its rules may cut connections";
@@ -140,13 +192,42 @@ export class Traffic {
     return { ...action, addresses };
   }
 
-  /** If this node is drained: the addresses whose connections it may still serve. */
+  /** If this node is drained: the addresses whose connections it may still serve, also while they are idle. */
   drainedAddresses(now: number): Set<string> | undefined {
     if (!this.#nodes.get(this.#node)?.isDraining) return undefined;
     const isServed = (address: string): boolean =>
+      this.#shared.has(address) ||
       this.#announcers.current(address) === this.#node ||
       (this.#announcers.own(address)?.untilMs ?? now) > now;
     return new Set(this.#counted.values().filter(isServed));
+  }
+
+  #updateBuckets(nodes: readonly NodeFacts[], now: Moment): void {
+    const { buckets } = this;
+    const before = buckets.rules;
+    if (nodes !== this.#lastNodes || this.#passing.nextDeadline() <= now.steadyMs)
+      buckets.setNodes(this.#passing.among(nodes, now.steadyMs));
+    this.#lastNodes = nodes;
+    buckets.update(now);
+    const { rules } = buckets;
+    if (!rules || rules === before) return;
+    this.#shared = new Set(rules.ports.map(({ address }) => address));
+    this.actions.push({ do: "set-buckets", rules });
+  }
+
+  #openPorts(): readonly string[] {
+    let isChanged = false;
+    for (const service of this.#changedServices) {
+      const ports = this.announcements.known(service).view?.ports.map(portKey) ?? [];
+      const open = this.announcements
+        .addressesOf(service)
+        .flatMap((address) => ports.map((port) => `${address} . ${port}`));
+      isChanged ||= !isEqual(open, this.#open.get(service) ?? []);
+      if (open.length > 0) this.#open.set(service, open);
+      else this.#open.delete(service);
+    }
+    this.#changedServices.clear();
+    return isChanged ? [...this.#open.values()].flat() : this.#rules.open;
   }
 
   /** Its speaker is alive, or another stands in for it. */
@@ -194,7 +275,7 @@ export class Traffic {
     this.#announcers.setEarlier(address, [...later, ...found]);
   }
 
-  #update(now: number, counted: readonly string[]): void {
+  #update(now: number, counted: readonly string[], open: readonly string[]): void {
     this.#isOutdated = false;
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
@@ -209,12 +290,15 @@ export class Traffic {
     this.#stopped = stopped;
     const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address) ?? []);
     const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
-    if (this.#revision > 0 && moved === this.#rules.moved && counted === this.#rules.counted) return;
-    this.#rules = { counted, moved };
+    const isSame =
+      moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
+    if (this.#revision > 0 && isSame) return;
+    this.#rules = { counted, open, moved };
     this.actions.push({ do: "set-rules", rules: this.#rules, revision: ++this.#revision });
   }
 
   #ruleOf(address: string): AddressRule | undefined {
+    if (this.#shared.has(address)) return undefined;
     const receivesUntilMs = this.#announcers.own(address)?.untilMs;
     const passOn = this.#passOn(address);
     if (receivesUntilMs === undefined) return passOn && { address, passOn };

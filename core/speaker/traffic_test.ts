@@ -5,9 +5,11 @@ import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import type { AddressRule } from "#core/traffic/mod.ts";
+import { udpLearningMs } from "./bucket_tables.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
+import { restartLimitMs } from "./passing_nodes.ts";
 import { testSpeaker } from "./testing/mod.ts";
-import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./traffic.ts";
+import { rulesLimitMs } from "./traffic.ts";
 
 const address = "10.0.0.1";
 const service = "default/web";
@@ -66,7 +68,7 @@ class Node {
   }
 
   play(...events: SpeakerEvent[]): this {
-    const now = { epochMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
+    const now = { wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
     for (const event of [...events, { type: "tick" } as const])
       for (const action of this.speaker.apply(event, now)) this.#carryOut(action);
     return this;
@@ -74,7 +76,7 @@ class Node {
 
   /** Ticks only if the speaker asks for it. */
   wait(ms: number): this {
-    const at = this.speaker.nextDeadline({ epochMs: 1e9 + this.nowMs, steadyMs: this.nowMs }) ?? Infinity;
+    const at = this.speaker.nextDeadline({ wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs });
     this.nowMs += ms;
     return at <= this.nowMs ? this.play() : this;
   }

@@ -1,6 +1,6 @@
 /**
  * What a speaker with NET_ADMIN does to traffic: it counts packets, and after a move it passes the packets of older
- * connections on to the node that knows them.
+ * connections on to the node that knows them. With `metallb.io/serve-from` it passes new ones on too.
  *
  * ```ts
  * const announcers = new RecentAnnouncers("node2", 3_600_000);
@@ -9,8 +9,13 @@
  * announcers.before("192.0.2.1"); // [{ node: "node1", sinceMs: 5_000, untilMs: 3_605_000 }]
  * ```
  */
+
+export { type BucketRules, bucketScripts, bucketTable, type PortRule, portKey } from "./bucket_rules.ts";
+export { type BucketMember, bucketOwners, searchOrder, shareOf } from "./buckets.ts";
 export { gatewayTo } from "./gateway.ts";
 export { type FoundRules, isConnectionTo, parseListing } from "./listing.ts";
+export { type Advertisements, keepersOf, membersOf, proxyDelayMs } from "./members.ts";
+export type { NftScript } from "./pass_on.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
 export { type NextHop, type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
 export {
@@ -22,4 +27,13 @@ export {
   returnTable,
   routingScript,
 } from "./return_rules.ts";
-export { type AddressRule, noRules, rulesScript, type TrafficRules, tablesOf } from "./rules.ts";
+export {
+  type AddressRule,
+  type Feature,
+  features,
+  featureTrial,
+  noRules,
+  rulesScripts,
+  type TrafficRules,
+  tablesOf,
+} from "./rules.ts";

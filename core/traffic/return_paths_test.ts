@@ -94,7 +94,7 @@ describe("rules", () => {
     const first = plan("10.20.0.1");
     const second = plan("10.20.0.2", first);
     expect([...first.tables.keys(), ...second.tables.keys()]).toEqual([501, 502]);
-    expect([...second.rules]).toContain("priority 71 fwmark 0x20000000/0xf0000000 table 502");
+    expect([...second.rules]).toContain("priority 71 fwmark 0x20000000/0xf0000f00 table 502");
     expect(routingScript("add", plan("10.20.0.2", second), second, 109)).toBe("");
   });
 

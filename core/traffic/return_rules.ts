@@ -38,6 +38,8 @@ const mainTable = 254;
 const returnTablesMax = 255;
 /** DSCPs that end in 111 are for local use (RFC 2474 §6). */
 const dscpBits = 7;
+/** Cilium has values in all other bits, and these say which. They are clear in our marks, so we match none of its. */
+const foreignBits = 0x0f00;
 /** After kube-proxy's chains and the usual firewalls. */
 const lastPriority = 400;
 
@@ -49,7 +51,7 @@ export function returnRules(
   numbers: ReturnNumbers,
 ): { routing: ByFamily<Routing>; nft: string } {
   const plans = { ipv4: new Plan(found.ipv4, numbers), ipv6: new Plan(found.ipv6, numbers) };
-  const { requestBit, lowestBit, keep } = bitsOf(numbers.markMask);
+  const { requestBit, lowestBit, compared, keep } = bitsOf(numbers.markMask);
   const [sets, replies, requests]: [string[], string[], string[]] = [[], [], []];
   const isStrict = (hop: NextHop): boolean => strictInterfaces.includes(hop.interface);
   const strictHops = paths.flatMap(({ family, nextHops }) =>
@@ -63,7 +65,7 @@ export function returnRules(
     const [{ family, nextHops }] = same as [ReturnPath];
     const table = plans[family].tableFor(nextHops);
     const mark = (table - numbers.table) * lowestBit;
-    plans[family].addRules(`fwmark ${hex(mark)}/${hex(numbers.markMask)}`, table);
+    plans[family].addRules(`fwmark ${hex(mark)}/${hex(compared)}`, table);
     const name = `${family}_${table}`;
     const ranges = same.flatMap((path) => path.ranges);
     const elements = ranges.map(({ first, last }) =>
@@ -104,7 +106,7 @@ export function returnRules(
             "restore_dscp",
             dscps.map(
               ({ dscp, mark }) =>
-                `meta mark & ${hex(numbers.markMask)} == ${mark} ip dscp ${dscp | dscpBits} ip dscp set ${dscp} meta mark set ${keep} accept`,
+                `meta mark & ${hex(compared)} == ${mark} ip dscp ${dscp | dscpBits} ip dscp set ${dscp} meta mark set ${keep} accept`,
             ),
           ),
           chain("forward", [isRequest], "filter", -lastPriority),
@@ -218,11 +220,13 @@ function hopsText(nextHops: readonly NextHop[]): string {
 }
 
 /** `keep` is the expression for the bits of other programs. */
-function bitsOf(mask: number): { lowestBit: number; requestBit: number; keep: string } {
+function bitsOf(mask: number): { lowestBit: number; requestBit: number; compared: number; keep: string } {
+  const compared = (mask | foreignBits) >>> 0;
   return {
+    compared,
     lowestBit: (mask & -mask) >>> 0,
     requestBit: 2 ** (31 - Math.clz32(mask)),
-    keep: `meta mark & ${hex(~mask >>> 0)}`,
+    keep: `meta mark & ${hex(~compared >>> 0)}`,
   };
 }
 

@@ -4,11 +4,29 @@
  */
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import type { Family } from "#core/net/mod.ts";
+import {
+  chainLines,
+  elements,
+  families,
+  familyOf,
+  isIcmpError,
+  type NftScript,
+  passedTtl,
+  passOnRules,
+  removal,
+  returnedTtl,
+  scriptOf,
+  timed,
+  udpFlows,
+  words,
+} from "./pass_on.ts";
 
 /** Addresses are in their canonical form. Times are steady ms; the kernel ends each rule by itself at its time. */
 export interface TrafficRules {
   /** The addresses of all Services. */
   readonly counted: readonly string[];
+  /** Their ports, each as `address . protocol . number`. */
+  readonly open: readonly string[];
   readonly moved: readonly AddressRule[];
 }
 
@@ -27,39 +45,25 @@ export interface AddressRule {
   };
 }
 
-export const noRules: TrafficRules = { counted: [], moved: [] };
+export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
 /** The sets with a counter for each address. */
 export const counterSets = ["received", "sent", "opened", "passed"] as const;
 const timedSets = ["passing", "passing_udp", "learning_udp"] as const;
 const maps = ["gateways", "announcers"] as const;
 
-/**
- * The TTL says where a packet comes from. A client's has more than `passedTtl`, unless it is 40 hops away. One that no
- * earlier announcer knows returns with `returnedTtl`, which leaves enough hops for the way to a Pod.
- */
-const passedTtl = 24;
-const returnedTtl = 8;
-
-const words = {
-  ipv4: { ip: "ip", type: "ipv4_addr", ttl: "ttl", icmp: "icmp", tooBig: [] },
-  ipv6: { ip: "ip6", type: "ipv6_addr", ttl: "hoplimit", icmp: "icmpv6", tooBig: ["packet-too-big"] },
-} as const;
-
 /** After conntrack (-200), which also joins fragments, and before kube-proxy's first chain (-110). */
 const preroutingPriority = -120;
 /** After a reply got the Service's address back (100). */
 const postroutingPriority = 120;
+/** Before kube-proxy's (-100), which may turn every packet for an address away. */
+const pingPriority = -105;
+/** After the node's firewall (0), which may prefer to be silent. */
+const forwardPriority = 10;
 
 function tableOf(family: Family): string {
   return `${words[family].ip} metallb`;
 }
-
-function familyOf(address: string): Family {
-  return address.includes(":") ? "ipv6" : "ipv4";
-}
-
-const families = ["ipv4", "ipv6"] as const;
 
 /** The tables that these rules need; without rules, all that there can be. */
 export function tablesOf(rules?: TrafficRules): string[] {
@@ -68,110 +72,127 @@ export function tablesOf(rules?: TrafficRules): string[] {
   return families.filter(isUsed).map(tableOf);
 }
 
+/** What the tables can do without. */
+export const features = ["passing", "ping", "refusal"] as const;
+export type Feature = (typeof features)[number];
+
+/** Changes nothing, and fails if the kernel lacks what the counters or the feature need. */
+export function featureTrial(feature?: Feature): NftScript[] {
+  const table = "ip metallb_trial";
+  const without = new Set(features.filter((each) => each !== feature));
+  return scriptOf(table, [...declarations("ipv4", table, without), `delete table ${table}`]);
+}
+
 /**
- * One transaction that leads to the wanted rules. `installed` is what the last script installed. "unknown" keeps only
- * the UDP flows of the tables that exist, and "broken" keeps nothing.
+ * The transactions that lead to the wanted rules. `installed` is what the last ones installed. "unknown" keeps only the
+ * UDP flows of the tables that exist, and "broken" keeps nothing.
  */
-export function rulesScript(
+export function rulesScripts(
   installed: TrafficRules | "unknown" | "broken",
   wanted: TrafficRules,
   nowMs: number,
-): string {
-  const lines = families.flatMap((family) => {
+  without: ReadonlySet<Feature> = new Set(),
+): NftScript[] {
+  return families.flatMap((family) => {
     const table = tableOf(family);
-    const isOurs = (address: string): boolean => familyOf(address) === family;
     const known = typeof installed === "string" ? undefined : installed;
-    const [before, after] = [new Set(known?.counted.filter(isOurs)), new Set(wanted.counted.filter(isOurs))];
-    // Deleting a table that does not exist is an error.
-    const remove = [`add table ${table}`, `delete table ${table}`];
-    if (after.size === 0) return known && before.size === 0 ? [] : remove;
+    const ours = (all: readonly string[] = []) => new Set(all.filter((each) => familyOf(each) === family));
+    const [before, after] = [ours(known?.counted), ours(wanted.counted)];
+    if (after.size === 0) return scriptOf(table, known && before.size === 0 ? [] : removal(table));
     const isNew = before.size === 0;
-    const moved = wanted.moved.filter(({ address }) => after.has(address));
-    return [
-      ...(installed === "broken" ? remove : []),
-      ...(isNew ? declarations(family) : []),
-      ...counterSets.flatMap((set) => [
-        ...(isNew ? [`flush set ${table} ${set}`] : []),
-        ...elements("delete", table, set, [...before.difference(after)]),
-        ...elements("add", table, set, [...after.difference(before)]),
-      ]),
-      ...(isNew || known?.moved !== wanted.moved ? timedElements(table, moved, nowMs) : []),
+    const change = (set: string, had: Set<string>, has: Set<string>): string[] => [
+      ...(isNew ? [`flush set ${table} ${set}`] : []),
+      ...elements("delete", table, set, isNew ? [] : [...had.difference(has)]),
+      ...elements("add", table, set, [...(isNew ? has : has.difference(had))]),
     ];
+    const moved = wanted.moved.filter(({ address }) => after.has(address));
+    return scriptOf(table, [
+      ...(installed === "broken" ? removal(table) : []),
+      ...(isNew ? declarations(family, table, without) : []),
+      ...[...counterSets, "addresses"].flatMap((set) => change(set, before, after)),
+      ...(isNew || known?.open !== wanted.open ? change("open", ours(known?.open), ours(wanted.open)) : []),
+      ...(isNew || known?.moved !== wanted.moved ? timedElements(table, moved, nowMs) : []),
+    ]);
   });
-  return lines.map((line) => `${line}\n`).join("");
 }
 
-function declarations(family: Family): string[] {
+function declarations(family: Family, table: string, without: ReadonlySet<Feature>): string[] {
   const { type } = words[family];
-  const table = tableOf(family);
-  const flow = `${type} . inet_service . ${type} . inet_service`;
-  const chains = Object.entries(chainsOf(family));
   return [
     `add table ${table}`,
     ...counterSets.map((set) => `add set ${table} ${set} { type ${type}; counter; }`),
+    `add set ${table} addresses { type ${type}; }`,
+    `add set ${table} open { type ${type} . inet_proto . inet_service; }`,
     ...timedSets.map((set) => `add set ${table} ${set} { type ${type}; flags timeout; }`),
     ...maps.map((map) => `add map ${table} ${map} { type ${type} : ${type}; flags timeout; }`),
-    // As long as conntrack remembers a UDP stream. If the set is full, further flows count as new.
-    `add set ${table} udp_flows { type ${flow}; flags dynamic, timeout; timeout 2m; size 65535; }`,
+    udpFlows(family, table).declaration,
     // The senders of the delivery check, whose packets and replies are not counted.
     `add set ${table} checks { type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096; }`,
-    ...chains.flatMap(([name, { hook }]) => [
-      `add chain ${table} ${name}${hook ? ` { type filter hook ${hook}; }` : ""}`,
-      `flush chain ${table} ${name}`,
-    ]),
-    ...chains.flatMap(([name, { rules }]) => rules.map((rule) => `add rule ${table} ${name} ${rule}`)),
+    ...chainLines(table, chainsOf(family, without)),
   ];
 }
 
 /** A lookup in a set with counters counts the packet. */
-function chainsOf(family: Family): Record<string, { hook?: string; rules: string[] }> {
-  const { ip, ttl, icmp, tooBig } = words[family];
-  const flow = `${ip} saddr . udp sport . ${ip} daddr . udp dport`;
-  const errors = ["destination-unreachable", "time-exceeded", "parameter-problem", ...tooBig];
-  // The copy is not tracked, and the original is dropped before conntrack stores it. Without an element neither
-  // happens. `dup` lowers the TTL by one.
+function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typeof chainLines>[1] {
+  const { ip, ttl, icmp } = words[family];
+  const udp = udpFlows(family, "");
   const sendBy = (map: (typeof maps)[number]): string =>
     `dup to ${ip} daddr map @${map} ${ip} daddr @passed drop`;
+  const of = <Chain>(feature: Feature, chain: Chain) => (without.has(feature) ? { rules: [] } : chain);
   return {
     prerouting: {
-      hook: `prerouting priority ${preroutingPriority}`,
+      hook: `filter hook prerouting priority ${preroutingPriority}`,
       rules: [
-        `${ip} ${ttl} ${checkHopLimit} update @checks { ${ip} saddr . tcp sport } accept`,
+        `${ttl} ${checkHopLimit} update @checks { ${ip} saddr . tcp sport } accept`,
         `${ip} daddr @received goto to_service`,
       ],
     },
     to_service: {
       rules: [
         "ct status confirmed accept",
-        `${ip} daddr @passing ${ip} ${ttl} > ${returnedTtl} jump unknown`,
+        `${ip} daddr @passing ${ttl} > ${returnedTtl} jump unknown`,
         `ct state new tcp flags & (syn | ack) == syn ${ip} daddr @opened`,
         `ct state new meta l4proto { udp, sctp } ${ip} daddr @opened`,
       ],
     },
-    unknown: {
+    unknown: of("passing", {
       rules: [
-        "ct state new tcp flags & syn == 0 goto pass_on",
-        // Other invalid segments are outside the window of a connection that this node knows.
-        "ct state invalid tcp flags & (fin | rst) != 0 goto pass_on",
-        `ct state invalid ${icmp} type { ${errors.join(", ")} } goto pass_on`,
-        `meta l4proto udp ${ip} ${ttl} <= ${passedTtl} goto pass_on`,
+        // Also a segment that does not fit an entry with its ports, which may be of a closed connection.
+        "ct state new,invalid tcp flags & syn == 0 goto pass_on",
+        `ct state invalid ${isIcmpError(family)} goto pass_on`,
+        `meta l4proto udp ${ttl} <= ${passedTtl} goto pass_on`,
         // The route lookup leaves out the node's own Pods, whose flows were never on another node.
-        `${ip} daddr @learning_udp fib daddr . iif oif exists update @udp_flows { ${flow} }`,
-        `${flow} @udp_flows update @udp_flows { ${flow} } goto pass_on`,
+        `${ip} daddr @learning_udp fib daddr . iif oif exists ${udp.learn}`,
+        `${udp.isOld} goto pass_on`,
       ],
-    },
-    pass_on: {
+    }),
+    pass_on: of("passing", {
       rules: [
         // It is in a loop, because the speakers disagree for a moment. A repeated one will find its node.
-        `${ip} ${ttl} ${returnedTtl + 1} drop`,
-        `${ip} ${ttl} > ${passedTtl} ${ip} ${ttl} set ${passedTtl} ${sendBy("announcers")}`,
-        `meta l4proto != udp ${sendBy("gateways")}`,
-        `${ip} daddr @passing_udp ${sendBy("gateways")}`,
-        `${ip} ${ttl} set ${returnedTtl} ${sendBy("announcers")}`,
+        `${ttl} ${returnedTtl + 1} drop`,
+        ...passOnRules(family, sendBy("announcers"), [
+          `meta l4proto != udp ${sendBy("gateways")}`,
+          `${ip} daddr @passing_udp ${sendBy("gateways")}`,
+        ]),
       ],
-    },
+    }),
+    ping: of("ping", {
+      hook: `nat hook prerouting priority ${pingPriority}`,
+      rules: [`${icmp} type echo-request ${ip} daddr @addresses redirect`],
+    }),
+    // No proxy has taken these packets, and they would go back to where they came from.
+    forward: of("refusal", {
+      hook: `filter hook forward priority ${forwardPriority}`,
+      rules: [
+        "ct state != new accept",
+        `${ip} daddr != @addresses accept`,
+        `${ip} daddr . meta l4proto . th dport @open accept`,
+        "meta l4proto tcp fib daddr . iif oif exists reject with tcp reset",
+        "meta l4proto udp fib daddr . iif oif exists reject",
+      ],
+    }),
     postrouting: {
-      hook: `postrouting priority ${postroutingPriority}`,
+      hook: `filter hook postrouting priority ${postroutingPriority}`,
       rules: [`tcp flags & (syn | rst) != 0 ${ip} daddr . tcp dport @checks accept`, `${ip} saddr @sent`],
     },
   };
@@ -179,25 +200,19 @@ function chainsOf(family: Family): Record<string, { hook?: string; rules: string
 
 /** An element may have expired, and deleting it would be an error. So all are replaced. */
 function timedElements(table: string, moved: readonly AddressRule[], nowMs: number): string[] {
-  const timed = ({ address }: AddressRule, untilMs = nowMs, value = ""): string[] => {
-    const seconds = Math.ceil((untilMs - nowMs) / 1_000);
-    return seconds > 0 ? [`${address} timeout ${seconds}s${value && ` : ${value}`}`] : [];
-  };
+  const until = ({ address }: AddressRule, untilMs?: number, value?: string): string[] =>
+    timed(address, untilMs, nowMs, value);
   const elementOf: Record<(typeof timedSets | typeof maps)[number], (rule: AddressRule) => string[]> = {
     // A node stays in the list for longer than those before it.
-    passing: (rule) => timed(rule, rule.receivesUntilMs ?? rule.passOn?.untilMs),
+    passing: (rule) => until(rule, rule.receivesUntilMs ?? rule.passOn?.untilMs),
     passing_udp: (rule) =>
-      rule.passOn?.learnsUdpUntilMs === undefined ? [] : timed(rule, rule.passOn.untilMs),
-    learning_udp: (rule) => timed(rule, rule.passOn?.learnsUdpUntilMs),
-    gateways: (rule) => timed(rule, rule.passOn?.untilMs, rule.passOn?.gateway),
-    announcers: (rule) => (rule.announcer ? timed(rule, rule.receivesUntilMs, rule.announcer) : []),
+      rule.passOn?.learnsUdpUntilMs === undefined ? [] : until(rule, rule.passOn.untilMs),
+    learning_udp: (rule) => until(rule, rule.passOn?.learnsUdpUntilMs),
+    gateways: (rule) => until(rule, rule.passOn?.untilMs, rule.passOn?.gateway),
+    announcers: (rule) => (rule.announcer ? until(rule, rule.receivesUntilMs, rule.announcer) : []),
   };
   return [...timedSets, ...maps].flatMap((name, at) => [
     `flush ${at < timedSets.length ? "set" : "map"} ${table} ${name}`,
     ...elements("add", table, name, moved.flatMap(elementOf[name])),
   ]);
-}
-
-function elements(verb: "add" | "delete", table: string, set: string, all: readonly string[]): string[] {
-  return all.length > 0 ? [`${verb} element ${table} ${set} { ${all.join(", ")} }`] : [];
 }

@@ -192,6 +192,8 @@ speaker:
   netAdmin: false
   # New, with netAdmin: for how long after a move connections are kept (0s: not at all); empty: 1h.
   keepConnections: ""
+  # New, with netAdmin: the addresses of Services answer ping.
+  answerPing: true
   # New, with netAdmin: the protocol number of the speaker's routes and rules; empty: 109.
   routeProtocol:
   # New, for metallb.io/return-via: routing tables, rule priority and mark bits; empty: 10900, 30900 and 0x3f.

@@ -1,3 +1,4 @@
+import type { Moment } from "#core/cluster/mod.ts";
 import { type LeaseRecord, microTime } from "./record.ts";
 import type { LeaseTiming } from "./timing.ts";
 
@@ -21,14 +22,6 @@ export interface Election {
   readonly mustLook: boolean;
   /** When the last acknowledged write with our identity began; absent: we do not lead. */
   readonly renewed?: Moment;
-}
-
-/** The same instant by the two clocks of this machine. */
-export interface Moment {
-  /** Cannot be set, but may stop while the machine sleeps. */
-  readonly steadyMs: number;
-  /** Continues while the machine sleeps, but can be set. */
-  readonly wallMs: number;
 }
 
 export interface Seen {

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "#clock/mod.ts";
+import { type Clock, momentOf, sleep } from "#clock/mod.ts";
 import { createInformer } from "../informer.ts";
 import type { Logger } from "../logger.ts";
 import type { PodReference } from "../own_pod.ts";
@@ -111,7 +111,11 @@ export class LeaseElector {
   /** Whether this candidate leads right now. Reading it ends a term whose time is over. */
   get leads(): boolean {
     if (!this.#term) return false;
-    if (this.#isAlone || election.mayLead(this.#election, this.#options.timing, this.#now())) return true;
+    if (
+      this.#isAlone ||
+      election.mayLead(this.#election, this.#options.timing, momentOf(this.#options.clock))
+    )
+      return true;
     this.#endTerm("the lease could not be renewed in time");
     return false;
   }
@@ -179,7 +183,7 @@ export class LeaseElector {
     if (isAlone || !isDrained) return;
     try {
       if (this.#election.mustLook) await this.#look();
-      const given = election.release(this.#election, this.#now());
+      const given = election.release(this.#election, momentOf(this.#options.clock));
       if (!given) return;
       await this.#write(given);
       this.#options.log.info("released the lease", { lease: this.#options.name });
@@ -203,7 +207,7 @@ export class LeaseElector {
     const { timing, clock } = this.#options;
     // After a long pause of the process: ends an expired term before anything is written.
     void this.leads;
-    const dueMs = election.waitMs(this.#election, timing, this.#now());
+    const dueMs = election.waitMs(this.#election, timing, momentOf(this.#options.clock));
     // Up to a fifth is added, so that replicas that started together do not stay in step.
     if (dueMs !== undefined && dueMs > 0) {
       const pauseMs = dueMs + clock.random() * 0.2 * timing.renewEveryMs;
@@ -234,7 +238,7 @@ export class LeaseElector {
     const rival = election.rival(this.#election);
     const { seen } = this.#election;
     if (!podState || !seen || rival?.podUid === undefined) return Number.POSITIVE_INFINITY;
-    const missedMs = seen.atMs + 1.3 * timing.renewEveryMs - this.#now().steadyMs;
+    const missedMs = seen.atMs + 1.3 * timing.renewEveryMs - momentOf(this.#options.clock).steadyMs;
     if (this.#runningHolder === rival.holder && missedMs > 0) return missedMs;
     const state = await podState(election.podOf(rival.holder), rival.podUid).catch(() => "running" as const);
     if (this.#election.seen !== seen) return 0;
@@ -256,11 +260,11 @@ export class LeaseElector {
   }
 
   async #claim(): Promise<void> {
-    const began = this.#now();
+    const began = momentOf(this.#options.clock);
     const claim = election.claim(this.#election, this.#options.timing, began, this.#podUid);
     if (!this.#term) this.isHandedOver = election.isHandedOver(this.#election);
     const version = await this.#write(claim, this.#ended.signal);
-    const next = election.acknowledged(this.#election, claim, version, began, this.#now());
+    const next = election.acknowledged(this.#election, claim, version, began, momentOf(this.#options.clock));
     // Stopping: it no longer leads, but knows which Lease to release.
     if (this.#ended.signal.aborted) this.#election = election.stoppedLeading(next);
     else this.#become(next);
@@ -276,7 +280,7 @@ export class LeaseElector {
     const version = object?.metadata.resourceVersion ?? "";
     // The watch may be older than the answer to our own write.
     if (!isLatest && isOlderVersion(version, this.#election.seen?.resourceVersion ?? "")) return;
-    this.#become(election.looked(this.#election, record, version, this.#now()));
+    this.#become(election.looked(this.#election, record, version, momentOf(this.#options.clock)));
   }
 
   /** Applies the new state: starts or ends a term if needed, and sets the deadline again. */
@@ -287,7 +291,7 @@ export class LeaseElector {
     const holder = next.seen?.record?.holder ?? "";
     if (next.renewed) {
       this.#cancelDeadline();
-      const leftMs = election.leadsForMs(next, timing, this.#now());
+      const leftMs = election.leadsForMs(next, timing, momentOf(this.#options.clock));
       this.#cancelDeadline = clock.after(leftMs, () => void this.leads);
       this.#isAlone = false;
       this.#problem = undefined;
@@ -300,7 +304,8 @@ export class LeaseElector {
       this.#changed();
     }
     if (next.seen !== before.seen) this.#wake.abort();
-    if (next.renewed || election.waitMs(next, timing, this.#now()) !== 0) this.#settled.resolve();
+    if (next.renewed || election.waitMs(next, timing, momentOf(this.#options.clock)) !== 0)
+      this.#settled.resolve();
   }
 
   #beginTerm(why: string): void {
@@ -374,10 +379,5 @@ export class LeaseElector {
 
   #changed(): void {
     for (const listener of this.#listeners) listener();
-  }
-
-  #now(): election.Moment {
-    const { clock } = this.#options;
-    return { steadyMs: clock.steady(), wallMs: clock.now() };
   }
 }

@@ -46,9 +46,6 @@ const topologyAnnotations = [
   "service.kubernetes.io/topology-aware-hints",
 ];
 
-/** The delivery check tries one after the other. */
-const tcpPortsMax = 8;
-
 /**
  * Identity, class, labels, our annotations and addresses. For a Service that is never announced, only the identity,
  * unless it is among the `checked`: the delivery check uses their cluster IPs.
@@ -62,10 +59,12 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
   const ingress = isLoadBalancer ? ingressAddresses(status) : none;
   const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
   const isUsed = isAnnounced || isChecked;
-  const tcp = (isUsed ? (spec.ports ?? none) : none)
-    .filter(({ protocol }) => (protocol ?? "TCP") === "TCP")
-    .slice(0, tcpPortsMax)
-    .map(({ port, nodePort }) => ({ name: "", protocol: "TCP", port, nodePort: nodePort || undefined }));
+  const ports = (isUsed ? (spec.ports ?? none) : none).map(({ protocol, port, nodePort }) => ({
+    name: "",
+    protocol: sharedText(protocol ?? "TCP"),
+    port,
+    nodePort: nodePort || undefined,
+  }));
   const hasSourceRanges =
     Boolean(spec.loadBalancerSourceRanges?.length) || sourceRangesAnnotation in metadata.annotations;
   const prefersEndpoints =
@@ -86,7 +85,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
     selector: nothing,
-    ports: tcp.length > 0 ? tcp : none,
+    ports: ports.length > 0 ? ports : none,
     ingress,
     loadBalancerClass: spec.loadBalancerClass ? sharedText(spec.loadBalancerClass) : undefined,
     statusWriter: ingress.length > 0 ? statusWriterOf(object) : undefined,
@@ -99,7 +98,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
 }
 
 /**
- * One endpoint for each node that can serve. It represents all endpoints there and is terminating only if all are.
+ * One endpoint for each node. It represents all that can serve there, and is terminating only if all of these are.
  * Addresses are not stored.
  */
 export function announcedSliceView(object: KubeObject): EndpointSliceView {
@@ -125,6 +124,10 @@ function byNode({ namespace, name, service, endpoints }: EndpointSliceView): End
     const isIpv6 = addresses[0]?.includes(":") || undefined;
     serving.set(nodeName, { addresses: someAddress, nodeName, canServe, isTerminating, count, isIpv6 });
   }
+  // A Pod that is not ready may still have connections.
+  for (const { nodeName } of endpoints)
+    if (nodeName !== undefined && !serving.has(nodeName))
+      serving.set(nodeName, { addresses: someAddress, nodeName, canServe: false });
   return {
     namespace,
     name,

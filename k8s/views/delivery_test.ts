@@ -17,9 +17,10 @@ test("a speaker keeps the cluster IPs and ports only of the Services that it che
   expect(announcedServiceView(object, ["default/kubernetes"])).toMatchObject(object.spec);
 });
 
-test("a speaker keeps the TCP ports of a Service, with their node ports", () => {
+test("a speaker keeps the ports of a Service, with their node ports", () => {
   const ports = [{ protocol: "UDP", port: 53 }, { port: 80, nodePort: 30_080 }, { port: 443 }];
   expect(service({ ports }).ports).toMatchObject([
+    { protocol: "UDP", port: 53 },
     { protocol: "TCP", port: 80, nodePort: 30_080 },
     { port: 443 },
   ]);

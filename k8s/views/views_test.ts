@@ -304,7 +304,7 @@ describe("what a speaker keeps", () => {
     });
   });
 
-  test("keeps one endpoint for each node that can serve", () => {
+  test("keeps one endpoint for each node", () => {
     const endpoint = (nodeName: string | undefined, ready: boolean, addresses = ["10.1.0.1"]) => ({
       addresses,
       ...(nodeName && { nodeName }),
@@ -323,6 +323,8 @@ describe("what a speaker keeps", () => {
     expect(view.service).toBe("shop/web");
     expect(view.endpoints.map(({ nodeName, canServe }) => [nodeName, canServe])).toEqual([
       ["node1", true],
+      ["node2", false],
+      ["node3", false],
       [undefined, true],
     ]);
     expect(view.endpoints.every(({ addresses }) => addresses.length > 0)).toBe(true);

@@ -1,10 +1,5 @@
-import {
-  type AttentionItem,
-  type HistoryPage,
-  type Overview,
-  type Tenant,
-  visibleTo,
-} from "#core/report/mod.ts";
+import { problemTable } from "#core/problem/mod.ts";
+import { type HistoryPage, type Overview, type Problem, type Tenant, visibleTo } from "#core/report/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 
 /** Without a tenant the user sees everything. */
@@ -59,19 +54,24 @@ const nothing: HistoryPage = {
 };
 const first = { search: "", sort: "name", descending: false, page: 1, pageSize: 1 } as const;
 
-/** One line for all Services in a bad state. */
-function serviceProblems(
-  services: ConsolePort["services"],
-  state: "pending" | "unannounced",
-  kind: AttentionItem["kind"],
-): AttentionItem[] {
+/** One problem for all Services in a bad state. Its cause may be about objects that are not the user's. */
+function serviceProblems(services: ConsolePort["services"], state: "pending" | "down"): Problem[] {
   const { rows, total } = services({ ...first, state });
   const [row] = rows;
   if (!row) return [];
+  const subject = `${row.namespace}/${row.name}`;
+  const isAnnounced = row.announcers.length > 0;
+  const unserved = state === "pending" ? "service.pending" : "service.unannounced";
+  const code = (isAnnounced && row.problem?.code) || unserved;
   return [
     {
-      ...{ severity: "warning", kind, subject: `${row.namespace}/${row.name}`, count: total },
-      why: row.pending,
+      code,
+      severity: "warning",
+      kind: isAnnounced ? "service-unanswered" : problemTable[code].kind,
+      subject,
+      about: { kind: "Service", name: subject },
+      count: total,
+      why: row.pending ?? row.problem?.why,
       href: `/services?state=${state}`,
     },
   ];
@@ -80,10 +80,7 @@ function serviceProblems(
 function ownOverview(port: ConsolePort, services: ConsolePort["services"]): Overview {
   const { counts, total } = services({ ...first, state: "all" });
   const pending = counts?.pending ?? 0;
-  const attention = [
-    ...serviceProblems(services, "pending", "service-pending"),
-    ...serviceProblems(services, "unannounced", "no-announcer"),
-  ];
+  const attention = [...serviceProblems(services, "pending"), ...serviceProblems(services, "down")];
   return {
     attention,
     problems: attention,
@@ -96,7 +93,7 @@ function ownOverview(port: ConsolePort, services: ConsolePort["services"]): Over
       total,
       assigned: total - pending,
       pending,
-      reachable: total - pending - (counts?.unannounced ?? 0),
+      reachable: total - pending - (counts?.down ?? 0),
     },
     issues: [],
     ...port.contact(),

@@ -89,6 +89,8 @@ export interface Preview {
   /** Warnings of the API server and of the webhooks; as text only if we have no reason for them. */
   warnings: (FieldNote | string)[];
   effects: Effects;
+  /** Tells whether a later preview has other effects: see `isSameOutcome`. */
+  outcome: string;
   owner?: Owner;
   /** The change to apply: it refers to the previewed version. */
   change: Change;

@@ -220,7 +220,7 @@ describe("annotations of pools", () => {
 
   test("the filter counts the search results, and the longest waiting come first", async () => {
     const { html } = await page("/services?search=sandbox", {}, annotated);
-    expect(seen(html)).toContain("All 5 Assigned 0 Waiting 5 Not announced 0");
+    expect(seen(html)).toContain("All 5 Assigned 0 Waiting 5 Down 0 Not announced 0");
     const waiting = "/services?search=sandbox&amp;state=pending&amp;sort=age&amp;order=descending";
     expect(html).toContain(`href="${waiting}"`);
     const listed = await page(waiting.replaceAll("&amp;", "&"), {}, annotated);

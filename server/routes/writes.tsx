@@ -1,9 +1,19 @@
 /** @jsxImportSource hono/jsx */
 import { type Context, Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
+import { isSameOutcome } from "#core/report/mod.ts";
 import { targetOf } from "../editor/edit_text.ts";
 import { emptyText, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Owner, Refusal } from "../ports.ts";
+import type {
+  ActionPort,
+  Change,
+  ConsolePort,
+  ObjectName,
+  Outcome,
+  Owner,
+  Preview,
+  Refusal,
+} from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
 import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
 import { PreviewPage } from "../views/actions/preview.tsx";
@@ -74,19 +84,19 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     if (form.cancel !== undefined) return await showAgain(c, actions, form, change, undefined);
     const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
     if (!tried.ok) return await showAgain(c, actions, form, change, tried.refusal);
-    const preview = tried.value;
-    const { target } = preview;
-    return await show(c, {
-      title: `${target.kind} ${target.name}`,
-      section: sectionOf(target),
-      page: () => <PreviewPage preview={preview} input={inputOf(form)} words={c.var.words} />,
-    });
+    return await showPreview(c, tried.value, form, { isOutdated: false });
   });
 
   app.post("/apply", async (c) => {
     const form = await c.req.parseBody();
     const change = parseChange(form.change);
     if (!change) return await notUnderstood(c);
+    if (typeof form.outcome === "string") {
+      // A refusal comes again from the write.
+      const again = await actions.preview(tokenOf(c), change);
+      if (again.ok && !isSameOutcome(form.outcome, again.value.outcome))
+        return await showPreview(c, again.value, form, { isOutdated: true });
+    }
     const { kind, namespace, name } = targetOf(change);
     const key = kind === "Service" ? `${namespace}/${name}` : name;
     const done = await actions.apply(tokenOf(c), change, () =>
@@ -118,6 +128,23 @@ function inputOf(form: Form): Record<string, string> | undefined {
   if (typeof form.nodes === "string") return { nodes: form.nodes };
   if (typeof form.kind === "string") return { kind: form.kind };
   return parseAddressRequest(form);
+}
+
+async function showPreview(
+  c: C,
+  preview: Preview,
+  form: Form,
+  { isOutdated }: { isOutdated: boolean },
+): Promise<Response> {
+  const { target } = preview;
+  return await show(c, {
+    title: `${target.kind} ${target.name}`,
+    section: sectionOf(target),
+    status: isOutdated ? statuses.conflict : undefined,
+    page: () => (
+      <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} words={c.var.words} />
+    ),
+  });
 }
 
 /** The form that the change came from. */

@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import { isProblemCode } from "#core/problem/mod.ts";
 import type { Overview } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
@@ -12,6 +13,7 @@ import { Quoted } from "./parts/quoted.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Table } from "./parts/table.tsx";
 import { poolPath } from "./paths.ts";
+import { ProblemCodeLink } from "./problems.tsx";
 
 interface ConfigurationProps {
   issues: Overview["issues"];
@@ -153,7 +155,12 @@ function RemarkLine({ remark }: { remark: Remark }): Child {
     <li>
       <span class="address">{remark.path}</span>
       <span>
-        <Quoted text={remark.sentence} /> <small class="tag">{remark.code}</small>
+        <Quoted text={remark.sentence} />{" "}
+        {isProblemCode(remark.code) ? (
+          <ProblemCodeLink code={remark.code} />
+        ) : (
+          <small class="tag">{remark.code}</small>
+        )}
       </span>
     </li>
   );

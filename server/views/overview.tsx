@@ -54,7 +54,9 @@ export function OverviewRegion(props: OverviewProps) {
       {leadership === undefined ? null : <LeadershipLine leadership={leadership} words={words} />}
       {problems.length === 0 ? null : (
         <section id="problems" aria-labelledby="attention-title">
-          <h2 id="attention-title">{words.t("overview.attention")}</h2>
+          <h2 id="attention-title">
+            {words.t(problems[0]?.severity === "info" ? "overview.hints" : "overview.attention")}
+          </h2>
           <ProblemCards problems={problems} now={now} words={words} />
         </section>
       )}
@@ -129,7 +131,7 @@ function Figures({
   return (
     <dl class="figures">
       <Figure term={t("figures.reachable")} of={[services.reachable, services.total]} words={words}>
-        {down > 0 && <a href={servicesPath({ sort: "state" })}>{t("figures.down", { count: down })}</a>}
+        {down > 0 && <a href={servicesPath({ state: "down" })}>{t("figures.down", { count: down })}</a>}
         {services.pending > 0 && (
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
         )}

@@ -52,7 +52,7 @@ export function ProblemCards({ problems, now, words }: ProblemsProps) {
 }
 
 function Card({ problem, now, words }: { problem: Problem; now: Instant; words: Words }) {
-  const { severity, why, text, refusals, since, effect, remedy, href } = problem;
+  const { code, severity, why, text, refusals, since, effect, remedy, href } = problem;
   const effects = effectTexts(problem, words);
   const { title, subject } = problemTitle(problem, words);
   const examples = effect?.services.filter((service) => service !== problem.subject) ?? [];
@@ -88,8 +88,18 @@ function Card({ problem, now, words }: { problem: Problem; now: Instant; words: 
             ))}
           </span>
         )}
+        <ProblemCodeLink code={code} />
       </div>
     </li>
+  );
+}
+
+/** To the problem's entry in the manual. */
+export function ProblemCodeLink({ code }: { code: string }) {
+  return (
+    <a class="tag code" href={`/problems#${code}`}>
+      {code}
+    </a>
   );
 }
 

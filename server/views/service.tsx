@@ -16,6 +16,7 @@ import { Empty } from "./parts/empty.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
+import { ShareList } from "./parts/shares.tsx";
 import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { PathView } from "./path_view.tsx";
@@ -85,7 +86,11 @@ export function ServiceRegion({ service, pools, history, now, words }: ServicePr
         {service.map && service.addresses.length > 0 ? (
           <NetworkMapView map={service.map} words={words} />
         ) : null}
-        <details id="steps" class="steps" open={serviceState(service).key !== "announced"}>
+        <details
+          id="steps"
+          class="steps"
+          open={serviceState(service).key !== "announced" || !service.isReachable}
+        >
           <summary>{words.t("trial.why")}</summary>
           <PathView trace={service.trace} words={words} />
         </details>
@@ -157,6 +162,14 @@ function ServiceFacts({ service, now, words }: ServiceProps) {
           )}
         </dd>
       </div>
+      {service.shares ? (
+        <div>
+          <dt>{t("column.shares")}</dt>
+          <dd>
+            <ShareList shares={service.shares} words={words} />
+          </dd>
+        </div>
+      ) : null}
       <div>
         <dt>{t("column.ports")}</dt>
         <dd>{service.ports.join(", ")}</dd>

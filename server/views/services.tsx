@@ -18,7 +18,7 @@ import { Age } from "./parts/time.tsx";
 import { poolPath, servicePath, serviceQueryDefault, servicesPath } from "./paths.ts";
 
 const regionId = "services";
-export const serviceStates = ["all", "assigned", "pending", "unannounced", "partial"] as const;
+export const serviceStates = ["all", "assigned", "pending", "down", "unannounced", "partial"] as const;
 
 interface ServicesProps {
   services: ServicePage;

@@ -100,7 +100,7 @@ export class FsmDriver {
   /** Whether the state machine can use a connection that the peer dialled: it is at the start of an attempt. */
   get isWaiting(): boolean {
     const { state } = this.#session;
-    return state === "Idle" ? nextDeadline(this.#session) !== undefined : !this.isTalking;
+    return state === "Idle" ? nextDeadline(this.#session) < Infinity : !this.isTalking;
   }
 
   /** Replaces any attempt of ours by a connection that the peer dialled. */

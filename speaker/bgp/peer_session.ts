@@ -241,7 +241,7 @@ export class PeerSession implements PairOwner {
   }
 
   /** Why the session last failed, or another problem. */
-  get trouble(): Problem | undefined {
+  get lastError(): Problem | undefined {
     const { lastError } = this.state;
     const { problem } = this;
     if (!lastError || !problem) return lastError ?? problem;
@@ -254,7 +254,7 @@ export class PeerSession implements PairOwner {
    */
   takeChangedRoutes(): Iterable<Prefix> {
     const changed = this.ribOut.takeChanged();
-    const failure = this.state.state === "Established" ? undefined : this.trouble?.text;
+    const failure = this.state.state === "Established" ? undefined : this.lastError?.text;
     if (failure === this.#reportedFailure) return changed;
     this.#reportedFailure = failure;
     return this.ribOut.prefixes();

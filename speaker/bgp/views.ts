@@ -31,7 +31,7 @@ export function sessionRow({
   settings,
   address,
   state: session,
-  trouble,
+  lastError,
   bfd,
   journal,
   ribIn,
@@ -40,9 +40,11 @@ export function sessionRow({
 }: PeerSession): Omit<BgpSessionRow, "node"> {
   const { negotiated } = session;
   const peerASN = negotiated?.peerAS ?? (typeof settings.peerASN === "number" ? settings.peerASN : undefined);
+  const names = { peer: settings.name, address: addressText(settings, address) };
+  const { refusedAS: actual } = session;
+  const why = actual && peerASN ? reason("bgp.other-as", { ...names, actual, asked: peerASN }) : undefined;
   return {
-    peer: settings.name,
-    address: addressText(settings, address),
+    ...names,
     port: settings.port,
     myASN: settings.myASN,
     peerASN,
@@ -58,7 +60,9 @@ export function sessionRow({
     }),
     prefixesSent: ribOut.announced,
     prefixesReceived: ribIn.count,
-    ...(trouble && { lastError: { at: toInstant(dependencies.clock, trouble.at), text: trouble.text } }),
+    ...(lastError && {
+      lastError: { at: toInstant(dependencies.clock, lastError.at), text: lastError.text, why },
+    }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
     ...(settings.enableGracefulRestart &&
@@ -140,9 +144,9 @@ function delivery(session: PeerSession, state: SendState, of: Family): Omit<Rout
   return { state: "withheld", why: obstacleReason(session, state, of) };
 }
 
-function downReason({ settings: { name: peer }, trouble }: PeerSession): Reason {
-  if (!trouble) return reason("bgp.session-down", { peer });
-  return reason("bgp.session-failing", { peer, error: trouble.text });
+function downReason({ settings: { name: peer }, lastError }: PeerSession): Reason {
+  if (!lastError) return reason("bgp.session-down", { peer });
+  return reason("bgp.session-failing", { peer, error: lastError.text });
 }
 
 function obstacleReason({ settings, state }: PeerSession, obstacle: Obstacle, of: Family): Reason {

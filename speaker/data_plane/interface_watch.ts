@@ -1,6 +1,6 @@
 import { compileExclusions, type Link, type LinkEvent, LinkTable, unusableReason } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
-import { LinkMonitor } from "#io/mod.ts";
+import { LinkMonitor, linkRoutes } from "#io/mod.ts";
 import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { ServingLink } from "./port_protocol.ts";
 
@@ -19,6 +19,8 @@ export class InterfaceWatch implements Source, Timed {
   #table = new LinkTable();
   #nextRescanAt: number;
   #reported = "";
+  /** No event reports them, so they are read at each rescan. */
+  #routes: ReturnType<typeof linkRoutes> = new Map();
 
   constructor(
     excluded: readonly string[],
@@ -51,6 +53,8 @@ export class InterfaceWatch implements Source, Timed {
       // Reported even if the interface is already back: a socket on a deleted interface receives nothing.
       if (event.type === "link-gone") this.#reportChange();
     }
+    // The routes of an address go with it.
+    if (isChanged && events.some(({ type }) => type === "address-gone")) this.#routes = linkRoutes();
     if (isChanged) this.#reportChange();
   }
 
@@ -73,6 +77,7 @@ export class InterfaceWatch implements Source, Timed {
 
   #rebuild(events: readonly LinkEvent[], now: number): void {
     this.#nextRescanAt = now + rescanMs;
+    this.#routes = linkRoutes();
     this.#table = new LinkTable();
     for (const event of events) this.#table.apply(event);
     this.#reportChange();
@@ -97,7 +102,7 @@ export class InterfaceWatch implements Source, Timed {
   #serving(link: Link): ServingLink {
     const addresses = this.#table.addresses(link.index);
     const linkLocal = addresses.find((text) => linkLocalText.test(text));
-    const connected = this.#table.connected(link.index);
+    const connected = this.#table.connected(link.index, this.#routes.get(link.name));
     return { ...link, connected, addresses, linkLocal };
   }
 

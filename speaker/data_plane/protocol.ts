@@ -4,6 +4,7 @@
  */
 
 import type { MessagePort } from "node:worker_threads";
+import type { SpeakerFacts } from "#core/cluster/mod.ts";
 import type { ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { BfdSessionSettings, HeartbeatPeer, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 
@@ -36,7 +37,8 @@ export type Command =
   /** The stand-in for the case that this speaker is killed. */
   | { type: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { type: "end-stand-in" }
-  | { type: "routing"; isRouting: boolean }
+  /** Those of this node's facts that the main thread knows. */
+  | { type: "facts"; facts: Pick<SpeakerFacts, "isRouting" | "passesOn"> }
   /**
    * Asks for the stand-in, says goodbye to the other speakers, answers until every address is claimed or `graceMs` have passed, then closes
    * every socket and ends.
@@ -69,6 +71,7 @@ export interface WorkerOptions {
   gratuitousRefreshMs: number;
   /** Interfaces never used for announcing, as regular expressions (metallb-excludel2). */
   excludedInterfaces: string[];
+  hasNetAdmin?: true;
 }
 
 /** The `workerData` of the worker. */

@@ -51,6 +51,7 @@ ring.onMessage((node, topic, payload, now) => {
   if (message) for (const driver of [delivery, standIns]) driver.receive(node, message, now);
 });
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
+facts.set({ hasNetAdmin: options.hasNetAdmin }, 0);
 ring.onFlaps((count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now));
 const delivery = new DeliveryDriver(options, {
   messenger: ring,
@@ -172,7 +173,7 @@ function apply(command: WireCommand, now: number): void {
   else if (command.type === "check-delivery") delivery.setSample(command.checks, now);
   else if (command.type === "ask-in-advance") standIns.askInAdvance(command.standIn, now);
   else if (command.type === "end-stand-in") standIns.end(now);
-  else if (command.type === "routing") facts.set({ isRouting: command.isRouting || undefined }, now);
+  else if (command.type === "facts") facts.set(command.facts, now);
   else if (command.type === "stop")
     standIns.leave(command.standIn, now, (at) => {
       ring.leave(at);

@@ -87,11 +87,11 @@ export class PoolClients {
     const now = this.#now();
     const clients = [...this.#clients.values()];
     for (const reply of this.#link?.replies() ?? []) this.#clients.get(reply.mac)?.receive(reply, now);
-    const due = clients.filter(({ nextDeadline }) => nextDeadline <= now);
+    const due = clients.filter((client) => client.nextDeadline() <= now);
     for (const client of due.slice(0, requestsMax)) this.#send(client.tick(now));
     if (!clients.some(({ awaitsReply }) => awaitsReply)) this.#closeLink();
     this.#report();
-    const dueAt = this.#link ? now : Math.min(...clients.map(({ nextDeadline }) => nextDeadline));
+    const dueAt = this.#link ? now : Math.min(...clients.map((client) => client.nextDeadline()));
     this.#nextTurn.set(Math.max(now + readEveryMs, dueAt));
   }
 

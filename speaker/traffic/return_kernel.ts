@@ -57,7 +57,7 @@ export class ReturnKernel {
   async #mark(script: string): Promise<void> {
     const list = (): Promise<string> => listNftTable(returnTable).catch(() => "");
     if (script === this.#nft?.script && (await list()) === this.#nft.listing) return;
-    await runNft(script);
+    await runNft(returnTable, script);
     this.#nft = { script, listing: await list() };
   }
 

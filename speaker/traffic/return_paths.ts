@@ -1,25 +1,23 @@
 import { networkInterfaces } from "node:os";
-import { Deadline } from "#clock/mod.ts";
 import { isEqual, type ReturnGateway, type ReturnPathState } from "#core/cluster/mod.ts";
 import { type Config, type NodeNetwork, peersOfPool } from "#core/config/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import { type ReturnFacts, returnPaths } from "#core/traffic/mod.ts";
-import { defaultInterfaces, strictInterfaces } from "#io/mod.ts";
+import { defaultInterfaces, linkRoutes, strictInterfaces } from "#io/mod.ts";
 import type { Connection } from "../options.ts";
+import { type KernelPart, Reconciler } from "./reconciler.ts";
 import { ReturnKernel } from "./return_kernel.ts";
 
-/** How often the kernel's rules are compared with the wanted ones. It is longer than ARP and NDP try. */
-const checkEveryMs = 5_000;
 /** Changes within this time are installed together. */
 const batchMs = 100;
 /** After a start, the previous speaker's rules stay for at most this time while sessions come up. */
 const sessionsWaitMs = 30_000;
 
 /** Keeps the rules of `metallb.io/return-via` in place. Without NET_ADMIN it only reports strict `rp_filter`. */
-export class ReturnPaths {
+export class ReturnPaths implements KernelPart {
   readonly #kernel: ReturnKernel | undefined;
-  readonly #next: Deadline;
+  readonly #reconciler: Reconciler;
   readonly #startedAt: number;
   #config: Config | undefined;
   #isAnnotated = false;
@@ -29,28 +27,20 @@ export class ReturnPaths {
   #hasRules: boolean | undefined;
   #isStarting = true;
   #installed: unknown;
-  #checkAt = 0;
   /** Gateways that had no MAC at the last check. */
   #unresolved = new Set<string>();
   #silent = new Set<string>();
-  #running: Promise<void> | undefined;
   #state: ReturnPathState | undefined;
 
   constructor(
     private readonly connection: Connection,
     private readonly sessions: () => ReturnFacts["sessions"],
   ) {
-    const { options, clock, signal } = connection;
+    const { options, clock } = connection;
     const { returnNumbers, routeProtocol: protocol } = options;
     this.#kernel = returnNumbers && protocol ? new ReturnKernel({ ...returnNumbers, protocol }) : undefined;
     this.#startedAt = clock.steady();
-    this.#next = new Deadline(clock, signal, () => {
-      if (this.#running) return this.#next.within(batchMs);
-      this.#running = this.#update().finally(() => {
-        this.#running = undefined;
-        if (this.#isNeeded) this.#next.within(Math.max(batchMs, this.#checkAt - clock.steady()));
-      });
-    });
+    this.#reconciler = new Reconciler(this, clock, batchMs);
   }
 
   get state(): ReturnPathState | undefined {
@@ -64,25 +54,27 @@ export class ReturnPaths {
       this.#isAnnotated = event.config.pools.some(({ policy }) => policy?.returnVia);
     } else if (event.type === "interfaces") this.#interfaces = event.interfaces.map(({ name }) => name);
     else if (!this.#isAnnotated || !["bgp-sessions", "service", "node"].includes(event.type)) return;
-    if (this.#isNeeded) this.#next.within(batchMs);
+    if (this.isInUse) this.#reconciler.changed();
   }
 
-  /** The rules stay for the next speaker, if there will be one. */
-  async stop(isUninstalled: () => Promise<boolean>): Promise<void> {
-    await this.#running;
-    if (this.#hasRules && (await isUninstalled()))
-      await this.#kernel?.install([], []).catch((error) => this.#warn(error));
+  stop(isUninstalled: () => Promise<boolean>): Promise<void> {
+    return this.#reconciler.stop(isUninstalled);
   }
 
-  get #isNeeded(): boolean {
+  get isKept(): boolean {
+    return this.#hasRules === true;
+  }
+
+  async remove(): Promise<void> {
+    if (this.#hasRules) await this.#kernel?.install([], []).catch((error) => this.#warn(error));
+  }
+
+  get isInUse(): boolean {
     const hasWork = this.#kernel !== undefined && (this.#isAnnotated || this.#hasRules !== false);
     return hasWork || this.#interfaces.length > 1 || this.#state !== undefined;
   }
 
-  async #update(): Promise<void> {
-    const now = this.connection.clock.steady();
-    const isCheck = now >= this.#checkAt;
-    if (isCheck) this.#checkAt = now + checkEveryMs;
+  async reconcile(isCheck: boolean): Promise<void> {
     const strict = isCheck ? strictBesideDefault(this.#interfaces) : this.#state?.strictInterfaces;
     const { gateways, problem } = await this.#install(isCheck);
     const all = { strictInterfaces: strict, gateways, problem };
@@ -163,8 +155,9 @@ function strictBesideDefault(names: readonly string[]): string[] | undefined {
 
 /** Also of the interfaces on which nothing is announced. */
 function subnets(): NodeNetwork["interfaces"] {
-  return Object.entries(networkInterfaces()).map(([label, addresses = []]) => ({
+  const addressed = Object.entries(networkInterfaces()).map(([label, addresses = []]) => ({
     name: label.replace(/:.*/, ""),
     connected: addresses.flatMap(({ cidr }) => parsePrefix(cidr ?? "") ?? []),
   }));
+  return [...addressed, ...Array.from(linkRoutes(), ([name, connected]) => ({ name, connected }))];
 }

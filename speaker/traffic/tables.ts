@@ -1,166 +1,198 @@
 import { type Clock, sleep } from "#clock/mod.ts";
-import { type AddressTraffic, isEqual, type NetAdminState, type SpeakerState } from "#core/cluster/mod.ts";
+import { isEqual, type NetAdminState, type SpeakerState } from "#core/cluster/mod.ts";
 import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import {
-  type FoundRules,
-  isConnectionTo,
+  type BucketRules,
+  bucketScripts,
+  type Feature,
+  features,
+  featureTrial,
+  type NftScript,
   noRules,
-  parseListing,
-  rulesScript,
+  rulesScripts,
   type TrafficRules,
   tablesOf,
 } from "#core/traffic/mod.ts";
-import { countConntrack, type Logger, listNftTable, runNft } from "#io/mod.ts";
+import { type Logger, runNft } from "#io/mod.ts";
+import { Counters, listTable } from "./counters.ts";
 import { ebpfProxy } from "./ebpf_proxy.ts";
+import { type KernelPart, Reconciler } from "./reconciler.ts";
 
-const tickMs = 5_000;
-/** The counters are read this often if no scrape asks for them, and less often with many addresses. */
-const readEveryMs = 15_000;
-const readEveryMsPerAddress = 10;
-/** A scrape gets figures of at most this age, unless it would have to wait longer than the limit. */
-const freshMs = 1_000;
+/** A scrape, or the start, waits this long for `nft` at most. */
 const waitLimitMs = 2_000;
 
 interface Options {
   readonly keepConnectionsMs: number;
+  readonly answersPing: boolean;
   send(event: SpeakerEvent): void;
-  /** If this node is drained: the addresses whose connections it may still serve. */
+  /** If this node is drained: the addresses whose connections it may still serve, also while they are idle. */
   drainedAddresses(): ReadonlySet<string> | undefined;
   /** {@link TrafficTables.state} changed, or only its counters did. */
   changed(what: "state" | "counters"): void;
+  /** Whether other nodes may pass packets to this one. */
+  setPassing(passesOn: boolean): void;
   readonly log: Logger;
   readonly clock: Clock;
 }
 
-/** A failure of `nft` never stops the speaker: it is reported, and tried again. */
-export class TrafficTables {
+/** The speaker's nftables tables. A failure of `nft` never stops the speaker: it is reported, and tried again. */
+export class TrafficTables implements KernelPart {
+  readonly isInUse = true;
   readonly #options: Options;
-  readonly #stopped = new AbortController();
+  readonly #reconciler: Reconciler;
+  readonly #counters: Counters;
   #wanted: { rules: TrafficRules; revision: number } | undefined;
   #installed: TrafficRules | "unknown" = "unknown";
-  #installing: Promise<void> | undefined;
-  #reading: Promise<void> | undefined;
-  #readAt = -Infinity;
-  #traffic: AddressTraffic[] = [];
-  #trafficAt: number | undefined;
+  #wantedBuckets: BucketRules | undefined;
+  #buckets: BucketRules | undefined;
+  #without: ReadonlySet<Feature>;
+  #checking: Promise<void> | undefined;
+  #passesOn = false;
   #state: NetAdminState;
 
   constructor(options: Options) {
     this.#options = options;
     this.#state = { keepConnectionsMs: options.keepConnectionsMs };
+    this.#without = new Set(options.answersPing ? [] : ["ping"]);
+    this.#reconciler = new Reconciler(this, options.clock, 0);
+    this.#counters = new Counters(options, () => this.#installed);
   }
 
   /** Reports the moves in the tables of the previous speaker on this node. */
   async start(): Promise<void> {
-    const listings = Promise.all(tablesOf().map((table) => this.#list(table).catch(() => undefined)));
-    const moved = (await this.#inTime(listings))?.flatMap((found) => found?.moved ?? []) ?? [];
-    this.#options.send({ type: "rules-found", moved });
-    void this.#watch();
+    const { clock, send } = this.#options;
+    const listings = Promise.all(tablesOf().map((table) => listTable(table, clock).catch(() => undefined)));
+    send({
+      type: "rules-found",
+      moved: (await this.#inTime(listings))?.flatMap((found) => found?.moved ?? []) ?? [],
+    });
+    this.#reconciler.changed();
   }
 
   set(rules: TrafficRules, revision: number): void {
     this.#wanted = { rules, revision };
-    this.#install();
+    this.#reconciler.changed();
+  }
+
+  setBuckets(rules: BucketRules): void {
+    this.#wantedBuckets = rules;
+    this.#reconciler.changed();
   }
 
   state(): Pick<SpeakerState, "netAdmin" | "traffic" | "trafficAt"> {
-    return { netAdmin: this.#state, traffic: this.#traffic, trafficAt: this.#trafficAt };
+    return { netAdmin: this.#state, traffic: this.#counters.traffic, trafficAt: this.#counters.readAt };
   }
 
   /** Brings the counters up to date. */
   async refresh(): Promise<void> {
-    if (this.#options.clock.steady() - this.#readAt > freshMs) await this.#inTime(this.#read());
+    await this.#inTime(this.#counters.refresh().catch((error) => this.#lost(error)));
   }
 
-  /** Removes the tables. During a move they stay for the next speaker, if there will be one. */
-  async stop(isUninstalled: () => Promise<boolean>): Promise<void> {
-    this.#stopped.abort();
-    // Before the first decision, the tables are still those of the previous speaker.
-    if (!this.#wanted) return;
+  stop(isUninstalled: () => Promise<boolean>): Promise<void> {
+    return this.#reconciler.stop(isUninstalled);
+  }
+
+  /** During a move, and while nodes share a Service. */
+  get isKept(): boolean {
     const now = this.#options.clock.steady();
-    const isMoving = this.#wanted.rules.moved.some(
+    const isMoving = this.#wanted?.rules.moved.some(
       ({ receivesUntilMs = now, passOn }) => Math.max(receivesUntilMs, passOn?.untilMs ?? now) > now,
     );
-    if (isMoving && !(await isUninstalled())) return;
-    await this.#installing;
-    await runNft(rulesScript("unknown", noRules, now)).catch((error) => this.#failed(error));
+    return Boolean(isMoving || this.#wantedBuckets?.ports.length);
   }
 
-  /** One `nft` at a time; what changes meanwhile goes into the next. */
-  #install(): void {
-    const wanted = this.#wanted;
-    if (this.#installing || this.#stopped.signal.aborted) return;
-    if (!wanted || wanted.rules === this.#installed) return;
-    this.#installing = this.#apply(wanted.rules).then(() => {
-      this.#installing = undefined;
-      this.#options.send({ type: "rules-set", revision: wanted.revision });
-      if (wanted !== this.#wanted) this.#install();
-    });
+  async remove(): Promise<void> {
+    // Before the first decision, the tables are still those of the previous speaker.
+    if (!this.#wanted || !this.#wantedBuckets) return;
+    const buckets = bucketScripts(this.#buckets, { ...this.#wantedBuckets, ports: [] }, 0);
+    await run([...buckets, ...rulesScripts("unknown", noRules, 0)]).catch((error) => this.#failed(error));
   }
 
-  async #apply(rules: TrafficRules): Promise<void> {
-    const run = (installed: Parameters<typeof rulesScript>[0]): Promise<void> =>
-      runNft(rulesScript(installed, rules, this.#options.clock.steady()));
+  async reconcile(isCheck: boolean): Promise<void> {
+    const [wanted, buckets] = [this.#wanted, this.#wantedBuckets];
+    const isNew = {
+      rules: wanted && wanted.rules !== this.#installed,
+      buckets: buckets && buckets !== this.#buckets,
+    };
     try {
-      // Somebody may have changed the tables, or another release made them.
-      await run(this.#installed).catch(() => run("broken"));
-      this.#installed = rules;
-      this.#update({ problem: undefined });
+      // The buckets come first: after a failure, traffic waits for them.
+      await this.#installBuckets(buckets).finally(() => this.#installRules(wanted?.rules));
+      if (isNew.rules || isNew.buckets) this.#update({ problem: undefined });
     } catch (error) {
-      this.#installed = "unknown";
       this.#failed(error);
     }
+    if (isNew.buckets) this.#options.send({ type: "buckets-set" });
+    if (wanted && isNew.rules) this.#options.send({ type: "rules-set", revision: wanted.revision });
+    // A change must not wait for a long listing.
+    if (isCheck)
+      this.#checking ??= this.#check().finally(() => {
+        this.#checking = undefined;
+      });
   }
 
-  async #watch(): Promise<void> {
-    const { clock } = this.#options;
-    const { signal } = this.#stopped;
-    while (!signal.aborted) {
-      const addresses = this.#wanted?.rules.counted.length ?? 0;
-      const isDue = clock.steady() - this.#readAt >= Math.max(readEveryMs, addresses * readEveryMsPerAddress);
-      if (isDue) await this.#read();
-      this.#update({ connections: await this.#connections(), ebpfProxy: await ebpfProxy() });
-      await sleep(clock, tickMs, signal);
-    }
+  async #installBuckets(rules: BucketRules | undefined): Promise<void> {
+    const installed = this.#buckets;
+    if (!rules || rules === installed) return;
+    const from = (before: BucketRules | undefined): Promise<void> =>
+      run(
+        bucketScripts(
+          before,
+          this.#without.has("passing") ? { ...rules, ports: [] } : rules,
+          this.#options.clock.steady(),
+        ),
+      );
+    this.#buckets = undefined;
+    await from(installed).catch(() => from(undefined));
+    this.#buckets = rules;
   }
 
-  #read(): Promise<void> {
-    this.#reading ??= this.#readCounters().finally(() => {
-      this.#reading = undefined;
-      this.#readAt = this.#options.clock.steady();
-      this.#install();
-    });
-    return this.#reading;
-  }
-
-  async #readCounters(): Promise<void> {
+  async #installRules(rules: TrafficRules | undefined): Promise<void> {
     const installed = this.#installed;
-    if (installed === "unknown") return;
+    if (!rules || rules === installed) return;
+    const from = (before: Parameters<typeof rulesScripts>[0]): Promise<void> =>
+      run(rulesScripts(before, rules, this.#options.clock.steady(), this.#without));
     try {
-      const traffic: AddressTraffic[] = [];
-      for (const table of tablesOf(installed)) traffic.push(...(await this.#list(table)).traffic);
-      // Unchanged counters are news too: the traffic has ended.
-      [this.#traffic, this.#trafficAt] = [traffic, this.#options.clock.now()];
-      this.#options.changed("counters");
+      // Somebody may have changed the tables, or another release made them.
+      await from(installed)
+        .catch(() => from("broken"))
+        .catch(async (error) => ((await this.#findLacking()) ? from("broken") : Promise.reject(error)));
+      this.#installed = rules;
     } catch (error) {
-      if (installed !== this.#installed || this.#installing || this.#stopped.signal.aborted) return;
-      // A firewall that is reloaded may remove all tables.
       this.#installed = "unknown";
-      this.#options.log.warn("cannot read the nftables tables; installing them again", { error: `${error}` });
+      throw error;
     }
   }
 
-  async #list(table: string): Promise<FoundRules> {
-    return parseListing(await listNftTable(table), this.#options.clock.steady());
+  /** Whether the kernel lacks a feature, and has the rest. */
+  async #findLacking(): Promise<boolean> {
+    const works = (feature?: Feature): Promise<boolean> =>
+      run(featureTrial(feature)).then(
+        () => true,
+        () => false,
+      );
+    if (!(await works())) return false;
+    const lacking: Feature[] = [];
+    for (const feature of features)
+      if (!this.#without.has(feature) && !(await works(feature))) lacking.push(feature);
+    if (lacking.length === 0) return false;
+    this.#options.log.warn("the kernel lacks a part of nftables; going on without it", { features: lacking });
+    this.#without = this.#without.union(new Set(lacking));
+    if (lacking.includes("passing")) this.#update({ lacksDup: true });
+    return true;
   }
 
-  async #connections(): Promise<number | undefined> {
-    const addresses = this.#options.drainedAddresses();
-    if (!addresses?.size) return addresses?.size;
-    return countConntrack((line) => isConnectionTo(addresses, line)).catch((error) => {
-      this.#options.log.debug("cannot count connections", { error: `${error}` });
-      return undefined;
-    });
+  async #check(): Promise<void> {
+    const drained = this.#options.drainedAddresses();
+    const connections = await this.#counters.check(drained).catch((error) => this.#lost(error));
+    this.#update({ connections, ebpfProxy: await ebpfProxy() });
+  }
+
+  /** A firewall that is reloaded may remove all tables. */
+  #lost(error: unknown): undefined {
+    if (this.#installed !== this.#wanted?.rules) return;
+    [this.#installed, this.#buckets] = ["unknown", undefined];
+    this.#options.log.warn("cannot read the nftables tables; installing them again", { error: `${error}` });
+    this.#reconciler.changed();
   }
 
   #inTime<Result>(work: Promise<Result>): Promise<Result | undefined> {
@@ -177,8 +209,16 @@ export class TrafficTables {
 
   #update(change: Partial<NetAdminState>): void {
     const state = { ...this.#state, ...change };
+    const hasBuckets = this.#passesOn || this.#buckets !== undefined;
+    const passesOn = hasBuckets && !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
+    if (passesOn !== this.#passesOn) this.#options.setPassing(passesOn);
+    this.#passesOn = passesOn;
     if (isEqual(state, this.#state)) return;
     this.#state = state;
     this.#options.changed("state");
   }
+}
+
+async function run(scripts: readonly NftScript[]): Promise<void> {
+  for (const { table, text } of scripts) await runNft(table, text);
 }

@@ -7,6 +7,7 @@
 
 import { cpus, totalmem } from "node:os";
 import { runtimeEnvironment } from "#k8s/image/mod.ts";
+import { Cluster } from "../cluster/harness/cluster.ts";
 import { cannotRun } from "../integration/harness/netns_pair.ts";
 import { load } from "./measure.ts";
 
@@ -44,6 +45,12 @@ const benches: readonly Bench[] = [
     description: "CPU, memory and API requests of 3 nodes at rest, beside a Bun process that only watches",
     limitSeconds: 240,
     lacks: () => cannotRun("nft"),
+  },
+  {
+    name: "kubernetes",
+    description: "on real Kubernetes: at rest, a failover, and 3,000 new Services; --beside MANIFEST",
+    limitSeconds: 1_800,
+    lacks: () => Cluster.missing(),
   },
   {
     name: "delivery",
@@ -89,6 +96,12 @@ const benches: readonly Bench[] = [
     description: "throughput through a node with the speaker's nftables table, beside none; --rounds N",
     limitSeconds: 300,
     lacks: () => cannotRun("nft", "iperf3"),
+  },
+  {
+    name: "all_nodes",
+    description: "metallb.io/serve-from: three nodes beside one, and a passed packet beside a forwarded one",
+    limitSeconds: 200,
+    lacks: () => cannotRun("nft", "tc"),
   },
   {
     name: "failover",

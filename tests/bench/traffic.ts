@@ -6,7 +6,7 @@
  */
 import { parseArgs } from "node:util";
 import { formatAddress } from "#core/net/mod.ts";
-import { noRules, rulesScript, type TrafficRules } from "#core/traffic/mod.ts";
+import { noRules, rulesScripts, type TrafficRules } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
@@ -40,7 +40,11 @@ function rulesFor(count: number, isMoved = false): TrafficRules {
     formatAddress({ family: "ipv4", value: 0x0a58_0000n + BigInt(at) }),
   );
   const passOn = { gateway: "10.77.0.99", untilMs: 3_600_000 };
-  return { counted, moved: isMoved ? counted.map((each) => ({ address: each, passOn })) : [] };
+  return {
+    counted,
+    open: counted.map((each) => `${each} . tcp . 5201`),
+    moved: isMoved ? counted.map((each) => ({ address: each, passOn })) : [],
+  };
 }
 
 async function measure(): Promise<void> {
@@ -61,7 +65,17 @@ async function measure(): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const first = round % variants.length;
     for (const { rules, loadMs, rates } of [...variants.slice(first), ...variants.slice(0, first)]) {
-      loadMs.push((await cost(() => nft(rulesScript("broken", rules, 0)))).wallMs);
+      loadMs.push(
+        (
+          await cost(() =>
+            nft(
+              rulesScripts("broken", rules, 0)
+                .map(({ text }) => text)
+                .join(""),
+            ),
+          )
+        ).wallMs,
+      );
       for (const [at, { flags, bitsPerUnit }] of Object.values(loads).entries())
         rates[at]?.push((await iperf(flags)) / bitsPerUnit);
     }

@@ -5,6 +5,7 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { nginxCommand } from "../console/nginx.ts";
 import { addressesOfService, ask, until, untilAnswered } from "./harness/client.ts";
+import { documented } from "./harness/docs.ts";
 import { addressesOf, type NodeName } from "./harness/plan.ts";
 import {
   cluster,
@@ -18,7 +19,10 @@ import {
 import { expectUsualStatus } from "./harness/status.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
-const firstService = () => step("First Service", "kubectl apply") + step("First Service", "curl");
+const firstService = () =>
+  documented("docs/start.md", "At layer 2") +
+  documented("docs/start.md", "Create a Service", "kubectl expose") +
+  documented("docs/start.md", "Create a Service", "curl");
 const answerOfDemo = /metallb-demo-\S+ [\d.]+$/;
 const consoleUrl = "http://console.test:8080/metallb";
 const address = "192.168.1.240";

@@ -9,6 +9,7 @@ import { inTurn } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
+  forgetUnanswered,
   holding,
   neighbourFor,
   nextHopsFor,
@@ -40,15 +41,6 @@ const advertisedWithout = (node: string) =>
   });
 const drain = (node: NodeName, isDrained: boolean) =>
   cluster.kubectl("annotate", "node", node, isDrained ? "metallb.io/drain=true" : "metallb.io/drain-");
-
-/** The client takes its ports from below the usual range meanwhile. */
-async function withFreshPorts<Result>(work: () => Promise<Result>): Promise<Result> {
-  const file = "/proc/sys/net/ipv4/ip_local_port_range";
-  const use = (range: string) => cluster.exec("client", "sh", "-c", `echo ${range} > ${file}`);
-  const usual = (await cluster.exec("client", "cat", file)).trim();
-  await use("20000 20199");
-  return work().finally(() => use(usual));
-}
 
 /** The sums of all nodes' metrics. */
 async function counters(address: string): Promise<Record<string, number>> {
@@ -136,8 +128,7 @@ onCluster("planned moves with NET_ADMIN", () => {
         await using onFirst = await holdConnections(cluster, addresses, connections);
         await drain(first, true);
         await untilOn(second);
-        // The first node still remembers the ports of our closed requests, and would not pass these on.
-        await using onSecond = await withFreshPorts(() => holdConnections(cluster, addresses, 50));
+        await using onSecond = await holdConnections(cluster, addresses, 50);
         await apply(advertisedWithout(second));
         await untilOn(third);
         await until("status counts the connections of the drained node", async () =>
@@ -182,6 +173,7 @@ onCluster("planned moves with NET_ADMIN", () => {
     await until("every node's proxy has the Service", () => ask(address, 100));
     if (address === routed)
       await until("all routes are there", async () => (await nextHopsFor(address)).length === 3);
+    await forgetUnanswered();
     const requests = 2_000;
     const capture = join(cluster.state, `${name}.pcap`);
     const before = await counters(address);
@@ -220,10 +212,10 @@ onCluster("planned moves with NET_ADMIN", () => {
 
   test("the counters of an idle Service leave out the delivery check", async () => {
     const address = "192.168.1.199";
-    // Each node is checked for the Service at least once in this time.
+    // The addresses of the sample take turns, so this can take half a minute.
     const checks = [
       "timeout",
-      "15",
+      "90",
       "tcpdump",
       "-Zroot",
       "-nieth0",

@@ -80,7 +80,7 @@ onCluster(
 
     test("the metallb command of the release runs, also as kubectl metallb", async () => {
       await admin.run(step("The metallb command"));
-      const isGreen = async () => (await admin.run("kubectl metallb status")).includes("announced 2,");
+      const isGreen = async () => (await admin.run("kubectl metallb status")).includes("reachable 2,");
       await until("both Services are announced", isGreen);
       expect(await admin.run("head -c 4 $(command -v metallb)")).toEndWith("ELF");
     });

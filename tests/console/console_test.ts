@@ -73,6 +73,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     service.addresses = ["10.43.7.7"];
     service.pool = "pool-3";
     service.announcers = [{ node: "node31", protocol: "layer2" }];
+    service.isReachable = true;
     delete service.pending;
     large.port.poke("services");
 
@@ -85,6 +86,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     expect(documents).toEqual(["/services"]);
     expect(complaints).toEqual([]);
     service.addresses = [];
+    service.isReachable = false;
     if (pending) service.pending = pending;
   });
 
@@ -182,11 +184,11 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await open("/bgp");
     await page.keyboard.press("/");
     await page.keyboard.type("node31", { delay: 20 });
-    const found = page.locator("#found a");
-    await found.filter({ hasText: "node31" }).first().waitFor();
+    // The results for "node3" have node31 too, but not first.
+    await page.locator("#found li:first-child a", { hasText: "node31" }).waitFor();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
-    await page.getByRole("heading", { level: 1, name: "node31" }).waitFor();
+    await page.locator("h1:focus", { hasText: "node31" }).waitFor();
     await page.keyboard.press("Control+k");
     const [first] = large.port.world.services;
     await page.keyboard.type(first?.addresses[0] ?? "");
@@ -328,6 +330,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
       `${t("services.state.all")}\n10,000`,
       `${t("services.state.assigned")}\n9,990`,
       `${t("services.state.pending")}\n10`,
+      `${t("services.state.down")}\n10`,
       `${t("services.state.unannounced")}\n10`,
       `${t("services.state.partial")}\n0`,
     ]);

@@ -55,7 +55,7 @@ export class FixturePort implements ConsolePort {
     const reachable = services.filter((service) => service.announcers.length > 0).length;
     return {
       attention,
-      problems: attention,
+      problems: attention.map((item) => ({ ...item, about: { kind: "Cluster", name: item.subject } })),
       pools,
       sessions,
       speakers,
@@ -82,9 +82,9 @@ export class FixturePort implements ConsolePort {
         (wanted === "" || haystack(service).includes(wanted)) &&
         (query.namespaces?.includes(service.namespace) ?? true),
     );
-    const counts = { all: 0, assigned: 0, pending: 0, unannounced: 0, partial: 0 };
+    const counts = { all: 0, assigned: 0, pending: 0, down: 0, unannounced: 0, partial: 0 };
     for (const service of found) {
-      for (const state of ["all", "assigned", "pending", "unannounced", "partial"] as const) {
+      for (const state of ["all", "assigned", "pending", "down", "unannounced", "partial"] as const) {
         if (isInState(service, state)) counts[state]++;
       }
     }
@@ -157,6 +157,7 @@ function isInState(service: ServiceDetail, state: ServiceQuery["state"]): boolea
   const hasAddress = service.addresses.length > 0;
   if (state === "assigned") return hasAddress;
   if (state === "pending") return !hasAddress;
+  if (state === "down") return hasAddress && !service.isReachable;
   if (state === "partial") return hasAddress && service.missing !== undefined;
   return state === "all" || (hasAddress && service.announcers.length === 0);
 }

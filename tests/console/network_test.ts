@@ -65,7 +65,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
       true,
     );
     expect((await boxes("node"))[0]).toBe(`${before} down`);
-    expect(await page.locator(".cards > li").count()).toBe(1);
+    expect(await page.locator(".cards > li:not([data-severity=info])").count()).toBe(1);
     await page.keyboard.press("Enter");
     await page.waitForURL("**/services/data/postgres");
   });

@@ -92,7 +92,6 @@ async function photographActing(): Promise<void> {
   api.close();
 }
 
-/** `map-3-broken-wide-en-light-overview.png` is the picture in the README. */
 async function photographMaps(): Promise<void> {
   for (const [nodes, services] of [
     [1, 3],

@@ -146,8 +146,34 @@ describe("two admins", () => {
     expect(conflict.text).toContain("kubectl-edit changed “spec.autoAssign” to:false");
     const again = await anna.open("/preview", conflict.fields);
     await letControllerWrite();
-    expect((await anna.apply(again)).status).toBe(303);
+    // The new Service would lose its address; the controller's annotation is no conflict.
+    const grown = await anna.apply(again);
+    expect(grown.text).toContain("Nothing was applied");
+    expect((await anna.open("/apply", { ...again.fields, outcome: grown.fields.outcome })).status).toBe(303);
     expect(await stored().catch(({ code }) => code)).toBe(404);
+  });
+
+  test("a change whose effects have grown since the preview is shown again, and not applied", async () => {
+    const preview = await anna.preview(await edit(anna), { "spec/addresses": `${net}.0/29` });
+    await cluster.service(name, { "metallb.io/loadBalancerIPs": `${net}.12` });
+    await eventually("it has the address", 10_000, async () =>
+      (await anna.open(`/pools/${name}`)).text.includes(`${net}.12`),
+    );
+    const again = await anna.apply(preview);
+    expect([again.status, (await stored()).spec.addresses]).toEqual([409, [`${net}.0/28`]]);
+    expect(again.text).toContain(`default/${name}`);
+    expect((await anna.open("/apply", again.fields)).status).toBe(303);
+  });
+
+  test("the preview names a passwordSecret that does not exist", async () => {
+    const place = { name: "with-secret", namespace: ownNamespace };
+    const spec = { myASN: 64512, peerASN: 64513, peerAddress: "192.0.2.253" };
+    const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", metadata: place, spec };
+    await cluster.client.create(resources.bgpPeers, peer);
+    const open = await anna.open("/configuration/edit/BGPPeer/with-secret");
+    const text = JSON.stringify({ ...peer, spec: { ...spec, passwordSecret: { name: "nowhere" } } });
+    const shown = await anna.open("/preview", { ...open.fields, source: "text", text });
+    expect(shown.text).toMatch(/Secret "?\S*nowhere"? .*not exist|no Secret .*nowhere/);
   });
 
   test("the input outlives the deletion of the object", async () => {

@@ -62,7 +62,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
       const found = await metallb("status");
       return found.code === 0 && found;
     });
-    expect(stdout).toContain("Services of type LoadBalancer: 2, announced 2, not announced 0, waiting 0");
+    expect(stdout).toContain("Services of type LoadBalancer: 2, reachable 2, down 0, waiting 0");
     expect(stdout).toContain("Nothing needs attention.");
     expect((await api<Overview>("/overview")).services).toEqual({
       total: 2,

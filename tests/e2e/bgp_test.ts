@@ -2,6 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
+import { holdConnections } from "./support/held_connections.ts";
+import { ClusterLan } from "./support/lan.ts";
 import { bgp, bgpService, demo } from "./support/manifests.ts";
 import { externalIp } from "./support/observe.ts";
 
@@ -66,6 +68,23 @@ describe.skipIf(lacking !== undefined)(`BGP to a real router${lacking ? ` (needs
     await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain-");
     await eventually("no such community", async () => (await going()) === 0);
   }, 60_000);
+
+  test("a drained node counts the connections that the router still sends to it", async () => {
+    const address = await externalIp(cluster, "bgp-demo");
+    const counted = async () => {
+      const text = await (await cluster.get("speaker-node1", "/metrics")).text();
+      return Number(/^metallb_traffic_drained_connections{.*} (\d+)$/m.exec(text)?.[1]);
+    };
+    const route = (verb: string) => cluster.exec("client", ["ip", "route", verb, address, "via", nodes[0]]);
+    await route("add");
+    await using held = await holdConnections(new ClusterLan(cluster), [address], 20);
+    await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain=true");
+    await eventually("they are counted", async () => (await counted()) === 20, 30_000);
+    await held.end();
+    await route("delete");
+    await eventually("none is left", async () => (await counted()) === 0, 40_000);
+    await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain-");
+  }, 90_000);
 
   test("an invalid annotation on a Node is reported and has no effect", async () => {
     const address = await externalIp(cluster, "bgp-demo");

@@ -167,6 +167,18 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await curl("198.51.100.0");
   });
 
+  test("with that text the router avoids a drained node", async () => {
+    const nextHops = async () =>
+      (await cluster.exec("router", ["ip", "route", "show", "198.51.100.0"])).stdout
+        .match(/192\.168\.1\.\d+/g)
+        ?.sort()
+        .join();
+    await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain=true");
+    await eventually("two are left", async () => (await nextHops()) === "192.168.1.12,192.168.1.13");
+    await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain-");
+    await eventually("it is back", async () => (await nextHops())?.startsWith("192.168.1.11"));
+  });
+
   test("the history shows a wrong AS number with its outages, and Undo mends it", async () => {
     await cluster.kubectl(
       "patch",

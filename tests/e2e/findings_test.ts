@@ -1,6 +1,7 @@
 // @lane quiet
 /** A configuration that cannot work is named in `status`, `explain`, the console and an event; one that works is not. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -161,6 +162,31 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
     await eventually("a client gets through", async () =>
       isReached(await externalIp(cluster, "metallb-demo")),
     );
+  });
+
+  test("a router that accepts the sessions and discards the routes, until it takes them", async () => {
+    const [file, socket] = ["conf", "sock"].map((end) => `${cluster.stateDirectory}/sockets/bird.${end}`);
+    const usual = readFileSync(file, "utf8");
+    const load = async (text: string) => {
+      writeFileSync(file, text);
+      await cluster.exec("router", ["birdc", "-s", socket, "configure"]);
+    };
+    await load(usual.replaceAll("import all", "import none"));
+    // New sessions are checked at once, and others every minute.
+    await cluster.kubectl("delete", "pods", ...own, "-l", "component=speaker");
+    await eventually(
+      "status says so",
+      async () => (await metallb("status")).includes("#bgp.not-forwarded"),
+      60_000,
+    );
+    expect(await isReached("203.0.113.10")).toBe(false);
+    expect(await metallb("status")).toContain("1 Service is down: default/metallb-demo-bgp");
+    expect(await metallb("explain", "metallb-demo-bgp")).toContain("#bgp.not-forwarded");
+    const { items } = await cluster.json("get", "servicebgpstatuses", ...own);
+    expect(items.map(({ status }) => status.node).sort()).toEqual(["node1", "node2", "node3"]);
+    await load(usual);
+    await eventually("a client gets through", () => isReached("203.0.113.10"));
+    await calm();
   });
 
   test("a namespace that does not exist, until it is created", async () => {

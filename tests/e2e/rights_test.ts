@@ -129,6 +129,12 @@ describe.skipIf(lacking !== undefined)(title, () => {
     await eventually("it is announced again", async () =>
       (await cluster.kubectl("get", "servicel2statuses", "-A", "-o", "yaml")).includes("metallb-demo"),
     );
+    // The controller writes the endpoints of this Service, and deletes them with the annotation.
+    await cluster.apply(apiAddress);
+    await eventually("the API servers are endpoints", async () =>
+      (await cluster.kubectl("get", "endpointslices", "-n", "metallb-system")).includes("api-api-servers"),
+    );
+    await cluster.kubectl("annotate", "service", "-n", "metallb-system", "api", "metallb.io/endpoints-from-");
     // Speakers that replace others create the statuses of the old Pods again.
     await cluster.kubectl("delete", "pod", "-n", "metallb-system", "-l", "component=speaker");
     await eventually("every status belongs to a present speaker", statusesAreOwned, 30_000);
@@ -237,6 +243,24 @@ function service(name: string, annotations: Record<string, string>): string {
     spec: { type: "LoadBalancer", selector: { app: "metallb-demo" }, ports: [{ port: 80 }] },
   });
 }
+
+/** The sandbox's API server has no endpoints of its own. Port 1 of the controller's loopback is closed. */
+const apiAddress = `
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: { name: kubernetes, namespace: default, labels: { kubernetes.io/service-name: kubernetes } }
+addressType: IPv4
+endpoints: [{ addresses: [127.0.0.1] }]
+ports: [{ name: https, port: 1 }]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: api
+  namespace: metallb-system
+  annotations: { metallb.io/endpoints-from: default/kubernetes }
+spec: { ports: [{ port: 6443 }] }
+`;
 
 const profileAndCommunity = `
 apiVersion: metallb.io/v1beta1

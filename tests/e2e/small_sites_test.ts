@@ -104,7 +104,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     expect(await eventOf("guest", "ExternalIPNotAnnounced")).toContain(
       'does not serve namespace "kube-system"',
     );
-    expect(await eventOf("web", "LoadBalancerFailed")).toContain("spec.externalIPs of default/gateway");
+    expect(await eventOf("web", "LoadBalancerFailed")).toContain("default/gateway, in spec.externalIPs");
     expect(await addressesOf("web")).toBe("192.168.1.240");
     await until("explain names the announcer", async () =>
       /announced by node.*192.168.1.241 in spec.externalIPs is announced/.test(await explain("gateway")),

@@ -54,11 +54,11 @@ fuzz("DHCP replies", {
   check(frames) {
     const client = new DhcpClient({ mac, hostName: "web", random: () => 0.5 }, 0);
     for (const frame of frames) {
-      const now = client.nextDeadline;
+      const now = client.nextDeadline();
       const request = client.tick(now);
       if (request) encodeDhcpRequest(request, mac);
       // Whatever the server says, the client neither spins nor sleeps for ever.
-      expect(client.nextDeadline).toBeWithin(now + 1, Infinity);
+      expect(client.nextDeadline()).toBeWithin(now + 1, Infinity);
       const reply = decodeDhcpReply(frame);
       if (typeof reply === "string") continue;
       expect(reply.message).toMatch(/^[ -~]{0,80}$/);

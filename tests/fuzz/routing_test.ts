@@ -113,7 +113,7 @@ fuzz("BFD control packets", {
       bench.apply({ type: "packet", packet: received.packet });
       bench.at(bench.now + 40);
       // A deadline that stays due would keep the worker in a busy loop.
-      expect(bfd.nextDeadline(bench.session) ?? Infinity).toBeGreaterThan(bench.now);
+      expect(bfd.nextDeadline(bench.session)).toBeGreaterThan(bench.now);
       for (const sent of bench.sent()) expect(sent.poll && sent.final, "RFC 5880 §6.5").toBe(false);
       return true;
     });

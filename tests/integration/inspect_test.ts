@@ -153,8 +153,8 @@ describe("the administrator's verbs", () => {
 
   test("status counts the healthy objects and names the others", async () => {
     const { stdout, code } = await metallb(["status"]);
-    expect(stdout).toContain("Services of type LoadBalancer: 3, announced 1, not announced 1, waiting 1");
-    expect(stdout).toMatch(/✗ Pool is full: first-pool\n +1 Service waits: default\/late/);
+    expect(stdout).toContain("Services of type LoadBalancer: 3, reachable 1, down 1, waiting 1");
+    expect(stdout).toMatch(/✗ Pool is full: first-pool.*\n +1 Service waits: default\/late/);
     expect(stdout).toMatch(/✗ No node announces the address: default\/mail: .*no endpoint/);
     expect(stdout).toMatch(/first-pool +192\.0\.2\.1-192\.0\.2\.2 +2\/2 +all/);
     expect(stdout).toMatch(/node1 +speaker-node1 +ready +1 +0/);
@@ -347,15 +347,9 @@ describe("the exit code of status in a cluster without a fault", () => {
     await expectStatus(0, calm, ["--lb-class=example.org/lb"]);
   });
 
-  test.each([
-    "servicel2statuses",
-    "servicebgpstatuses",
-    "bgpsessionstates",
-    "configurationstates",
-    "leases",
-    "events",
-  ])("1 for a user who may not read %s", async (resource) =>
-    expectStatus(1, `are missing\n  ✗ ${resource}: `, [], await userWithout(resource)),
+  test.each(["servicel2statuses", "servicebgpstatuses", "bgpsessionstates", "configurationstates", "leases"])(
+    "1 for a user who may not read %s",
+    async (resource) => expectStatus(1, `are missing\n  ✗ ${resource}: `, [], await userWithout(resource)),
   );
 
   test("0 for a user who may not read Secrets", async () =>

@@ -1,6 +1,13 @@
 /** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { type AddressRule, isConnectionTo, parseListing, rulesScript } from "#core/traffic/mod.ts";
+import {
+  type AddressRule,
+  bucketScripts,
+  bucketTable,
+  isConnectionTo,
+  parseListing,
+  rulesScripts,
+} from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
@@ -12,6 +19,9 @@ import type { TrafficCommand } from "./harness/traffic_child.ts";
 const lacking = cannotRun("nft", "conntrack", "tcpdump");
 const nodes = ["A", "B", "C"];
 const hourMs = 3_600_000;
+const textOf = (scripts: { text: string }[]) => scripts.map(({ text }) => text).join("");
+const rulesScript = (installed, wanted, nowMs, without?) =>
+  textOf(rulesScripts(installed, { open: [], ...wanted }, nowMs, without));
 
 describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: L2Lan;
@@ -85,6 +95,130 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       for (const node of nodes) await on(node, "conntrack", "--flush");
       await announcers(["A"]);
     }, 30_000);
+
+    const flows = Array.from({ length: 30 }, (_, at) => `${at}`);
+    /** Connections end, and after the change those named "again" take their ports. */
+    async function reusePorts(change: () => Promise<void>): Promise<void> {
+      const open = async (stem: string) => {
+        for (const flow of flows) {
+          const localPort = 20_000 + 100 * round + Number(flow);
+          await children
+            .get("client")
+            .ask({ do: "tcp", flow: `${family} ${round} ${stem} ${flow}`, address, localPort });
+        }
+      };
+      await open("closed");
+      for (const flow of flows) await send("reset", `closed ${flow}`);
+      await Bun.sleep(1_100);
+      await change();
+      await open("again");
+    }
+
+    test("an announcer passes on a connection whose port it remembers from a closed one", async () => {
+      await reusePorts(() => announcers(["B"]));
+      await announcers(["A", "B"]);
+      for (const flow of flows) expect(await send("tcp", `again ${flow}`)).toBe("B");
+    }, 30_000);
+
+    describe("with buckets", () => {
+      const installed = new Map();
+      const answers = async (what: "tcp" | "udp", stem: string, bytes?: number) => {
+        const found: string[] = [];
+        for (const flow of flows) found.push(await send(what, `${stem} ${flow}`, bytes));
+        return found;
+      };
+      const servers = (found: string[]) => [...new Set(found)].sort().join("");
+      const enterAt = (node: string) =>
+        lan.ip("client", "neighbour", "replace", address, "lladdr", lan.mac(node), "dev", "eth0");
+
+      /** One digit for each node. Only the nodes in `where` learn of it. */
+      async function weights(digits: string, { where = "ABC", isSticky = false, learnsUdpUntilMs = 0 } = {}) {
+        for (const own of where) {
+          const members = nodes.map((node, at) => ({
+            node,
+            weight: Number(digits[at]),
+            gateway: node === own ? undefined : gatewayOf(node),
+          }));
+          const port = {
+            address,
+            ports: ["tcp . 7", "udp . 7"],
+            table: bucketTable(members, isSticky),
+            learnsUdpUntilMs,
+          };
+          const rules = { node: own, interfaces: ["eth0"], ports: [port], untilMs: hourMs };
+          await nft(own, textOf(bucketScripts(installed.get(own), rules, 0)));
+          installed.set(own, rules);
+        }
+      }
+      afterAll(async () => {
+        for (const node of nodes) await nft(node, textOf(bucketScripts(undefined, { ports: [] }, 0)));
+      });
+
+      test("connections stay on their nodes, whichever node gets them and whichever speakers know of a change", async () => {
+        await weights("110");
+        const opened = new Map([["first", await answers("tcp", "first")]]);
+        expect(servers(opened.get("first"))).toBe("AB");
+        for (const [digits, where, entry] of [
+          ["011", "A", "A"],
+          ["011", "C", "B"],
+          ["001", "B", "C"],
+          ["100", "ABC", "B"],
+        ]) {
+          await weights(digits, { where });
+          enterAt(entry);
+          for (const [stem, before] of opened) expect(await answers("tcp", stem), stem).toEqual(before);
+          opened.set(digits + where, await answers("tcp", digits + where));
+        }
+        expect(servers(opened.get("100ABC"))).toBe("A");
+      }, 30_000);
+
+      test("a connection that no node knows is reset, and its end reaches its node", async () => {
+        await weights("010");
+        for (const flow of ["lost", "close", "reset"]) await send("tcp", flow);
+        await weights("001");
+        await send("close", "close");
+        await send("reset", "reset");
+        await eventually("one is left", async () => (await connectionsOn("B")) === 1);
+        await on("B", "conntrack", "--flush");
+        expect(await send("tcp", "lost")).toBe("cut");
+      });
+
+      test("a node passes on a connection whose port it remembers from a closed one", async () => {
+        await weights("010");
+        await reusePorts(() => weights("001"));
+        await weights("010");
+        expect(servers(await answers("tcp", "again"))).toBe("C");
+      }, 30_000);
+
+      test("UDP flows stay with their fragments, an ICMP error finds their node, and later flows are new", async () => {
+        await weights("011");
+        const before = await answers("udp", "old", 4_000);
+        expect(servers(before)).toBe("BC");
+        const counter = family === "ipv4" ? "IcmpInDestUnreachs" : "Icmp6InDestUnreachs";
+        const errors = async () => JSON.parse(await on("C", "nstat", "-asjz", counter)).kernel[counter];
+        await weights("100", { learnsUdpUntilMs: hourMs });
+        expect(await answers("udp", "old", 4_000)).toEqual(before);
+        await weights("100");
+        expect([await answers("udp", "old"), servers(await answers("udp", "new"))]).toEqual([before, "A"]);
+        const count = await errors();
+        await send("udp-and-close", `old ${before.indexOf("C")}`);
+        await eventually("the error has arrived", async () => (await errors()) > count);
+      }, 30_000);
+
+      test("with session affinity a client has one node", async () => {
+        await weights("111", { isSticky: true });
+        expect(servers(await answers("tcp", "sticky"))).toHaveLength(1);
+        expect(await on("A", "nft", "list", "ruleset")).toContain("jhash");
+      });
+    });
+
+    test("without dup in the kernel, the counters still count", async () => {
+      const script = rulesScript("broken", { counted: [address], moved: [] }, 0, new Set(["passing"]));
+      expect(script).not.toContain("dup");
+      await nft("A", script);
+      await send("tcp", "one");
+      expect((await trafficOn("A")).connections).toBe(1);
+    });
 
     test("without passing on, a move cuts a connection", async () => {
       expect(await send("tcp", "old")).toBe("A");
@@ -215,7 +349,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
 
     test("a change of the addresses keeps the other counters, and without addresses the table goes", async () => {
       const other = address.replace("200", "201");
-      const rules = (...counted: string[]) => ({ counted, moved: [] });
+      const rules = (...counted: string[]) => ({ counted, open: [], moved: [] });
       await send("udp", "one");
       await nft("A", rulesScript(rules(address), rules(address, other), 0));
       await nft("A", rulesScript(rules(address, other), rules(address), 0));

@@ -38,7 +38,7 @@ function empty(world: World): void {
   expect([...world.book.decisions()]).toEqual([]);
   expect(world.book.pendingInOrder()).toEqual([]);
   world.advance(600_000);
-  expect(world.book.nextDeadline()).toBeUndefined();
+  expect(world.book.nextDeadline()).toBe(Infinity);
   for (const { pool, used, cooling, kept, services } of world.book.allocator.poolUses()) {
     const left = [used, cooling, kept].flatMap((each) => [each.ipv4, each.ipv6]);
     expect([pool.name, services, ...left]).toEqual([pool.name, 0, 0, 0, 0, 0, 0, 0]);

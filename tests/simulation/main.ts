@@ -17,6 +17,7 @@ interface Options extends Size {
   replay?: string[];
   plant?: string;
   previews?: true;
+  flows?: true;
   trace?: true;
   keepGoing?: true;
   shrink: boolean;
@@ -39,6 +40,7 @@ const options = new Command("bun run sim")
   .addOption(
     new Option("--plant <fault>", "put a mistake into the product").choices(Object.keys(plantedFaults)),
   )
+  .option("--flows", "let every node serve, and check that no flow is cut")
   .option("--previews", "add single changes, and compare previews and findings with what happens")
   .option("--trace", "print actions, logs and writes")
   .option("--keep-going", "do not stop at the first failure")
@@ -49,7 +51,7 @@ const options = new Command("bun run sim")
 const planted = plantedFaults[options.plant ?? ""];
 installLoader(planted ? [planted] : []);
 const { play } = await import("./system/play.ts");
-const { scenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
+const { scenarioOf, flowScenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
 const realSetImmediate = setImmediate;
 replaceGlobals();
@@ -80,7 +82,11 @@ function* scenarios(): Generator<[name: string, Scenario]> {
     for (let seed = first; seed < first + seeds; seed++)
       yield [
         `seed ${seed}`,
-        (options.previews || planted?.isPreviewed ? previewScenarioOf : scenarioOf)(seed, options),
+        (options.previews || planted?.isPreviewed
+          ? previewScenarioOf
+          : options.flows || planted?.hasFlows
+            ? flowScenarioOf
+            : scenarioOf)(seed, options),
       ];
 }
 

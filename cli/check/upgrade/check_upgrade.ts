@@ -4,6 +4,7 @@ import { checkDefinitions } from "./definitions.ts";
 import { readFacts, type UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
 import { checkFlags, checkInstallation, checkPorts, checkRing, ringSecretName } from "./installation.ts";
+import { checkOtherBalancer } from "./other_balancer.ts";
 import {
   checkFrr,
   checkMonitors,
@@ -31,8 +32,22 @@ const order = new Map(Object.keys(findingTexts).map((code, index) => [code, inde
 /** In the order of the texts. */
 export function findingsOf(facts: UpgradeFacts): Finding[] {
   const installed = installedIn(facts);
+  const installation = checkInstallation(facts, installed);
+  const neighbours = checkNeighbours(facts, installed);
+  const running = neighbours.flatMap(({ code, values }) =>
+    code === "other.load-balancer" ? String(values.name) : [],
+  );
+  const switching = installation[0]?.code === "metallb.absent" ? checkOtherBalancer(facts, running) : [];
+  const unread = facts.unread.map(({ what, why }) => finding("unread.refused", { what, why }));
+  if (switching.length > 0)
+    return [
+      ...switching,
+      ...checkProxy(facts),
+      ...neighbours.filter(({ code }) => code === "other.bgp"),
+      ...unread,
+    ];
   const found = [
-    ...checkInstallation(facts, installed),
+    ...installation,
     ...checkDefinitions(facts),
     ...checkRights(facts, installed),
     ...checkFlags(installed),
@@ -45,9 +60,9 @@ export function findingsOf(facts: UpgradeFacts): Finding[] {
     ...checkToReceive(facts),
     ...checkConfiguration(facts, installed),
     ...checkProxy(facts),
-    ...checkNeighbours(facts, installed),
+    ...neighbours,
     ...checkPodSecurity(facts),
-    ...facts.unread.map(({ what, why }) => finding("unread.refused", { what, why })),
+    ...unread,
   ];
   return found.sort((a, b) => (order.get(a.code) ?? 0) - (order.get(b.code) ?? 0));
 }

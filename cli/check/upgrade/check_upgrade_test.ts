@@ -484,3 +484,29 @@ test("toReceive of frr-k8s becomes the annotation of the BGPPeer with that route
     'metallb.io/accept-routes="0.0.0.0/0 le 32, ::/0 le 128"',
   ]);
 });
+
+test("coming from ServiceLB, a Service on the nodes' addresses needs a new one, and one of a class is named", () => {
+  const service = (name: string, address: string, more = {}) => ({
+    ...heldService(name, address),
+    annotations: {},
+    ...more,
+  });
+  const findings = found({
+    deployments: [],
+    daemonSets: [],
+    configuration: { ...configuration, pools: [], l2Advertisements: [] },
+    nodes: [{ name: "node1", labels: {}, internalIPs: ["192.168.1.11"] }],
+    services: [
+      service("traefik", "192.168.1.11"),
+      service("dns", "192.168.1.53", { annotations: { "kube-vip.io/loadbalancerIPs": "192.168.1.53" } }),
+      service("mail", "192.168.1.25", { loadBalancerClass: "io.cilium/l2-announcer" }),
+    ],
+  });
+  expect(findings.map(({ code }) => code).slice(0, 5)).toEqual(
+    ["found", "waits", "keeps", "class", "objects"].map((each) => `switch.${each}`),
+  );
+  expect(Bun.YAML.parse(one("switch.objects", findings).manifest)[0].spec.addresses).toEqual([
+    "192.168.1.25/32",
+    "192.168.1.53/32",
+  ]);
+});

@@ -28,7 +28,10 @@ export function reportText(
   });
   const counts = countOf(findings);
   const summary = words.summary.replaceAll(/\{(\w+)\}/g, (_, name: Severity) => String(counts[name]));
-  const text = [words.head.replace("{namespace}", namespace), "", ...lines, "", summary]
+  const manifests = findings.flatMap(({ values: { manifest } }) =>
+    manifest ? ["", ...String(manifest).trimEnd().split("\n")] : [],
+  );
+  const text = [words.head.replace("{namespace}", namespace), "", ...lines, "", summary, ...manifests]
     .map(printable)
     .join("\n");
   return { text, mustAct: counts.act > 0 };

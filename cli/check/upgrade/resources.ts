@@ -4,7 +4,7 @@ import { type Installed, mainContainer } from "./workload.ts";
 
 /** What our manifests request. */
 const requests = { cpu: "50m", memory: "128Mi" } as const;
-/** For a few Services; docs/migration.md has the measurements. */
+/** For a few Services; docs/migration.md has the advice for more. */
 const leastMemory = "64Mi";
 
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */

@@ -585,6 +585,60 @@ export const findingTexts = {
       "할 일이 없습니다. loadBalancerClass처럼 지금 MetalLB와 구분하는 방법이 그대로 통합니다",
     ],
   },
+  "switch.found": {
+    severity: "note",
+    en: [
+      "the addresses come from {programs}",
+      "the order of steps is in docs/migration.md#from-other-load-balancers",
+    ],
+    ko: [
+      "{programs}이(가) 주소를 할당하고 있습니다",
+      "진행 순서는 docs/migration.ko.md#다른-로드-밸런서에서 에 있습니다",
+    ],
+  },
+  "switch.keeps": {
+    severity: "ok",
+    en: ["{service} will have {wants}"],
+    ko: ["{service}의 주소는 {wants}이(가) 됩니다"],
+  },
+  "switch.moves": {
+    severity: "act",
+    en: ["{service} has {has}, and will have {wants}", "tell its clients"],
+    ko: ["{service}의 주소가 {has}에서 {wants}(으)로 바뀝니다", "클라이언트에 알리세요"],
+  },
+  "switch.waits": {
+    severity: "act",
+    en: [
+      "{service} has {has}, and needs another address: {why}",
+      "add free addresses of your network to the pool; a node's own are left out",
+    ],
+    ko: [
+      "{service}의 주소는 {has}이며 다른 주소가 필요합니다: {why}",
+      "네트워크의 빈 주소를 풀에 추가하세요. 노드 자신의 주소는 넣지 않았습니다",
+    ],
+  },
+  "switch.class": {
+    severity: "act",
+    en: [
+      "{service} has the loadBalancerClass {class}, which cannot be changed",
+      "install with --lb-class={class}, or create the Service again without it",
+    ],
+    ko: [
+      "{service}의 loadBalancerClass는 {class}이며 바꿀 수 없습니다",
+      "--lb-class={class}로 설치하거나, 클래스 없이 서비스를 다시 만드세요",
+    ],
+  },
+  "switch.objects": {
+    severity: "note",
+    en: [
+      "a pool and an advertisement for these addresses are below",
+      "apply them after the installation; over BGP use a BGPAdvertisement and a BGPPeer",
+    ],
+    ko: [
+      "이 주소들을 위한 풀과 광고 설정은 아래에 있습니다",
+      "설치한 뒤에 적용하세요. BGP에서는 BGPAdvertisement와 BGPPeer를 쓰세요",
+    ],
+  },
   "other.bgp": {
     severity: "note",
     en: [

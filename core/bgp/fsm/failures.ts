@@ -8,6 +8,7 @@ import {
   type SubcodeName,
 } from "../codec/mod.ts";
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
+import { refusedAsOf } from "./open_check.ts";
 import type { Context, FsmAction, Restart, Session, StateName, Step } from "./session.ts";
 import { enter, openHoldTimeMs } from "./steps.ts";
 import { withJitter } from "./timers.ts";
@@ -78,8 +79,9 @@ function failByNotification(
   lastNotification: string,
   context: Context,
   notification?: NotificationMessage,
+  refusedAS?: number,
 ): Step {
-  return fail({ ...session, lastNotification }, lastNotification, context, { notification });
+  return fail({ ...session, lastNotification, refusedAS }, lastNotification, context, { notification });
 }
 
 function leave(
@@ -96,7 +98,13 @@ function leave(
 
 /** Ends the session with a NOTIFICATION for this error. */
 export function failWith(session: Session, error: BgpError, context: Context): Step {
-  return failByNotification(session, `NOTIFICATION sent: ${error.message}`, context, notificationOf(error));
+  return failByNotification(
+    session,
+    `NOTIFICATION sent: ${error.message}`,
+    context,
+    notificationOf(error),
+    refusedAsOf(error),
+  );
 }
 
 /** The peer, or TCP, ended the session. RFC 4271 §6.4: a NOTIFICATION is never answered with one. */

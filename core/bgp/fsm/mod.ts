@@ -12,7 +12,6 @@
 export { losesCollision } from "./collision.ts";
 export { type Event, type EventName, eventNumbers, eventOfError, eventOfMessage } from "./event.ts";
 export { type Direction, Journal, type JournalEntry, type MessageCounts } from "./journal.ts";
-export { routerAsIn } from "./open_check.ts";
 export {
   acceptedSession,
   type Context,

@@ -2,6 +2,7 @@ import type { Family } from "#core/net/mod.ts";
 import {
   type AddressFamily,
   AS_TRANS,
+  type BgpError,
   bgpError,
   type Capability,
   type CapabilityName,
@@ -158,10 +159,11 @@ function checkPeerAS({ localAS, peerAS: wanted }: SessionParameters, peerAS: num
   );
 }
 
-/** The AS number that the router gave, if this is the text of the error above. Speakers of every release report that text. */
-export function routerAsIn(errorText: string | undefined): number | undefined {
-  const [, number] = /the peer says it is AS (\d+);/.exec(errorText ?? "") ?? [];
-  return number === undefined ? undefined : Number(number);
+/** The AS number that the router gave, if this is the error above. */
+export function refusedAsOf({ code, subcode, data }: BgpError): number | undefined {
+  const badPeerAs = bgpError("OPEN Message Error", "Bad Peer AS", "");
+  const isRefused = code === badPeerAs.code && subcode === badPeerAs.subcode;
+  return isRefused ? data.reduce((number, octet) => number * 256 + octet, 0) : undefined;
 }
 
 /** RFC 4760 §8; a peer that offers no family uses IPv4 unicast. */

@@ -68,7 +68,7 @@ class Pair {
   runUntil(end: number): void {
     while (this.now < end) {
       const times = [...this.sessions.map(nextDeadline), ...this.flights.map(({ at }) => at)];
-      this.now = Math.min(end, ...times.filter((at) => at !== undefined));
+      this.now = Math.min(end, ...times);
       for (const side of [0, 1] as const) {
         const [due] = expiredTimers(this.sessions[side], this.now);
         if (due) this.feed(side, due);

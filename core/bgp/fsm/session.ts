@@ -92,6 +92,8 @@ export interface Session {
   readonly negotiated?: Negotiated;
   /** Text of the last NOTIFICATION since the peer was last Established: later TCP failures are less informative. */
   readonly lastNotification?: string;
+  /** The peer's AS number, if that NOTIFICATION refused it. */
+  readonly refusedAS?: number;
   /** The last error, kept until the next one. */
   readonly lastError?: { readonly at: number; readonly text: string };
   /** Capabilities, by code, that the peer has refused since it was last Established (RFC 5492 §3). */
@@ -147,7 +149,7 @@ export function acceptedSession(session: Session, now: number): Session {
 }
 
 /** When to call {@link expiredTimers} at the latest. */
-export function nextDeadline(session: Session): number | undefined {
+export function nextDeadline(session: Session): number {
   return nextTimer(session.timers);
 }
 

@@ -14,11 +14,9 @@ export function withJitter(timeMs: number, random: () => number): number {
   return timeMs * (0.75 + 0.25 * random());
 }
 
-export function nextTimer(timers: Timers): number | undefined {
-  let next: number | undefined;
-  for (const deadline of Object.values(timers)) {
-    if (deadline !== undefined && (next === undefined || deadline < next)) next = deadline;
-  }
+export function nextTimer(timers: Timers): number {
+  let next = Infinity;
+  for (const deadline of Object.values(timers)) next = Math.min(next, deadline ?? Infinity);
   return next;
 }
 

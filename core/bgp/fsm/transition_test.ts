@@ -82,7 +82,7 @@ describe("transition() follows RFC 4271 §8.2.2", () => {
       expect(after.lastError?.text).toBeTruthy();
       expect(nextDeadline(after)).toBeGreaterThan(context.now);
     }
-    if (name === "ManualStop") expect(nextDeadline(after)).toBeUndefined();
+    if (name === "ManualStop") expect(nextDeadline(after)).toBe(Infinity);
   });
 
   test("the table names every event", () => {
@@ -137,8 +137,8 @@ describe("transition()", () => {
     const zero = { type: "BGPOpen" as const, message: { ...open, holdTimeSeconds: 0 } };
     const session = run(idle, ManualStart, Tcp_CR_Acked, zero, KeepAliveMsg);
     expect(session.state).toBe("Established");
-    expect(nextDeadline(session)).toBeUndefined();
-    expect(nextDeadline(run(session, examples.MessageSent, examples.UpdateMsg))).toBeUndefined();
+    expect(nextDeadline(session)).toBe(Infinity);
+    expect(nextDeadline(run(session, examples.MessageSent, examples.UpdateMsg))).toBe(Infinity);
   });
 
   test("keeps a configured keepalive time, but never above a third of the hold time", () => {
@@ -238,7 +238,7 @@ describe("transition()", () => {
   test("a passive session waits in Active and never connects", () => {
     const passive = newSession({ ...parameters, isPassive: true }, 0);
     const [waiting, actions] = transition(passive, ManualStart, context);
-    expect([waiting.state, actions.length, nextDeadline(waiting)]).toEqual(["Active", 0, undefined]);
+    expect([waiting.state, actions.length, nextDeadline(waiting)]).toEqual(["Active", 0, Infinity]);
     const answered = run(waiting, examples.TcpConnectionConfirmed);
     expect(answered.state).toBe("OpenSent");
     expect(run(answered, TcpConnectionFails).timers).toEqual({});

@@ -68,6 +68,15 @@ export class BgpRecords {
     return prefixes.some((prefix) => this.#records.get(prefix)?.state === "announced");
   }
 
+  /** Whether a route of the Service in that family was sent to the peer. */
+  isSent(service: string, peer: string, isIpv6: boolean): boolean {
+    return (this.#prefixes.get(service) ?? [])
+      .filter((prefix) => prefix.includes(":") === isIpv6)
+      .some((prefix) =>
+        this.#records.get(prefix)?.peers.some((each) => each.peer === peer && each.state === "sent"),
+      );
+  }
+
   list(): AddressRecord[] {
     return [...this.#records.values()].map(({ prefix, state, why, since, peers }) => {
       const services = [...(this.#services.get(prefix) ?? [])].sort();

@@ -128,7 +128,13 @@ export const sessionSchema = v.object({
   keepaliveTimeMs: v.optional(durationMs),
   prefixesSent: count,
   prefixesReceived: count,
-  lastError: v.optional(v.object({ at: instant, text })),
+  lastError: v.optional(
+    v.object({
+      at: instant,
+      text,
+      why: v.optional(about("The error as data, if we know its cause", reasonSchema)),
+    }),
+  ),
   flaps: count,
   capabilities: list(text, 64),
   lacksGracefulRestart: v.optional(

@@ -93,6 +93,10 @@ export const speakerFactsSchema = about(
     ),
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
+    hasNetAdmin: v.optional(about("It has NET_ADMIN, and knows `metallb.io/serve-from`", v.literal(true))),
+    passesOn: v.optional(
+      about("Its rules are in place, so other nodes may pass packets to it", v.literal(true)),
+    ),
     standsInFor: v.optional(about("The node whose speaker restarts, and for which this one answers", text)),
   }),
 );
@@ -115,6 +119,12 @@ export const deliverySchema = about(
       list(v.object({ ...checked, nodePort: v.optional(about("This node port does answer", count)) })),
     ),
     unchecked: v.optional(about("Services that have never answered the check", list(v.object(checked)))),
+    notForwarded: v.optional(
+      about(
+        "Addresses that a router does not forward, although it has the route",
+        list(v.object({ peer: text, service: text, address: text })),
+      ),
+    ),
     failedServices: v.optional(
       about(
         "Services that fail alone: they answer through the node `reference`, but not through this one",

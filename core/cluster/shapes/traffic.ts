@@ -20,10 +20,9 @@ export const netAdminSchema = about(
   v.object({
     keepConnectionsMs: about("For how long after a move it passes connections on", durationMs),
     problem: v.optional(about("Why its nftables rules are not in place", text)),
+    lacksDup: v.optional(about("Its kernel cannot pass packets on", v.literal(true))),
     ebpfProxy: v.optional(about("The proxy that takes packets before these rules", text)),
-    connections: v.optional(
-      about("If the node is drained: the connections to layer 2 addresses that it still serves", count),
-    ),
+    connections: v.optional(about("If the node is drained: the connections that it still serves", count)),
   }),
 );
 export type NetAdminState = v.InferOutput<typeof netAdminSchema>;

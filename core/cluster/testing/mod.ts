@@ -22,12 +22,12 @@ export class TestCluster {
 
   constructor(loop?: Loop) {
     this.#loop = loop;
-    this.state = loop?.state ?? new ClusterState({ loadBalancerClass: "" }, { wall: 0, steady: 0 });
+    this.state = loop?.state ?? new ClusterState({ loadBalancerClass: "" }, { wallMs: 0, steadyMs: 0 });
   }
 
   send(event: ClusterEvent): this {
     if (this.#loop) this.#loop.send(event);
-    else this.state.apply(event, { wall: this.#nowMs, steady: this.#nowMs });
+    else this.state.apply(event, { wallMs: this.#nowMs, steadyMs: this.#nowMs });
     return this;
   }
 

@@ -34,6 +34,8 @@ export interface AnnotationRow<Value> {
   readonly label?: Translated;
   /** MetalLB also has it with {@link formerPrefix}. */
   readonly hasFormerName?: true;
+  /** The program for each annotation of other load balancers that says the same. */
+  readonly foreignNames?: Readonly<Record<string, string>>;
   /** The product writes it; it is no configuration. */
   readonly isState?: true;
 }
@@ -51,6 +53,8 @@ export interface Annotation<Value = unknown> extends AnnotationRow<Value> {
   readonly path: string;
   /** As it is written. The current spelling takes precedence, even if it is empty. */
   text(object: Annotated): string | undefined;
+  /** The first of its foreign names that the object has, unless it has ours. */
+  foreignOf(object: Annotated): { name: string; program: string; text: string } | undefined;
   /** The parsed value, or the default. */
   read(object: Annotated, reject?: RejectValue): Value;
   /** The same, reporting each fault as an issue whose code begins with `subject`, such as `pool`. */
@@ -70,6 +74,7 @@ export function annotation<Value>(word: string, row: AnnotationRow<Value>): Anno
   const name = prefix + word;
   const formerName = row.hasFormerName && formerPrefix + word;
   const path = `metadata.annotations["${name}"]`;
+  const foreignNames = Object.entries(row.foreignNames ?? {});
   const fallback = row.default === undefined ? undefined : row.value.parse(row.default, ignore, name);
 
   function text({ annotations }: Annotated): string | undefined {
@@ -90,6 +95,11 @@ export function annotation<Value>(word: string, row: AnnotationRow<Value>): Anno
     path,
     text,
     read,
+    foreignOf(object) {
+      const [name, program] = foreignNames.find(([each]) => object.annotations?.[each] !== undefined) ?? [];
+      if (!name || !program || text(object) !== undefined) return undefined;
+      return { name, program, text: String(object.annotations?.[name]) };
+    },
     check: (object, subject, report) =>
       read(object, (why, code = why.code.replace("rule.", "")) => report(path, `${subject}.${code}`, why)),
     faults(object) {

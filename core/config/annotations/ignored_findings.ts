@@ -1,4 +1,5 @@
-import { type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
+import { problemCodes, rowOf } from "#core/problem/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
 import { commonAnnotations } from "./table.ts";
 
@@ -8,20 +9,19 @@ export const ignoreFindingsAnnotation = ignoreFindings.name;
 
 type Annotations = Readonly<Record<string, string>> | undefined;
 
-const findingCodes: readonly string[] = Object.keys(reasonTexts).filter((code) =>
-  /^(lint|annotation)\.|^service\.\w+-writer$/.test(code),
-);
+const findingCodes: readonly string[] = problemCodes.filter((code) => isFinding({ code }));
 
 function ignoredCodes(annotations: Annotations): string[] {
   return ignoreFindings.read({ annotations }) ?? [];
 }
 
-export function isIgnored({ code }: Reason, annotations: Annotations): boolean {
+export function isIgnored({ code }: Pick<Reason, "code">, annotations: Annotations): boolean {
   return ignoredCodes(annotations).includes(code);
 }
 
-export function isFinding({ code }: { readonly code: string }): boolean {
-  return findingCodes.includes(code);
+/** Whether it is a problem that may be intended. */
+export function isFinding(why: { readonly code: string }): boolean {
+  return rowOf(why)?.mayBeIntended === true;
 }
 
 /** The first entry of the annotation that is no code of a finding. */

@@ -30,17 +30,8 @@ export function isContentAnnotation(name: string): boolean {
   return isOwnAnnotation(name);
 }
 
-/** Annotations of other load balancers, and the equivalent here. */
-const foreign: Readonly<Record<string, Annotation>> = {
-  "kube-vip.io/loadbalancerIPs": loadBalancerIps,
-  "lbipam.cilium.io/ips": loadBalancerIps,
-  "io.cilium/lb-ipam-ips": loadBalancerIps,
-  "purelb.io/addresses": loadBalancerIps,
-  "lbipam.cilium.io/sharing-key": sharingKey,
-  "io.cilium/lb-ipam-sharing-key": sharingKey,
-  "purelb.io/allow-shared-ip": sharingKey,
-  "purelb.io/service-group": addressPool,
-};
+/** Annotations of other load balancers that are not read, and the equivalent here. */
+const foreign: Readonly<Record<string, Annotation>> = { "purelb.io/service-group": addressPool };
 
 const stateOfServices: ReadonlySet<string> = new Set(
   Object.values<Annotation>(serviceAnnotations).flatMap(({ isState, name }) => (isState ? name : [])),

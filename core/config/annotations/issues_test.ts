@@ -21,10 +21,10 @@ describe("unknownAnnotations()", () => {
   });
 
   test("names the equivalent of another load balancer's annotation", () => {
-    expect(findings("Service", "kube-vip.io/loadbalancerIPs")).toEqual([
-      "kube-vip.io/loadbalancerIPs is read by another load balancer, not by this one; write metallb.io/loadBalancerIPs",
+    expect(findings("Service", "purelb.io/service-group")).toEqual([
+      "purelb.io/service-group is read by another load balancer, not by this one; write metallb.io/address-pool",
     ]);
-    const both = { "lbipam.cilium.io/ips": "10.0.0.1", "metallb.io/loadBalancerIPs": "10.0.0.1" };
+    const both = { "purelb.io/service-group": "lan", "metallb.io/address-pool": "lan" };
     expect(unknownAnnotations("Service", both)).toEqual([]);
   });
 

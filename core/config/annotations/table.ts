@@ -38,6 +38,16 @@ function state(
 /** The controller's own list rejects nothing: it drops what is malformed, and writes the annotation again. */
 const recordedAddresses = lists.reservations({ perFamilyMax: Number.POSITIVE_INFINITY });
 
+const serveFrom = annotation("serve-from", {
+  value: oneOf(["announcer", "all-nodes"], "annotation.serve-from"),
+  example: "all-nodes",
+  label: { en: "Serve from", ko: "처리 노드" },
+  help: {
+    en: "`all-nodes`: [every node serves](all_nodes.md) a share of the connections. A Service's value comes before its advertisements'. Needs NET_ADMIN",
+    ko: "`all-nodes`: [모든 노드가 연결을 나누어 처리](all_nodes.ko.md). 서비스의 값이 광고 설정의 값보다 우선. NET_ADMIN이 필요",
+  },
+});
+
 export const serviceAnnotations = {
   addressPool: annotation("address-pool", {
     value: poolName,
@@ -52,6 +62,13 @@ export const serviceAnnotations = {
     value: lists.requestedAddresses,
     example: "192.168.1.241",
     hasFormerName: true,
+    foreignNames: {
+      "kube-vip.io/loadbalancerIPs": "kube-vip",
+      "lbipam.cilium.io/ips": "Cilium LB-IPAM",
+      "io.cilium/lb-ipam-ips": "Cilium LB-IPAM",
+      "projectcalico.org/loadBalancerIPs": "Calico",
+      "purelb.io/addresses": "PureLB",
+    },
     label: { en: "Address", ko: "주소" },
     help: {
       en: "the Service gets exactly these. `spec.loadBalancerIP` does the same for one address; only one of the two may be set",
@@ -61,6 +78,11 @@ export const serviceAnnotations = {
   sharingKey: annotation("allow-shared-ip", {
     value: anyText({ en: "any text, the sharing key", ko: "공유 키로 쓸 임의의 문자열" }),
     hasFormerName: true,
+    foreignNames: {
+      "lbipam.cilium.io/sharing-key": "Cilium LB-IPAM",
+      "io.cilium/lb-ipam-sharing-key": "Cilium LB-IPAM",
+      "purelb.io/allow-shared-ip": "PureLB",
+    },
     label: { en: "Sharing key", ko: "공유 키" },
     help: {
       en: "Services with the same key can [share an address](addresses.md#annotations-of-a-service)",
@@ -112,6 +134,14 @@ export const serviceAnnotations = {
     help: {
       en: "speakers may send it SYNs to [check that a node delivers](delivery.md)",
       ko: "[노드가 트래픽을 전달하는지 점검](delivery.ko.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있음",
+    },
+  }),
+  serveFrom,
+  endpointsFrom: annotation("endpoints-from", {
+    value: oneOf(["default/kubernetes"], "annotation.endpoints-from"),
+    help: {
+      en: "the Service gets [the API servers](api_server.md) as endpoints. Only in MetalLB's namespace, and without a selector",
+      ko: "[API 서버](api_server.ko.md)를 서비스의 엔드포인트로 사용. MetalLB의 네임스페이스에 있고 셀렉터가 없는 서비스만 가능",
     },
   }),
   allocatedFromPool: state(
@@ -312,6 +342,7 @@ export const l2Annotations = {
       ko: "[패턴으로 인터페이스](small_sites.ko.md#패턴으로-인터페이스-고르기)를 선택",
     },
   }),
+  serveFrom,
 };
 
 export const bgpAnnotations = {
@@ -343,6 +374,7 @@ export const bgpAnnotations = {
       ko: "`Local`에서 노드마다 준비된 파드 수를 링크 대역폭으로 보내, 라우터가 모든 파드에 같은 몫을 주게 함",
     },
   }),
+  serveFrom,
 };
 
 /** RFC 9494 §3.1: 24 bits of seconds. */

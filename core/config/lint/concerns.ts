@@ -11,7 +11,7 @@ interface Subject {
 
 /** Whether the finding is about the Service, about its range of its pool, or about an advertisement of that pool. */
 export function concernsService(
-  { kind, name, path }: ConfigFinding,
+  { kind, name, path, why }: ConfigFinding,
   { service, pools, addresses }: Subject,
   config: Config,
 ): boolean {
@@ -21,6 +21,9 @@ export function concernsService(
     return ads.some((ad) => ad.name === name && pools.some((pool) => ad.pools.has(pool)));
   }
   if (kind !== "IPAddressPool" || !pools.includes(name)) return false;
+  // IPv6 has no rp_filter.
+  if (why.code.startsWith("lint.rp-filter") && addresses.length > 0)
+    return addresses.some((each) => !each.includes(":"));
   const [, index] = /^spec\.addresses\[(\d+)\]$/.exec(path) ?? [];
   if (index === undefined) return true;
   const range = config.pools.find((pool) => pool.name === name)?.ranges[Number(index)];

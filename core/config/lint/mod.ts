@@ -24,12 +24,18 @@ import type { ConfigFinding, LintFacts } from "./types.ts";
 
 export { annotationFindings } from "./annotations.ts";
 export { concernsService } from "./concerns.ts";
-export { networkCodes, unreachableCodes } from "./reach.ts";
 export { interfaceTo } from "./return_path.ts";
 export type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
 
 /** In the order of kinds and names that the configuration has; each path of an object once for each reason. */
 export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
+  return lintWithSilenced(config, facts).shown ?? [];
+}
+
+export function lintWithSilenced(
+  config: Config,
+  facts: LintFacts,
+): { shown?: ConfigFinding[]; silenced?: ConfigFinding[] } {
   const objects = annotatedObjects(config, facts);
   const ofPools = [
     ...lintPools(config, facts),
@@ -43,30 +49,17 @@ export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
     ...(facts.earlier ?? []).filter((finding) => !known.has(keyOf(finding))),
     ...lintAdvertisements(config, facts),
     ...lintPolicies(config, facts),
-    ...lintServices(facts),
+    ...lintServices(config, facts),
     ...lintAnnotations(objects),
   ];
-  if (findings.length === 0) return findings;
+  if (findings.length === 0) return {};
   const named = new Set(findings.map(({ name }) => name));
   const annotations = new Map(
     objects
       .filter(({ name }) => named.has(name))
       .map((each) => [`${each.kind}/${each.name}`, each.annotations]),
   );
-  return findings.filter(({ kind, name, why }) => !isIgnored(why, annotations.get(`${kind}/${name}`)));
-}
-
-const ofMissingObjects: ReadonlySet<string> = new Set([
-  "lint.pool-unadvertised",
-  "lint.pool-missing",
-  "lint.namespace-missing",
-  "lint.no-pool",
-  "lint.peer-missing",
-  "lint.bgp-inside-subnet",
-  "lint.return-no-peer",
-]);
-
-/** Whether an object that is applied at the same time can end the finding. */
-export function mayResolveItself({ why }: ConfigFinding): boolean {
-  return ofMissingObjects.has(why.code);
+  return Object.groupBy(findings, ({ kind, name, why }) =>
+    isIgnored(why, annotations.get(`${kind}/${name}`)) ? "silenced" : "shown",
+  );
 }

@@ -11,40 +11,12 @@ import {
   rangeContains,
   rangesOverlap,
 } from "#core/net/mod.ts";
-import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { matchesAnySelector } from "../selector.ts";
 import type { Config, L2Advertisement, NodeLabels, Pool } from "../types.ts";
 import type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
-
-/** Findings about a pool that need what only speakers know. */
-export const networkCodes: ReadonlySet<string> = new Set<ReasonCode>([
-  "lint.gateway",
-  "lint.outside-subnets",
-  "lint.subnet-on-some-nodes",
-  "lint.subnet-on-other-interface",
-  "lint.interface-missing",
-  "lint.bgp-inside-subnet",
-  "lint.subnet-edge",
-  "lint.return-outside-subnets",
-  "lint.return-no-right",
-  "lint.return-rules-fail",
-  "lint.return-gateway-silent",
-  "lint.return-peer-unusable",
-  "lint.rp-filter",
-  "lint.rp-filter-bgp",
-]);
-
-/** Findings about a pool that say why clients may not reach its Services. */
-export const unreachableCodes: ReadonlySet<string> = new Set<ReasonCode>([
-  "lint.nodes-excluded",
-  "lint.outside-subnets",
-  "lint.subnet-on-some-nodes",
-  "lint.subnet-on-other-interface",
-  "lint.interface-missing",
-  "lint.bgp-inside-subnet",
-]);
 
 /** A subnet on one interface, with the nodes that have it there. */
 interface Subnet {
@@ -66,6 +38,8 @@ interface Layer2Reach {
   readonly requiresConnectedRoute: boolean;
 }
 
+type Misfit = Pick<ConfigFinding, "why" | "nodes">;
+
 /** Pools that do not fit the nodes which may announce them: by label, interfaces, subnets and protocol. */
 export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
   const { nodes = [], networks = new Map<string, NodeNetwork>(), ignoresExcludeLabel } = facts;
@@ -80,8 +54,19 @@ export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
     if (ads.length === 0) return [];
     const isSelected = ({ labels }: NodeLabels): boolean =>
       ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, labels));
-    const about = (path: string, why: Reason | undefined): ConfigFinding[] =>
-      why ? [{ severity: "warning", kind: "IPAddressPool", name: pool.name, path, why }] : [];
+    const about = (path: string, why: Reason | undefined, nodes?: string[]): ConfigFinding[] =>
+      why
+        ? [
+            {
+              severity: "warning",
+              kind: "IPAddressPool",
+              name: pool.name,
+              path,
+              why,
+              ...(nodes && { nodes }),
+            },
+          ]
+        : [];
     if (!allowed.some(isSelected)) {
       const excluded = nodes.filter(isSelected).map(({ name }) => name);
       if (excluded.length === 0) return [];
@@ -104,7 +89,7 @@ export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
       const misfit =
         layer2.length > 0 ? layer2Misfit(range, reach, bgp.length > 0) : bgpMisfit(range, everySubnet);
       const path = `spec.addresses[${index}]`;
-      return [...about(path, misfit), ...about(path, edgeIn(range, pool, everySubnet))];
+      return [...about(path, misfit?.why, misfit?.nodes), ...about(path, edgeIn(range, pool, everySubnet))];
     });
   });
 }
@@ -166,16 +151,18 @@ function subnetsOf(
 }
 
 /** Hosts ask by ARP or NDP only for addresses of their own subnet, and only nodes in that subnet hear it. */
-function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean): Reason | undefined {
+function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean): Misfit | undefined {
   if (reach.nodes.length === 0) return undefined;
   const overlapping = reach.subnets.filter((subnet) => rangesOverlap(subnet.range, range));
   const outside = firstGap(range, overlapping);
   if (outside && !isRouted && !reach.isPartial) {
     const params = { range: formatRange(outside) };
     const others = reach.otherSubnets.filter((subnet) => rangeContains(subnet.range, outside.first));
-    return others.length > 0
-      ? reason("lint.subnet-on-other-interface", { ...params, subnets: named(others) })
-      : reason("lint.outside-subnets", { ...params, subnets: named(reach.subnets) });
+    const why =
+      others.length > 0
+        ? reason("lint.subnet-on-other-interface", { ...params, subnets: named(others) })
+        : reason("lint.outside-subnets", { ...params, subnets: named(reach.subnets) });
+    return { why };
   }
   if (reach.requiresConnectedRoute) return undefined;
   for (const subnet of overlapping.filter(isNetwork)) {
@@ -183,18 +170,24 @@ function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean
     const having = new Set(alike.flatMap(({ nodes }) => nodes));
     const lacking = reach.nodes.filter((node) => !having.has(node));
     if (lacking.length === 0) continue;
-    return reason("lint.subnet-on-some-nodes", {
-      ...{ range: formatRange(range), subnet: formatPrefix(subnet.prefix) },
-      ...{ having: listed([...having]), lacking: listed(lacking) },
+    const why = reason("lint.subnet-on-some-nodes", {
+      range: formatRange(range),
+      subnet: formatPrefix(subnet.prefix),
+      having: listed([...having]),
+      lacking: listed(lacking),
     });
+    // A router may still reach it through these nodes.
+    return { why, nodes: isRouted ? [] : lacking };
   }
   return undefined;
 }
 
-function bgpMisfit(range: AddressRange, subnets: readonly Subnet[]): Reason | undefined {
+function bgpMisfit(range: AddressRange, subnets: readonly Subnet[]): Misfit | undefined {
   const subnet = subnets.find((each) => isNetwork(each) && rangesOverlap(each.range, range));
   if (!subnet) return undefined;
-  return reason("lint.bgp-inside-subnet", { range: formatRange(range), subnet: formatPrefix(subnet.prefix) });
+  return {
+    why: reason("lint.bgp-inside-subnet", { range: formatRange(range), subnet: formatPrefix(subnet.prefix) }),
+  };
 }
 
 /** The network or broadcast address of an IPv4 subnet, if the pool may allocate it. A /31 has neither (RFC 3021). */

@@ -28,28 +28,31 @@ export function lintReturnPaths(config: Config, { nodes = [], networks }: LintFa
     const via = pool.policy?.returnVia;
     const reasons = [
       ...(via === "peer" && peersOfPool(config, pool.name).length === 0
-        ? [reason("lint.return-no-peer")]
+        ? [{ why: reason("lint.return-no-peer") }]
         : []),
-      ...(typeof via === "object" ? via.flatMap((gateway) => outsideSubnets(gateway, known)) : []),
+      ...(typeof via === "object"
+        ? via.flatMap((gateway) => outsideSubnets(gateway, known)).map((why) => ({ why }))
+        : []),
       ...byNodes(via ? known : [], (node) => faults(config, pool, node)),
       ...byNodes(strict, (node) => droppedRequests(config, pool, node)),
     ];
     const { path } = poolAnnotations.returnVia;
-    return reasons.map((why): ConfigFinding => {
-      return { severity: "warning", kind: "IPAddressPool", name: pool.name, path, why };
+    return reasons.map((found): ConfigFinding => {
+      return { severity: "warning", kind: "IPAddressPool", name: pool.name, path, ...found };
     });
   });
 }
 
-function byNodes(nodes: readonly Node[], find: (node: Node) => Found[]): Reason[] {
+function byNodes(
+  nodes: readonly Node[],
+  find: (node: Node) => Found[],
+): Pick<ConfigFinding, "why" | "nodes">[] {
   const all = nodes.flatMap((node) => find(node).map((found) => ({ node: node.name, found })));
-  return [...Map.groupBy(all, ({ found }) => JSON.stringify(found)).values()].flatMap((same) =>
-    same
-      .slice(0, 1)
-      .map(({ found: [code, params] }) =>
-        reason(code, { ...params, nodes: listed(same.map(({ node }) => node)) }),
-      ),
-  );
+  return [...Map.groupBy(all, ({ found }) => JSON.stringify(found)).values()].flatMap((same) => {
+    const names = same.map(({ node }) => node);
+    const [code, params] = same[0]?.found ?? [];
+    return code ? { why: reason(code, { ...params, nodes: listed(names) }), nodes: names } : [];
+  });
 }
 
 /** The interface by which a node reaches the gateway without a router. */

@@ -1,12 +1,55 @@
+import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { ConfigFinding, LintFacts } from "./types.ts";
+import { foreignRequest } from "../annotations/foreign.ts";
+import type { Config } from "../types.ts";
+import type { ConfigFinding, LintFacts, ServiceFacts } from "./types.ts";
+
+export function lintServices(config: Config, { services = [] }: LintFacts): ConfigFinding[] {
+  return [
+    ...withoutSelector(services),
+    ...services.flatMap((service) => ofOtherClass(config, service)),
+    ...services.flatMap(unmet),
+  ];
+}
+
+/** It asks another load balancer for an address, and has a different one. */
+function unmet({ service, addresses, annotations }: ServiceFacts): ConfigFinding[] {
+  const request = addresses.length > 0 ? foreignRequest({ annotations }) : undefined;
+  const asked = request?.addresses.map(formatAddress) ?? [];
+  if (!request || asked.some((address) => addresses.includes(address))) return [];
+  const { name } = request;
+  const why = reason("annotation.foreign-unmet", {
+    name,
+    wanted: asked.join(", ") || "-",
+    held: addresses.join(", "),
+  });
+  return [
+    { severity: "warning", kind: "Service", name: service, path: `metadata.annotations["${name}"]`, why },
+  ];
+}
+
+/** Another load balancer has given it an address of our pools. */
+function ofOtherClass({ pools }: Config, { service, foreign }: ServiceFacts): ConfigFinding[] {
+  for (const address of foreign?.ingress ?? []) {
+    const parsed = parseAddress(address);
+    const pool = parsed && pools.find(({ ranges }) => ranges.some((range) => rangeContains(range, parsed)));
+    if (!pool) continue;
+    const why = reason("lint.other-class", {
+      class: foreign?.loadBalancerClass || "none",
+      address,
+      pool: pool.name,
+    });
+    return [{ severity: "warning", kind: "Service", name: service, path: "spec.loadBalancerClass", why }];
+  }
+  return [];
+}
 
 /**
  * For a Service with externalTrafficPolicy Local, MetalLB uses the selector as part of the sharing key, and an empty
  * selector equals the key of the policy Cluster. So such a Service may share where it should not. Kept for
  * compatibility.
  */
-export function lintServices({ services = [] }: LintFacts): ConfigFinding[] {
+function withoutSelector(services: readonly ServiceFacts[]): ConfigFinding[] {
   const suspects = services.filter(
     ({ externalTrafficPolicy, hasSelector }) => externalTrafficPolicy === "Local" && !hasSelector,
   );

@@ -10,6 +10,8 @@ export interface ConfigFinding {
   readonly name: string;
   readonly path: string;
   readonly why: Reason;
+  /** It harms only Services that no other nodes than these announce. */
+  readonly nodes?: string[];
 }
 
 /** Known facts about the cluster. */
@@ -65,4 +67,6 @@ export interface ServiceFacts {
   /** Its addresses, and their pool. */
   readonly addresses: readonly string[];
   readonly pool?: string;
+  /** Set if another load balancer serves it: its class, and the addresses in its status. */
+  readonly foreign?: { readonly loadBalancerClass: string; readonly ingress: readonly string[] };
 }

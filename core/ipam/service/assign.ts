@@ -97,8 +97,11 @@ function addFurther(draft: Draft, count: number): void {
 }
 
 function allocatePreferred({ allocator, claimant }: Draft, request: ServiceRequest): Allocation | undefined {
-  if (request.preferred.length === 0) return undefined;
-  const possible = allocator.among(request.preferred, request.pool);
+  if (request.preferred.length + request.asked.length === 0) return undefined;
+  const possible = [
+    ...request.asked.filter((address) => allocator.poolOf(address)),
+    ...allocator.among(request.preferred, request.pool),
+  ];
   const isFirst = ({ family }: IpAddress, at: number) =>
     possible.findIndex((other) => other.family === family) === at;
   const addresses = possible.filter(isFirst);

@@ -8,7 +8,7 @@
  * out. A second run on the same state changes nothing.
  */
 import { serviceAnnotations } from "#core/config/mod.ts";
-import { type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, Opening, WaitsFor } from "../types.ts";
@@ -70,7 +70,13 @@ export function finish(settled: Settled): Converged {
   const dhcpClient = formatIdentity(draft.key, draft.allocator.pool(pool));
   const needsWrite = differs(draft, { addresses, pool, outlivesPool, dhcpClient });
   if (needsWrite && draft.events.length > 0) warnOfDeprecated(draft);
-  const { key: service, events, trace, pending } = draft;
+  const isLeftAlone = !needsWrite && addresses.length === 0 && draft.view.ingress.length > 0 && draft.pending;
+  if (isLeftAlone)
+    draft.note("noted", reason("service.left-alone", { address: draft.view.ingress.join(", ") }));
+  const events = isLeftAlone
+    ? draft.events.filter((event) => event.reason !== "ClearAssignment")
+    : draft.events;
+  const { key: service, trace, pending } = draft;
   return {
     decision: {
       service,
@@ -104,6 +110,7 @@ function waitKey({ draft, request }: Settled): string {
     request?.families,
     request?.count,
     draft.view.externalIPs,
+    request?.asked.map(formatAddress),
     held,
     sharing.key === "" ? "" : sharing,
     own,
@@ -120,7 +127,10 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
   }
   if (isOurs) {
     const status = view.ingress.map(parseAddress).filter((address) => address !== undefined);
-    allocator.adopt(draft.claimant, status, pool);
+    const { kept } = allocator.adopt(draft.claimant, status, pool);
+    // Another program wrote these addresses, so the Service waits for one of ours.
+    if (context.phase === "standby" && pool === undefined && kept.length === 0)
+      return predict(view, allocator, context);
     draft.note("noted", reason(context.phase === "standby" ? "service.following" : "service.adopting"));
   }
   const external = decideExternal(draft);
@@ -200,7 +210,14 @@ export function differs(
     return annotated !== undefined || gaveUp;
   }
   if ((view.loadBalancerClass ?? "") !== (context.loadBalancerClass ?? "")) return false;
-  return allocator.hasPools || annotated !== undefined || addresses.length > 0;
+  if (annotated !== undefined || addresses.length > 0) return true;
+  // Another program's addresses stay until we have one to give. One of our pools belongs to another Service.
+  const wasOurs =
+    view.statusWriter === "controller" || context.previous?.needsWrite || context.previous?.addresses.length;
+  const isInPool = view.ingress
+    .flatMap((text) => parseAddress(text) ?? [])
+    .some((address) => allocator.poolOf(address));
+  return isInPool || (allocator.hasPools && Boolean(wasOurs));
 }
 
 function warnOfDeprecated({ view, events }: Draft): void {

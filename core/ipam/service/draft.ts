@@ -20,7 +20,7 @@ export interface ConvergeContext {
   readonly loadBalancerClass: string | undefined;
   namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
   /** The decision in force; its events are not repeated. */
-  readonly previous: ServiceDecision | undefined;
+  readonly previous: (ServiceDecision & { readonly needsWrite?: boolean }) | undefined;
   /** The sharing that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
   readonly wantedSharing?: ((service: string) => Sharing) | undefined;
 }
@@ -60,7 +60,9 @@ export class Draft {
     const { previous } = this.context;
     const text = withoutCounts(why);
     const stands = (other: Reason | undefined) => other !== undefined && withoutCounts(other) === text;
-    if (stands(previous?.pending) || previous?.trace.some((step) => stands(step.why))) return;
+    // A reason that was only noted while the Service had an address is news when it takes the address away.
+    const isLoss = eventReason === "AllocationFailed" && (previous?.addresses.length ?? 0) > 0;
+    if (!isLoss && (stands(previous?.pending) || previous?.trace.some((step) => stands(step.why)))) return;
     this.events.push({ type, reason: eventReason, message: `${message}: ${reasonText(why)}` });
   }
 

@@ -6,10 +6,13 @@ import type { Decision, ExternalAddresses, ServiceView } from "./types.ts";
 
 const none: readonly IpAddress[] = [];
 
-/** `spec.externalIPs`, each once, ascending. */
-export function externalIpsOf({ externalIPs }: ServiceView): readonly IpAddress[] {
-  if (!externalIPs) return none;
-  const all = externalIPs.flatMap((text) => parseAddress(text) ?? []);
+/** `spec.externalIPs` and the `others`, each once, ascending. */
+export function externalIpsOf(
+  { externalIPs = [] }: ServiceView,
+  others: readonly string[] = [],
+): readonly IpAddress[] {
+  if (externalIPs.length + others.length === 0) return none;
+  const all = [...externalIPs, ...others].flatMap((text) => parseAddress(text) ?? []);
   return all
     .filter((address, at) => all.findIndex((other) => sameAddress(other, address)) === at)
     .sort(compareAddress);

@@ -122,6 +122,14 @@ describe("MetalLB's own scenarios", () => {
     );
   });
 
+  test("a change from PreferDualStack to RequireDualStack that costs the address has the event AllocationFailed", () => {
+    const book = running([v4]);
+    apply(book, view("s1", dualStack));
+    const decisions = apply(book, { ...book.view("default/s1"), ipFamilyPolicy: "RequireDualStack" });
+    expect(state(book).s1).toContain("has no IPv6 addresses");
+    expect(events(decisions)).toContainEqual(expect.stringContaining("s1: Warning AllocationFailed"));
+  });
+
   test("a released address goes to Services without any before those that want a second one", () => {
     const book = running([pool("p", ["10.0.0.1-10.0.0.3", "2001:db8::1/128"])]);
     const only6 = { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] };

@@ -175,7 +175,7 @@ describe("metallb.io/reuse-after", () => {
     settleWrites(book, book.remove("default/s1"));
     apply(book, view("s3"), view("s1", { uid: "another" }));
     expect(state(book)).toEqual({ s1: "10.0.0.0 (p)", s2: "10.0.0.1 (p)", s3: "10.0.0.2 (p)" });
-    expect(book.nextDeadline()).toBeUndefined();
+    expect(book.nextDeadline()).toBe(Infinity);
   });
 
   test("a restart or a redelivery starts no cool-down", () => {
@@ -185,7 +185,7 @@ describe("metallb.io/reuse-after", () => {
     apply(book, service);
     book.upsert(service);
     const after = restart(pools, [written(service, book.decision("default/s1"))]);
-    expect([book.nextDeadline(), after.nextDeadline()]).toEqual([undefined, undefined]);
+    expect([book.nextDeadline(), after.nextDeadline()]).toEqual([Infinity, Infinity]);
   });
 
   test("a Service that requests this address waits for it, with the reason", () => {

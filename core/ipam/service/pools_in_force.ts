@@ -79,9 +79,8 @@ export class PoolsInForce {
     return this.#missing.size < before;
   }
 
-  nextDeadline(): number | undefined {
-    const least = Math.min(...this.#missing.values());
-    return Number.isFinite(least) ? least : undefined;
+  nextDeadline(): number {
+    return Math.min(...this.#missing.values());
   }
 
   #deadline(now: number): number {

@@ -1,4 +1,10 @@
-import { addressCount, parseRequestedAddresses, serviceAnnotations } from "#core/config/mod.ts";
+import {
+  addressCount,
+  foreignRequest,
+  foreignSharingKey,
+  parseRequestedAddresses,
+  serviceAnnotations,
+} from "#core/config/mod.ts";
 import { type Family, familyNames, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { notShared } from "../sharing.ts";
@@ -16,8 +22,10 @@ export interface ServiceRequest {
   readonly count: number | undefined;
   /** The first address of each family; an empty list means any. */
   readonly addresses: readonly IpAddress[];
-  /** `spec.externalIPs` of the wanted families; allocated if they are in a pool and free. */
+  /** `spec.externalIPs` of the wanted families, as a gateway's controller writes them; allocated if they are in a pool and free. */
   readonly preferred: readonly IpAddress[];
+  /** Those that it asks another load balancer for; the same, from any pool that serves it. */
+  readonly asked: readonly IpAddress[];
   /** The fault in the requested addresses. */
   readonly wrong?: Reason;
   /** Only from this pool. */
@@ -36,7 +44,11 @@ export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest 
     families,
     count: typeof count === "number" ? count : undefined,
     addresses: Array.isArray(requested) ? requested.map(placed) : [],
-    preferred: preferredAddresses(view, families),
+    preferred: ofFamilies(
+      view.externalIPs?.flatMap((text) => parseAddress(text) ?? []),
+      families,
+    ),
+    asked: ofFamilies(foreignRequest(view)?.addresses, families),
     wrong,
     pool,
   };
@@ -67,18 +79,16 @@ function loadBalancerIpOf(draft: Draft, named: string | undefined): { single: st
 
 const none: readonly IpAddress[] = [];
 
-/** A gateway's controller writes the address that it wants to `spec.externalIPs`. */
-function preferredAddresses(view: ServiceView, { primary, secondary }: FamilyDemand): readonly IpAddress[] {
-  if (!view.externalIPs) return none;
-  return view.externalIPs.flatMap((text) => {
-    const address = parseAddress(text);
-    return address && [primary, secondary].includes(address.family) ? [address] : [];
-  });
+function ofFamilies(
+  all: readonly IpAddress[] | undefined,
+  { primary, secondary }: FamilyDemand,
+): readonly IpAddress[] {
+  return all?.filter(({ family }) => family === primary || family === secondary) ?? none;
 }
 
 /** The conditions for sharing an address (MetalLB's allow-shared-ip). */
 export function sharingOf(view: ServiceView): Sharing {
-  const key = sharingKey.read(view);
+  const key = sharingKey.read(view) || foreignSharingKey(view);
   if (!key) return notShared;
   // Under Local a node without a backend drops the traffic, so only Services with the same backends may share.
   const backend =
@@ -88,7 +98,8 @@ export function sharingOf(view: ServiceView): Sharing {
           .sort()
           .join()
       : "";
-  return { key, backend, ports: view.ports.map(({ port, protocol }) => `${port}/${protocol}`) };
+  const isPassedOn = (backend !== "" && serviceAnnotations.serveFrom.read(view) === "all-nodes") || undefined;
+  return { key, backend, isPassedOn, ports: view.ports.map(({ port, protocol }) => `${port}/${protocol}`) };
 }
 
 /** The families of the clusterIPs that the policy wants, or why they are not known. */

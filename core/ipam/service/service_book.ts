@@ -53,7 +53,7 @@ import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
 import { familiesOf, sameRequest, sharingOf } from "./request.ts";
 import { serviceKey } from "./service_key.ts";
-import { lacksRequiredFamily, type Settled } from "./settle.ts";
+import { asksForAddress, lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
 import type { Decision, ServiceBookOptions, ServiceEvent, ServiceView } from "./types.ts";
 import {
@@ -74,6 +74,8 @@ type Labels = Readonly<Record<string, string>>;
 type Changes = Map<string, Decision>;
 
 const noEvents: readonly ServiceEvent[] = [];
+/** On standby, the predicted reasons follow the other Services this late, so that a burst does not repeat them for each. */
+const predictAfterMs = 1_000;
 
 /** All Services with their decisions. */
 export class ServiceBook {
@@ -93,6 +95,7 @@ export class ServiceBook {
   /** Services to decide again, because the holders of their external IP or shared address have just changed. */
   readonly #outdated = new Set<string>();
   #now = 0;
+  #predictAt = Infinity;
   readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
   readonly #wantedSharing = (service: string) => sharingOf(this.#view(service));
   #selectsNamespaces = false;
@@ -125,17 +128,23 @@ export class ServiceBook {
     this.#now = Math.max(now, this.#now);
     const opened = this.allocator.tick(this.#now);
     if (this.#pools.tick(this.#now)) return this.#applyPools(opened);
+    if (this.#now >= this.#predictAt) {
+      this.#predictAt = Infinity;
+      return this.#adopt([...this.decisions()].flatMap(({ service, pending }) => (pending ? service : [])));
+    }
     const expired = this.#sharingGrace.dueAt(this.#now);
     const isDue = opened.length + expired.length > 0 && this.#phase === "allocating";
     return isDue ? this.#reconsider(expired, opened) : [];
   }
 
-  /** When `tick` has something to do; undefined if nothing depends on time. */
-  nextDeadline(): number | undefined {
-    const deadlines = [this.allocator, this.#pools, this.#sharingGrace].flatMap(
-      (part) => part.nextDeadline() ?? [],
+  /** When `tick` has something to do; Infinity if nothing depends on time. */
+  nextDeadline(): number {
+    return Math.min(
+      this.allocator.nextDeadline(),
+      this.#pools.nextDeadline(),
+      this.#sharingGrace.nextDeadline(),
+      this.#predictAt,
     );
-    return deadlines.length === 0 ? undefined : Math.min(...deadlines);
   }
 
   get isHolding(): boolean {
@@ -175,14 +184,21 @@ export class ServiceBook {
     const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];
     const entry = this.#entries.get(key) ?? { view };
     const isNewRequest = !entry.decision || !sameRequest(entry.view, view);
-    if (isNewRequest && (view.externalIPs || entry.view.externalIPs))
-      openings.push(...this.#setExternal(key, externalIpsOf(view)));
+    // An address that another load balancer gave out is in use, like an external IP.
+    const isForeign = this.isForeign(view) || this.isForeign(entry.view);
+    if (isForeign || (isNewRequest && (view.externalIPs || entry.view.externalIPs)))
+      openings.push(...this.#setExternal(key, externalIpsOf(view, this.isForeign(view) ? view.ingress : [])));
     const rivals = this.#takeRivals(known?.view);
     entry.view = view;
     this.#entries.set(key, entry);
-    if (this.#phase !== "allocating") return this.#adopt([key, ...rivals]);
+    if (this.#phase !== "allocating") return this.#follow([key, ...rivals]);
     if (isNewRequest && !known && this.#pools.learnFrom(view, this.#now)) this.#pools.apply();
-    return isNewRequest ? this.#reconsider([key], openings) : this.#refresh(entry);
+    return isNewRequest || isForeign ? this.#reconsider([key], openings) : this.#refresh(entry);
+  }
+
+  /** Whether another load balancer serves the Service. */
+  isForeign({ type, loadBalancerClass = "" }: ServiceView): boolean {
+    return type === "LoadBalancer" && loadBalancerClass !== (this.#options.loadBalancerClass ?? "");
   }
 
   /** Removes a Service; the returned decisions concern others. */
@@ -191,7 +207,7 @@ export class ServiceBook {
     const openings = this.#forget(service);
     return this.#phase === "allocating"
       ? this.#reconsider([], openings)
-      : this.#adopt(this.#takeRivals(view));
+      : this.#follow(this.#takeRivals(view));
   }
 
   /**
@@ -251,6 +267,7 @@ export class ServiceBook {
 
   #enter(phase: Phase): void {
     this.#phase = phase;
+    this.#predictAt = Infinity;
     this.#unadopted.clear();
     for (const [key, entry] of this.#entries) {
       this.#waiting.remove(key);
@@ -258,6 +275,11 @@ export class ServiceBook {
       this.allocator.release(key, { coolDown: false });
       delete entry.decision;
     }
+  }
+
+  #follow(services: readonly string[]): Decision[] {
+    if (this.#phase === "standby") this.#predictAt = Math.min(this.#predictAt, this.#now + predictAfterMs);
+    return this.#adopt(services);
   }
 
   #adopt(services: readonly string[]): Decision[] {
@@ -323,7 +345,7 @@ export class ServiceBook {
       const each = this.#begin(key);
       return {
         each,
-        isAtRisk: lacksRequiredFamily(each),
+        isAtRisk: lacksRequiredFamily(each) || asksForAddress(each),
         waiter: this.#waiter(key, { holdsSome: each.kept.length > 0 }),
       };
     });

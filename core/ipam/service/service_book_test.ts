@@ -269,8 +269,22 @@ describe("ServiceBook on standby", () => {
     expect(book.allocator.poolUse("tiny")?.services).toBe(0);
     book.upsert(view("b", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
     expect(book.decision("default/b")?.addresses).toEqual(["10.0.0.1"]);
+    book.tick(book.nextDeadline());
+    expect([book.decision("default/c")?.pending?.code, book.nextDeadline()]).toEqual([
+      "pool.exhausted",
+      Infinity,
+    ]);
     book.upsert(view("b", { type: "ClusterIP" }));
     expect(book.allocator.poolUse("tiny")?.services).toBe(0);
+  });
+
+  test("a Service with only another program's address waits, as it does for the leader", () => {
+    const book = new ServiceBook();
+    book.setPools([tiny]);
+    book.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
+    book.becomeStandby();
+    const [waiting] = book.upsert(view("b", { ingress: ["172.16.0.9"] }));
+    expect([waiting?.addresses, waiting?.pending?.code]).toEqual([[], "pool.exhausted"]);
   });
 
   test("after a term that others ended, its own decisions that were never written are forgotten", () => {

@@ -80,7 +80,7 @@ export class SharingGrace {
     return services;
   }
 
-  nextDeadline(): number | undefined {
-    return this.#endsAt.values().next().value;
+  nextDeadline(): number {
+    return this.#endsAt.values().next().value ?? Infinity;
   }
 }

@@ -57,7 +57,7 @@ describe("Services that share an address", () => {
     expect(events([...edit(book, "a1", first), ...tick(book, 29_999), ...edit(book, "b2", second)])).toEqual(
       [],
     );
-    expect(book.nextDeadline()).toBeUndefined();
+    expect(book.nextDeadline()).toBe(Infinity);
     expect(state(book)).toEqual(before);
     apply(
       book,
@@ -72,7 +72,7 @@ describe("Services that share an address", () => {
     const book = restart(pools, objects(before), { sharingGraceMs });
     expect(state(book)).toEqual(together);
     edit(book, "b2", local);
-    expect([state(book), book.nextDeadline()]).toEqual([together, undefined]);
+    expect([state(book), book.nextDeadline()]).toEqual([together, Infinity]);
   });
 
   test("get the second family together while the policy changes", () => {
@@ -85,7 +85,7 @@ describe("Services that share an address", () => {
     const book = sharing();
     edit(book, "a1", { ...key(""), ...ports(1, 2) });
     book.remove("default/b2");
-    expect([state(book), book.nextDeadline()]).toEqual([{ a1: "10.0.0.1 (p)" }, undefined]);
+    expect([state(book), book.nextDeadline()]).toEqual([{ a1: "10.0.0.1 (p)" }, Infinity]);
   });
 
   test("one that changes alone leaves after the grace period, which further edits do not extend", () => {
@@ -98,7 +98,7 @@ describe("Services that share an address", () => {
     expect(events(tick(book, sharingGraceMs))[0]).toMatch(
       /a1: Normal ClearAssignment.*externalTrafficPolicy/,
     );
-    expect([state(book), book.nextDeadline()]).toEqual([{ ...together, a1: "10.0.0.2 (p)" }, undefined]);
+    expect([state(book), book.nextDeadline()]).toEqual([{ ...together, a1: "10.0.0.2 (p)" }, Infinity]);
   });
 
   test("one that asks for another pool moves at once, under its new terms", () => {
@@ -106,7 +106,7 @@ describe("Services that share an address", () => {
     for (const name of ["a1", "b2"]) edit(book, name, { ...local, ...asks({ "address-pool": "q" }) });
     expect([state(book), book.nextDeadline()]).toEqual([
       { a1: "10.0.1.1 (q)", b2: "10.0.1.1 (q)" },
-      undefined,
+      Infinity,
     ]);
   });
 
@@ -129,7 +129,7 @@ describe("Services that share an address", () => {
           edit(book, name, each);
         }
         tick(book, now + sharingGraceMs);
-        expect(book.nextDeadline()).toBeUndefined();
+        expect(book.nextDeadline()).toBe(Infinity);
         const held = objects(book).flatMap((each) =>
           each.ingress.map((address) => ({ address, ...sharingOf(each) })),
         );

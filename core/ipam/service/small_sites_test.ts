@@ -173,7 +173,7 @@ describe("spec.externalIPs", () => {
     apply(book, gateway(), view("a1"), view("b2", { loadBalancerIP: "10.0.0.1" }));
     expect(state(book)).toEqual({
       a1: "10.0.0.2 (p)",
-      b2: "address 10.0.0.1 is in spec.externalIPs of default/g9",
+      b2: "address 10.0.0.1 is in use by default/g9, in spec.externalIPs or from another load balancer",
       g9: "-",
     });
     expectSameAfterRestart(book, lan());

@@ -285,7 +285,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     expect(decisions.map(({ service, addresses }) => `${service} ${addresses}`)).toEqual([
       "default/s1 10.0.0.1",
     ]);
-    expect(book.nextDeadline()).toBeUndefined();
+    expect(book.nextDeadline()).toBe(Infinity);
   });
 
   test("an address from a late status that is released in the same step goes to a waiting Service", () => {
@@ -328,7 +328,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
       const made = book();
       expect(events(settleWrites(made, made.setPools([], none, names)))).toEqual([]);
       expect(made.isHolding).toBe(true);
-      expect(made.nextDeadline()).toBeUndefined();
+      expect(made.nextDeadline()).toBe(Infinity);
       made.tick(1e12);
       quiet(made);
       expect(made.decision("default/s1")?.trace.map(({ why }) => why.code)).toContain(

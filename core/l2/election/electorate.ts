@@ -3,6 +3,7 @@ import {
   areExtrasInForce,
   dampedUntilMs,
   hasInterface,
+  isPassingKnown,
   isReadinessRanked,
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
@@ -39,6 +40,7 @@ export class Electorate {
   readonly nodes: readonly NodeFacts[];
   readonly areExtrasInForce: boolean;
   readonly isReadinessRanked: boolean;
+  readonly isPassingKnown: boolean;
   readonly #ignoreExcludeLabel: boolean;
   readonly #byName: ReadonlyMap<string, NodeFacts>;
   /** By {@link ElectionGroup.adsKey}, for these advertisements. */
@@ -49,6 +51,7 @@ export class Electorate {
     this.nodes = nodes;
     this.areExtrasInForce = areExtrasInForce(nodes);
     this.isReadinessRanked = isReadinessRanked(nodes);
+    this.isPassingKnown = isPassingKnown(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;
     this.#byName = new Map(nodes.map((node) => [node.name, node]));
   }

@@ -1,6 +1,7 @@
 import type { AddressOwner, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import {
   hasEndpoint,
+  isServedFromAll,
   matchingAdvertisements,
   readyNodes,
   servingNodes,
@@ -23,7 +24,9 @@ export interface GroupMembers {
   readonly firstAddress: string;
   readonly services: readonly AnnouncedService[];
   /** The last announcer, from the ServiceL2Status of its Services. */
-  readonly incumbent?: string;
+  readonly incumbent: string | undefined;
+  /** `Electorate.isPassingKnown` */
+  readonly isPassingKnown: boolean;
 }
 
 /** What an address group asks of its announcer. All its Services count, so that an address has one announcer. */
@@ -43,11 +46,13 @@ export class ElectionGroup {
   /** `metallb.io/addresses` of its only Service. Above 1 the group is split: see several_addresses.ts. */
   readonly addressCount: number;
   readonly #local: LocalEndpoints[] = [];
+  /** The announcer passes each port to the nodes with its Pods, so it needs a Pod of only one Service. */
+  readonly #isPassedOn: boolean;
   readonly #owners: AddressOwner[] = [];
   readonly #routed: readonly IpAddress[];
 
   constructor(
-    { addresses, firstAddress, services, incumbent }: GroupMembers,
+    { addresses, firstAddress, services, incumbent, isPassingKnown }: GroupMembers,
     readonly advertisements: readonly L2Advertisement[],
   ) {
     const served = services
@@ -70,6 +75,10 @@ export class ElectionGroup {
       if (service.view.externalTrafficPolicy === "Local") this.#local.push(localEndpoints(service));
       if (service.owners) this.#owners.push(...service.owners);
     }
+    this.#isPassedOn =
+      isPassingKnown &&
+      this.#local.length > 1 &&
+      selected.every(({ service }) => isServedFromAll(service, advertisements));
     this.#routed = this.policy.requiresConnectedRoute
       ? selected.flatMap(({ service }) => service.view.ingress.flatMap((text) => parseAddress(text) ?? []))
       : [];
@@ -83,7 +92,7 @@ export class ElectionGroup {
   /** Each Service with the policy Local has an endpoint there that can serve, and no address is another node's. */
   admits(node: string): boolean {
     return (
-      this.#local.every(({ serving }) => serving.has(node)) &&
+      this.#local[this.#isPassedOn ? "some" : "every"](({ serving }) => serving.has(node)) &&
       this.#owners.every(({ nodes }) => nodes.includes(node))
     );
   }
@@ -94,7 +103,7 @@ export class ElectionGroup {
   }
 
   isTerminatingOn(node: string): boolean {
-    return this.#local.some(({ ready }) => !ready.has(node));
+    return this.#local.some(({ serving, ready }) => serving.has(node) && !ready.has(node));
   }
 
   /** When the node has had its endpoints for `metallb.io/endpoint-delay`, epoch ms. */

@@ -12,6 +12,8 @@ export const addressesTexts = {
   "service.adopting":
     "the controller has just started. It registers the addresses in use before it allocates new ones",
   "service.following": "this controller is on standby. The leader allocates addresses",
+  "service.left-alone":
+    "address {address} from another program stays in the status until we have an address to give",
   "service.other-addresses-asked": "the Service requests {wanted}, but has {held}",
   "service.other-pool-asked":
     'the Service requests pool "{wanted}", but its address {address} is from pool "{actual}"',
@@ -78,9 +80,10 @@ export const addressesTexts = {
     '{address} in spec.externalIPs is announced, because pool "{pool}" has metallb.io/external-ips: announce',
   "external.other-pool":
     '{address} in spec.externalIPs is in pool "{pool}", but the Service has addresses of pool "{own}"; all must be from one pool',
-  "external.reserved": "address {address} is in spec.externalIPs of {service}",
+  "external.reserved":
+    "address {address} is in use by {service}, in spec.externalIPs or from another load balancer",
   "external.kept":
-    "address {address} is in spec.externalIPs of {service}; this Service had it before and keeps it",
+    "address {address} is also in use by {service}, in spec.externalIPs or from another load balancer; this Service had it before and keeps it",
   "service.ip-ignored":
     "spec.loadBalancerIP {address} is ignored, because the Service has metallb.io/ignore-load-balancer-ip",
   "service.ip-ignored-by-pool":
@@ -114,6 +117,8 @@ export const addressesTexts = {
     'another program (field manager "{manager}") keeps overwriting status.loadBalancer. Turn the other load balancer off, or separate the two by spec.loadBalancerClass. On K3s, start every server with --disable=servicelb',
   "service.unknown-writer":
     "another program keeps overwriting status.loadBalancer; the audit log of the API server names it. Turn the other load balancer off, or separate the two by spec.loadBalancerClass. On K3s, start every server with --disable=servicelb",
+  "service.annotation-removed":
+    "another program keeps removing the annotation metallb.io/ip-allocated-from-pool, so the controller writes it less and less often. The address stays. Let that program ignore the annotation; the Service's field managers are: {manager}",
   "dhcp.host-name-malformed":
     'metallb.io/dhcp-host-name is "{value}"; allowed are 1 to 63 letters, digits and hyphens, with no hyphen at either end',
   "dhcp.host-name": 'the DHCP client sends the host name "{hostName}"',

@@ -78,9 +78,11 @@ export const announcementsTexts = {
   "announce.speaker-other-class":
     "the speaker on node {node} serves the loadBalancerClass {class}, and the controller {served}; give both the same --lb-class",
   "announce.not-yet": "node {node} should announce the address, but its speaker does not report that it does",
+  "announce.speaker-behind":
+    "node {node} should announce the address, but its speaker does not reach the API server and may not know it",
+  "announce.about-to": "node {node} is about to announce the address",
   "announce.over-layer2": "node {node} answers for this address",
-  "announce.other-node":
-    "node {node} comes first in the order of sha256(node#address), but node {announcer} answers: interfaces, failback, damping or spread decided",
+  "announce.other-node": "node {node} comes first now, and node {announcer} still answers",
   "announce.over-bgp": "node {node} announces this address over BGP",
   "announce.all-nodes": "{count} nodes announce this address over BGP",
   "conflict.owned":
@@ -88,6 +90,8 @@ export const announcementsTexts = {
   "conflict.probe":
     "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
   "conflict.two-nodes": "several nodes report that they announce the address: {nodes}",
+  "conflict.on-node":
+    "node {node} has {address} on its interface {interface}, so its kernel answers for it and other nodes do not announce it. Stop the program that put it there, such as kube-vip or keepalived, and remove the address from the interface",
   "node.down": "the other speakers have lost node {node} too, so it is down or cut off",
   "speaker.ready-but-silent":
     "its Pod is ready, so a firewall on the node may be the cause. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947",

@@ -8,6 +8,8 @@ export const configurationTexts = {
     "{range} overlaps {cidr}, from which node {node} gives Pods their addresses; choose addresses outside the Pod network",
   "lint.cluster-ip":
     "{range} contains clusterIPs of Services ({count}, such as {address} of {service}); choose addresses outside the Service network",
+  "lint.other-class":
+    'the Service has the loadBalancerClass {class}, so another load balancer serves it, but its address {address} is of pool "{pool}". We neither announce this address nor give it to another Service. Create the Service with our class, or take the address out of the pool',
   "lint.outside-subnets":
     "{range} is in no subnet of the nodes that may announce it ({subnets}), so no host asks for these addresses by ARP or NDP; choose free addresses of the nodes' subnet, or announce the pool over BGP. If a router has a route to them on that link, add lint.outside-subnets to the pool's annotation metallb.io/ignore-findings",
   "lint.subnet-on-some-nodes":
@@ -50,6 +52,18 @@ export const configurationTexts = {
   "annotation.finding-code":
     'metallb.io/ignore-findings lists "{text}", which is no code of a finding, so it silences nothing; write codes as metallb status shows them, such as {example}',
   "annotation.flag": '{name} is "{value}", which is neither true nor false, so it has no effect',
+  "api-address.nodes-depend":
+    "{where} names {address}, so kubelets and kube-proxy probably use it. The address needs them to work, so after a power cut nothing would start. Give them the API servers' own addresses",
+  "api-address.missing-san":
+    "the certificate of the API server on {servers} lacks the SAN {address}, so clients refuse it there. Add the address to certSANs (kubeadm, Talos) or --tls-san (K3s), and renew the certificate",
+  "api-address.not-allowed":
+    "metallb.io/endpoints-from has no effect: it needs a Service without a selector in namespace {namespace}",
+  "annotation.foreign-unmet":
+    "{name} asks for {wanted}, but the Service has {held}: that address is in no pool or is taken, or the Service had one before. To move it, write metallb.io/loadBalancerIPs",
+  "annotation.endpoints-from":
+    "{text} is not default/kubernetes, the only source of metallb.io/endpoints-from, so it has no effect",
+  "annotation.serve-from":
+    "{text} is neither all-nodes nor announcer, so metallb.io/serve-from has no effect",
   "lint.interface-name":
     '"{text}" cannot be the name of an interface, so this entry selects none; write one whole name in each entry, and patterns in the annotation metallb.io/interfaces',
   "annotation.address-count":

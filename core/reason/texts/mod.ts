@@ -3,6 +3,7 @@ import { announcementsTexts } from "./announcements.ts";
 import { bgpTexts } from "./bgp.ts";
 import { configurationTexts } from "./configuration.ts";
 import { predictionsTexts } from "./predictions.ts";
+import { problemsTexts } from "./problems.ts";
 import { remediesTexts } from "./remedies.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
@@ -20,6 +21,7 @@ export const reasonTexts = {
   ...bgpTexts,
   ...configurationTexts,
   ...predictionsTexts,
+  ...problemsTexts,
   ...remediesTexts,
   ...returnPathsTexts,
   ...rightsTexts,

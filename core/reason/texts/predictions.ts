@@ -15,6 +15,10 @@ export const predictionsTexts = {
     'pool "{pool}" has addresses that are cooling down, so Services may get other ones than shown, or wait',
   "connections.kept":
     "node {to} passes open connections on to node {from}, which serves them for up to {duration}",
+  "connections.share":
+    "node {node} serves {percent} % of the new connections (metallb.io/serve-from: all-nodes)",
+  "connections.all-nodes":
+    "with metallb.io/serve-from: all-nodes each connection stays on the node that serves it",
   "connections.no-right":
     "open connections to addresses that move to node {to} are cut, because its speaker runs without --net-admin",
   "connections.off":
@@ -27,6 +31,13 @@ export const predictionsTexts = {
     "node {node} neither keeps connections nor counts traffic ({problem}). With --net-admin its speaker needs the capability NET_ADMIN and a kernel with nftables",
   "connections.ebpf":
     "on node {node}, {proxy} takes the Services' packets in eBPF before nftables sees them, so --net-admin neither keeps connections nor counts traffic",
+  "connections.no-dup":
+    "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
+  "connections.no-passing":
+    "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot pass packets on, and serve only what they receive. Their speakers need this release, --net-admin, and an InternalIP of the address's family in a subnet of another node",
   "predict.no-node": 'there is no node "{node}"',
+  "predict.stays": "no other node can announce it, so it stays on node {node}",
+  "predict.stays-local":
+    "its externalTrafficPolicy is Local, and no other node that may announce it has a ready Pod. It stays on node {node} until its Pods move",
   "predict.not-shown": "a part of the result cannot be predicted",
 } as const;

@@ -10,6 +10,8 @@ export const rightsTexts = {
     "{part} may not {verb} {resource}: the console cannot show which node announces an address, and why",
   "right.controller-endpoints":
     "{part} may not {verb} {resource}: the console cannot show how many endpoints a Service has",
+  "right.api-endpoints":
+    "{part} may not {verb} {resource}: metallb.io/endpoints-from gives its Service no endpoints",
   "right.controller-pods":
     "{part} may not {verb} {resource}: it cannot find the speakers, so the console shows none",
   "right.read-events": "{part} may not {verb} {resource}: the console shows no events of a Service",

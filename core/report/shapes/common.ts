@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { about, count, type EntriesOf, protocol, reasonSchema, text } from "#core/cluster/shapes/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
+import { problemCodes } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
 /** What changed: regions of the console refresh when one of their topics is poked. */
@@ -32,6 +33,8 @@ export type Cell = string | number | boolean | readonly string[] | Reason | unde
 export type Column<Row> =
   | { [Name in keyof Row & string]: Row[Name] extends Cell ? Name : never }[keyof Row & string]
   | readonly [title: string, value: (row: Row) => Cell];
+
+export const problemCodeSchema = about("Its entry in docs/problems.md", v.picklist(problemCodes));
 
 /** The entries that name a Service. */
 export const serviceName = { namespace: text, name: text };

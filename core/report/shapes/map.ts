@@ -17,6 +17,9 @@ const boxSchema = about(
     amount: v.optional(
       about("Of routers: sessions. Of nodes: Services that they announce. Of Pods: their endpoints", count),
     ),
+    percent: v.optional(
+      about("Of nodes in the map of one Service: their share of its new connections", count),
+    ),
     amountDown: v.optional(about("Sessions that are down", count)),
     movedFrom: v.optional(
       about("Its address was on this node a moment ago, or is before the predicted change", text),
@@ -29,7 +32,7 @@ export type MapBox = v.InferOutput<typeof boxSchema>;
 const lineSchema = v.object({
   from: about("The `id` of a box", text),
   to: about("The `id` of a box in the next column", text),
-  kind: v.picklist(["lan", "session", "layer2", "bgp", "pods"]),
+  kind: v.picklist(["lan", "session", "layer2", "bgp", "share", "pods"]),
   isDown: v.optional(about("At least one of its sessions is down", flag)),
   isNew: v.optional(about("Addresses have just moved here, or would", flag)),
   bitsPerSecond: v.optional(count),

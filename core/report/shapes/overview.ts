@@ -12,6 +12,8 @@ import {
   text,
 } from "#core/cluster/shapes/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
+import { problemKinds, subjectKinds } from "#core/problem/mod.ts";
+import { problemCodeSchema } from "./common.ts";
 import { leadershipSchema } from "./leadership.ts";
 import { poolSchema } from "./pools.ts";
 import { refusalSchema } from "./services.ts";
@@ -25,37 +27,16 @@ export const findingSchema = about(
     name: about("Of a Service `namespace/name`", text),
     path: text,
     why: reasonSchema,
+    nodes: v.optional(about("It harms only Services that no other nodes announce", v.array(text))),
   } satisfies EntriesOf<ConfigFinding>),
 );
-
-const kinds = [
-  "speaker-silent",
-  "address-conflict",
-  "no-announcer",
-  "session-down",
-  "service-pending",
-  "pool-full",
-  "pool-nearly-full",
-  "pool-unadvertised",
-  "config-rejected",
-  "config-lint",
-  "ring-blocked",
-  "forbidden",
-  "pools-vanished",
-  "api-away",
-  "nftables",
-  "node-not-delivering",
-  "service-unanswered",
-  "service-not-delivered",
-  "no-graceful-restart",
-  "routes-not-installed",
-] as const;
 
 const attentionSchema = about(
   "Something that needs attention",
   v.object({
+    code: problemCodeSchema,
     severity: v.picklist(["critical", "warning", "info"]),
-    kind: v.picklist(kinds),
+    kind: v.picklist(problemKinds),
     subject: about("Name of the Service, pool, node, session or object", text),
     why: v.optional(reasonSchema),
     text: v.optional(about("From outside, such as a BGP error or a configuration issue", text)),
@@ -96,8 +77,8 @@ const problemSchema = about(
   "One cause, with its effect on Services",
   v.object({
     ...attentionSchema.entries,
-    kind: v.picklist([...kinds, "service-partial"]),
-    nodes: v.optional(about("Of a BGPPeer: the nodes whose sessions are down", v.array(text))),
+    about: about("The subject as data", v.object({ kind: v.picklist(subjectKinds), name: text })),
+    nodes: v.optional(about("Of a BGPPeer: the nodes that it concerns", v.array(text))),
     effect: v.optional(
       about(
         "Numbers of Services, and the first by name",
@@ -120,7 +101,7 @@ export type Contact = v.InferOutput<typeof contactSchema>;
 
 export const overviewSchema = v.object({
   problems: about("One for each cause, most harmful first", v.array(problemSchema)),
-  attention: about("Every sign of a problem, most urgent first", v.array(attentionSchema)),
+  attention: about("Every problem, also if another explains it, most urgent first", v.array(attentionSchema)),
   pools: v.array(poolSchema),
   sessions: v.array(sessionSchema),
   speakers: v.array(speakerSchema),

@@ -1,6 +1,6 @@
 import type { Reason } from "#core/reason/mod.ts";
 import type { NetworkMap } from "./map.ts";
-import type { ServiceDetail, ServiceRow } from "./services.ts";
+import type { ServiceDetail, ServiceRow, Share } from "./services.ts";
 
 /** The state of one Service before and after a change. */
 export interface Effect<Has> {
@@ -38,13 +38,25 @@ export interface ConnectionEffect {
   why: Reason;
 }
 
+export interface ServiceNote {
+  /** `namespace/name` */
+  service: string;
+  why: Reason;
+}
+
 export interface Effects {
+  /** Services that clients reach now, and would not. */
+  unreachable: ServiceNote[];
+  /** Of a drain: Services that no other node can take. */
+  staying: ServiceNote[];
   /** Services that lose or change their address. */
   addresses: Effect<string>[];
   /** Services whose announcers change. */
   announcers: Effect<ServiceRow["announcers"][number]>[];
+  /** Services whose nodes get other shares. Absent if there are none. */
+  shares?: Effect<Share>[];
   /** Services that keep their address, but do not get what they ask for. */
-  refused: { service: string; why: Reason }[];
+  refused: ServiceNote[];
   sessions: SessionEffect[];
   routes: RouteEffect[];
   /** Those that are cut come first. Absent if no address moves. */
@@ -55,6 +67,8 @@ export interface Effects {
   unknown: Reason[];
   /** Affected Services that are not listed. */
   more: number;
+  /** How many there are in all, if the list is cut short. */
+  totals?: { unreachable: number; staying: number };
   /** There are too many Services to compare all of them. */
   isPartial?: true;
 }
@@ -78,6 +92,8 @@ export interface NodeOutcome {
   moves: AddressMove[];
   total: number;
   takenBy: { node: string; addresses: number }[];
+  /** The Services that it has a share of; at most 50. Absent if there are none. */
+  shares?: Effect<Share>[];
   /** Addresses and routes of a drained node that no other can take. */
   staying: number;
   /** Services whose routes the node announces: those that other nodes keep reachable, and those that nobody would announce. */

@@ -1,6 +1,13 @@
 import * as v from "valibot";
-import { about, count, instant, reasonSchema, text, texts } from "#core/cluster/shapes/mod.ts";
-import { announcerSchema, type Column, pageOf, serviceName, traceStepSchema } from "./common.ts";
+import { about, count, flag, instant, reasonSchema, text, texts } from "#core/cluster/shapes/mod.ts";
+import {
+  announcerSchema,
+  type Column,
+  pageOf,
+  problemCodeSchema,
+  serviceName,
+  traceStepSchema,
+} from "./common.ts";
 import { networkMapSchema, trafficSchema } from "./map.ts";
 
 export const refusalSchema = about(
@@ -27,6 +34,13 @@ export const serviceSchema = v.object({
     ),
   ),
   createdAt: instant,
+  isReachable: about("It is announced, and nothing is known that keeps clients from it", flag),
+  problem: v.optional(
+    about(
+      "Of `problems` in the overview, the one that has it in its effect",
+      v.object({ code: problemCodeSchema, why: v.optional(reasonSchema) }),
+    ),
+  ),
   /** Why it has no address, or why no node announces it. */
   pending: v.optional(reasonSchema),
   refusals: v.optional(
@@ -58,8 +72,8 @@ export interface ServiceQuery {
   search: string;
   sort: ServiceSort;
   descending: boolean;
-  /** "partial": announced, but not by every node or to every peer. "assigned" includes these and the unannounced. */
-  state: "all" | "assigned" | "pending" | "unannounced" | "partial";
+  /** "partial": announced, but not by every node or to every peer. "assigned" includes these, and "down" all that clients do not reach. */
+  state: "all" | "assigned" | "pending" | "down" | "unannounced" | "partial";
   /** Only Services of these namespaces; absent: of all. */
   namespaces?: readonly string[];
   /** From 1. */
@@ -69,7 +83,7 @@ export interface ServiceQuery {
 
 const countsSchema = about(
   "Services in each state that the search finds, regardless of the filter `state`",
-  v.object({ all: count, assigned: count, pending: count, unannounced: count, partial: count }),
+  v.object({ all: count, assigned: count, pending: count, down: count, unannounced: count, partial: count }),
 );
 export type ServiceCounts = v.InferOutput<typeof countsSchema>;
 
@@ -85,6 +99,9 @@ const eventSchema = v.object({
   count,
 });
 
+const shareSchema = v.object({ node: text, percent: count });
+export type Share = v.InferOutput<typeof shareSchema>;
+
 export const serviceDetailSchema = v.object({
   ...serviceSchema.entries,
   asks: v.optional(
@@ -95,6 +112,12 @@ export const serviceDetailSchema = v.object({
         addresses: v.optional(text),
         isReserved: v.optional(v.literal(true)),
       }),
+    ),
+  ),
+  shares: v.optional(
+    about(
+      "With `metallb.io/serve-from: all-nodes`: each node's part of the new connections on its link",
+      v.array(shareSchema),
     ),
   ),
   trace: about("Every step of the decision, in order", v.array(traceStepSchema)),
@@ -111,6 +134,15 @@ export const explanationSchema = v.object({
     v.picklist(["pending", "unannounced", "announced"]),
   ),
   summary: about("The result in one or two sentences", text),
-  ...v.pick(serviceDetailSchema, ["addresses", "pool", "missing", "refusals", "trace"]).entries,
+  ...v.pick(serviceDetailSchema, [
+    "addresses",
+    "pool",
+    "isReachable",
+    "problem",
+    "missing",
+    "shares",
+    "refusals",
+    "trace",
+  ]).entries,
 });
 export type ServiceExplanation = v.InferOutput<typeof explanationSchema>;

@@ -122,6 +122,10 @@ rules:
   - apiGroups: [metallb.io]
     resources: [configurationstates]
     verbs: [create]
+  # metallb.io/endpoints-from
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [create, patch, delete]
   # An annotation with the speakers' reports, for "metallb status".
   - apiGroups: [metallb.io]
     resources: [configurationstates]

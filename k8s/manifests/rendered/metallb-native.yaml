@@ -2031,6 +2031,14 @@ rules:
   verbs:
   - create
 - apiGroups:
+  - discovery.k8s.io
+  resources:
+  - endpointslices
+  verbs:
+  - create
+  - patch
+  - delete
+- apiGroups:
   - metallb.io
   resourceNames:
   - controller

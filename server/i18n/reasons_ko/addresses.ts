@@ -13,6 +13,8 @@ export const addressesKo = {
     "status.loadBalancer.ingress 값이 {text}입니다. 주소 하나, 또는 IPv4와 IPv6를 하나씩 쓸 수 있습니다",
   "service.adopting": "컨트롤러가 방금 시작했습니다. 사용 중인 주소를 먼저 등록한 뒤 새 주소를 할당합니다",
   "service.following": "이 컨트롤러는 스탠바이입니다. 주소는 리더가 할당합니다",
+  "service.left-alone":
+    "할당할 주소가 생길 때까지 다른 프로그램이 준 {address} 주소를 status에 그대로 둡니다",
   "service.other-addresses-asked": "서비스가 {wanted} 주소를 요청했지만 현재 주소는 {held}입니다",
   "service.other-pool-asked":
     '서비스가 "{wanted}" 풀을 요청했지만 현재 주소 {address}의 풀은 "{actual}"입니다',
@@ -81,9 +83,10 @@ export const addressesKo = {
     '"{pool}" 풀의 metallb.io/external-ips: announce 설정에 따라 spec.externalIPs의 {address} 주소를 광고합니다',
   "external.other-pool":
     'spec.externalIPs의 {address} 주소는 "{pool}" 풀에 있지만 서비스는 "{own}" 풀의 주소를 사용합니다. 모든 주소가 한 풀에 있어야 합니다',
-  "external.reserved": "{address} 주소는 {service} 서비스의 spec.externalIPs에 있습니다",
+  "external.reserved":
+    "{address} 주소는 {service} 서비스가 spec.externalIPs 또는 다른 로드 밸런서를 통해 사용 중입니다",
   "external.kept":
-    "{address} 주소는 {service} 서비스의 spec.externalIPs에 있지만, 먼저 할당받은 이 서비스가 계속 사용합니다",
+    "{address} 주소는 {service} 서비스도 spec.externalIPs 또는 다른 로드 밸런서를 통해 사용하지만, 먼저 할당받은 이 서비스가 계속 사용합니다",
   "service.ip-ignored":
     "서비스의 metallb.io/ignore-load-balancer-ip 설정에 따라 spec.loadBalancerIP의 {address} 값을 무시합니다",
   "service.ip-ignored-by-pool":
@@ -120,6 +123,8 @@ export const addressesKo = {
     '다른 프로그램(필드 매니저 "{manager}")이 status.loadBalancer를 계속 덮어씁니다. 다른 로드 밸런서를 끄거나 spec.loadBalancerClass로 둘을 구분하세요. K3s에서는 모든 서버를 --disable=servicelb로 시작하세요',
   "service.unknown-writer":
     "다른 프로그램이 status.loadBalancer를 계속 덮어씁니다. 어떤 프로그램인지는 API 서버의 감사 로그에 나옵니다. 다른 로드 밸런서를 끄거나 spec.loadBalancerClass로 둘을 구분하세요. K3s에서는 모든 서버를 --disable=servicelb로 시작하세요",
+  "service.annotation-removed":
+    "다른 프로그램이 metallb.io/ip-allocated-from-pool 애너테이션을 계속 지워, 컨트롤러가 다시 기록하는 간격을 늘립니다. 주소는 유지됩니다. 그 프로그램이 이 애너테이션을 무시하도록 설정하세요. 서비스의 필드 매니저: {manager}",
   "dhcp.host-name-malformed":
     'metallb.io/dhcp-host-name 값이 "{value}"입니다. 영문자, 숫자, 하이픈으로 1~63자를 쓸 수 있으며 하이픈은 양 끝에 올 수 없습니다',
   "dhcp.host-name": 'DHCP 클라이언트가 보내는 호스트 이름은 "{hostName}"입니다',

@@ -80,9 +80,11 @@ export const announcementsKo = {
   "announce.speaker-other-class":
     "{node} 노드의 스피커는 {class} 클래스를, 컨트롤러는 {served} 클래스를 처리합니다. 양쪽의 --lb-class를 같게 하세요",
   "announce.not-yet": "{node} 노드가 광고해야 하지만, 스피커가 아직 광고한다고 보고하지 않았습니다",
+  "announce.speaker-behind":
+    "{node} 노드가 광고해야 하지만, 스피커가 API 서버에 연결하지 못해 이 주소를 모를 수 있습니다",
+  "announce.about-to": "{node} 노드가 곧 이 주소를 광고합니다",
   "announce.over-layer2": "{node} 노드가 이 주소에 응답합니다",
-  "announce.other-node":
-    "sha256(node#address) 순서로는 {node} 노드가 먼저지만 {announcer} 노드가 응답합니다. 인터페이스, 페일백, 플랩 감쇠 또는 분산 설정에 따른 것입니다",
+  "announce.other-node": "지금은 {node} 노드가 먼저지만 아직 {announcer} 노드가 응답합니다",
   "announce.over-bgp": "{node} 노드가 이 주소를 BGP로 광고합니다",
   "announce.all-nodes": "노드 {count}개가 이 주소를 BGP로 광고합니다",
   "conflict.owned":
@@ -90,6 +92,8 @@ export const announcementsKo = {
   "conflict.probe":
     "{node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. 그 호스트가 사용을 중지하면 광고합니다",
   "conflict.two-nodes": "여러 노드가 이 주소를 광고한다고 보고합니다: {nodes}",
+  "conflict.on-node":
+    "{node} 노드의 {interface} 인터페이스에 {address} 주소가 있어 커널이 응답하고, 다른 노드는 광고하지 않습니다. 주소를 설정한 프로그램(kube-vip, keepalived 등)을 중지하고 인터페이스에서 주소를 제거하세요",
   "node.down": "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나 네트워크가 끊겼습니다",
   "speaker.ready-but-silent":
     "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",

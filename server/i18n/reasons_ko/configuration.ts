@@ -9,6 +9,8 @@ export const configurationKo = {
     "{range} 범위가 {node} 노드의 파드 대역 {cidr}에 겹칩니다. 파드 네트워크 밖의 주소를 쓰세요",
   "lint.cluster-ip":
     "{range} 범위에 clusterIP {count}개가 있습니다(예: {service} 서비스의 {address}). 서비스 네트워크 밖의 주소를 쓰세요",
+  "lint.other-class":
+    "이 서비스는 loadBalancerClass 값이 {class}이므로 다른 로드 밸런서가 처리하지만, {address} 주소는 “{pool}” 풀에 속합니다. 이 주소는 광고하지도, 다른 서비스에 할당하지도 않습니다. 서비스를 이 제품의 클래스로 다시 만들거나 풀에서 주소를 빼세요",
   "lint.outside-subnets":
     "{range} 범위는 광고할 수 있는 노드의 어느 서브넷({subnets})에도 속하지 않아, 이 주소를 ARP나 NDP로 묻는 호스트가 없습니다. 노드 서브넷의 빈 주소를 쓰거나 풀을 BGP로 광고하세요. 라우터에 해당 링크로 가는 경로가 있다면 풀의 metallb.io/ignore-findings 애너테이션에 lint.outside-subnets를 추가하세요",
   "lint.subnet-on-some-nodes":
@@ -52,6 +54,18 @@ export const configurationKo = {
   "annotation.finding-code":
     'metallb.io/ignore-findings의 "{text}" 값은 경고 코드가 아니므로 효과가 없습니다. metallb status에 표시되는 코드를 쓰세요(예: {example})',
   "annotation.flag": '{name} 값 "{value}"은(는) true도 false도 아니므로 효과가 없습니다',
+  "api-address.nodes-depend":
+    "{where}에 {address} 주소가 있으므로 kubelet과 kube-proxy가 이 주소를 쓸 가능성이 큽니다. 이 주소는 이들이 있어야 동작하므로 정전 뒤에는 아무것도 시작되지 않습니다. 이들에게는 API 서버 자신의 주소를 주세요",
+  "api-address.missing-san":
+    "{servers}에 있는 API 서버의 인증서에 SAN {address}이(가) 없어 클라이언트가 이 주소에서는 인증서를 거부합니다. certSANs(kubeadm, Talos)나 --tls-san(K3s)에 주소를 추가하고 인증서를 갱신하세요",
+  "api-address.not-allowed":
+    "metallb.io/endpoints-from은 효과가 없습니다. {namespace} 네임스페이스에 있고 셀렉터가 없는 서비스여야 합니다",
+  "annotation.foreign-unmet":
+    "{name} 애너테이션은 {wanted} 주소를 요청하지만 서비스의 주소는 {held}입니다. 그 주소가 어느 풀에도 없거나 이미 쓰이고 있거나, 서비스에 이미 주소가 있었습니다. 옮기려면 metallb.io/loadBalancerIPs를 쓰세요",
+  "annotation.endpoints-from":
+    "{text}은(는) metallb.io/endpoints-from의 유일한 값인 default/kubernetes가 아니므로 효과가 없습니다",
+  "annotation.serve-from":
+    "{text}은(는) all-nodes도 announcer도 아니므로 metallb.io/serve-from은 효과가 없습니다",
   "lint.interface-name":
     '"{text}" 값은 인터페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다. 항목마다 전체 이름을 하나씩 쓰고, 패턴은 metallb.io/interfaces 애너테이션에 쓰세요',
   "annotation.address-count":

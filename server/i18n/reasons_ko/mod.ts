@@ -4,6 +4,7 @@ import { announcementsKo } from "./announcements.ts";
 import { bgpKo } from "./bgp.ts";
 import { configurationKo } from "./configuration.ts";
 import { predictionsKo } from "./predictions.ts";
+import { problemsKo } from "./problems.ts";
 import { remediesKo } from "./remedies.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
@@ -22,6 +23,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...bgpKo,
   ...configurationKo,
   ...predictionsKo,
+  ...problemsKo,
   ...remediesKo,
   ...returnPathsKo,
   ...rightsKo,

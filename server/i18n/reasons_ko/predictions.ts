@@ -14,6 +14,9 @@ export const predictionsKo = {
     "“{pool}” 풀에 재사용 대기 중인 주소가 있어, 서비스가 표시된 것과 다른 주소를 받거나 기다릴 수 있습니다",
   "connections.kept":
     "{to} 노드가 열려 있는 연결을 {from} 노드로 넘기고, 그 노드가 최대 {duration} 동안 계속 처리합니다",
+  "connections.share": "{node} 노드가 새 연결의 {percent}%를 처리합니다(metallb.io/serve-from: all-nodes)",
+  "connections.all-nodes":
+    "metallb.io/serve-from: all-nodes가 있으므로 각 연결은 처리하던 노드에 그대로 남습니다",
   "connections.no-right":
     "{to} 노드의 스피커가 --net-admin 없이 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
   "connections.off":
@@ -25,6 +28,13 @@ export const predictionsKo = {
     "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem}). --net-admin을 쓰려면 스피커에 NET_ADMIN 권한과 nftables를 지원하는 커널이 필요합니다",
   "connections.ebpf":
     "{node} 노드에서는 {proxy}의 eBPF 프로그램이 nftables보다 먼저 서비스 패킷을 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
+  "connections.no-dup":
+    "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",
+  "connections.no-passing":
+    "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 넘길 수 없어 직접 받은 트래픽만 처리합니다. 스피커에 이 릴리스와 --net-admin이 필요하고, 다른 노드의 서브넷에 같은 주소 체계의 InternalIP가 있어야 합니다",
   "predict.no-node": '"{node}" 노드가 없습니다',
+  "predict.stays": "다른 노드가 광고할 수 없어 {node} 노드에 남습니다",
+  "predict.stays-local":
+    "externalTrafficPolicy가 Local이고, 광고할 수 있는 다른 노드에 준비된 파드가 없습니다. 파드가 옮겨 갈 때까지 {node} 노드에 남습니다",
   "predict.not-shown": "결과의 일부는 예측할 수 없습니다",
 } as const satisfies Partial<Record<ReasonCode, string>>;

@@ -11,6 +11,8 @@ export const rightsKo = {
     "{part}에 {verb} {resource} 권한이 없습니다. 주소를 광고하는 노드와 그 이유를 콘솔에 표시할 수 없습니다",
   "right.controller-endpoints":
     "{part}에 {verb} {resource} 권한이 없습니다. 서비스의 엔드포인트 수를 콘솔에 표시할 수 없습니다",
+  "right.api-endpoints":
+    "{part}에 {verb} {resource} 권한이 없습니다. metallb.io/endpoints-from으로 서비스에 엔드포인트를 줄 수 없습니다",
   "right.controller-pods":
     "{part}에 {verb} {resource} 권한이 없습니다. 스피커를 찾을 수 없어 콘솔에 표시되지 않습니다",
   "right.read-events": "{part}에 {verb} {resource} 권한이 없습니다. 서비스 이벤트가 콘솔에 표시되지 않습니다",

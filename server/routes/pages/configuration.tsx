@@ -2,6 +2,7 @@
 import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
 import { ConfigurationPage, ConfigurationRegion } from "../../views/configuration.tsx";
+import { ProblemHelpPage } from "../../views/problem_help.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { show } from "../show.tsx";
 
@@ -22,6 +23,10 @@ export function configurationPage(actions: ActionPort | undefined): Hono<Console
       page: () => <ConfigurationPage {...props} />,
       fragment: () => <ConfigurationRegion {...props} />,
     });
+  });
+  app.get("/problems", (c) => {
+    const { words } = c.var;
+    return show(c, { title: words.t("help.title"), page: () => <ProblemHelpPage words={words} /> });
   });
   return app;
 }

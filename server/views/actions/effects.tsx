@@ -1,11 +1,13 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import { splitServiceKey } from "#core/ipam/mod.ts";
-import type { Effect, Effects, RouteEffect, SessionEffect } from "#core/report/mod.ts";
+import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { Mark, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
+import { ShareList } from "../parts/shares.tsx";
 import { Table } from "../parts/table.tsx";
 
 interface EffectListProps {
@@ -19,8 +21,12 @@ interface EffectListProps {
 export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
   const { t } = words;
   const {
+    unreachable,
+    staying,
+    totals,
     addresses,
     announcers,
+    shares = [],
     refused,
     sessions,
     routes,
@@ -30,12 +36,33 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
     more,
     isPartial,
   } = effects;
-  const isEmpty = [addresses, announcers, refused, sessions, routes, replies, unknown].every(
-    ({ length }) => length === 0,
-  );
+  const isEmpty = [
+    unreachable,
+    staying,
+    addresses,
+    announcers,
+    shares,
+    refused,
+    sessions,
+    routes,
+    replies,
+    unknown,
+  ].every(({ length }) => length === 0);
   return (
     <section aria-labelledby="effects-title" class="stack effects">
       <h2 id="effects-title">{t("effects.title")}</h2>
+      <ServiceNotes
+        tone="critical"
+        title={t("effects.unreachable", { count: totals?.unreachable ?? unreachable.length })}
+        notes={unreachable}
+        words={words}
+      />
+      <ServiceNotes
+        tone="warning"
+        title={t("effects.staying", { count: totals?.staying ?? staying.length })}
+        notes={staying}
+        words={words}
+      />
       {isEmpty && !isPartial ? (
         <p class="calm">
           <Mark tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
@@ -104,8 +131,55 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
         rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} words={words} />, words)}
         words={words}
       />
+      <ShareEffects shares={shares} words={words} />
       {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
     </section>
+  );
+}
+
+export function ShareEffects({ shares = [], words }: Pick<Effects, "shares"> & { words: Words }) {
+  const rows = shares.map(({ service, before, after }) => ({
+    subject: <ServiceLink {...splitServiceKey(service)} />,
+    before: <ShareList shares={before} words={words} />,
+    after: <ShareList shares={after} words={words} />,
+  }));
+  return (
+    <EffectTable
+      title={words.t("column.shares")}
+      subject={words.t("column.service")}
+      rows={rows}
+      words={words}
+    />
+  );
+}
+
+interface ServiceNotesProps {
+  tone: Tone;
+  title: string;
+  notes: readonly ServiceNote[];
+  words: Words;
+}
+
+/** Each reason once, with its Services. */
+function ServiceNotes({ tone, title, notes, words }: ServiceNotesProps) {
+  if (notes.length === 0) return null;
+  return (
+    <div class="calm notes">
+      <Mark tone={tone} word={title} />
+      {Array.from(
+        Map.groupBy(notes, ({ why }) => words.reason(why)),
+        ([why, all]) => (
+          <div>
+            <p class="services">
+              {all.map(({ service }) => (
+                <ServiceLink {...splitServiceKey(service)} />
+              ))}
+            </p>
+            <p class="muted">{why}</p>
+          </div>
+        ),
+      )}
+    </div>
   );
 }
 

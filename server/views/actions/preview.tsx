@@ -13,15 +13,17 @@ import { NoteText } from "./refusal.tsx";
 
 export interface PreviewProps {
   preview: Preview;
+  /** It replaces a preview that the user has confirmed. */
+  isOutdated?: boolean;
   /** Of the form that led here, for Cancel; absent: a button did. */
   input?: Record<string, string>;
   words: Words;
 }
 
 /** The effects of a change with a button to apply it, or the text to copy if the object has a source elsewhere. */
-export function PreviewPage({ preview, input, words }: PreviewProps) {
+export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps) {
   const { t } = words;
-  const { target, owner, warnings, lines, text, effects, change } = preview;
+  const { target, owner, warnings, lines, text, effects, outcome, change } = preview;
   const { kind, name } = target;
   const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
   return (
@@ -37,6 +39,11 @@ export function PreviewPage({ preview, input, words }: PreviewProps) {
       </nav>
       <Heading title={t(`preview.${change.what === "patch" ? "replace" : change.what}`, { kind, name })} />
       <div class="stack">
+        {isOutdated ? (
+          <p class="calm" role="alert">
+            <Mark tone="warning" word={t("preview.changed")} />
+          </p>
+        ) : null}
         {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
         <EffectList effects={effects} hasWarnings={warnings.length > 0} words={words} />
         {warnings.length === 0 ? null : (
@@ -69,7 +76,7 @@ export function PreviewPage({ preview, input, words }: PreviewProps) {
           </section>
         )}
         <form class="toolbar" method="post" action={owner === undefined ? "/apply" : "/preview"}>
-          <HiddenFields fields={{ change: JSON.stringify(change), ...input }} />
+          <HiddenFields fields={{ change: JSON.stringify(change), outcome, ...input }} />
           {isChanged && owner === undefined ? (
             <button type="submit" class={change.what === "delete" ? "danger" : "primary"}>
               {t(change.what === "delete" ? "preview.delete.do" : "preview.do")}

@@ -39,7 +39,7 @@ type Texts = (
   words: Words,
 ) => { name: string; details: (string | false | undefined)[]; href: string };
 
-const serviceFilters = { down: "unannounced", waiting: "pending", partial: "partial" } as const;
+const serviceFilters = { down: "down", waiting: "pending", partial: "partial" } as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
   router: ({ is, name, count, address, amount = 0, amountDown = 0 }, { t }) => ({
@@ -56,27 +56,31 @@ const texts: Record<MapBox["kind"], Texts> = {
     href: "/layer2",
   }),
   node: (box, words) => {
-    const { state, amount } = box;
+    const { state, amount, percent } = box;
     const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
     const announces =
       amount !== undefined && (amount > 0 || !isTroubled) && words.t("network.announces", { count: amount });
-    return nodeTexts(box, words, [isTroubled && words.t(`network.node.${state}`), announces]);
+    return nodeTexts(box, words, [
+      isTroubled && words.t(`network.node.${state}`),
+      announces,
+      percent !== undefined && words.t("network.serves", { percent }),
+    ]);
   },
   pods: (box, words) => nodeTexts(box, words, [words.t("network.pods", { count: box.amount ?? 0 })]),
   service: ({ is, name, count, state, address, movedFrom }, { t }) => {
-    const trouble = state === "down" || state === "waiting" || state === "partial" ? state : undefined;
+    const fault = state === "down" || state === "waiting" || state === "partial" ? state : undefined;
     if (is === "one") {
       const { namespace, name: own } = splitServiceKey(name);
       const moved = movedFrom !== undefined && t("network.movedFrom", { node: movedFrom });
-      const details = [trouble && t(`network.service.${trouble}`), address, moved];
+      const details = [fault && t(`network.service.${fault}`), address, moved];
       return { name, details, href: servicePath(namespace, own) };
     }
     const services = t("network.services", { count });
     const pool = is === "group" ? t("network.pool", { name }) : t("network.otherPools");
     return {
-      name: trouble === "waiting" ? t("network.noAddress") : pool,
-      details: [trouble ? t(`problems.${trouble}`, { count }) : services],
-      href: servicesPath({ search: name, state: trouble ? serviceFilters[trouble] : "all" }),
+      name: fault === "waiting" ? t("network.noAddress") : pool,
+      details: [fault ? t(`problems.${fault}`, { count }) : services],
+      href: servicesPath({ search: name, state: fault ? serviceFilters[fault] : "all" }),
     };
   },
 };

@@ -44,7 +44,7 @@ export function NetworkMapView({ map, words }: MapProps) {
   );
   // A line is drawn with the box that lights it up: a router, a LAN or a Service.
   const linesOf = Map.groupBy(map.lines, ({ kind, from, to }) =>
-    kind === "layer2" || kind === "bgp" ? to : from,
+    kind === "layer2" || kind === "bgp" || kind === "share" ? to : from,
   );
   const busiest = Math.max(0, ...map.lines.map(({ bitsPerSecond = 0 }) => bitsPerSecond));
   return (

@@ -5,6 +5,7 @@ import { type AddressMove, type NodeEvent, type NodeOutcome, nodeEvents } from "
 import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
 import { ChangeButton } from "../actions/change_button.tsx";
+import { ShareEffects } from "../actions/effects.tsx";
 import { regionLink, swapRegion } from "../hx.ts";
 import { Mark, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
@@ -71,6 +72,7 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
         {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
       </p>
       {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} words={words} />}
+      <ShareEffects shares={result.shares} words={words} />
       {event === "drained" ? (
         <ChangeButton change={drain} label={t("speaker.drainNow")} about={node} />
       ) : null}
@@ -78,7 +80,10 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
   );
 }
 
-function verdicts({ total, takenBy, staying, bgp }: NodeOutcome, { t }: Words): [Tone, string][] {
+function verdicts(
+  { total, takenBy, staying, bgp, shares = [] }: NodeOutcome,
+  { t }: Words,
+): [Tone, string][] {
   const moved = takenBy.reduce((sum, { addresses }) => sum + addresses, 0);
   const takers = takenBy
     .slice(0, 5)
@@ -88,6 +93,7 @@ function verdicts({ total, takenBy, staying, bgp }: NodeOutcome, { t }: Words): 
     ["critical", total - moved, t("whatIf.lost", { count: total - moved })],
     ["critical", bgp.lost, t("whatIf.bgpLost", { count: bgp.lost })],
     ["warning", staying, t("whatIf.staying", { count: staying })],
+    ["idle", shares.length, t("whatIf.shares", { count: shares.length })],
     ["good", moved, t("whatIf.moved", { count: moved, nodes })],
     ["good", bgp.kept, t("whatIf.bgp", { count: bgp.kept })],
   ];

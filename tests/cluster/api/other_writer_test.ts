@@ -14,7 +14,8 @@ test.skipIf(lacking !== undefined)(
     await using plane = await ControlPlane.start();
     await installDefinitions(plane);
     await plane.tryKubectl(["apply", "-f", "-"], pool("lan", "192.0.2.1/32"));
-    await using _controller = await startController(plane);
+    // `status` believes the reports of the controller that holds the Lease.
+    await using _controller = await startController(plane, { leaderElection: { leaseMs: 30_000 } });
     await createService(plane, "web");
     const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip: "198.51.100.1" }] } } });
     const flags = ["--subresource=status", "--type=merge", "--field-manager=k3s"];
@@ -29,7 +30,10 @@ test.skipIf(lacking !== undefined)(
     const messages = () => plane.kubectl("get", "events", "-o=jsonpath={.items[*].message}");
     await eventually("an event names it", async () => words.test(await messages()), 30_000);
     const status = [process.execPath, `${root}/main.ts`, "status", "--kubeconfig", plane.kubeconfig];
-    expect((await run(status, { env: { LANG: "C" } })).stdout.replace(/\s+/g, " ")).toMatch(words);
+    const printed = async () => (await run(status, { env: { LANG: "C" } })).stdout.replace(/\s+/g, " ");
+    // The leader publishes what it knows a moment after the event.
+    await eventually("status names it", async () => (await printed()).includes('"k3s"'), 30_000);
+    expect(await printed()).toMatch(words);
   },
   180_000,
 );

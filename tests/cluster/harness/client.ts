@@ -76,11 +76,22 @@ export async function during(
   return { [address]: pinged, ...results };
 }
 
+/**
+ * A SYN that passed a node before its proxy had the rules leaves an entry without NAT for two minutes. A later connection
+ * that happens to take the same port gets no answer.
+ */
+export async function forgetUnanswered(): Promise<void> {
+  const script = "for family in ipv4 ipv6; do conntrack -D -f $family -p tcp --state SYN_SENT || true; done";
+  // A node may be stopped.
+  await Promise.allSettled(nodes.map((node) => cluster.exec(node, "sh", "-c", script)));
+}
+
 /** Keeps `count` busy connections open to each address during the work. */
-export function holding(
+export async function holding(
   addresses: readonly string[],
   count: number,
   work: () => Promise<unknown>,
 ): Promise<Record<string, Held>> {
-  return whileHolding(cluster, addresses, count, work);
+  await forgetUnanswered();
+  return await whileHolding(cluster, addresses, count, work);
 }

@@ -34,7 +34,17 @@ export class Cluster {
   static missing(): string | undefined {
     if (process.platform !== "linux") return "Linux";
     if (process.getuid?.() !== 0) return "root";
-    const debian = ["containerd", "runc", "/usr/lib/cni/bridge", "nft", "iptables", "bird", "nginx", "curl"];
+    const debian = [
+      "containerd",
+      "runc",
+      "/usr/lib/cni/bridge",
+      "nft",
+      "iptables",
+      "bird",
+      "nginx",
+      "curl",
+      "ping",
+    ];
     return (
       debian.find((program) => !Bun.which(program, { PATH: process.env.PATH ?? "" })) ??
       missingPrograms(...controlPlane, "kubelet", "kube-proxy", "helm3", "helm4")

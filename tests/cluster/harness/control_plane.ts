@@ -6,6 +6,7 @@ import { outlastTimeouts } from "../../integration/harness/outlast_timeouts.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { type CondaProgram, condaProgram } from "../../packages/conda.ts";
 import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
+import { apiAddress } from "./plan.ts";
 
 export type ControlPlanePart = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
 
@@ -49,7 +50,7 @@ export async function writeFiles({ directory, address, ports }: ControlPlaneLayo
   await certificate(
     "api",
     ...["-CA", file("ca.crt"), "-CAkey", file("ca.key"), "-addext", "basicConstraints=CA:FALSE"],
-    ...["-addext", `subjectAltName=DNS:localhost,IP:127.0.0.1,IP:10.96.0.1,IP:${address}`],
+    ...["-addext", `subjectAltName=DNS:localhost,IP:127.0.0.1,IP:10.96.0.1,IP:${apiAddress},IP:${address}`],
   );
   const token = crypto.randomUUID();
   writeFileSync(file("tokens.csv"), `${token},admin,admin,system:masters\n`, { mode: 0o600 });

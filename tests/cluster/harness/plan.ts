@@ -35,6 +35,9 @@ export function podCidrsOf(node: NodeName): ByFamily {
   return { ipv4: `10.244.${hostNumbers[node]}.0/24`, ipv6: `fd00:10:244:${hostNumbers[node]}::/64` };
 }
 
+/** The address of docs/examples/api_server/service.yaml, which the API server's certificate has. */
+export const apiAddress = "192.168.1.249";
+
 /** Where a test can start a registry. The nodes accept the API server's certificate there. */
 export const registryHost = `${addressesOf("control").ipv4}:5000`;
 

@@ -63,8 +63,9 @@ export async function addSecondNetwork(): Promise<void> {
 }
 
 export async function removeSecondNetwork(): Promise<void> {
-  await stopEdgeRouter();
+  // The firewall goes first: if it stayed on, the next tests on this cluster would fail.
   await setFirewall("router", false);
+  await stopEdgeDaemons();
   const links = [
     ...nodes.map((node) => `ip -n ${node} link delete eth1`),
     "ip -n router link delete transit",
@@ -121,8 +122,13 @@ export async function startEdgeRouter(router: "BIRD" | "FRR"): Promise<void> {
   await until("bgpd listens", () => shellOn("edge", "ss -Hltn sport = :179 | grep ."));
 }
 
-export async function stopEdgeRouter(): Promise<void> {
+async function stopEdgeDaemons(): Promise<void> {
   for (const name of ["bird", "bgpd", "zebra"]) await cluster.stop(`edge-${name}`);
+}
+
+export async function stopEdgeRouter(): Promise<void> {
+  await stopEdgeDaemons();
   const flush = "for ip in 'ip -4' 'ip -6'; do $ip route flush proto bird; $ip route flush proto bgp; done";
-  if ((await shellOn("router", "ip netns")).includes("edge")) await shellOn("edge", flush);
+  // FRR's routes use nexthop objects, which "ip route flush" may refuse. They go with their nexthops.
+  await shellOn("edge", `ip nexthop flush; ${flush}`);
 }

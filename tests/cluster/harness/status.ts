@@ -19,7 +19,7 @@ Speakers
 
 const healthy = `MetalLB in namespace metallb-system
 
-Services of type LoadBalancer: 1, announced 1, not announced 0, waiting 0
+Services of type LoadBalancer: 1, reachable 1, down 0, waiting 0
 
 ${poolsAndSpeakers(1)}
 
@@ -31,8 +31,9 @@ const conflict = `MetalLB in namespace metallb-system
 Needs attention
   ✗ Address conflict: ${taken}: another host, MAC ${macOf("router")}, already uses ${taken} on interface eth0 of node node1 (MAC ${macOf("node1")}); the address is announced once that host gives it up
       1 Service is down: default/late
+      docs/problems.md#conflict.probe
 
-Services of type LoadBalancer: 2, announced 1, not announced 1, waiting 0
+Services of type LoadBalancer: 2, reachable 1, down 1, waiting 0
 
 ${poolsAndSpeakers(2)}
 `;

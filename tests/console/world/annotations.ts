@@ -127,6 +127,7 @@ function addWaiting(world: World, pool: string): void {
   }
   world.attention.unshift({
     severity: "critical",
+    code: "pool.full",
     kind: "pool-full",
     subject: "pool-2",
     href: "/pools/pool-2",

@@ -3,8 +3,8 @@
 import { addAnnotations, annotatedSize } from "./annotations.ts";
 import { addLayer2, addLayer2States, addMoves, addSessions, addSpeakers } from "./network.ts";
 import { addPools, fillMaps } from "./pools.ts";
+import { addAttention, addIssues } from "./problems.ts";
 import { addServices } from "./services.ts";
-import { addAttention, addIssues } from "./troubles.ts";
 import { emptyWorld, type World, type WorldSize } from "./types.ts";
 
 export { madeUpRoutes, membershipOf, speakerDetail } from "./network.ts";

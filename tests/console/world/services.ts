@@ -51,6 +51,7 @@ export function addServices(world: World, size: WorldSize, nodes: string[]): voi
       endpointsReady: isUnannounced ? 0 : 1 + (index % 5),
       announcers,
       createdAt,
+      isReachable: announcers.length > 0,
       ...(pending === undefined ? {} : { pending }),
       trace: traceOf({ pool: pool.name, address, node, nodes, isPending, isUnannounced, size }),
       events: isPending

@@ -5,13 +5,13 @@ export async function whilePinging(
   lan: { command(station: "client", ...argv: string[]): string[] },
   address: string,
   work: () => Promise<unknown>,
-  { everyMs, patienceMs } = { everyMs: 10, patienceMs: 1_000 },
+  { everyMs = 10, patienceMs = 1_000, isQuiet = false } = {},
 ): Promise<Pinged> {
   const program = [process.execPath, `${import.meta.dir}/http_pinger_child.ts`, address];
   const child = Bun.spawn(lan.command("client", ...program, `${everyMs}`, `${patienceMs}`), {
     stdin: "pipe",
     stdout: "pipe",
-    stderr: "inherit",
+    stderr: isQuiet ? "ignore" : "inherit",
   });
   try {
     await Bun.sleep(500);

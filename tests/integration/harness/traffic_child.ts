@@ -5,7 +5,7 @@ import { connect, createServer, type Socket } from "node:net";
 /** `flow` names a socket, which is opened at its first use. */
 export type TrafficCommand =
   | { do: "serve"; name: string }
-  | { do: "tcp"; flow: string; address: string }
+  | { do: "tcp"; flow: string; address: string; localPort?: number }
   | { do: "udp"; flow: string; address: string; bytes?: number }
   /** Sends a datagram, and closes the socket before the answer comes. */
   | { do: "udp-and-close"; flow: string; address: string }
@@ -29,7 +29,8 @@ async function carryOut(command: TrafficCommand): Promise<string> {
   }
   const { address } = command;
   if (command.do === "tcp") {
-    const socket = tcp.get(flow) ?? connect({ host: address, port }).on("error", () => {});
+    const socket =
+      tcp.get(flow) ?? connect({ host: address, port, localPort: command.localPort }).on("error", () => {});
     tcp.set(flow, socket);
     socket.write("?");
     return new Promise((resolve) => {

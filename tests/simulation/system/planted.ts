@@ -7,6 +7,8 @@ export interface PlantedFault extends Edit {
   readonly seed: number;
   /** It is found with `--previews`. */
   readonly isPreviewed?: true;
+  /** It is found with `--flows`. */
+  readonly hasFlows?: true;
 }
 
 /** Mistakes that `--plant` puts into the product while it is loaded, to show that the simulator finds them. */
@@ -110,12 +112,30 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   },
   /** The leader does not publish that a speaker is silent. */
   "unpublished-silence": {
-    breaks: "same-findings",
+    breaks: "same-problems",
     seed: 1,
     isPreviewed: true,
     file: "controller/reading/published_reports.ts",
     find: "return silent.has(node)",
     replace: "return false",
+  },
+  /** The report takes a Service for reachable that is announced only on a link where no host asks for it. */
+  "announced-is-reachable": {
+    breaks: "true-preview",
+    seed: 7,
+    isPreviewed: true,
+    file: "core/report/problems/reach.ts",
+    find: "if (isOnLink ||",
+    replace: "if (true ||",
+  },
+  /** Nodes that get no new connections are not asked for old ones. */
+  "forgotten-drained-node": {
+    breaks: "flows-kept",
+    seed: 1,
+    hasFlows: true,
+    file: "core/traffic/buckets.ts",
+    find: "members.filter(({ node }) => node !== own)",
+    replace: "members.filter(({ node, weight }) => node !== own && weight > 0)",
   },
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {

@@ -1,9 +1,11 @@
-import { checkFindings } from "./invariants/findings.ts";
+import { watchFlows } from "./invariants/flows.ts";
 import { Invariants } from "./invariants/mod.ts";
+import { checkProblems, checkReach } from "./invariants/problems.ts";
 import { watchTenants } from "./invariants/tenants.ts";
 import { Lan } from "./os/lan.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
 import type { Action, Scenario } from "./scenario.ts";
+import type { Annotating } from "./world/annotations.ts";
 import { inject } from "./world/faults.ts";
 import { World } from "./world/world.ts";
 
@@ -17,6 +19,10 @@ export interface Outcome {
 const startWithinMs = 2_000;
 /** A new leader waits this long for a pool that went before it led (docs/addresses.md). */
 const restoreMs = 60_000;
+
+/** Until speakers, status objects and reports have followed a change; after an annotation also the grace for sharing. */
+const settledMs = 20_000;
+const annotatedMs = 40_000;
 
 /** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
 export function play(scenario: Scenario, trace?: (line: string) => void): Outcome {
@@ -33,6 +39,7 @@ export function play(scenario: Scenario, trace?: (line: string) => void): Outcom
 
 async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const world = new World(lan, scenario);
+  for (const node of world.nodes) node.hasNetAdmin = scenario.hasFlows === true;
   await world.install(scenario.clusterIps);
   const invariants = new Invariants(world);
   for (const change of scenario.setup) await world.operator.apply(change);
@@ -45,6 +52,7 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   );
   await invariants.recover();
   invariants.forgetPast();
+  const endFlows = scenario.hasFlows && watchFlows(world, invariants.addresses, invariants.announcers.client);
   for (const actions of scenario.episodes) {
     const [first] = actions;
     if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;
@@ -58,14 +66,55 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
     if (scenario.isPreviewed || scenario.restMs > 0 || actions !== scenario.episodes.at(-1))
       await invariants.rest(scenario.restMs);
     if (!invariants.isDamping) checkPreview?.();
-    if (scenario.isPreviewed) await checkFindings(world);
+    if (scenario.isPreviewed) await checkSurfaces(world, invariants);
   }
+  if (endFlows) endFlows();
   if (!scenario.isPreviewed) return;
+  // The other invariants have a model of the configuration, which knows few annotations.
+  world.scheduler.only = new Set([
+    "no-crash",
+    "one-owner",
+    "true-preview",
+    "same-problems",
+    "reachable",
+    "same-election",
+  ]);
+  let delayMs = 0;
+  for (const annotating of scenario.annotatings ?? []) {
+    await annotate(world, invariants, annotating);
+    // A young Pod would take its address later, which the next preview does not cause.
+    if (annotating.annotation.endsWith("endpoint-delay"))
+      delayMs = Number.parseInt(annotating.value, 10) * 1e3;
+    await Bun.sleep(delayMs);
+  }
   // The last node has no controller, and stays Ready.
   const node = world.nodes.at(-1)?.name;
   void act(world, invariants, { atMs: 0, fault: "unplug", node, forMs: 60_000 });
   await Bun.sleep(30_000);
-  await checkFindings(world);
+  await checkProblems(world);
+}
+
+async function checkSurfaces(world: World, { addresses, announcers, isDamping }: Invariants): Promise<void> {
+  await checkProblems(world);
+  if (!isDamping) await checkReach(world, addresses, announcers.client);
+}
+
+/** Then every node gets a Pod of each Service, so that annotations about endpoints have something to act on. */
+async function annotate(world: World, invariants: Invariants, annotating: Annotating): Promise<void> {
+  const { operator, scheduler, nodes } = world;
+  const change = operator.annotationChange(annotating, scheduler.randomFor(annotating.annotation)());
+  if (!change) return;
+  scheduler.trace("operator", JSON.stringify(change));
+  const checkPreview = await invariants.previews.of(change, { isGuess: true });
+  await operator.patch(change);
+  await Bun.sleep(annotatedMs);
+  if (!invariants.isDamping) checkPreview?.();
+  for (const names of [nodes.slice(-1), nodes].map((some) => some.map(({ name }) => name))) {
+    for (const name of operator.wanted.service.keys())
+      await operator.apply({ set: "endpoints", name, to: { nodes: names } });
+    await Bun.sleep(settledMs);
+    await checkSurfaces(world, invariants);
+  }
 }
 
 async function act(world: World, { addresses, announcers }: Invariants, action: Action): Promise<void> {

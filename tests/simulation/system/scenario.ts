@@ -1,4 +1,5 @@
 import { Dice, randomFrom } from "../random.ts";
+import { type Annotating, annotatings } from "./world/annotations.ts";
 import { apiFaultKinds } from "./world/api.ts";
 import { type Change, invalidObjects, poolStems, routers, type Settings, tenants } from "./world/changes.ts";
 import type { Fault } from "./world/faults.ts";
@@ -16,14 +17,18 @@ export interface Scenario {
   readonly strangerHas?: readonly string[];
   /** Whether nodes answer for the cluster IPs of the API server and the webhook; absent: these have no endpoints. */
   readonly clusterIps?: "served" | "dropped";
+  /** Speakers have NET_ADMIN, every node serves, and clients hold connections. */
+  readonly hasFlows?: boolean;
   /** Applied before the product starts. */
   readonly setup: readonly Change[];
   /** After each episode the cluster has to recover, and rests. */
   readonly episodes: readonly (readonly Action[])[];
   /** 0: the run ends as soon as the cluster has recovered from the last episode. */
   readonly restMs: number;
-  /** An episode of one change is previewed first, and findings are compared after each episode. */
+  /** An episode of one change is previewed first, and problems are compared after each episode. */
   readonly isPreviewed?: boolean;
+  /** Written one after the other at the end, each with a preview. */
+  readonly annotatings?: readonly Annotating[];
 }
 
 export interface Size {
@@ -74,12 +79,30 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
   };
 }
 
+/** Drains, moving Pods, updates and reboots, some of them at once. */
+export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
+  const dice = new Dice(randomFrom(seed ^ 0x1111_1111));
+  const { nodes = dice.between(3, 5), episodes = 2 } = size;
+  const author = new Author(dice, nodes, 1);
+  return {
+    ...{ seed, nodes, controllers: 1, restMs: 0, clusterIps: "served", hasFlows: true },
+    setup: author.flowSetup(),
+    episodes: Array.from({ length: episodes }, () => author.flowEpisode()),
+  };
+}
+
+const seedsForAllAnnotations = 12;
+
 /** A random state, from an episode with faults, and then one change at a time. */
 export function previewScenarioOf(seed: number, size: Size = {}): Scenario {
   const scenario = faultScenarioOf(seed, size);
   const author = new Author(new Dice(randomFrom(seed ^ 0x3333_3333)), scenario.nodes, scenario.controllers);
   const changes = Array.from({ length: 6 }, () => [{ atMs: 0, ...author.change() }]);
-  return { ...scenario, restMs: 0, isPreviewed: true, episodes: [...scenario.episodes, ...changes] };
+  const episodes = [...scenario.episodes, ...changes];
+  const drawn = annotatings.filter(
+    (_, index) => index % seedsForAllAnnotations === seed % seedsForAllAnnotations,
+  );
+  return { ...scenario, restMs: 0, isPreviewed: true, episodes, annotatings: drawn };
 }
 
 /** Other operators write pools that conflict, at the same moment or nearly so, and no webhook stops them. */
@@ -138,6 +161,44 @@ class Author {
       ...this.setup().filter(({ set }) => set === "l2" || set === "bgp" || set === "peer"),
       ...tenantServices.flatMap((name) => [this.#endpoints(name), this.#service(name)]),
     ];
+  }
+
+  flowSetup(): Change[] {
+    return [
+      ...pools.map((name): Change => ({ set: "pool", name, to: { first: 1, last: 5 } })),
+      { set: "l2", name: "l2", to: { pools: ["lan"], servesFromAll: true } },
+      { set: "bgp", name: "bgp", to: { pools: ["routed"], servesFromAll: true } },
+      { set: "peer", name: "external", to: { holdSeconds: 3 } },
+      ...services.slice(0, 4).flatMap((name, at): Change[] => [
+        this.#endpoints(name),
+        {
+          set: "service",
+          name,
+          to: { families: ["IPv4"], port: 80, pool: pools[at % 2], isLocal: at < 2 },
+        },
+      ]),
+    ];
+  }
+
+  flowEpisode(): Action[] {
+    const { dice } = this;
+    const node = () => dice.pick(this.#nodes);
+    const changes = Array.from(
+      { length: dice.between(3, 8) },
+      (): Change =>
+        dice.chance(0.5)
+          ? this.#endpoints(dice.pick(services.slice(0, 2)))
+          : { set: "node", name: node(), to: { zone: "a", isDrained: dice.chance(0.6) } },
+    );
+    const forMs = dice.between(100, 8_000);
+    const fault = dice.pick<Fault>([
+      // Until its hold time ends, the router would send to a node without rules.
+      { fault: "reboot", node: node(), forMs: forMs + 3_000 },
+      { fault: "replace", component: "speaker", node: node(), forMs },
+    ]);
+    return [...changes, fault]
+      .map((action) => ({ atMs: dice.between(0, dice.pick([100, 3_000, 10_000])), ...action }))
+      .sort((a, b) => a.atMs - b.atMs);
   }
 
   /** Services answer through any subset of the nodes. Sometimes a node stops delivering meanwhile. */

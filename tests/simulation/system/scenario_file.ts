@@ -9,7 +9,9 @@ const schema = v.strictObject({
   ...{ seed: v.number(), nodes: v.number(), controllers: v.number(), restMs: v.number() },
   strangerHas: v.optional(v.array(v.string())),
   clusterIps: v.optional(v.picklist(["served", "dropped"])),
+  hasFlows: v.optional(v.boolean()),
   isPreviewed: v.optional(v.boolean()),
+  annotatings: v.optional(v.array(v.object({ kind: v.string(), annotation: v.string(), value: v.string() }))),
   setup: v.array(change),
   episodes: v.array(v.array(v.intersect([v.object({ atMs: v.number() }), v.union([change, fault])]))),
 });

@@ -16,6 +16,7 @@ export async function shrink(
     await thin(best.episodes, (episodes) => attempt({ episodes }));
     for (const [index, episode] of best.episodes.entries())
       await thin(episode, (actions) => attempt({ episodes: best.episodes.with(index, actions) }));
+    await thin(best.annotatings ?? [], (annotatings) => attempt({ annotatings }));
     await thin(best.setup, (setup) => attempt({ setup }));
     for (const nodes of new Set([3, best.nodes >> 1, best.nodes - 1]))
       if (nodes >= 3 && nodes < best.nodes) await attempt({ nodes });

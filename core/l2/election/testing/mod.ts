@@ -16,7 +16,13 @@ export function electOne(
   { incumbent, spread }: GroupFacts = {},
   nowMs = Number.POSITIVE_INFINITY,
 ): Pick<Layer2Election, "winner" | "interfaces" | "ranking" | "blocked" | "note"> {
-  const members = { addresses: [address], firstAddress: address, services, incumbent };
+  const members = {
+    addresses: [address],
+    firstAddress: address,
+    services,
+    incumbent,
+    isPassingKnown: new Electorate(cluster).isPassingKnown,
+  };
   const group = new ElectionGroup(members, advertisements);
   const [{ winner, interfaces, ranking, blocked, note }] = elect(
     group,

@@ -9,9 +9,11 @@ import type { Client } from "../world/client.ts";
 import type { World } from "../world/world.ts";
 import type { Addresses } from "./addresses.ts";
 import { difference } from "./difference.ts";
+import { reachedServices } from "./problems.ts";
 
 /** What the network shows. */
 interface Seen {
+  readonly reached: readonly string[];
   /** By Service. */
   readonly addresses: Map<string, readonly string[]>;
   readonly announcers: Map<string, string[]>;
@@ -30,19 +32,35 @@ export class Previews {
   /** Previews the change, and returns the check for the time after it; undefined if the console cannot make it. */
   async before(change: Change): Promise<(() => void) | undefined> {
     const asked = await this.#inConsole(change);
+    return asked && (await this.of(asked, { isGuess: false }));
+  }
+
+  /** With `isGuess`, what the preview calls unknown may go wrong, and nothing is checked then. */
+  async of(asked: ConsoleChange, { isGuess }: { isGuess: boolean }): Promise<(() => void) | undefined> {
     const pod = this.world.pods.filter(({ component }) => component === "controller").at(-1);
-    if (!asked) return undefined;
     const { loop, connection, clock } = runningControllers.get(pod.name);
     const outcome = await pod.process.run(() =>
       new UserActions(connection, loop.state, clock).preview(adminToken, asked),
     );
-    if (!outcome.ok) return undefined;
+    if (!outcome.ok || (isGuess && outcome.value.effects.unknown.length > 0)) return undefined;
     const [{ effects }, before] = [outcome.value, this.#see()];
     this.world.scheduler.trace("preview", JSON.stringify(effects));
     return () => {
-      const wrong = difference(expectedLines(before, effects), linesOf(before, this.#see(), effects));
+      const after = this.#see();
+      const { service: services } = this.world.operator.wanted;
+      const lost = before.reached.filter((service) => {
+        const wanted = services.get(service.slice("default/".length));
+        return wanted && !wanted.isClusterIP && !after.reached.includes(service);
+      });
+      const wrong = difference(
+        [
+          ...expectedLines(before, effects),
+          ...effects.unreachable.map(({ service }) => `${service} is lost`),
+        ],
+        [...linesOf(before, after, effects), ...lost.map((service) => `${service} is lost`)],
+      );
       if (wrong)
-        this.world.scheduler.fail("true-preview", `the preview of ${JSON.stringify(change)} ${wrong}`);
+        this.world.scheduler.fail("true-preview", `the preview of ${JSON.stringify(asked)} ${wrong}`);
     };
   }
 
@@ -80,6 +98,7 @@ export class Previews {
       return [...new Set([...layer2, ...bgp])];
     };
     return {
+      reached: reachedServices(this.world, this.addresses, this.client),
       addresses: new Map(held),
       announcers: new Map(held.map(([service, addresses]) => [service, announcersOf(service, addresses)])),
       sessions: new Map(
@@ -134,7 +153,10 @@ function linesOf(before: Seen, after: Seen, effects: Effects): string[] {
 }
 
 /** A preview does not name the announcers of a Service that gets other addresses. */
-function describe({ addresses, announcers, sessions }: Omit<Seen, "prefixes">, effects: Effects): string[] {
+function describe(
+  { addresses, announcers, sessions }: Omit<Seen, "prefixes" | "reached">,
+  effects: Effects,
+): string[] {
   const moved = new Set(effects.addresses.map(({ service }) => service));
   const lines = (map, verb) => [...map].flatMap(([name, all]) => all.map((one) => `${name} ${verb} ${one}`));
   return [

@@ -90,7 +90,11 @@ export class Scheduler {
     this.fail("no-crash", `${running?.process.name} threw ${error instanceof Error ? error.stack : error}`);
   }
 
+  /** If set, all other invariants are off. */
+  only: ReadonlySet<string> | undefined;
+
   readonly fail: Fail = (invariant, message) => {
+    if (this.only?.has(invariant) === false) return;
     this.failure ??= { invariant, message, atMs: this.nowMs, step: this.step };
   };
 

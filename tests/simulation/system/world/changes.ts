@@ -46,8 +46,8 @@ export interface Settings {
   endpoints: { nodes: string[] };
   node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
   pool: { first: number; last: number };
-  l2: { pools: string[]; zone?: string; failback?: string; isSpread?: boolean };
-  bgp: { pools: string[]; zone?: string; community?: string; localPref?: number };
+  l2: { pools: string[]; zone?: string; failback?: string; isSpread?: boolean; servesFromAll?: boolean };
+  bgp: { pools: string[]; zone?: string; community?: string; localPref?: number; servesFromAll?: boolean };
   peer: { holdSeconds: number; zone?: string; hasBfd?: boolean; isGraceful?: boolean };
   invalid: Record<string, never>;
   /** A pool that no Service uses. It conflicts with the others that have one of its blocks. */
@@ -116,18 +116,23 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
     configObject("IPAddressPool", name, {
       addresses: poolAddresses(name, range).map((all) => `${all[0]}-${all.at(-1)}`),
     }),
-  l2: (name, { pools, zone, failback, isSpread }) =>
+  l2: (name, { pools, zone, failback, isSpread, servesFromAll }) =>
     configObject(
       "L2Advertisement",
       name,
       { ipAddressPools: pools, ...nodeSelectors(zone) },
-      annotations({ failback, spread: isSpread && "bounded" }),
+      annotations({ failback, spread: isSpread && "bounded", "serve-from": servesFromAll && "all-nodes" }),
     ),
-  bgp: (name, { pools, zone, community, localPref }) =>
-    configObject("BGPAdvertisement", name, {
-      ...{ ipAddressPools: pools, ...(localPref && { localPref }), ...nodeSelectors(zone) },
-      ...(community && { communities: [community] }),
-    }),
+  bgp: (name, { pools, zone, community, localPref, servesFromAll }) =>
+    configObject(
+      "BGPAdvertisement",
+      name,
+      {
+        ...{ ipAddressPools: pools, ...(localPref && { localPref }), ...nodeSelectors(zone) },
+        ...(community && { communities: [community] }),
+      },
+      annotations({ "serve-from": servesFromAll && "all-nodes" }),
+    ),
   peer(name, { holdSeconds, zone, hasBfd, isGraceful }) {
     const { address, asn } = routers[name as keyof typeof routers];
     return configObject("BGPPeer", name, {

@@ -1,7 +1,18 @@
 import { type Json, mergePatch } from "#controller/console/merge_patch.ts";
 import type { KubeClient } from "#k8s/mod.ts";
+import type { Change as ConsoleChange } from "#server/ports.ts";
 import { resourceOf } from "../../objects.ts";
+import type { Annotating } from "./annotations.ts";
 import { type Change, type Kind, objectOf, poolAddresses, type Settings } from "./changes.ts";
+
+const setOfKind = {
+  Service: "service",
+  Node: "node",
+  IPAddressPool: "pool",
+  L2Advertisement: "l2",
+  BGPAdvertisement: "bgp",
+  BGPPeer: "peer",
+};
 
 /** Changes the cluster's objects and remembers what they say. The invariants read it here, not from the product. */
 export class Operator {
@@ -50,6 +61,21 @@ export class Operator {
     const [before, after] = [this.wanted[set].get(name), to].map((settings) => objectOf[set](name, settings));
     const patch = mergePatch(before as Json, after as Json) ?? {};
     return this.client.patch(resourceOf(after), after.metadata, "merge", patch, { dryRun: true });
+  }
+
+  /** On one of the objects of that kind; undefined if there is none. */
+  annotationChange({ kind, annotation, value }: Annotating, random: number): ConsoleChange | undefined {
+    const names = [...this.wanted[setOfKind[kind]].keys()];
+    const name = names[Math.floor(random * names.length)];
+    const target = { kind, name, namespace: kind === "Service" ? "default" : undefined };
+    return name && { what: "patch", target, patch: { metadata: { annotations: { [annotation]: value } } } };
+  }
+
+  /** {@link wanted} does not learn of it. */
+  async patch({ target: { kind, name }, patch }: ConsoleChange): Promise<void> {
+    const set = setOfKind[kind];
+    const object = objectOf[set](name, this.wanted[set].get(name));
+    await this.client.patch(resourceOf(object), object.metadata, "merge", patch);
   }
 
   poolOf(address: string): string | undefined {

@@ -99,6 +99,7 @@ export class Pod {
       ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
       ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
       ...{ checksDelivery: true, standInMs: 60_000 },
+      keepConnectionsMs: this.host.hasNetAdmin ? 3_600_000 : undefined,
     });
   }
 }

@@ -59,8 +59,14 @@ export class World {
     process.env.KUBERNETES_SERVICE_HOST = this.controlPlane.address;
     process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
     for (const object of installation) await this.api.server.client.create(resourceOf(object), object);
-    for (const [index, { name }] of this.nodes.entries())
+    for (const [index, { name, address, hasNetAdmin }] of this.nodes.entries()) {
       await this.operator.apply({ set: "node", name, to: { zone: index % 2 === 0 ? "a" : "b" } });
+      const status = { addresses: [{ type: "InternalIP", address }] };
+      if (hasNetAdmin)
+        await this.api.server.client.patch(resources.nodes, { name, subresource: "status" }, "merge", {
+          status,
+        });
+    }
     for (const router of this.routers) router.start();
     if (!clusterIps) return;
     const objects = [

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { announcement, configOf, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { attention } from "./attention.ts";
-import { membership } from "./speakers.ts";
+import { membership } from "../speakers.ts";
+import { attention } from "./views.ts";
 
 const poolOf = (range, name = "first-pool", more = {}) =>
   configOf("IPAddressPool", name, { addresses: [range], ...more });
@@ -50,15 +50,21 @@ describe("attention()", () => {
       .send({ type: "contact", contact: { api, denials: [], cachedSince: 7, problem: "ECONNREFUSED" } });
     expect(attention(state)).toMatchObject([
       { severity: "critical", kind: "api-away", href: "/", text: "ECONNREFUSED", since: 7 },
-      { severity: "critical", kind: "speaker-silent", href: "/speakers" },
-      { severity: "critical", kind: "session-down", href: "/bgp", text: "Active: Bad Peer AS" },
-      { severity: "warning", kind: "service-pending", href: "/services/shop/web" },
+      { severity: "critical", kind: "speaker-silent", href: "/speakers/node2" },
+      {
+        severity: "critical",
+        kind: "session-down",
+        subject: "node1 – tor",
+        href: "/bgp/tor",
+        text: "Bad Peer AS",
+      },
       {
         severity: "warning",
         kind: "config-rejected",
         href: "/configuration",
         text: expect.stringContaining("nonsense"),
       },
+      { severity: "warning", kind: "service-pending", href: "/services/shop/web" },
     ]);
   });
 
@@ -66,7 +72,6 @@ describe("attention()", () => {
     [8, [layer2], []],
     [9, [layer2], ["warning pool-nearly-full"]],
     [10, [layer2], ["warning pool-full"]],
-    [1, [], ["critical pool-unadvertised"]],
     [0, [], ["warning pool-unadvertised"]],
   ])("a pool with %d of 10 addresses in use", (used, advertisements, expected) => {
     const cluster = start(poolOf("192.0.2.1-192.0.2.10"), ...advertisements);
@@ -74,9 +79,14 @@ describe("attention()", () => {
     expect(kinds(cluster)).toEqual(expected);
   });
 
+  test("a pool without an advertisement is critical once its Services are down", () => {
+    const cluster = start(poolOf("192.0.2.1-192.0.2.10")).service("web");
+    expect(kinds(cluster.pass(5_000))).toEqual(["critical pool-unadvertised", "critical no-announcer"]);
+  });
+
   test("reserved addresses count as taken", () => {
-    const pool = poolOf("192.0.2.1/32");
-    pool.metadata.annotations = { "metallb.io/reservations": "default/db=192.0.2.1" };
+    const pool = poolOf("192.0.2.1-192.0.2.2");
+    pool.metadata.annotations = { "metallb.io/reservations": "default/db=192.0.2.1; default/dns=192.0.2.2" };
     expect(kinds(start(pool, layer2))).toEqual(["warning pool-full"]);
   });
 
@@ -127,8 +137,8 @@ describe("attention()", () => {
   test("lists findings, but an unadvertised pool only once", () => {
     const cluster = start(poolOf("192.0.2.0/24")).speaker("node1", { gateways: ["192.0.2.254"] });
     expect(attention(cluster.state).map(({ kind, subject, href }) => `${kind} ${subject} ${href}`)).toEqual([
-      "pool-unadvertised first-pool /pools/first-pool",
       "config-lint IPAddressPool first-pool /configuration",
+      "pool-unadvertised first-pool /pools/first-pool",
     ]);
   });
 

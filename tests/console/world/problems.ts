@@ -29,6 +29,7 @@ export function addIssues(world: World): void {
   }
   world.attention.push({
     severity: "warning",
+    code: "config.rejected",
     kind: "config-rejected",
     subject: "IPAddressPool/overlapping spec.addresses[0]",
     text: message,
@@ -43,6 +44,7 @@ export function addAttention(world: World): void {
   )) {
     world.attention.push({
       severity: "critical",
+      code: "conflict.owned",
       kind: "address-conflict",
       subject: address,
       why: reason("conflict.owned", { address, mac, ownMac, interface: on, node }),
@@ -55,6 +57,7 @@ export function addAttention(world: World): void {
   if (blocked) {
     world.attention.push({
       severity: "warning",
+      code: "ring.blocked",
       kind: "ring-blocked",
       subject: blocked.node,
       why: reason("ring.blocked", { node: blocked.node, port: 7_947 }),
@@ -66,6 +69,7 @@ export function addAttention(world: World): void {
   if (silent) {
     world.attention.push({
       severity: "critical",
+      code: "speaker.silent",
       kind: "speaker-silent",
       subject: silent.node,
       text: silent.error ?? "",
@@ -79,6 +83,7 @@ export function addAttention(world: World): void {
   if (firstDown) {
     world.attention.push({
       severity: "warning",
+      code: "bgp.session-down",
       kind: "session-down",
       subject: `${firstDown.node} → ${firstDown.peer}`,
       text: firstDown.lastError?.text ?? "",
@@ -92,6 +97,7 @@ export function addAttention(world: World): void {
   if (firstWaiting?.pending) {
     world.attention.push({
       severity: "warning",
+      code: "service.pending",
       kind: "service-pending",
       subject: `${firstWaiting.namespace}/${firstWaiting.name}`,
       why: firstWaiting.pending,

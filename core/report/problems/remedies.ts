@@ -1,80 +1,64 @@
 /* What an admin can do about a problem. A remedy is only offered; it goes through the preview like any other change. */
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { l2Annotations, poolAnnotations, type Resource, serviceAnnotations } from "#core/config/mod.ts";
+import { l2Annotations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
+import { problemTable, type RemedyCode, type Subject } from "#core/problem/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { subnetsOf } from "./nodes.ts";
-import type { Problem, Remedy } from "./shapes/overview.ts";
-import { namedNodes, sessionRows } from "./speakers.ts";
+import { subnetsOf } from "../nodes.ts";
+import { annotationsOf, storedObject } from "../objects.ts";
+import type { Remedy } from "../shapes/overview.ts";
+import { namedNodes, sessionRows } from "../speakers.ts";
+import type { Detected } from "./detected.ts";
 
 type Target = Remedy["target"];
-type Mend = (state: ClusterState, target: Target, params: Reason["params"]) => Remedy | undefined;
+/** Undefined: it cannot be mended in this way now. */
+type Mend = (state: ClusterState, target: Target, why: Reason) => Remedy | undefined;
 
-const byReason: Partial<Record<Reason["code"], Mend>> = {
-  "bgp.other-as": useRouterAs,
-  "lint.node-address": excludeNodeAddresses,
-  "lint.gateway": (state, pool, { address }) => exclude(state, pool, [String(address)]),
-  "lint.subnet-edge": (state, pool, { address }) => exclude(state, pool, [String(address)]),
-  "lint.bgp-inside-subnet": (state, pool) => advertise(state, pool, "L2Advertisement"),
-  "lint.subnet-on-some-nodes": (state, pool) => {
+const mends: Readonly<Record<RemedyCode, Mend>> = {
+  "remedy.edit": edit,
+  "remedy.add-addresses": (_, target) => ({ label: reason("remedy.add-addresses"), target }),
+  "remedy.use-as": useRouterAs,
+  "remedy.graceful-restart": useGracefulRestart,
+  "remedy.exclude": (state, pool, { code, params }) =>
+    code === "lint.node-address"
+      ? excludeNodeAddresses(state, pool)
+      : exclude(state, pool, [String(params.address)]),
+  "remedy.announce": (state, pool) => advertise(state, pool, fittingAdvertisement(state, pool)),
+  "remedy.announce-layer2": (state, pool) => advertise(state, pool, "L2Advertisement"),
+  "remedy.announce-bgp": (state, pool) => advertise(state, pool, "BGPAdvertisement"),
+  "remedy.require-route": (state, pool) => {
     const patch = annotating(l2Annotations.requireConnectedRoute.patch("true"));
     const target = onlyL2Advertisement(state, pool);
     return target && { label: reason("remedy.require-route"), target, patch };
   },
-  "lint.rp-filter-bgp": (_, target) => {
+  "remedy.return-via-peer": (_, target) => {
     const patch = annotating(poolAnnotations.returnVia.patch("peer"));
     return { label: reason("remedy.return-via-peer"), target, patch };
   },
-  "lint.interface-missing": useEveryInterface,
-  "lint.subnet-on-other-interface": useEveryInterface,
-  "annotation.misspelt": renameAnnotation,
-  "pool.unknown": (_, target) => {
-    const patch = annotating(serviceAnnotations.addressPool.patch(null));
-    return { label: reason("remedy.any-pool"), target, patch };
-  },
-  "address.malformed": unpin,
-  "address.outside-pools": unpin,
-  "address.other-pool": unpin,
-  "address.taken": unpin,
-  "address.port-taken": unpin,
-  "address.sharing-key": unpin,
-  "address.excluded": unpin,
-  "address.reserved": unpin,
+  "remedy.every-interface": useEveryInterface,
+  "remedy.rename": renameAnnotation,
+  "remedy.any-pool": dropRequest,
+  "remedy.any-address": dropRequest,
 };
 
-export function remedyFor(state: ClusterState, problem: Problem): Remedy | undefined {
-  const { kind, why } = problem;
-  const target = targetOf(problem);
-  if (!target) return undefined;
-  if (kind === "pool-unadvertised") return advertise(state, target, fittingAdvertisement(state, target));
-  const isFull = kind === "pool-full" || kind === "pool-nearly-full";
-  const isEditable = target.kind !== "Service" && target.kind !== "Node";
-  const edit = isEditable
-    ? { label: reason(isFull ? "remedy.add-addresses" : "remedy.edit"), target }
-    : undefined;
-  return (why && byReason[why.code]?.(state, target, why.params)) ?? edit;
+export function remedyFor(state: ClusterState, { code, subject, why }: Detected): Remedy | undefined {
+  const { remedy } = problemTable[code];
+  const { kind, name } = subject;
+  if (remedy === undefined || kind === "Address" || kind === "Cluster") return undefined;
+  const target = kind === "Service" ? { kind, ...splitServiceKey(name) } : { kind, name };
+  return mends[remedy](state, target, why ?? reason(code)) ?? edit(state, target);
 }
 
-const objectKinds: readonly Target["kind"][] = [
-  "IPAddressPool",
-  "L2Advertisement",
-  "BGPAdvertisement",
-  "BGPPeer",
-  "BFDProfile",
-  "Community",
-  "Node",
-];
+/** The console has no form for Services and Nodes. */
+function edit(_: ClusterState, target: Target): Remedy | undefined {
+  return target.kind === "Service" || target.kind === "Node"
+    ? undefined
+    : { label: reason("remedy.edit"), target };
+}
 
-/** The object that the problem is about. */
-function targetOf({ kind, subject }: Problem): Target | undefined {
-  if (kind.startsWith("pool-")) return { kind: "IPAddressPool", name: subject };
-  if (kind === "session-down") return { kind: "BGPPeer", name: subject };
-  if (kind !== "service-pending" && !kind.startsWith("config-")) return undefined;
-  const [first, name] = subject.split(" ");
-  if (name === undefined) return { kind: "Service", ...splitServiceKey(subject) };
-  const objectKind = objectKinds.find((one) => one === first);
-  return objectKind && { kind: objectKind, name };
+function subjectOf({ kind, namespace, name }: Target): Subject {
+  return { kind, name: namespace === undefined ? name : `${namespace}/${name}` };
 }
 
 function annotating(annotations: Record<string, string | null>): Record<string, unknown> {
@@ -85,7 +69,7 @@ function annotating(annotations: Record<string, string | null>): Record<string, 
 function useRouterAs(
   state: ClusterState,
   target: Target,
-  { actual, asked }: Reason["params"],
+  { params: { actual, asked } }: Reason,
 ): Remedy | undefined {
   const isUsed = sessionRows(state).some(
     ({ peer, state: phase }) => peer === target.name && phase === "Established",
@@ -96,6 +80,16 @@ function useRouterAs(
     label: reason("remedy.use-as", { actual: Number(actual) }),
     target,
     patch: { spec: { peerASN: Number(actual) } },
+  };
+}
+
+/** The CRD lets the field be added, but not changed. */
+function useGracefulRestart(state: ClusterState, target: Target): Remedy | undefined {
+  if ("enableGracefulRestart" in Object(storedObject(state, target)?.spec)) return undefined;
+  return {
+    label: reason("remedy.graceful-restart"),
+    target,
+    patch: { spec: { enableGracefulRestart: true } },
   };
 }
 
@@ -111,7 +105,7 @@ function excludeNodeAddresses(state: ClusterState, pool: Target): Remedy | undef
 }
 
 function exclude(state: ClusterState, target: Target, addresses: readonly string[]): Remedy {
-  const excluded = annotationsOf(state, target)?.[poolAnnotations.exclude.name]?.trim();
+  const excluded = annotationsOf(state, subjectOf(target))?.[poolAnnotations.exclude.name]?.trim();
   const text = [excluded || [], addresses].flat().join(", ");
   const label = reason("remedy.exclude", { addresses: namedNodes(addresses) });
   return { label, target, patch: annotating(poolAnnotations.exclude.patch(text)) };
@@ -151,30 +145,27 @@ function useEveryInterface(state: ClusterState, pool: Target): Remedy | undefine
   return target && { label: reason("remedy.every-interface"), target, patch };
 }
 
-function renameAnnotation(state: ClusterState, target: Target, params: Reason["params"]): Remedy | undefined {
+function renameAnnotation(state: ClusterState, target: Target, { params }: Reason): Remedy | undefined {
   const [name, nearest] = [String(params.name), String(params.nearest)];
-  const annotations = annotationsOf(state, target) ?? {};
+  const annotations = annotationsOf(state, subjectOf(target)) ?? {};
   const value = annotations[name];
   if (value === undefined || nearest in annotations) return undefined;
   const patch = annotating({ [name]: null, [nearest]: value });
   return { label: reason("remedy.rename", { nearest }), target, patch };
 }
 
-function unpin(_: ClusterState, target: Target): Remedy {
+/** For a Service that waits because of what it asks for. */
+function dropRequest({ book }: ClusterState, target: Target, { code }: Reason): Remedy | undefined {
+  if (code === "pool.unknown") {
+    const patch = annotating(serviceAnnotations.addressPool.patch(null));
+    return { label: reason("remedy.any-pool"), target, patch };
+  }
+  const view = book.view(subjectOf(target).name);
+  const isPinned = view && (view.loadBalancerIP || serviceAnnotations.loadBalancerIps.text(view));
+  if (!isPinned || !(code.startsWith("address.") || code === "external.reserved")) return undefined;
   const patch = {
     ...annotating(serviceAnnotations.loadBalancerIps.patch(null)),
     spec: { loadBalancerIP: null },
   };
   return { label: reason("remedy.any-address"), target, patch };
-}
-
-function annotationsOf(
-  { book, nodes, configuration }: ClusterState,
-  { kind, namespace, name }: Target,
-): Readonly<Record<string, string>> | undefined {
-  if (kind === "Service") return book.view(`${namespace}/${name}`)?.annotations;
-  if (kind === "Node") return nodes.get(name)?.annotations;
-  const objects: readonly Resource[] = Object.values(configuration?.resources ?? {}).flat();
-  return objects.find((object) => object.kind === kind && object.metadata.name === name)?.metadata
-    .annotations;
 }

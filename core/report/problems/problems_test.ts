@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { overview } from "./overview.ts";
-import { poolDetail } from "./pools.ts";
+import { overview } from "../overview.ts";
+import { poolDetail } from "../pools.ts";
 
 const nodes = ["node1", "node2", "node3"];
 const pool = (range = "192.0.2.0/24", name = "lan") =>
@@ -70,7 +70,7 @@ describe("one problem for each cause", () => {
       routes,
       sessions: [refused(node), session({ node, peer: "other" })],
     }));
-    expect(lines(cluster)).toEqual(["session-down tor 1 0/1/0"]);
+    expect(lines(cluster)).toEqual(["session-down tor 1 0/1/0", "no-graceful-restart other 1"]);
   });
 
   test("a node that is down explains its sessions", () => {

@@ -1,0 +1,215 @@
+import * as v from "valibot";
+import { isEqual } from "#core/cluster/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { KubeError, resources, sleep } from "#k8s/mod.ts";
+import type { Context } from "../context.ts";
+import type { ApiAnswer } from "./api_server_probe.ts";
+import { statusFieldManager } from "./status_writer.ts";
+
+const source = "default/kubernetes";
+const serviceLabel = "kubernetes.io/service-name";
+const sliceSuffix = /-api-servers-ipv[46]$/;
+const everyMs = 1_000;
+const missesToLeave = 2;
+/** kubeadm gives this address to kubelets and kube-proxy. Anybody may read it. */
+const clusterInfo = { path: "/api/v1/namespaces/kube-public/configmaps/cluster-info", everyMs: 60_000 };
+
+const sliceSchema = v.object({
+  addressType: v.string(),
+  endpoints: v.nullish(v.array(v.object({ addresses: v.tuple([v.string()]) })), []),
+  ports: v.tuple([v.object({ port: v.number() })]),
+});
+
+interface ApiServer {
+  readonly address: string;
+  readonly addressType: string;
+  readonly port: number;
+}
+
+/**
+ * `metallb.io/endpoints-from`: gives Services in our namespace the API servers as endpoints. The slices stay while the
+ * controller is away. Kubernetes needs up to 25 s to notice a dead API server, so each is also asked directly.
+ */
+export class ApiServerEndpoints {
+  /** The Services with the annotation. */
+  readonly #asking = new Set<string>();
+  /** Undefined: they must be listed again. */
+  #servers: readonly ApiServer[] | undefined;
+  readonly #misses = new Map<string, number>();
+  readonly #answers = new Map<string, ApiAnswer>();
+  /** By name: our slices as they were written; undefined if that is not known. */
+  readonly #written = new Map<string, object | undefined>();
+  #given = { host: "", readAt: -Infinity };
+  #isRunning = false;
+  #lastError = "";
+
+  constructor(private readonly context: Context) {
+    const { caches, loop, namespace, signal } = context;
+    for (const slice of caches.slices.values())
+      if (slice.namespace === namespace && sliceSuffix.test(slice.name))
+        this.#written.set(slice.name, undefined);
+    for (const service of loop.state.services.keys()) this.#see(service);
+    loop.subscribe(({ event }) => {
+      if (event.type === "service") this.#see(event.service);
+      if (event.type !== "endpoints") return;
+      if (event.service === source) this.#servers = undefined;
+      // Somebody may have changed them.
+      if (this.#asking.has(event.service))
+        for (const name of this.#written.keys()) this.#written.set(name, undefined);
+    }, signal);
+  }
+
+  #see(service: string): void {
+    if (serviceAnnotations.endpointsFrom.read(this.context.loop.state.book.view(service) ?? {}))
+      this.#asking.add(service);
+    else this.#asking.delete(service);
+    if (!this.#isRunning && this.#hasWork) void this.#run();
+  }
+
+  get #hasWork(): boolean {
+    return this.#asking.size + this.#written.size + this.context.loop.state.apiAddressFindings.length > 0;
+  }
+
+  async #run(): Promise<void> {
+    const { clock, log, signal } = this.context;
+    this.#isRunning = true;
+    // Not within the loop's event.
+    await sleep(clock, 0, signal);
+    while (!signal.aborted && this.#hasWork) {
+      await this.#round().catch((error) => {
+        if (!signal.aborted && `${error}` !== this.#lastError)
+          log.warn("cannot update the endpoints of metallb.io/endpoints-from", { error: `${error}` });
+        this.#lastError = `${error}`;
+      });
+      await sleep(clock, everyMs, signal);
+    }
+    this.#isRunning = false;
+  }
+
+  async #round(): Promise<void> {
+    const { loop, namespace, signal } = this.context;
+    const views = [...this.#asking].flatMap((service) => loop.state.book.view(service) ?? []);
+    const isAllowed = (view: ServiceView): boolean =>
+      view.namespace === namespace && Object.keys(view.selector).length === 0;
+    const servers = views.some(isAllowed) ? await this.#probed() : [];
+    const findings = views.flatMap((view) =>
+      (isAllowed(view)
+        ? this.#faultsOf(view, servers)
+        : [reason("api-address.not-allowed", { namespace })]
+      ).map((why) => ({
+        service: `${view.namespace}/${view.name}`,
+        why,
+      })),
+    );
+    if (signal.aborted) return;
+    if (!isEqual(findings, loop.state.apiAddressFindings)) loop.send({ type: "apiAddress", findings });
+    // While Kubernetes lists none, the last ones are better than none.
+    if (servers.length > 0 || !views.some(isAllowed))
+      await this.#write(new Map(views.filter(isAllowed).flatMap((view) => this.#slicesOf(view, servers))));
+  }
+
+  async #probed(): Promise<readonly ApiServer[]> {
+    const { client, clock } = this.context;
+    const { askApiServer } = await import("./api_server_probe.ts");
+    const list = () =>
+      client.list(resources.endpointSlices, {
+        namespace: "default",
+        labelSelector: `${serviceLabel}=kubernetes`,
+      });
+    this.#servers ??= (await list()).items.flatMap((item) => {
+      const { success, output } = v.safeParse(sliceSchema, item);
+      if (!success) return [];
+      const { addressType, endpoints, ports } = output;
+      return endpoints.map(({ addresses: [address] }) => ({ address, addressType, port: ports[0].port }));
+    });
+    const servers = this.#servers;
+    await Promise.all(
+      servers.map(async ({ address, port }) => {
+        const answer = await askApiServer(address, port, "/readyz");
+        // A server that refuses anonymous requests is alive.
+        const isReady = answer !== undefined && answer.status < 500;
+        this.#misses.set(address, isReady ? 0 : (this.#misses.get(address) ?? 0) + 1);
+        if (answer) this.#answers.set(address, answer);
+      }),
+    );
+    const ready = servers.find(({ address }) => this.#misses.get(address) === 0);
+    if (ready && clock.steady() - this.#given.readAt >= clusterInfo.everyMs) {
+      const { body = "" } = (await askApiServer(ready.address, ready.port, clusterInfo.path)) ?? {};
+      const [, ipv6, other] = /server: https:\/\/(?:\[(.*?)\]|([\w.-]+))/.exec(body) ?? [];
+      this.#given = { host: ipv6 ?? other ?? "", readAt: clock.steady() };
+    }
+    return servers;
+  }
+
+  #faultsOf({ ingress }: ServiceView, servers: readonly ApiServer[]): Reason[] {
+    return ingress.flatMap((address) => {
+      const lacking = servers.filter(
+        (server) => this.#answers.get(server.address)?.certifies(address) === false,
+      );
+      const isAdvertised = servers.some((server) => server.address === address);
+      const where = isAdvertised ? "--advertise-address" : "kube-public/cluster-info";
+      return [
+        ...(lacking.length > 0
+          ? [
+              reason("api-address.missing-san", {
+                address,
+                servers: lacking.map((server) => server.address).join(", "),
+              }),
+            ]
+          : []),
+        ...(isAdvertised || this.#given.host === address
+          ? [reason("api-address.nodes-depend", { address, where })]
+          : []),
+      ];
+    });
+  }
+
+  #slicesOf(
+    { name: service, namespace, uid, ports }: ServiceView,
+    servers: readonly ApiServer[],
+  ): [string, object][] {
+    const nodes = [...this.context.loop.state.nodes.values()];
+    const isSilent = ({ address }: ApiServer): boolean => (this.#misses.get(address) ?? 0) >= missesToLeave;
+    return Array.from(
+      Map.groupBy(servers, ({ addressType }) => addressType),
+      ([addressType, all]) => {
+        const name = `${service}-api-servers-${addressType.toLowerCase()}`;
+        const labels = { [serviceLabel]: service, "endpointslice.kubernetes.io/managed-by": "metallb.io" };
+        const ownerReferences = [{ apiVersion: "v1", kind: "Service", name: service, uid }];
+        const endpoints = all.map((server) => ({
+          addresses: [server.address],
+          // If none answers, the fault is probably on our side.
+          conditions: { ready: !isSilent(server) || all.every(isSilent) },
+          nodeName: nodes.find(({ internalIPs }) => internalIPs.includes(server.address))?.name,
+        }));
+        const slice = {
+          ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType, endpoints },
+          metadata: { name, namespace, labels, ownerReferences },
+          ports: ports.map((each) => ({ name: each.name, protocol: "TCP", port: all[0]?.port })),
+        };
+        return [name, slice];
+      },
+    );
+  }
+
+  async #write(wanted: ReadonlyMap<string, object>): Promise<void> {
+    const { client, namespace } = this.context;
+    for (const [name, slice] of wanted) {
+      if (isEqual(slice, this.#written.get(name))) continue;
+      await client.patch(resources.endpointSlices, { name, namespace }, "apply", slice, {
+        fieldManager: statusFieldManager,
+        force: true,
+      });
+      this.#written.set(name, slice);
+    }
+    for (const name of this.#written.keys()) {
+      if (wanted.has(name)) continue;
+      await client.remove(resources.endpointSlices, name, namespace).catch((error) => {
+        if (!(error instanceof KubeError && error.code === 404)) throw error;
+      });
+      this.#written.delete(name);
+    }
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * What can be wrong, as one table. The console, `/api/v1`, `status`, `explain`, events, previews and `docs/problems.md`
+ * read a problem's severity, effect and remedy here. `core/report/problems` finds the problems.
+ *
+ * ```ts
+ * problemTable["lint.rp-filter-bgp"].effect; // "unreachable"
+ * ```
+ */
+export {
+  type ProblemEffect,
+  type ProblemKind,
+  type ProblemRow,
+  problemKinds,
+  type RemedyCode,
+} from "./row.ts";
+export { type Subject, type SubjectKind, subjectKinds } from "./subject.ts";
+export { isProblemCode, type ProblemCode, problemCodes, problemLink, problemTable, rowOf } from "./table.ts";

@@ -1,0 +1,60 @@
+import type { ReasonCode } from "#core/reason/mod.ts";
+
+/** Groups of problems with one title. `/api/v1` had these before it had codes. */
+export const problemKinds = [
+  "speaker-silent",
+  "address-conflict",
+  "no-announcer",
+  "session-down",
+  "service-pending",
+  "service-partial",
+  "pool-full",
+  "pool-nearly-full",
+  "pool-unadvertised",
+  "config-rejected",
+  "config-lint",
+  "ring-blocked",
+  "forbidden",
+  "pools-vanished",
+  "api-away",
+  "nftables",
+  "node-not-delivering",
+  "service-unanswered",
+  "service-not-delivered",
+  "no-graceful-restart",
+  "routes-not-installed",
+  "routes-not-used",
+] as const;
+export type ProblemKind = (typeof problemKinds)[number];
+
+/** What a problem does to the Services that it concerns. */
+export type ProblemEffect =
+  | "none"
+  /** They get no address. */
+  | "waiting"
+  /** No node announces them. If the problem is silenced, another program is taken to do that. */
+  | "unannounced"
+  /** They are announced, but requests do not get through. */
+  | "unreachable"
+  /** A node or a peer is missing, and others serve. */
+  | "partial"
+  /** Requests from some networks may be lost. We do not know where the clients are, so they count as reachable. */
+  | "some-clients";
+
+export type RemedyCode = Extract<ReasonCode, `remedy.${string}`>;
+
+export interface ProblemRow {
+  readonly kind: ProblemKind;
+  /** "info" needs no attention. One that may be intended is critical while Services are down or wait because of it. */
+  readonly severity: "critical" | "warning" | "info";
+  readonly effect: ProblemEffect;
+  /** `metallb.io/ignore-findings` silences it, and it makes `status` end with 1 only if Services suffer. */
+  readonly mayBeIntended: boolean;
+  /** Only the speakers' reports show it. */
+  readonly needsSpeakers: boolean;
+  /** The next object of the same `kubectl apply` may end it. */
+  readonly awaitsObject: boolean;
+  /** A problem with one of these reasons is a part of this one, if this one's subject is among its causes. */
+  readonly explains: readonly ReasonCode[];
+  readonly remedy: RemedyCode | undefined;
+}

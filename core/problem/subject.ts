@@ -1,0 +1,21 @@
+export const subjectKinds = [
+  "IPAddressPool",
+  "L2Advertisement",
+  "BGPAdvertisement",
+  "BGPPeer",
+  "BFDProfile",
+  "Community",
+  "Service",
+  "Node",
+  "Address",
+  "Cluster",
+] as const;
+export type SubjectKind = (typeof subjectKinds)[number];
+
+/** What a problem is about, or one of its causes. */
+export interface Subject {
+  /** "Cluster" is for what has no object, such as the API server or a right. */
+  readonly kind: SubjectKind;
+  /** Of a Service `namespace/name`. Empty: any object of the kind. */
+  readonly name: string;
+}

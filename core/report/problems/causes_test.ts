@@ -1,0 +1,231 @@
+import { describe, expect, test } from "bun:test";
+import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { reasonText } from "#core/reason/mod.ts";
+import { electionOf } from "../expected.ts";
+import { overview } from "../overview.ts";
+import { isSameOutcome, Prediction } from "../prediction.ts";
+import { serviceDetail, servicePage } from "../services.ts";
+import { needsAttention } from "./views.ts";
+
+const nodes = ["node1", "node2", "node3"];
+const annotated = (object, annotations) => ({ ...object, metadata: { ...object.metadata, annotations } });
+const silenced = (object, code) => annotated(object, { "metallb.io/ignore-findings": code });
+const pool = (range) => configOf("IPAddressPool", "lan", { addresses: [range] });
+const lan = pool("192.0.2.1-192.0.2.9");
+const routed = pool("203.0.113.1-203.0.113.9");
+const l2 = configOf("L2Advertisement", "l2", {});
+const bgp = (spec = {}) => configOf("BGPAdvertisement", "bgp", spec);
+const peer = (name = "tor", more = { enableGracefulRestart: true }) =>
+  configOf("BGPPeer", name, {
+    myASN: 64512,
+    peerASN: 64513,
+    peerAddress: name === "tor" ? "192.0.2.254" : "192.0.2.253",
+    ...more,
+  });
+const onLan = { ...facts(), interfaces: [{ name: "eth0", connected: ["192.0.2.0/24"] }] };
+const route = (peers = ["tor"]) => ({ prefix: "203.0.113.1/32", services: ["default/web"], peers, since: 0 });
+const sending = { sessions: [session()], routes: [route()] };
+
+function running(objects, reportOf = (_node) => ({})) {
+  const cluster = new TestCluster();
+  for (const node of nodes) cluster.speaker(node, { facts: onLan, ...reportOf(node) });
+  return cluster
+    .configure(...objects)
+    .lead()
+    .service("web")
+    .pass(10_000);
+}
+
+/** What the overview, the exit code, the list and the Service's page say. */
+function surfaces({ state }) {
+  const { problems, services } = overview(state);
+  const query = { search: "", sort: "name", descending: false, state: "down", page: 1, pageSize: 9 };
+  const { isReachable, problem } = serviceDetail(state, "default/web");
+  return {
+    problems: problems.map(({ severity, code, effect }) => `${severity} ${code} ${effect?.down ?? 0}`),
+    reachable: services.reachable,
+    exitCode: Number(problems.some(needsAttention)),
+    listedAsDown: servicePage(state, query).total,
+    page: [isReachable, problem?.code],
+  };
+}
+const down = (code, severity = "critical") => ({
+  problems: [`${severity} ${code} 1`],
+  reachable: 0,
+  exitCode: 1,
+  listedAsDown: 1,
+  page: [false, code],
+});
+const fine = (...problems) => ({
+  problems,
+  reachable: 1,
+  exitCode: 0,
+  listedAsDown: 0,
+  page: [true, undefined],
+});
+
+describe("every surface says the same about", () => {
+  const strict = { returnPath: { strictInterfaces: ["eth0"] } };
+  test("strict rp_filter towards the router: down on all nodes, a warning on one", () => {
+    const objects = [routed, bgp(), peer()];
+    expect(surfaces(running(objects, () => ({ ...sending, ...strict })))).toEqual(down("lint.rp-filter-bgp"));
+    const onOne = running(objects, (node) => ({ ...sending, ...(node === "node1" && strict) }));
+    expect(surfaces(onOne)).toEqual(fine("warning lint.rp-filter-bgp 0"));
+  });
+
+  const discarding = {
+    ...sending,
+    delivery: {
+      failingNodes: [],
+      unanswered: [],
+      notForwarded: [{ peer: "tor", service: "default/web", address: "203.0.113.1" }],
+    },
+  };
+  test("a router that does not forward", () => {
+    expect(surfaces(running([routed, bgp(), peer()], () => discarding))).toEqual(down("bgp.not-forwarded"));
+    const quiet = running([routed, bgp(), silenced(peer(), "bgp.not-forwarded")], () => discarding);
+    expect(surfaces(quiet)).toEqual(fine());
+  });
+
+  test("one of two routers that does not forward", () => {
+    const both = {
+      ...discarding,
+      sessions: [session(), session({ peer: "other" })],
+      routes: [route(["tor", "other"])],
+    };
+    expect(surfaces(running([routed, bgp(), peer(), peer("other")], () => both))).toEqual(
+      fine("warning bgp.not-forwarded 0"),
+    );
+  });
+
+  test("an advertisement whose only peer is down, while another peer is up", () => {
+    const sessions = [session({ state: "Active" }), session({ peer: "other" })];
+    const cluster = running([routed, bgp({ peers: ["tor"] }), peer(), peer("other")], () => ({ sessions }));
+    expect(surfaces(cluster)).toEqual(down("bgp.session-down"));
+    expect(reasonText(serviceDetail(cluster.state, "default/web").pending)).toContain("session with tor");
+  });
+
+  test("a routed pool whose sessions are down, while layer 2 answers where nobody asks", () => {
+    const cluster = running([routed, l2, bgp(), peer()], (node) => ({
+      sessions: [session({ state: "Active" })],
+      announcements: node === "node1" ? [announcement("203.0.113.1")] : [],
+    }));
+    expect(surfaces(cluster)).toEqual(down("bgp.session-down"));
+  });
+
+  test("an address on a node's interface", () => {
+    const interfaces = [{ name: "eth0", mac: "", isUsable: true, addresses: ["192.0.2.1"] }];
+    const cluster = running([lan, l2], (node) => (node === "node3" ? { interfaces } : {}));
+    expect(surfaces(cluster)).toEqual(down("conflict.on-node"));
+    expect(reasonText(overview(cluster.state).problems[0].why)).toStartWith(
+      "node node3 has 192.0.2.1 on its interface eth0",
+    );
+  });
+
+  test("a pool that another program announces", () => {
+    expect(surfaces(running([routed]))).toEqual(down("lint.pool-unadvertised"));
+    expect(surfaces(running([silenced(routed, "lint.pool-unadvertised")]))).toEqual(fine());
+  });
+
+  test("a pool of one address for one Service", () => {
+    const announcements = [announcement("192.0.2.1")];
+    const cluster = running([pool("192.0.2.1/32"), l2], (node) =>
+      node === "node1" ? { announcements } : {},
+    );
+    expect(surfaces(cluster)).toEqual(fine());
+    expect(surfaces(cluster.service("second")).problems).toEqual(["critical pool.full 0"]);
+  });
+
+  test("a Service without endpoints that shares an announced address", () => {
+    const shared = (port) => ({
+      annotations: { "metallb.io/allow-shared-ip": "key", "metallb.io/loadBalancerIPs": "192.0.2.1" },
+      ports: [{ name: "", protocol: "TCP", port }],
+    });
+    const announcements = [announcement("192.0.2.1")];
+    const cluster = running([lan, l2], (node) => (node === "node1" ? { announcements } : {}));
+    cluster.service("web", shared(80), []).service("mail", shared(25)).pass(10_000);
+    expect(surfaces(cluster)).toEqual({ ...down("announce.no-endpoints", "warning"), reachable: 1 });
+  });
+
+  test.each([
+    [{}, "remedy.graceful-restart"],
+    [{ enableGracefulRestart: false }, "remedy.edit"],
+  ])("a BGPPeer with %j, whose connections an update cuts", (spec, remedy) => {
+    const cluster = running([routed, bgp(), peer("tor", spec)], () => sending);
+    expect(surfaces(cluster)).toEqual(fine("info bgp.restart-cuts 0"));
+    const { problems, attention } = overview(cluster.state);
+    expect([problems[0].remedy.label.code, attention]).toEqual([remedy, []]);
+  });
+});
+
+test("an address that another load balancer gave out is named, and goes to no other Service until it is released", () => {
+  const gateway = { loadBalancerClass: "example.org/gateway" };
+  const cluster = running([pool("192.0.2.1-192.0.2.2"), l2]).service("gateway", gateway);
+  cluster
+    .service("gateway", { ...gateway, ingress: ["192.0.2.2"] })
+    .service("next")
+    .pass(10_000);
+  expect(cluster.state.groups.addressesOf("default/next")).toEqual([]);
+  const { why } = overview(cluster.state).problems.find(({ code }) => code === "lint.other-class");
+  expect(why.params).toEqual({ class: "example.org/gateway", address: "192.0.2.2", pool: "lan" });
+  expect(cluster.service("gateway", gateway).state.groups.addressesOf("default/next")).toEqual(["192.0.2.2"]);
+});
+
+test("only a speaker without a report is said not to report", () => {
+  const codeWith = (report) =>
+    serviceDetail(running([lan, l2], () => report).state, "default/web").pending.code;
+  expect([{ build: "" }, { cachedSince: 1 }, {}].map(codeWith)).toEqual([
+    "announce.not-yet",
+    "announce.speaker-behind",
+    "announce.about-to",
+  ]);
+});
+
+test("the report's election waits for metallb.io/endpoint-delay, as the speakers do", () => {
+  const local = { externalTrafficPolicy: "Local" };
+  const cluster = running([lan, annotated(l2, { "metallb.io/endpoint-delay": "30s" })]);
+  const winner = () => electionOf(cluster.state, "192.0.2.1").winner;
+  const first = winner();
+  const other = nodes.find((node) => node !== first);
+  cluster.service("web", local, [other]).pass(40_000).service("web", local, [other, first]).pass(29_000);
+  expect([winner(), cluster.state.endpointHistory.young()]).toEqual([
+    other,
+    [["default/web", first, 50_000]],
+  ]);
+  expect(cluster.state.nextDeadline()).toBe(80_001);
+  cluster.pass(1_001);
+  expect(winner()).toBe(first);
+});
+
+describe("a preview", () => {
+  function predict({ state }, event) {
+    const prediction = new Prediction(state, state.after(event));
+    while (prediction.step());
+    return prediction;
+  }
+
+  test("names the Services that only layer 2 would announce, on a link without their subnet", () => {
+    const cluster = running([routed, l2, bgp(), peer()], () => sending);
+    expect(predict(cluster, cluster.configuration(routed, l2, peer())).effects().unreachable).toMatchObject([
+      { service: "default/web", why: { code: "lint.outside-subnets" } },
+    ]);
+  });
+
+  test("of a drain lists the Services that stay", () => {
+    const cluster = running([lan, l2]).service("pinned", { externalTrafficPolicy: "Local" }, ["node2"]);
+    const view = { ...cluster.state.nodes.get("node2"), annotations: { "metallb.io/drain": "true" } };
+    expect(predict(cluster, { type: "node", name: "node2", view }).effects().staying).toMatchObject([
+      { service: "default/pinned", why: { code: "predict.stays-local" } },
+    ]);
+  });
+
+  test("has another outcome only if another Service suffers", () => {
+    const cluster = running([lan, l2]);
+    const outcome = () => predict(cluster, cluster.configuration(pool("192.0.2.1-192.0.2.2"), l2)).outcome();
+    const shown = outcome();
+    cluster.service("inside");
+    expect(isSameOutcome(shown, outcome())).toBe(true);
+    cluster.service("outside");
+    expect(isSameOutcome(shown, outcome())).toBe(false);
+  });
+});

@@ -1,0 +1,76 @@
+/*
+ * One problem for each cause. A wrong AS number takes down a session on each node and every Service behind it, and each of
+ * these is detected. A problem whose row explains another one takes its place, and its Services.
+ */
+import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { problemTable, type Subject } from "#core/problem/mod.ts";
+import { isSilenced } from "../objects.ts";
+import type { Detected, Detector } from "./detected.ts";
+import { configurationDetectors } from "./of_configuration.ts";
+import { nodeDetectors } from "./of_nodes.ts";
+import { peerDetectors } from "./of_peers.ts";
+import { serviceProblems } from "./of_services.ts";
+import { unreachableProblems, unreachableServices } from "./reach.ts";
+
+/** Problems of one severity and harm stay in this order. */
+const detectors: readonly Detector[] = [
+  ...nodeDetectors,
+  ...peerDetectors,
+  unreachableProblems,
+  ...configurationDetectors,
+  serviceProblems,
+];
+
+/** A problem that no other explains, with those that it explains. */
+export type Explained = readonly [cause: Detected, ...effects: Detected[]];
+
+/** Everything that is found and not silenced. */
+export const detectedProblems: (state: ClusterState) => readonly Detected[] = cachedByRevision((state) => {
+  // A finding is made anew for each Service, but keeps its reason.
+  const blocked = Map.groupBy(unreachableServices(state), ([, { why }]) => why);
+  return detectors
+    .flatMap((detect) => detect(state))
+    .filter((problem) => !isSilenced(state, problem))
+    .map((problem) => {
+      const services = !problem.services && blocked.get(problem.why)?.map(([service]) => service);
+      return services ? { ...problem, services } : problem;
+    });
+});
+
+export const explainedProblems: (state: ClusterState) => readonly Explained[] = cachedByRevision((state) => {
+  const all = detectedProblems(state);
+  const bySubject = new Map<string, Detected[]>();
+  for (const problem of all.filter(({ code }) => problemTable[code].explains.length > 0))
+    for (const key of new Set([keyOf(problem.subject), keyOf({ ...problem.subject, name: "" })])) {
+      const same = bySubject.get(key) ?? [];
+      if (same.push(problem) === 1) bySubject.set(key, same);
+    }
+  const causeOf = (problem: Detected): Detected => {
+    const { code } = problem.why ?? problem;
+    for (const subject of problem.causes ?? []) {
+      const cause = bySubject
+        .get(keyOf(subject))
+        ?.find((each) => problemTable[each.code].explains.includes(code));
+      if (cause) return causeOf(cause);
+    }
+    return problem;
+  };
+  return Array.from(Map.groupBy(all, causeOf), ([cause, same]) => [
+    cause,
+    ...same.filter((each) => each !== cause),
+  ]);
+});
+
+/** For each Service that suffers: the problem that is shown for it. */
+export const problemsByService: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
+  (state) => {
+    const found = new Map<string, Detected>();
+    for (const all of explainedProblems(state))
+      for (const { services = [] } of all) for (const service of services) found.set(service, all[0]);
+    return found;
+  },
+);
+
+function keyOf({ kind, name }: Subject): string {
+  return `${kind} ${name}`;
+}

@@ -1,0 +1,47 @@
+/** Problems of pools and of the other objects. */
+import type { ClusterState } from "#core/cluster/mod.ts";
+import type { ConfigFinding } from "#core/config/mod.ts";
+import type { ProblemCode, SubjectKind } from "#core/problem/mod.ts";
+import { findingsOf, issuesOf } from "../findings.ts";
+import { fullPools } from "../pool_refusals.ts";
+import { poolRows } from "../pools.ts";
+import type { PoolCounts } from "../shapes/pools.ts";
+import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
+
+export const configurationDetectors: readonly Detector[] = [
+  withoutRoom,
+  rejected,
+  (state) => findingsOf(state).map(ofFinding),
+];
+
+const nearlyFullPercent = 90;
+
+function withoutRoom(state: ClusterState): Detected[] {
+  const awaited = new Set<string>();
+  for (const { key } of state.byStatus.pending)
+    for (const pool of fullPools(state.book.decision(key)?.trace ?? [])) awaited.add(pool);
+  return poolRows(state).flatMap(({ name: pool, ipv4, ipv6 }) => {
+    const subject = { kind: "IPAddressPool", name: pool } as const;
+    const percent = Math.max(takenPercent(ipv4), takenPercent(ipv6));
+    if (awaited.has(pool) || percent >= 100) return problemOf("pool.full", subject, { pool });
+    const used = Math.floor(percent);
+    return percent >= nearlyFullPercent ? problemOf("pool.nearly-full", subject, { pool, used }) : [];
+  });
+}
+
+/** Addresses that no new Service can get: held, reserved or cooling down. A single address is meant for one Service. */
+function takenPercent({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
+  return Number(total) <= 1 ? 0 : ((used + reserved + cooling) / Number(total)) * 100;
+}
+
+function rejected(state: ClusterState): Detected[] {
+  return grouped(issuesOf(state), ({ kind, name }) => `${kind} ${name}`).map((all) => {
+    const [{ kind, name }] = all;
+    const text = all.map(({ message }) => message).join("; ");
+    return { code: "config.rejected", subject: { kind: kind as SubjectKind, name }, text };
+  });
+}
+
+export function ofFinding({ kind, name, why }: ConfigFinding): Detected {
+  return { code: why.code as ProblemCode, subject: { kind: kind as SubjectKind, name }, why };
+}

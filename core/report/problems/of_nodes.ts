@@ -1,0 +1,137 @@
+/** Problems of the controller, the speakers, their nodes and the addresses there. */
+
+import {
+  type ClusterState,
+  type ComponentName,
+  compareNames,
+  effectOfMissingRight,
+  graceMs,
+  type MissingRight,
+} from "#core/cluster/mod.ts";
+import { isProblemCode, type Subject } from "#core/problem/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { whyRulesFail } from "../connections.ts";
+import { failingNodes, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
+import { addressesOnNodes, whyConflict } from "../expected.ts";
+import { whyNotPassing } from "../shares.ts";
+import { deadNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
+import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
+
+export const nodeDetectors: readonly Detector[] = [
+  ofController,
+  missingRights,
+  ofSpeakers,
+  notDelivering,
+  conflicts,
+  failingRules,
+  notPassing,
+];
+
+function node(name: string): Subject {
+  return { kind: "Node", name };
+}
+
+function ofController({ contact: { cachedSince: since, problem: text }, book }: ClusterState): Detected[] {
+  const found: Detected[] = [];
+  if (since !== undefined)
+    found.push({ code: "api.away", subject: { kind: "Cluster", name: "Kubernetes API" }, since, text });
+  if (book.isHolding) found.push(problemOf("pool.all-vanished", { kind: "IPAddressPool", name: "" }));
+  return found;
+}
+
+/** One for each right, also if many speakers lack it. */
+function missingRights({ contact, speakers }: ClusterState): Detected[] {
+  const missing = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Detected => {
+    const { why, severity } = effectOfMissingRight(part, verb, resource);
+    return {
+      code: severity === "critical" ? "right.missing" : "right.missing-minor",
+      subject: { kind: "Cluster", name: `${verb} ${resource}` },
+      why: reason(why, { part: who, verb, resource }),
+      since,
+    };
+  };
+  const reported = speakers.announcers
+    .states()
+    .flatMap(({ node, denials = [] }) => denials.map((denial) => ({ ...denial, node })))
+    .sort((a, b) => a.since - b.since);
+  return [
+    ...contact.denials.map((denial) => missing("controller", "controller", denial)),
+    ...grouped(reported, ({ verb, resource }) => `${verb} ${resource}`).map((all) =>
+      missing("speaker", `speaker ${namedNodes(all.map(({ node }) => node))}`, all[0]),
+    ),
+  ];
+}
+
+function ofSpeakers(state: ClusterState): Detected[] {
+  const dead = deadNodes(state);
+  const ready = nodesWithReadyPod(state);
+  return [
+    ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
+      const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
+      const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
+      return { code: "speaker.silent", subject: node(name), why, text, since };
+    }),
+    ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
+  ];
+}
+
+function notDelivering(state: ClusterState): Detected[] {
+  const found = failingNodes(state).map(({ node: name, why, since }): Detected => {
+    return { code: "delivery.failed", subject: node(name), why, since, causes: [node(name)] };
+  });
+  const podNetwork = podNetworkFault(state);
+  if (podNetwork) {
+    const { why } = podNetwork;
+    found.push({ code: "delivery.pod-network", subject: { kind: "Cluster", name: "Pod network" }, why });
+  }
+  for (const { service: name, why } of servicesFailingAlone(state))
+    if (!podNetwork?.services.has(name))
+      found.push({ code: "delivery.service-failed", subject: { kind: "Service", name }, why });
+  return found;
+}
+
+/** Addresses that several nodes answer for, and those that another host or a node's kernel has. */
+function conflicts(state: ClusterState): Detected[] {
+  const { announcers } = state.speakers;
+  const address = (name: string): Subject => ({ kind: "Address", name });
+  return [
+    ...[...state.contested]
+      .filter(([, since]) => state.hasLasted(since, graceMs.twoAnnouncers))
+      .map(([name, since]) => {
+        const nodes = announcers.answeringFor(name).sort(compareNames).join(", ");
+        return { ...problemOf("conflict.two-nodes", address(name), { nodes }), since };
+      }),
+    ...announcers.conflicts().map((conflict): Detected => {
+      const { phase, since } = conflict;
+      return {
+        code: `conflict.${phase}`,
+        subject: address(conflict.address),
+        why: whyConflict(conflict),
+        since,
+      };
+    }),
+    ...Array.from(addressesOnNodes(state), ([name, { params }]) =>
+      problemOf("conflict.on-node", address(name), params),
+    ),
+  ];
+}
+
+function failingRules({ speakers }: ClusterState): Detected[] {
+  return speakers.announcers.states().flatMap((report) => {
+    const why = whyRulesFail(report);
+    return why && isProblemCode(why.code) ? problemOf(why.code, node(report.node), why.params) : [];
+  });
+}
+
+/** One problem for all Services, because the cause is on the nodes. */
+function notPassing(state: ClusterState): Detected[] {
+  let first: { name: string; params: Reason["params"] } | undefined;
+  // The first by name, so that every reader of the cluster names the same one.
+  for (const name of state.groups.services()) {
+    const why = first && first.name < name ? undefined : whyNotPassing(state, name);
+    if (why) first = { name, params: why.params };
+  }
+  return first
+    ? [problemOf("connections.no-passing", { kind: "Service", name: first.name }, first.params)]
+    : [];
+}

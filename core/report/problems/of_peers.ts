@@ -1,0 +1,84 @@
+/** Problems of BGPPeers and their routers. */
+import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
+import { isProblemCode, type Subject } from "#core/problem/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { importProblems } from "../routing.ts";
+import { namedNodes, sessionRows, silentSpeakers } from "../speakers.ts";
+import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
+
+export const peerDetectors: readonly Detector[] = [sessionsDown, withoutGracefulRestart, routesNotInstalled];
+
+function peer(name: string): Subject {
+  return { kind: "BGPPeer", name };
+}
+
+function nodesOf(sessions: readonly BgpSessionRow[]): string[] {
+  return sessions.map(({ node }) => node);
+}
+
+/** One for each BGPPeer, and one for each session of a speaker that does not answer. */
+function sessionsDown(state: ClusterState): Detected[] {
+  const down = sessionRows(state).filter((session) => session.state !== "Established");
+  const reported = down.filter(({ node }) => state.speakers.announcers.stateOf(node));
+  const silent = new Set(silentSpeakers(state).map(({ node }) => node));
+  return [
+    ...grouped(reported, (session) => session.peer).map(sessionDown),
+    ...down
+      .filter(({ node }) => silent.has(node))
+      .map(
+        (session): Detected => ({
+          ...sessionDown([session]),
+          causes: [{ kind: "Node", name: session.node }],
+        }),
+      ),
+  ];
+}
+
+function sessionDown(sessions: readonly [BgpSessionRow, ...BgpSessionRow[]]): Detected {
+  const why = sessions.map(whyOtherAs).find(Boolean);
+  const telling = sessions.find(({ lastError }) => lastError) ?? sessions[0];
+  return {
+    code: why ? "bgp.other-as" : "bgp.session-down",
+    subject: peer(telling.peer),
+    why,
+    text: why ? undefined : (telling.lastError?.text ?? telling.state),
+    since: Math.min(...sessions.map(({ downSince, since }) => downSince ?? since)),
+    nodes: nodesOf(sessions),
+  };
+}
+
+function whyOtherAs({ lastError, address, peer, peerASN: asked }: BgpSessionRow): Reason | undefined {
+  if (lastError?.why) return lastError.why.code === "bgp.other-as" ? lastError.why : undefined;
+  // Speakers before 0.3.0 send only the text.
+  const [, actual] = /the peer says it is AS (\d+);/.exec(lastError?.text ?? "") ?? [];
+  return actual && asked
+    ? reason("bgp.other-as", { address, actual: Number(actual), peer, asked })
+    : undefined;
+}
+
+/** The router refuses it, or the BGPPeer does not ask for it. */
+function withoutGracefulRestart(state: ClusterState): Detected[] {
+  const up = sessionRows(state).filter((session) => session.state === "Established");
+  const refused = up.filter(({ lacksGracefulRestart }) => lacksGracefulRestart);
+  const reports = state.speakers.announcers.states();
+  const isUsed = (name: string): boolean =>
+    up.some((session) => session.peer === name) &&
+    reports.some(({ routes }) => routes.some(({ peers }) => peers.includes(name)));
+  return [
+    ...grouped(refused, (session) => session.peer).map((all) =>
+      problemOf("bgp.no-graceful-restart", peer(all[0].peer), {
+        peer: all[0].peer,
+        nodes: namedNodes(nodesOf(all)),
+      }),
+    ),
+    ...state.config.peers
+      .filter(({ name, enableGracefulRestart }) => !enableGracefulRestart && isUsed(name))
+      .map(({ name }) => problemOf("bgp.restart-cuts", peer(name), { peer: name })),
+  ];
+}
+
+function routesNotInstalled(state: ClusterState): Detected[] {
+  return importProblems(state).map(({ peer: name, why, nodes }) => {
+    return { code: isProblemCode(why.code) ? why.code : "accept.failed", subject: peer(name), why, nodes };
+  });
+}

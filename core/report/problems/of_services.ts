@@ -1,0 +1,119 @@
+/** Services that wait, or are not announced. Ten thousand may have the same reason, so they are taken in groups. */
+import {
+  type ClusterState,
+  cachedByRecord,
+  graceMs,
+  type ServiceRecord,
+  selectsPool,
+} from "#core/cluster/mod.ts";
+import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import { missingOf, whyUnannounced } from "../announcements.ts";
+import { fullPools } from "../pool_refusals.ts";
+import type { Detected } from "./detected.ts";
+import { isAnnouncedElsewhere, unreachableServices } from "./reach.ts";
+
+/** One Service's part of a problem. */
+interface Affected {
+  readonly code: ProblemCode;
+  readonly why: Reason | undefined;
+  /** That of its addresses, or a full one for which it waits. */
+  readonly pool: string | undefined;
+}
+
+/** So many Services are listed one by one, each with its own reason. */
+export const listedMax = 5;
+
+const explainable: ReadonlySet<string> = new Set(
+  Object.values(problemTable).flatMap(({ explains }) => explains),
+);
+
+const whyPartial = cachedByRecord((state, { key }) => missingOf(state, key)[0]?.why);
+const poolOf = cachedByRecord(({ book }, { key }) => book.announced(key)?.pool);
+
+/** In the order in which the Services got their status. */
+export function serviceProblems(state: ClusterState): Detected[] {
+  const groups = new Map<string, ServiceRecord[]>();
+  const { unannounced, partial, pending } = state.byStatus;
+  const inVain = Array.from(
+    unreachableServices(state).keys(),
+    (key) => state.services.get(key) as ServiceRecord,
+  ).filter(({ status }) => status === "announced");
+  for (const records of [unannounced, inVain, partial, pending])
+    for (const record of records) {
+      const affected = affectedOf(state, record);
+      if (!affected) continue;
+      const { code, why, pool } = affected;
+      const key = `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`;
+      const group = groups.get(key) ?? [];
+      if (group.push(record) === 1) groups.set(key, group);
+    }
+  return [...groups.values()]
+    .flatMap((group) => (group.length > listedMax ? [group] : group.map((record) => [record])))
+    .map((group) => detected(state, group));
+}
+
+function affectedOf(state: ClusterState, record: ServiceRecord): Affected | undefined {
+  const { key, status, since } = record;
+  if (status === "pending") {
+    const { pending: why, trace = [] } = state.book.decision(key) ?? {};
+    return { code: "service.pending", why, pool: fullPools(trace)[0] };
+  }
+  if (!state.hasLasted(since, graceMs.unannounced)) return undefined;
+  const pool = poolOf(state, record);
+  const obstacle = unreachableServices(state).get(key);
+  // Problems with the effect "unreachable" list their Services themselves.
+  if (obstacle)
+    return problemTable[obstacle.code].effect === "unreachable"
+      ? undefined
+      : { code: obstacle.code, why: obstacle.why, pool };
+  if (status === "partial") return { code: "service.partial", why: whyPartial(state, record), pool };
+  if (isAnnouncedElsewhere(state, key)) return undefined;
+  const why = whyUnannounced(state, key);
+  return { code: why.code === "announce.no-endpoints" ? why.code : "service.unannounced", why, pool };
+}
+
+function detected(state: ClusterState, group: readonly ServiceRecord[]): Detected {
+  const first = group[0] as ServiceRecord;
+  const affected = affectedOf(state, first) as Affected;
+  const { code, why } = affected;
+  return {
+    code,
+    subject: { kind: "Service", name: first.key },
+    why,
+    since: code === "service.pending" ? state.book.view(first.key)?.creationTimestampMs : first.since,
+    causes: causesOf(state, affected),
+    services: group.map(({ key }) => key),
+  };
+}
+
+/** The object that a reason names, if a problem of that object can explain it. */
+function blamedBy(why: Reason | undefined): Subject | undefined {
+  if (!why || !explainable.has(why.code)) return undefined;
+  if (why.code === "state.no-peer") return { kind: "BGPPeer", name: "" };
+  if (why.code === "pool.none" || why.code === "pool.all-vanished")
+    return { kind: "IPAddressPool", name: "" };
+  const { peer, address, pool, node } = why.params;
+  if (peer !== undefined) return { kind: "BGPPeer", name: String(peer) };
+  if (address !== undefined) return { kind: "Address", name: String(address) };
+  if (pool !== undefined) return { kind: "IPAddressPool", name: String(pool) };
+  return node === undefined ? undefined : { kind: "Node", name: String(node) };
+}
+
+/** What the reason blames, the pool, and its advertisements. */
+function causesOf({ config }: ClusterState, { why, pool }: Affected): Subject[] {
+  const causes = [blamedBy(why) ?? []].flat();
+  if (pool === undefined) return causes;
+  const advertisements = (
+    kind: Subject["kind"],
+    all: typeof config.l2Advertisements | typeof config.bgpAdvertisements,
+  ): Subject[] => all.flatMap((each) => (selectsPool(each, pool) ? { kind, name: each.name } : []));
+  const ofBgp = advertisements("BGPAdvertisement", config.bgpAdvertisements);
+  if (why?.code === "state.no-peer") return [...causes, ...ofBgp];
+  return [
+    ...causes,
+    { kind: "IPAddressPool", name: pool },
+    ...advertisements("L2Advertisement", config.l2Advertisements),
+    ...ofBgp,
+  ];
+}

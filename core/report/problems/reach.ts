@@ -1,0 +1,171 @@
+/*
+ * Whether clients reach a Service, as far as we know: it is announced, and no problem with the effect "unreachable"
+ * concerns it. Every surface asks here, for the real state and for a predicted one.
+ */
+import { type ClusterState, cachedByRevision, unroutedAddress } from "#core/cluster/mod.ts";
+import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import { rowOf } from "#core/problem/mod.ts";
+import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
+import { unansweredServices } from "../delivery.ts";
+import { expectedRoutes, isAdvertised } from "../expected.ts";
+import { lintFindings, silencedFindings } from "../findings.ts";
+import { clusterOf } from "../nodes.ts";
+import { isSilenced } from "../objects.ts";
+import { deadNodes, namedNodes } from "../speakers.ts";
+import { type Detected, grouped, problemOf } from "./detected.ts";
+import { ofFinding } from "./of_configuration.ts";
+
+/** With an address, and announced by us or by another program. Nothing is known that keeps clients from it. */
+export function isReachable(state: ClusterState, service: string): boolean {
+  const status = state.services.get(service)?.status;
+  if (!status || status === "pending") return false;
+  const isAnnounced = state.basis ? announcingNodes(state, service).length > 0 : status !== "unannounced";
+  if (!isAnnounced) return isAnnouncedElsewhere(state, service);
+  return state.basis ? !obstacleOf(state, service) : !unreachableServices(state).has(service);
+}
+
+/** An admin has silenced the reason why we do not announce it. */
+export function isAnnouncedElsewhere(state: ClusterState, service: string): boolean {
+  return findingsOn(state, silencedByPool(state), service).length > 0;
+}
+
+/** The problem that keeps requests from the Service although it is announced. */
+export function obstacleOf(state: ClusterState, service: string): Detected | undefined {
+  const finding = findingsOn(state, blockingByPool(state), service).find(
+    ({ nodes }) => !nodes || announcingNodes(state, service).every((node) => nodes.includes(node)),
+  );
+  if (finding) return ofFinding(finding);
+  return (
+    unanswered(state).get(service) ?? discardingRouter(state, service) ?? announcedInVain(state, service)
+  );
+}
+
+/** Announced Services that clients do not reach. */
+export const unreachableServices: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
+  (state) => {
+    const found = new Map<string, Detected>();
+    const { l2Advertisements, bgpAdvertisements } = state.config;
+    const hasBoth = l2Advertisements.length > 0 && bgpAdvertisements.length > 0;
+    const mayBeAny =
+      hasBoth || blockingByPool(state).size + discardingRouters(state).length + unanswered(state).size > 0;
+    for (const { key: service, status, endpointsReady } of state.services.values()) {
+      if (!mayBeAny && endpointsReady > 0) continue;
+      const obstacle = (status === "announced" || status === "partial") && obstacleOf(state, service);
+      if (obstacle) found.set(service, obstacle);
+    }
+    return found;
+  },
+);
+
+/** Those of the problems with the effect "unreachable" that are no findings. */
+export function unreachableProblems(state: ClusterState): Detected[] {
+  return [...unanswered(state).values(), ...discardingRouters(state).map(({ problem }) => problem)];
+}
+
+function announcingNodes(state: ClusterState, service: string): string[] {
+  return [...layer2Nodes(state, service), ...routingNodes(state, service)];
+}
+
+function layer2Nodes(state: ClusterState, service: string): string[] {
+  return state.groups.addressesOf(service).flatMap((address) => answeringFor(state, address));
+}
+
+type ByPool = ReadonlyMap<string, readonly ConfigFinding[]>;
+
+function byPool(findings: readonly ConfigFinding[], effect: "unannounced" | "unreachable"): ByPool {
+  return Map.groupBy(
+    findings.filter(({ why }) => rowOf(why)?.effect === effect),
+    ({ name }) => name,
+  );
+}
+
+const blockingByPool = cachedByRevision(
+  (state) => byPool(lintFindings(state), "unreachable"),
+  ["facts", "settled"],
+);
+const silencedByPool = cachedByRevision(
+  (state) => byPool(silencedFindings(state), "unannounced"),
+  ["facts", "settled"],
+);
+
+function findingsOn(state: ClusterState, findings: ByPool, service: string): ConfigFinding[] {
+  const pool = findings.size > 0 ? state.book.announced(service)?.pool : undefined;
+  if (pool === undefined) return [];
+  const subject = { service, pools: [pool], addresses: state.groups.addressesOf(service) };
+  return (findings.get(pool) ?? []).filter((finding) => concernsService(finding, subject, state.config));
+}
+
+const unanswered = cachedByRevision((state) => {
+  const all = unansweredServices(state).map(({ service: name, why }) => {
+    const code = why.code === "delivery.address-blocked" ? why.code : "delivery.unanswered";
+    return [name, problemOf(code, { kind: "Service", name }, why.params)] as const;
+  });
+  return new Map(all);
+});
+
+/** A router that does not forward the addresses of a pool in one family. */
+interface DiscardingRouter {
+  readonly problem: Detected;
+  readonly pool: string | undefined;
+  readonly isIpv6: boolean;
+}
+
+const discardingRouters = cachedByRevision((state): DiscardingRouter[] => {
+  const reported = state.speakers.announcers.states().flatMap(({ node, delivery }) =>
+    (delivery?.notForwarded ?? []).map((each) => {
+      return {
+        ...each,
+        node,
+        pool: state.book.announced(each.service)?.pool,
+        isIpv6: each.address.includes(":"),
+      };
+    }),
+  );
+  return grouped(reported, ({ peer, pool, isIpv6 }) => `${peer} ${pool} ${isIpv6}`).flatMap((all) => {
+    const [{ peer, address, pool, isIpv6 }] = all;
+    const nodes = namedNodes(all.map(({ node }) => node));
+    const problem = {
+      ...problemOf("bgp.not-forwarded", { kind: "BGPPeer", name: peer }, { peer, address, nodes }),
+      // Without BFD the router sends to a dead node until the hold time ends.
+      causes: Array.from(deadNodes(state), (name) => ({ kind: "Node", name }) as const),
+    };
+    return isSilenced(state, problem) ? [] : { problem, pool, isIpv6 };
+  });
+});
+
+/** Only if the Service has no other way: no announcer at layer 2, and no router that forwards. */
+function discardingRouter(state: ClusterState, service: string): Detected | undefined {
+  const all = discardingRouters(state);
+  if (all.length === 0 || layer2Nodes(state, service).length > 0) return undefined;
+  const pool = state.book.announced(service)?.pool;
+  const found = expectedRoutes(state, service).map(({ peer, route }) =>
+    all.find(
+      (router) =>
+        router.problem.subject.name === peer &&
+        router.pool === pool &&
+        router.isIpv6 === (route.prefix.address.family === "ipv6"),
+    ),
+  );
+  return found.includes(undefined) ? undefined : found[0]?.problem;
+}
+
+/** Its address is answered, but only for a Service that shares it, or on a link where no host asks for it. */
+function announcedInVain(state: ClusterState, service: string): Detected | undefined {
+  const { groups, services } = state;
+  const subject = { kind: "Service", name: service } as const;
+  const hasEndpoints = (key: string): boolean => (services.get(key)?.endpointsReady ?? 0) > 0;
+  if (!hasEndpoints(service) && groups.groupOf(service)?.services.some(hasEndpoints))
+    return problemOf("announce.no-endpoints", subject);
+  if (routingNodes(state, service).length > 0 || !isAdvertised(state, service, "bgpAdvertisements"))
+    return undefined;
+  const isOnLink = groups.addressesOf(service).some((text) =>
+    answeringFor(state, text).some((node) => {
+      const [facts, address] = [clusterOf(state).electorate.node(node)?.facts, parseAddress(text)];
+      return !facts || !address || unroutedAddress(facts, [], [address]) === undefined;
+    }),
+  );
+  const pool = { kind: "IPAddressPool", name: state.book.announced(service)?.pool ?? "" } as const;
+  if (isOnLink || isSilenced(state, { code: "lint.outside-subnets", subject: pool })) return undefined;
+  return { code: "service.unannounced", subject, why: whyUnrouted(state, service) };
+}

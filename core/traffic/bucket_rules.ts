@@ -1,0 +1,225 @@
+/*
+ * The nftables tables of `metallb.io/serve-from: all-nodes`. One lookup leads from a port to the chain of its members,
+ * and one from the flow's hash to a node. Ports with the same members share a chain. The tables are apart from those
+ * with the counters, which are listed at each scrape.
+ */
+import { sha256 } from "#core/bytes/mod.ts";
+import { checkHopLimit } from "#core/delivery/mod.ts";
+import type { Family } from "#core/net/mod.ts";
+import { type BucketMember, bucketCount, bucketOwners, searchOrder } from "./buckets.ts";
+import {
+  chainLines,
+  elements,
+  families,
+  familyOf,
+  isIcmpError,
+  type NftScript,
+  passedTtl,
+  passOnRules,
+  removal,
+  returnedTtl,
+  scriptOf,
+  timed,
+  udpFlows,
+  words,
+} from "./pass_on.ts";
+
+/** Times are steady ms. */
+export interface BucketRules {
+  readonly node: string;
+  /** Packets on other interfaces are from this node's Pods, and stay. */
+  readonly interfaces: readonly string[];
+  readonly ports: readonly PortRule[];
+  /** The kernel ends the rules then, so that they do not outlive the speakers. */
+  readonly untilMs: number;
+}
+
+/** The ports of one Service on one address. */
+export interface PortRule {
+  readonly address: string;
+  /** As `portKey` writes them. */
+  readonly ports: readonly string[];
+  readonly table: BucketTable;
+  readonly learnsUdpUntilMs: number;
+}
+
+export interface BucketTable {
+  /** The same for equal tables. */
+  readonly name: string;
+  /** This node has no gateway. */
+  readonly members: readonly (BucketMember & { readonly gateway: string | undefined })[];
+  /** `sessionAffinity: ClientIP`: the client's port is not hashed. */
+  readonly isSticky: boolean;
+}
+
+export function bucketTable(members: BucketTable["members"], isSticky: boolean): BucketTable {
+  const digest = sha256(new TextEncoder().encode(JSON.stringify([members, isSticky])));
+  return { name: `t${digest.subarray(0, 8).toHex()}`, members, isSticky };
+}
+
+export function portKey({ protocol, port }: { readonly protocol: string; readonly port: number }): string {
+  return `${protocol.toLowerCase()} . ${port}`;
+}
+
+/** Just before the counters, so that a packet counts on the node that serves it. */
+const priority = -121;
+const maps = ["owner", "first", "next"] as const;
+
+/** Where an ICMP error quotes the client's address and port, in bits from its own header. */
+const quoted = {
+  ipv4: ["@th,192,32", "@th,240,16"],
+  ipv6: ["@th,256,128", "@th,400,16"],
+} as const;
+
+/** `installed` is what the last scripts installed; undefined if that is not known. */
+export function bucketScripts(
+  installed: BucketRules | undefined,
+  wanted: BucketRules,
+  nowMs: number,
+): NftScript[] {
+  return families.flatMap((family) => {
+    const table = `${words[family].ip} metallb_buckets`;
+    const portsOf = (rules?: BucketRules) =>
+      rules?.ports.filter(({ address }) => familyOf(address) === family) ?? [];
+    const [before, after] = [portsOf(installed), portsOf(wanted)];
+    if (after.length === 0) return scriptOf(table, installed && before.length === 0 ? [] : removal(table));
+    const [had, has] = [tablesIn(before), tablesIn(after)];
+    return scriptOf(table, [
+      ...(before.length === 0 ? [...removal(table), ...declarations(family, table)] : []),
+      ...has
+        .values()
+        .flatMap((each) => (had.has(each.name) ? [] : tableLines(family, table, each, wanted.node))),
+      ...interfaceLines(table, before.length > 0 ? installed?.interfaces : [], wanted.interfaces),
+      ...portLines(table, { ...wanted, ports: after }, nowMs),
+      ...had.keys().flatMap((name) => (has.has(name) ? [] : deletion(table, name))),
+    ]);
+  });
+}
+
+function tablesIn(ports: readonly PortRule[]): Map<string, BucketTable> {
+  return new Map(ports.map(({ table }) => [table.name, table]));
+}
+
+function declarations(family: Family, table: string): string[] {
+  const { ip, type, ttl } = words[family];
+  const udp = udpFlows(family, table);
+  return [
+    `add table ${table}`,
+    `add set ${table} interfaces { type ifname; }`,
+    `add map ${table} ports { type ${type} . inet_proto . inet_service : verdict; flags timeout; }`,
+    `add map ${table} errors { type ${type} : verdict; flags timeout; }`,
+    `add set ${table} learning_udp { type ${type}; flags timeout; }`,
+    udp.declaration,
+    ...chainLines(table, {
+      prerouting: {
+        hook: `filter hook prerouting priority ${priority}`,
+        rules: ["ct status confirmed accept", `iifname @interfaces ${ttl} > ${returnedTtl} goto unknown`],
+      },
+      unknown: {
+        rules: [
+          // The delivery check is about this node.
+          `${ttl} ${checkHopLimit} accept`,
+          // A lookup during a change may find nothing, or a chain that is empty by then. The second one finds the new.
+          ...[1, 2].map(() => `${ip} daddr . meta l4proto . th dport vmap @ports`),
+          `${isIcmpError(family)} ${ip} daddr vmap @errors`,
+        ],
+      },
+      take_new: {
+        rules: [
+          "tcp flags & (syn | ack) == syn accept",
+          `${ip} daddr @learning_udp ${udp.learn}`,
+          `${udp.isOld} return`,
+          "meta l4proto != tcp accept",
+        ],
+      },
+    }),
+  ];
+}
+
+function tableLines(
+  family: Family,
+  table: string,
+  { name, members, isSticky }: BucketTable,
+  own: string,
+): string[] {
+  const { ip, ttl } = words[family];
+  const gateways = new Map(members.map(({ node, gateway }) => [node, gateway]));
+  const nodes = { owner: bucketOwners(members), ...searchOrder(members, own) };
+  const toOwnerTtl = passedTtl - 1;
+  const rulesFor = (client: readonly string[], isError: boolean): string[] => {
+    const hash = `jhash ${client.slice(0, isSticky ? 1 : 2).join(" . ")} mod ${bucketCount} seed 0x1`;
+    const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${name}_${map} drop`;
+    // A sender may take this node for the owner a moment before this one learns which UDP flows are old.
+    const atOwner = [
+      `meta l4proto udp ${ttl} ${toOwnerTtl} ${to("owner")}`,
+      `${ttl} >= ${toOwnerTtl} jump take_new`,
+    ];
+    return passOnRules(family, to("owner"), [
+      ...(isError ? [] : atOwner),
+      `${ttl} >= ${toOwnerTtl} ${ttl} set ${toOwnerTtl} ${to("first")}`,
+      `${ttl} > ${returnedTtl + 1} ${to("next")}`,
+    ]);
+  };
+  return [
+    ...maps.flatMap((map) => {
+      const entries = nodes[map].flatMap((node, bucket) => {
+        const gateway = node && gateways.get(node);
+        return gateway ? `${bucket} : ${gateway}` : [];
+      });
+      // Any integer of 32 bits will do as the key. With `typeof jhash`, nft 1.0.6 crashes when it lists the map.
+      return [
+        `add map ${table} ${name}_${map} { typeof meta length : ${ip} daddr; }`,
+        ...elements("add", table, `${name}_${map}`, entries),
+      ];
+    }),
+    ...chainLines(table, {
+      [name]: { rules: rulesFor([`${ip} saddr`, "th sport"], false).concat("accept") },
+      [`${name}_errors`]: { rules: rulesFor(quoted[family], true) },
+    }),
+  ];
+}
+
+function deletion(table: string, name: string): string[] {
+  return [
+    ...[name, `${name}_errors`].flatMap((chain) => [
+      `flush chain ${table} ${chain}`,
+      `delete chain ${table} ${chain}`,
+    ]),
+    ...maps.map((map) => `delete map ${table} ${name}_${map}`),
+  ];
+}
+
+function interfaceLines(
+  table: string,
+  before: readonly string[] = [],
+  after: readonly string[] = [],
+): string[] {
+  const quotedIn = (these: readonly string[], others: readonly string[]): string[] =>
+    these.filter((name) => !others.includes(name)).map((name) => `"${name}"`);
+  return [
+    ...elements("delete", table, "interfaces", quotedIn(before, after)),
+    ...elements("add", table, "interfaces", quotedIn(after, before)),
+  ];
+}
+
+/** All are replaced, because deleting an element that has expired is an error. */
+function portLines(table: string, { ports, untilMs }: BucketRules, nowMs: number): string[] {
+  // Two Services with one port on one address are not ours to choose between; the same key twice would be an error.
+  const chains = new Map(
+    ports.flatMap((rule) => rule.ports.map((port) => [`${rule.address} . ${port}`, rule.table.name])),
+  );
+  const byAddress = [...Map.groupBy(ports, ({ address }) => address)];
+  const contents = {
+    "map ports": [...chains].flatMap(([key, name]) => timed(key, untilMs, nowMs, `jump ${name}`)),
+    "map errors": byAddress.flatMap(([address, [first]]) =>
+      timed(address, untilMs, nowMs, `goto ${first?.table.name}_errors`),
+    ),
+    "set learning_udp": byAddress.flatMap(([address, all]) =>
+      timed(address, Math.max(...all.map(({ learnsUdpUntilMs }) => learnsUdpUntilMs)), nowMs),
+    ),
+  };
+  return Object.entries(contents).flatMap(([object, all]) => {
+    const [kind, name = ""] = object.split(" ");
+    return [`flush ${kind} ${table} ${name}`, ...elements("add", table, name, all)];
+  });
+}

@@ -1,0 +1,80 @@
+/*
+ * A flow's hash chooses a bucket, and each bucket has a node that serves it. Every node has a draw for each bucket, which
+ * depends only on its name (rendezvous hashing). So all speakers get the same table, and a change moves only the buckets
+ * that must move.
+ */
+import { sha256 } from "#core/bytes/mod.ts";
+
+/** With three nodes a share is typically 1.3 points off. */
+export const bucketCount = 512;
+
+/** A node that may have connections. With the weight 0 it gets no new ones. */
+export interface BucketMember {
+  readonly node: string;
+  readonly weight: number;
+}
+
+/** The node that gets the new connections of each bucket; undefined if no member has a weight. */
+export function bucketOwners(members: readonly BucketMember[]): (string | undefined)[] {
+  const owners = new Array<string | undefined>(bucketCount).fill(undefined);
+  const best = new Float64Array(bucketCount).fill(Infinity);
+  for (const { node, weight } of members.filter(({ weight }) => weight > 0))
+    drawsOf(node).forEach((draw, bucket) => {
+      if (draw / weight >= (best[bucket] as number)) return;
+      [owners[bucket], best[bucket]] = [node, draw / weight];
+    });
+  return owners;
+}
+
+/** The part of the buckets that the node has, from 0 to 1. */
+export function shareOf(owners: readonly (string | undefined)[], node: string): number {
+  return owners.filter((owner) => owner === node).length / bucketCount;
+}
+
+/**
+ * For each bucket, where this node looks for a connection that it does not know: the members are asked in the order of
+ * their draws, so a former owner comes early. `first` is undefined if that is this node, and `next` if it is the last.
+ * The order does not depend on weights, so speakers that disagree about the members cannot make a loop.
+ */
+export function searchOrder(
+  members: readonly BucketMember[],
+  own: string,
+): Record<"first" | "next", (string | undefined)[]> {
+  const others = members.filter(({ node }) => node !== own).map(({ node }) => [node, drawsOf(node)] as const);
+  const lowestAbove = (bucket: number, floor: number, ceiling: number): string | undefined => {
+    let [found, lowest]: [string | undefined, number] = [undefined, ceiling];
+    for (const [node, { [bucket]: draw = Infinity }] of others)
+      if (draw > floor && draw < lowest) [found, lowest] = [node, draw];
+    return found;
+  };
+  return {
+    first: Array.from(drawsOf(own), (draw, bucket) => lowestAbove(bucket, 0, draw)),
+    next: Array.from(drawsOf(own), (draw, bucket) => lowestAbove(bucket, draw, Infinity)),
+  };
+}
+
+const knownMax = 2_048;
+const known = new Map<string, Float64Array>();
+
+/** Exponentially distributed, with one draw from each 512th of the distribution: that halves the error of the shares. */
+function drawsOf(node: string): Float64Array {
+  const found = known.get(node);
+  if (found) return found;
+  const seed = new DataView(sha256(new TextEncoder().encode(node)).buffer).getUint32(0);
+  const draws = new Float64Array(bucketCount);
+  Array.from(draws.keys(), (bucket) => ({ bucket, hash: mixed(seed + Math.imul(bucket, 0x9e3779b1)) }))
+    .sort((a, b) => a.hash - b.hash)
+    .forEach(({ bucket, hash }, rank) => {
+      draws[bucket] = -Math.log((rank + (mixed(hash) + 0.5) / 2 ** 32) / bucketCount);
+    });
+  if (known.size >= knownMax) known.clear();
+  known.set(node, draws);
+  return draws;
+}
+
+/** The finalizer of MurmurHash3. */
+function mixed(value: number): number {
+  const once = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
+  return (twice ^ (twice >>> 16)) >>> 0;
+}

@@ -1,0 +1,64 @@
+/** What `nft` is given, as files that can be read and reviewed. `UPDATE=1 bun test ./core/traffic` writes them. */
+import { expect, test } from "bun:test";
+import { parseAddress } from "#core/net/mod.ts";
+import { bucketScripts, bucketTable } from "./bucket_rules.ts";
+import { returnRules } from "./return_rules.ts";
+import { rulesScripts } from "./rules.ts";
+
+const address = "192.0.2.1";
+const moved = {
+  address,
+  receivesUntilMs: 60_000,
+  announcer: "10.0.0.2",
+  passOn: { gateway: "10.0.0.3", untilMs: 30_000 },
+};
+const members = [1, 2, 3].map((at) => ({
+  node: `node${at}`,
+  weight: at - 1,
+  gateway: at > 1 ? `10.0.0.${at}` : undefined,
+}));
+const port = {
+  address,
+  ports: ["tcp . 80", "udp . 53"],
+  table: bucketTable(members, false),
+  learnsUdpUntilMs: 10_000,
+};
+const path = {
+  family: "ipv4",
+  ranges: [{ first: parseAddress(address), last: parseAddress("192.0.2.9") }],
+  nextHops: [{ address: "192.0.2.254", interface: "eth1" }],
+};
+const none = { tables: new Map(), rules: new Set() };
+const numbers = { protocol: 109, table: 10_900, priority: 30_900, markMask: 0x3f };
+
+const rulesets = {
+  counters: rulesScripts(
+    "unknown",
+    { counted: [address], open: [`${address} . tcp . 80`], moved: [moved] },
+    0,
+  )[0].text,
+  buckets: bucketScripts(
+    undefined,
+    { node: "node1", interfaces: ["eth0"], ports: [port], untilMs: 600_000 },
+    0,
+  )[0].text,
+  return_paths: returnRules([path], [], { ipv4: none, ipv6: none }, numbers).nft,
+};
+
+test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (name, text) => {
+  const file = Bun.file(`${import.meta.dir}/rulesets/${name}.nft`);
+  // Four buckets of each map are enough to read.
+  const shown = text.replace(/((?:\d+ : [\d.]+, ){4}).* }/g, "$1… }");
+  if (process.env.UPDATE) await file.write(shown);
+  expect(shown).toBe(await file.text());
+});
+
+test("our routing rules match no mark of Cilium, which has its cluster's number in the same bits", () => {
+  const { rules } = returnRules([path], [], { ipv4: none, ipv6: none }, numbers).routing.ipv4;
+  const [value, mask] = /fwmark (\w+)\/(\w+)/
+    .exec([...rules][0])
+    .slice(1)
+    .map(Number);
+  for (const kind of [0x0200, 0x0a00, 0x0c00, 0x0f00])
+    expect((0x1234_0000 | kind | value) & mask).not.toBe(value);
+});

@@ -1,0 +1,18 @@
+import type { ReasonCode } from "#core/reason/mod.ts";
+
+export const problemsKo = {
+  "api.away":
+    "API 서버가 응답하지 않아 표시된 내용이 오래되었을 수 있습니다. 스피커는 계속 광고하고, 새 서비스는 주소를 받지 못합니다",
+  "right.missing": "컨트롤러나 스피커에 핵심 기능에 필요한 권한이 없습니다. 이 릴리스의 롤을 적용하세요",
+  "right.missing-minor":
+    "컨트롤러나 스피커에 권한이 없어 일부 기능이 동작하지 않습니다. 이 릴리스의 롤을 적용하세요",
+  "speaker.silent":
+    "스피커가 컨트롤러에 응답하지 않습니다. 노드와 파드의 상태, 노드 사이의 TCP 7472 포트를 확인하세요",
+  "service.pending": "서비스에 주소가 없습니다. 각 풀의 결과는 metallb explain에 나옵니다",
+  "service.unannounced": "서비스의 주소를 광고하는 노드가 없습니다. 노드별 이유는 metallb explain에 나옵니다",
+  "service.partial":
+    "서비스가 광고되지만 일부 노드나 BGP 피어가 빠져 있습니다. 빠진 대상은 metallb explain에 나옵니다",
+  "config.rejected": "오브젝트가 올바르지 않습니다. 고칠 때까지 마지막으로 승인된 버전이 적용됩니다",
+  "pool.full": "“{pool}” 풀에 다른 서비스에 줄 주소가 없습니다",
+  "pool.nearly-full": "“{pool}” 풀의 주소 중 {used} %가 사용 중입니다",
+} satisfies Partial<Record<ReasonCode, string>>;

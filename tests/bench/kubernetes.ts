@@ -1,0 +1,131 @@
+/**
+ * Today's image with its defaults on real Kubernetes, beside other programs. Each gets a cluster of its own. They rest at the
+ * same time; then each in turn loses an announcer, and gets many Services.
+ *
+ *   --beside X.yaml   another program's manifest; X.tar beside it has its images. May be repeated
+ *   --settle N        seconds before the time at rest (300)
+ *   --seconds N       at rest (120)
+ *   --failovers N     (5)
+ *   --services N      (3,000)
+ */
+import { existsSync, rmSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { patienceMs, projectRoot } from "../cluster/harness/cluster.ts";
+import { must } from "../e2e/support/run.ts";
+import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import type { Usage } from "./cost/usage.ts";
+import { Installed, type Part, type Program, parts } from "./kubernetes/installed.ts";
+import { median, table } from "./measure.ts";
+
+const text = (value: string) => ({ type: "string", default: value }) as const;
+const { values } = parseArgs({
+  options: {
+    beside: { type: "string", multiple: true, default: [] },
+    settle: text("300"),
+    seconds: text("120"),
+    failovers: text("5"),
+    services: text("3000"),
+  },
+});
+/** A speaker that has come back takes its addresses again within this time. */
+const failbackMs = 15_000;
+
+const settle = count("settle");
+const seconds = count("seconds");
+const failovers = count("failovers");
+const services = count("services");
+const all = await install(values.beside.map(other));
+await Bun.sleep(settle * 1e3);
+if (seconds > 0) await measureRest();
+if (failovers > 0) await measureFailover();
+if (services > 0) await measureCreation();
+process.exit(0);
+
+function count(option: Exclude<keyof typeof values, "beside">): number {
+  if (/^\d+$/.test(values[option])) return Number(values[option]);
+  throw new Error(`--${option} takes a whole number, not "${values[option]}"`);
+}
+
+function other(file: string): Program {
+  const manifest = resolve(file);
+  const images = `${manifest.replace(/\.ya?ml$/, "")}.tar`;
+  for (const path of [manifest, images]) if (!existsSync(path)) throw new Error(`--beside needs ${path}`);
+  return { name: basename(images, ".tar"), manifest, images };
+}
+
+async function install(others: readonly Program[]): Promise<Installed[]> {
+  const directory = temporaryDirectory("image");
+  const images = join(directory, "metallb-ts.tar");
+  const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
+  try {
+    await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
+    return await Promise.all([{ name: "metallb-ts", manifest, images }, ...others].map(Installed.start));
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+function sum(usages: readonly Usage[], field: keyof Usage): number {
+  return usages.reduce((total, usage) => total + usage[field], 0);
+}
+
+/** Returns a function that gives the CPU time of all its processes since now, and the mean of their memory. */
+function meter(installed: Installed, part: Part) {
+  const before = sum(installed.usage(part), "cpuMs");
+  return () => {
+    const usages = installed.usage(part);
+    const memory = (["privateMiB", "residentMiB"] as const).map(
+      (field) => sum(usages, field) / usages.length,
+    );
+    return { cpuMs: sum(usages, "cpuMs") - before, processes: usages.length, memory };
+  };
+}
+
+async function measureRest(): Promise<void> {
+  const meters = parts.flatMap((part) =>
+    all.map((each) => ({ name: each.name, part, read: meter(each, part) })),
+  );
+  await Bun.sleep(seconds * 1e3);
+  table(
+    `3 nodes and 5 Services at rest, for ${seconds} s`,
+    ["", "", "millicores", "private MiB", "RSS MiB"],
+    meters.map(({ name, part, read }) => {
+      const { cpuMs, processes, memory } = read();
+      return [part, name, cpuMs / processes / seconds, ...memory];
+    }),
+  );
+}
+
+async function measureFailover(): Promise<void> {
+  const gaps = all.map((): number[] => []);
+  for (let round = 0; round < failovers; round++) {
+    for (const [index, each] of all.entries()) gaps[index]?.push(await each.failover());
+    await Bun.sleep(failbackMs);
+  }
+  table(
+    `No new request is answered after the announcer's power is cut, in ms; ${failovers} times`,
+    ["", "median", "least", "most"],
+    gaps.map((ms, index) => [all[index]?.name ?? "", median(ms), Math.min(...ms), Math.max(...ms)]),
+  );
+}
+
+async function measureCreation(): Promise<void> {
+  const rows: (string | number)[][] = [];
+  for (const each of all) {
+    const meters = parts.map((part) => ({ part, read: meter(each, part) }));
+    const startedAt = performance.now();
+    await each.createServices(services);
+    const tookSeconds = (performance.now() - startedAt) / 1e3;
+    for (const { part, read } of meters) {
+      const { cpuMs, memory } = read();
+      rows.push([part, each.name, cpuMs / services, ...memory, tookSeconds]);
+    }
+    await each.cluster.remove();
+  }
+  table(
+    `${services.toLocaleString("en")} new Services; the speakers' CPU time is their sum`,
+    ["", "", "CPU ms for each", "private MiB", "RSS MiB", "all announced, s"],
+    rows,
+  );
+}

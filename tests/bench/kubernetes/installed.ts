@@ -1,0 +1,159 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
+import { metallb, web } from "../../cluster/harness/objects.ts";
+import { macOf, type NodeName, nodes } from "../../cluster/harness/plan.ts";
+import { eventually } from "../../e2e/support/eventually.ts";
+import { whilePinging } from "../../e2e/support/http_pinger.ts";
+import { type Usage, usageOf } from "../cost/usage.ts";
+
+/** A load balancer that reads MetalLB's resources, and has its Deployment and DaemonSet. */
+export interface Program {
+  readonly name: string;
+  readonly manifest: string;
+  /** An archive with the images that the manifest names. */
+  readonly images: string;
+}
+
+export const parts = ["controller", "speaker"] as const;
+export type Part = (typeof parts)[number];
+
+/** The only Pod of the Services runs here, so that a failover does not wait for Kubernetes to remove a dead one. */
+const podNode: NodeName = "node1";
+/** One `kubectl apply` must end within the harness's time limit. */
+const batchSize = 100;
+const firstAddresses = [240, 241, 242, 243, 244].map((host) => `192.168.1.${host}`);
+
+/** One program with five layer 2 Services, on a real cluster of its own. The cluster ends with this process. */
+export class Installed {
+  private constructor(
+    readonly name: string,
+    readonly cluster: Cluster,
+  ) {}
+
+  static async start({ name, manifest, images }: Program): Promise<Installed> {
+    const cluster = await Cluster.create({ keep: false });
+    for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
+    await cluster.kubectl("apply", "-f", manifest);
+    const installed = new Installed(name, cluster);
+    await installed.#untilReady();
+    const objects = [
+      metallb("IPAddressPool", "first", { addresses: firstAddresses.map((address) => `${address}/32`) }),
+      metallb("IPAddressPool", "many", { addresses: ["10.50.0.0/16"], autoAssign: false }),
+      metallb("L2Advertisement", "all", {}),
+      web(podNode),
+      ...firstAddresses.map((_, index) => service(`first-${index}`, "first")),
+    ];
+    // A webhook may refuse them until the API server has its certificate.
+    await eventually("the objects are accepted", () => installed.#apply(objects), patienceMs, 1_000);
+    await installed.#untilAnswered();
+    return installed;
+  }
+
+  /** One entry for each process of the part. */
+  usage(part: Part): Usage[] {
+    const inPod = new RegExp(`${basename(this.cluster.state)}/.*kubepods`);
+    const isPart = new RegExp(`^(\\S*/|\\S+ )${part}( |$)`);
+    const pids = readdirSync("/proc").filter(
+      (pid) =>
+        inPod.test(procFile(pid, "cgroup")) && isPart.test(procFile(pid, "cmdline").replaceAll("\0", " ")),
+    );
+    if (pids.length === 0) throw new Error(`${this.name} has no process "${part}"`);
+    return pids.map((pid) => usageOf(Number(pid)));
+  }
+
+  /** Resolves when each has its ServiceL2Status. */
+  async createServices(count: number): Promise<void> {
+    for (let from = 0; from < count; from += batchSize) {
+      const length = Math.min(batchSize, count - from);
+      await this.#apply(Array.from({ length }, (_, index) => service(`s${from + index}`, "many")));
+    }
+    const path = "/apis/metallb.io/v1beta1/namespaces/metallb-system/servicel2statuses?limit=1";
+    const areWritten = async (): Promise<boolean> => {
+      const { items, metadata } = JSON.parse(await this.cluster.kubectl("get", "--raw", path));
+      return items.length + (metadata.remainingItemCount ?? 0) >= count + firstAddresses.length;
+    };
+    await eventually(`${count} Services are announced`, areWritten, 3_600_000, 5_000);
+  }
+
+  /** Cuts the power of an announcer. Returns the longest time in which no new request of the client was answered. */
+  async failover(): Promise<number> {
+    const [address, node] = await eventually(
+      "another node announces",
+      () => this.#victim(),
+      patienceMs,
+      1_000,
+    );
+    const cut = async (): Promise<void> => {
+      await this.cluster.stop(node);
+      await eventually(`${address} answers again`, () => this.#fetch(address), patienceMs, 500);
+    };
+    // The patience ends before TCP repeats a SYN.
+    const { longestGapMs } = await whilePinging(this.cluster, address, cut, {
+      everyMs: 20,
+      patienceMs: 900,
+      isQuiet: true,
+    });
+    await this.cluster.start(node);
+    await eventually(
+      `the speaker of ${node} runs`,
+      () => this.usage("speaker").length === nodes.length,
+      patienceMs,
+      500,
+    );
+    await this.#untilReady();
+    return longestGapMs;
+  }
+
+  async #victim(): Promise<[string, NodeName] | undefined> {
+    await this.#untilAnswered();
+    for (const address of firstAddresses) {
+      const entry = await this.cluster.exec("client", "ip", "neighbour", "show", address);
+      const node = nodes.find((each) => entry.includes(macOf(each)));
+      if (node && node !== podNode) return [address, node];
+    }
+    return undefined;
+  }
+
+  async #untilReady(): Promise<void> {
+    for (const workload of ["deployment/controller", "daemonset/speaker"])
+      await this.cluster.kubectl("-n", "metallb-system", "rollout", "status", workload);
+  }
+
+  async #untilAnswered(): Promise<void> {
+    for (const address of firstAddresses)
+      await eventually(`${address} answers`, () => this.#fetch(address), patienceMs, 500);
+  }
+
+  #fetch(address: string): Promise<string> {
+    return this.cluster.exec("client", "curl", "-fsS", "-m", "1", "--noproxy", "*", `http://${address}/`);
+  }
+
+  #apply(items: object[]): Promise<string> {
+    return this.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  }
+}
+
+function service(name: string, pool: string): object {
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name, annotations: { "metallb.io/address-pool": pool } },
+    spec: {
+      type: "LoadBalancer",
+      // Node ports would run out at 2,768.
+      allocateLoadBalancerNodePorts: pool === "first",
+      selector: { app: "web" },
+      ports: [{ port: 80 }],
+    },
+  };
+}
+
+/** Empty for what is no process, or has ended. */
+function procFile(pid: string, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
+  } catch {
+    return "";
+  }
+}

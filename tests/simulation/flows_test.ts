@@ -1,0 +1,15 @@
+// @lane background
+import { expect, test } from "bun:test";
+import { limitMs, simCommand } from "./sim_command.ts";
+
+const { sim } = simCommand();
+
+test(
+  "where every node serves, a flow whose node lives is not cut",
+  async () => {
+    expect((await sim("--flows", "--seed", 1, "--seeds", 6, "--no-shrink")).output).toStartWith(
+      "6 played, 0 failed",
+    );
+  },
+  limitMs,
+);

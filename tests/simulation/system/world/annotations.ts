@@ -1,0 +1,44 @@
+/** Every annotation that a user can write, with a value for the simulated cluster. A new row of the table is drawn too. */
+import { annotationsOfKind } from "#core/config/mod.ts";
+import { poolStems, routers } from "./changes.ts";
+
+export interface Annotating {
+  readonly kind: string;
+  readonly annotation: string;
+  readonly value: string;
+}
+
+/** For rows without an example, and those whose example would have no effect here. */
+const values: Readonly<Record<string, string>> = {
+  "address-pool": "routed",
+  loadBalancerIPs: `${poolStems.lan[0]}2`,
+  "allow-shared-ip": "shared",
+  addresses: "2",
+  "announced-again": "1",
+  "delivery-check": "false",
+  "exclude-addresses": `${poolStems.lan[0]}2, ${poolStems.routed[0]}2`,
+  reservations: `default/web=${poolStems.lan[0]}2`,
+  "quota-per-namespace": "*=1",
+  "prefix-grace-period": "5m",
+  "return-via": routers.external.address,
+  "endpoint-delay": "60s",
+  "accept-routes-limit": "10",
+  "connection-mode": "both",
+  "bgp-router-id": "192.0.2.11",
+  "bgp-peer-asn": "external=64999",
+  "bgp-peer-address": "external=192.168.0.99",
+  "ignore-findings": "lint.no-node",
+};
+
+export const annotatings: readonly Annotating[] = [...annotationsOfKind].flatMap(([kind, rows]) =>
+  // The simulated configuration has no Community, and its BFDProfile never changes.
+  kind === "Community" || kind === "BFDProfile"
+    ? []
+    : rows
+        .filter(({ isState }) => !isState)
+        .map(({ name: annotation, example, value: { choices } }) => {
+          const value =
+            values[annotation.slice("metallb.io/".length)] ?? example ?? choices?.at(-1) ?? "true";
+          return { kind, annotation, value };
+        }),
+);
