@@ -44,9 +44,11 @@ export async function runNft(table: string, script: string): Promise<void> {
   }
 }
 
-/** A table such as `ip filter`, as JSON. */
-export async function listNftTable(table: string): Promise<string> {
-  return (await Array.fromAsync(outputOf(["nft", "--json", "list", "table", ...table.split(" ")]))).join("");
+/** A table such as `ip filter`, as JSON. `--terse` leaves out the elements of sets. */
+export async function listNftTable(table: string, ...flags: readonly "--terse"[]): Promise<string> {
+  return (
+    await Array.fromAsync(outputOf(["nft", "--json", ...flags, "list", "table", ...table.split(" ")]))
+  ).join("");
 }
 
 /** Runs `ip` commands, one in each line. A command that fails does not stop the others, but the first failure is thrown. */

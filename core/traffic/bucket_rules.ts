@@ -52,6 +52,8 @@ export interface BucketTable {
   readonly isSticky: boolean;
 }
 
+const namePattern = /^t[0-9a-f]{16}$/;
+
 export function bucketTable(members: BucketTable["members"], isSticky: boolean): BucketTable {
   const digest = sha256(new TextEncoder().encode(JSON.stringify([members, isSticky])));
   return { name: `t${digest.subarray(0, 8).toHex()}`, members, isSticky };
@@ -71,29 +73,55 @@ const quoted = {
   ipv6: ["@th,256,128", "@th,400,16"],
 } as const;
 
-/** `installed` is what the last scripts installed; undefined if that is not known. */
+/** The names of the chains that the kernel has, by table. A table that is left out is made anew. */
+export type FoundChains = Map<string, readonly string[]>;
+
+export const bucketNftTables: readonly string[] = families.map(tableOf);
+
+/**
+ * `installed` is what the last scripts installed, or else what the previous speaker has left.
+ *
+ * A transaction is not atomic for a packet that is on its way through the table: it sees the old rules with the new
+ * elements. In a chain that is just being added or deleted it finds no node, stays here, and gets a reset. So one
+ * transaction adds chains, the next points the ports to them, and the last deletes the old ones.
+ */
 export function bucketScripts(
-  installed: BucketRules | undefined,
+  installed: BucketRules | FoundChains,
   wanted: BucketRules,
   nowMs: number,
 ): NftScript[] {
-  return families.flatMap((family) => {
-    const table = `${words[family].ip} metallb_buckets`;
+  const known = installed instanceof Map ? undefined : installed;
+  const cleanups: NftScript[] = [];
+  const changes = families.flatMap((family) => {
+    const table = tableOf(family);
+    const found = installed instanceof Map ? installed.get(table) : undefined;
     const portsOf = (rules?: BucketRules) =>
       rules?.ports.filter(({ address }) => familyOf(address) === family) ?? [];
-    const [before, after] = [portsOf(installed), portsOf(wanted)];
-    if (after.length === 0) return scriptOf(table, installed && before.length === 0 ? [] : removal(table));
+    const [before, after] = [portsOf(known), portsOf(wanted)];
+    if (after.length === 0) return scriptOf(table, known && before.length === 0 ? [] : removal(table));
     const [had, has] = [tablesIn(before), tablesIn(after)];
-    return scriptOf(table, [
-      ...(before.length === 0 ? [...removal(table), ...declarations(family, table)] : []),
+    const isFirst = before.length === 0;
+    const additions = [
+      ...(isFirst ? declarations(family, table) : []),
       ...has
         .values()
         .flatMap((each) => (had.has(each.name) ? [] : tableLines(family, table, each, wanted.node))),
-      ...interfaceLines(table, before.length > 0 ? installed?.interfaces : [], wanted.interfaces),
+    ];
+    const change = [
+      ...interfaceLines(table, isFirst ? undefined : known?.interfaces, wanted.interfaces),
       ...portLines(table, { ...wanted, ports: after }, nowMs),
-      ...had.keys().flatMap((name) => (has.has(name) ? [] : deletion(table, name))),
-    ]);
+    ];
+    if (isFirst && !found) return scriptOf(table, [...removal(table), ...additions, ...change]);
+    const existing = found?.filter((name) => namePattern.test(name)) ?? [...had.keys()];
+    const deletions = existing.flatMap((name) => (has.has(name) ? [] : deletion(table, name)));
+    cleanups.push(...scriptOf(table, deletions));
+    return [...scriptOf(table, additions), ...scriptOf(table, change)];
   });
+  return [...changes, ...cleanups];
+}
+
+function tableOf(family: Family): string {
+  return `${words[family].ip} metallb_buckets`;
 }
 
 function tablesIn(ports: readonly PortRule[]): Map<string, BucketTable> {
@@ -119,7 +147,7 @@ function declarations(family: Family, table: string): string[] {
         rules: [
           // The delivery check is about this node.
           `${ttl} ${checkHopLimit} accept`,
-          // A lookup during a change may find nothing, or a chain that is empty by then. The second one finds the new.
+          // A lookup during a change may find nothing. The second one finds the new chain.
           ...[1, 2].map(() => `${ip} daddr . meta l4proto . th dport vmap @ports`),
           `${isIcmpError(family)} ${ip} daddr vmap @errors`,
         ],
@@ -191,15 +219,12 @@ function deletion(table: string, name: string): string[] {
 
 function interfaceLines(
   table: string,
-  before: readonly string[] = [],
-  after: readonly string[] = [],
+  before: readonly string[] | undefined,
+  after: readonly string[],
 ): string[] {
-  const quotedIn = (these: readonly string[], others: readonly string[]): string[] =>
-    these.filter((name) => !others.includes(name)).map((name) => `"${name}"`);
-  return [
-    ...elements("delete", table, "interfaces", quotedIn(before, after)),
-    ...elements("add", table, "interfaces", quotedIn(after, before)),
-  ];
+  if (before?.join() === after.join()) return [];
+  const names = after.map((name) => `"${name}"`);
+  return [`flush set ${table} interfaces`, ...elements("add", table, "interfaces", names)];
 }
 
 /** All are replaced, because deleting an element that has expired is an error. */

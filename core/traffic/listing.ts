@@ -20,7 +20,10 @@ const elementSchema = v.object({
   }),
 });
 const setSchema = v.optional(v.object({ name: v.string(), elem: v.optional(v.array(v.unknown()), []) }));
-const listingSchema = v.object({ nftables: v.array(v.object({ set: setSchema, map: setSchema })) });
+const chainSchema = v.optional(v.object({ name: v.string() }));
+const listingSchema = v.object({
+  nftables: v.array(v.object({ set: setSchema, map: setSchema, chain: chainSchema })),
+});
 
 /** Takes the output of `nft --json list table`. Throws if it has another form. */
 export function parseListing(text: string, nowMs: number): FoundRules {
@@ -50,6 +53,11 @@ export function parseListing(text: string, nowMs: number): FoundRules {
     moved.set(elem.val, { ...moved.get(elem.val), address: elem.val, passOn });
   }
   return { traffic, moved: [...moved.values()] };
+}
+
+/** The names of the chains in the same output. */
+export function parseChains(text: string): string[] {
+  return v.parse(listingSchema, JSON.parse(text)).nftables.flatMap(({ chain }) => chain?.name ?? []);
 }
 
 /** Whether a line of `conntrack --dump` is an open TCP connection or a UDP flow to one of the addresses. */

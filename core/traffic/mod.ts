@@ -10,10 +10,18 @@
  * ```
  */
 
-export { type BucketRules, bucketScripts, bucketTable, type PortRule, portKey } from "./bucket_rules.ts";
+export {
+  type BucketRules,
+  bucketNftTables,
+  bucketScripts,
+  bucketTable,
+  type FoundChains,
+  type PortRule,
+  portKey,
+} from "./bucket_rules.ts";
 export { type BucketMember, bucketOwners, searchOrder, shareOf } from "./buckets.ts";
 export { gatewayTo } from "./gateway.ts";
-export { type FoundRules, isConnectionTo, parseListing } from "./listing.ts";
+export { type FoundRules, isConnectionTo, parseChains, parseListing } from "./listing.ts";
 export { type Advertisements, keepersOf, membersOf, proxyDelayMs } from "./members.ts";
 export type { NftScript } from "./pass_on.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";

@@ -38,7 +38,7 @@ const rulesets = {
     0,
   )[0].text,
   buckets: bucketScripts(
-    undefined,
+    new Map(),
     { node: "node1", interfaces: ["eth0"], ports: [port], untilMs: 600_000 },
     0,
   )[0].text,

@@ -3,17 +3,20 @@ import { isEqual, type NetAdminState, type SpeakerState } from "#core/cluster/mo
 import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import {
   type BucketRules,
+  bucketNftTables,
   bucketScripts,
   type Feature,
+  type FoundChains,
   features,
   featureTrial,
   type NftScript,
   noRules,
+  parseChains,
   rulesScripts,
   type TrafficRules,
   tablesOf,
 } from "#core/traffic/mod.ts";
-import { type Logger, runNft } from "#io/mod.ts";
+import { type Logger, listNftTable, runNft } from "#io/mod.ts";
 import { Counters, listTable } from "./counters.ts";
 import { ebpfProxy } from "./ebpf_proxy.ts";
 import { type KernelPart, Reconciler } from "./reconciler.ts";
@@ -104,7 +107,7 @@ export class TrafficTables implements KernelPart {
   async remove(): Promise<void> {
     // Before the first decision, the tables are still those of the previous speaker.
     if (!this.#wanted || !this.#wantedBuckets) return;
-    const buckets = bucketScripts(this.#buckets, { ...this.#wantedBuckets, ports: [] }, 0);
+    const buckets = bucketScripts(this.#buckets ?? new Map(), { ...this.#wantedBuckets, ports: [] }, 0);
     await run([...buckets, ...rulesScripts("unknown", noRules, 0)]).catch((error) => this.#failed(error));
   }
 
@@ -133,7 +136,7 @@ export class TrafficTables implements KernelPart {
   async #installBuckets(rules: BucketRules | undefined): Promise<void> {
     const installed = this.#buckets;
     if (!rules || rules === installed) return;
-    const from = (before: BucketRules | undefined): Promise<void> =>
+    const from = (before: BucketRules | FoundChains): Promise<void> =>
       run(
         bucketScripts(
           before,
@@ -142,7 +145,7 @@ export class TrafficTables implements KernelPart {
         ),
       );
     this.#buckets = undefined;
-    await from(installed).catch(() => from(undefined));
+    await from(installed ?? (await findChains(rules))).catch(() => from(new Map()));
     this.#buckets = rules;
   }
 
@@ -217,6 +220,18 @@ export class TrafficTables implements KernelPart {
     this.#state = state;
     this.#options.changed("state");
   }
+}
+
+/** What the previous speaker has left, if there is a use for it. */
+async function findChains({ ports }: BucketRules): Promise<FoundChains> {
+  const found: FoundChains = new Map();
+  for (const table of ports.length > 0 ? bucketNftTables : []) {
+    const chains = await listNftTable(table, "--terse")
+      .then(parseChains)
+      .catch(() => []);
+    if (chains.length > 0) found.set(table, chains);
+  }
+  return found;
 }
 
 async function run(scripts: readonly NftScript[]): Promise<void> {

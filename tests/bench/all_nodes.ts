@@ -33,7 +33,7 @@ function install(tables: ReturnType<typeof bucketTable>[]): Promise<string> {
   }));
   return nft(
     "A",
-    bucketScripts(undefined, { node: "A", interfaces: ["eth0"], ports, untilMs: 600_000 }, 0)[0].text,
+    bucketScripts(new Map(), { node: "A", interfaces: ["eth0"], ports, untilMs: 600_000 }, 0)[0].text,
   );
 }
 

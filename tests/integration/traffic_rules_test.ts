@@ -5,6 +5,7 @@ import {
   bucketScripts,
   bucketTable,
   isConnectionTo,
+  parseChains,
   parseListing,
   rulesScripts,
 } from "#core/traffic/mod.ts";
@@ -120,6 +121,32 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       for (const flow of flows) expect(await send("tcp", `again ${flow}`)).toBe("B");
     }, 30_000);
 
+    /** How many datagrams of a burst node A takes itself, while its rules change again and again. */
+    async function keptDuring(change: (turn: number) => Promise<unknown>): Promise<number> {
+      const chain = `type filter hook prerouting priority -110; ${ip} daddr ${address} counter drop`;
+      for (const node of nodes) await nft(node, `table ${ip} taken { chain packets { ${chain}; }; }`);
+      let isSending = true;
+      const sent = send("udp-burst", "burst").finally(() => (isSending = false));
+      for (let turn = 0; isSending; turn++) await change(turn);
+      await sent;
+      const taken = [];
+      for (const node of nodes) {
+        taken.push(Number(/packets (\d+)/.exec(await on(node, "nft", "list", "table", ip, "taken"))[1]));
+        await nft(node, `delete table ${ip} taken`);
+      }
+      expect(taken[1] + taken[2]).toBeGreaterThan(0);
+      return taken[0];
+    }
+
+    test("a change of the rules lets no packet of an old flow through", async () => {
+      const passOn = { gateway: gatewayOf("B"), untilMs: hourMs, learnsUdpUntilMs: hourMs };
+      const rules = () => ({ counted: [address], moved: [{ address, passOn }] });
+      // Every second time as a speaker that starts.
+      const renew = (turn) => nft("A", rulesScript(turn % 2 ? "unknown" : rules(), rules(), 0));
+      await renew(0);
+      expect(await keptDuring(renew)).toBe(0);
+    }, 30_000);
+
     describe("with buckets", () => {
       const installed = new Map();
       const answers = async (what: "tcp" | "udp", stem: string, bytes?: number) => {
@@ -146,12 +173,13 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
             learnsUdpUntilMs,
           };
           const rules = { node: own, interfaces: ["eth0"], ports: [port], untilMs: hourMs };
-          await nft(own, textOf(bucketScripts(installed.get(own), rules, 0)));
+          for (const { text } of bucketScripts(installed.get(own) ?? new Map(), rules, 0))
+            await nft(own, text);
           installed.set(own, rules);
         }
       }
       afterAll(async () => {
-        for (const node of nodes) await nft(node, textOf(bucketScripts(undefined, { ports: [] }, 0)));
+        for (const node of nodes) await nft(node, textOf(bucketScripts(new Map(), { ports: [] }, 0)));
       });
 
       test("connections stay on their nodes, whichever node gets them and whichever speakers know of a change", async () => {
@@ -170,6 +198,25 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
           opened.set(digits + where, await answers("tcp", digits + where));
         }
         expect(servers(opened.get("100ABC"))).toBe("A");
+      }, 30_000);
+
+      test("a change of the tables lets no packet of another node through", async () => {
+        await weights("011");
+        expect(await keptDuring((turn) => weights(`01${(turn % 9) + 1}`, { where: "A" }))).toBe(0);
+      }, 30_000);
+
+      test("a speaker that starts lets no packet of another node through, and leaves no old chain", async () => {
+        await weights("011");
+        const table = `${ip} metallb_buckets`;
+        const chains = async () =>
+          parseChains(await on("A", "nft", "--json", "--terse", `list table ${table}`));
+        const { length } = await chains();
+        const restart = async (turn) => {
+          installed.set("A", new Map([[table, await chains()]]));
+          await weights(turn % 4 < 2 ? "012" : "011", { where: "A" });
+        };
+        expect(await keptDuring(restart)).toBe(0);
+        expect(await chains()).toHaveLength(length);
       }, 30_000);
 
       test("a connection that no node knows is reset, and its end reaches its node", async () => {

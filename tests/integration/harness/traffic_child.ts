@@ -9,10 +9,13 @@ export type TrafficCommand =
   | { do: "udp"; flow: string; address: string; bytes?: number }
   /** Sends a datagram, and closes the socket before the answer comes. */
   | { do: "udp-and-close"; flow: string; address: string }
+  /** Sends datagrams as fast as it can for a while. */
+  | { do: "udp-burst"; flow: string; address: string }
   | { do: "close" | "reset"; flow: string };
 
 const port = 7;
 const patienceMs = 5_000;
+const burstMs = 2_000;
 const tcp = new Map<string, Socket>();
 const udp = new Map<string, UdpSocket>();
 
@@ -38,6 +41,7 @@ async function carryOut(command: TrafficCommand): Promise<string> {
       setTimeout(resolve, patienceMs, "silent");
     });
   }
+  if (command.do === "udp-burst") return burst(address);
   const socket = udp.get(flow) ?? createSocket(address.includes(":") ? "udp6" : "udp4");
   udp.set(flow, socket);
   return new Promise((resolve) => {
@@ -57,4 +61,12 @@ async function serve(name: string): Promise<string> {
   );
   await new Promise<void>((resolve) => socket.bind(port, resolve));
   return "serving";
+}
+
+async function burst(address: string): Promise<string> {
+  const socket = await Bun.udpSocket({ hostname: address.includes(":") ? "::" : "0.0.0.0" });
+  const datagrams = Array.from({ length: 64 }, () => ["?", port, address]).flat();
+  for (const endMs = performance.now() + burstMs; performance.now() < endMs; ) socket.sendMany(datagrams);
+  socket.close();
+  return "sent";
 }
