@@ -185,6 +185,29 @@ describe("a Service fails within 3 s", () => {
     expect(node.state?.failedServices).toMatchObject([{ port: 443 }]);
   });
 
+  test.each([0, 5_000])("by its address, %d ms after a slow proxy has stopped passing it to the announcer", (ms) => {
+    const node = new Node([checkOf("web")]);
+    const ownAddress =
+      (reply: Reply): Network =>
+      ({ through, target }) =>
+        through === "own" && target.port === 80 ? reply : "answered";
+    node.network = ownAddress("elsewhere");
+    node.run(1_000);
+    node.network = ownAddress("answered");
+    node.run(ms);
+    node.network = ownAddress(undefined);
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
+  });
+
+  test("by its node port, where other nodes send all replies of its address", () => {
+    const node = new Node([checkOf("web")]);
+    const direct: Network = ({ target }) => (target.port === 80 ? "elsewhere" : "answered");
+    node.network = direct;
+    node.run(60_000);
+    node.network = (packet) => (packet.through === "own" ? undefined : direct(packet));
+    expect(node.untilFailing("web")).toBeLessThan(3_000);
+  });
+
   test("by its node port, where a tunnel drops the replies of its address", () => {
     const node = new Node([checkOf("web")]);
     const tunnel: Network = ({ target }) => (target.port === 80 ? undefined : "elsewhere");

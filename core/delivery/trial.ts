@@ -18,7 +18,8 @@ const roundSizes = [1, 4, 16, 16, 16, 16, 16, 16] as const;
 const passesToFail = 20;
 /** Two references have had a round of their own. */
 const roundsWithoutPassMax = 3;
-const nodePortSyns = 2;
+/** To the node port while the address is tried, and the other way round. */
+const sideSyns = 2;
 
 /** How a Service answered last. Its next trial begins in the same way. */
 export interface Approach {
@@ -60,7 +61,7 @@ export class Trial {
   #asker: Path | undefined;
   #reference: Path | undefined;
   /** Of the current round; missing if a message was lost. */
-  #tallies: { own?: Tally; reference?: Tally; nodePort?: Tally } = {};
+  #tallies: { own?: Tally; reference?: Tally; nodePort?: Tally; address?: Tally } = {};
 
   /** `turn` makes the trials of one Service begin with different nodes. */
   constructor(
@@ -91,22 +92,24 @@ export class Trial {
     this.#asker = asker;
     this.#tallies = {};
     const parts = [this.#part("own", asker.node, this.#targetOf(asker, usesNodePort), size - acks, acks)];
+    if (asker.nodePort && usesNodePort)
+      parts.push(this.#part("address", asker.node, this.#targetOf(asker, false), sideSyns));
     if (this.#round === 0 && this.depth === "full") return parts;
     if (this.#reference)
       parts.push(this.#part("reference", undefined, this.#targetOf(this.#reference, usesNodePort), size));
     if (asker.nodePort && !usesNodePort)
-      parts.push(this.#part("nodePort", asker.node, this.#targetOf(asker, true), nodePortSyns));
+      parts.push(this.#part("nodePort", asker.node, this.#targetOf(asker, true), sideSyns));
     return parts;
   }
 
   /** Evaluates the round; undefined if another one is needed. */
   end(): Outcome | undefined {
-    const { check, approach } = this;
+    const { check } = this;
     const { own, reference, nodePort } = this.#tallies;
     const isLast = ++this.#round === roundSizes.length;
     const isFull = this.depth === "full" || this.depth === "urgent";
     if (!own?.sent) return isFull && this.#round < 3 ? undefined : { outcome: "unknown" };
-    if (own.answered > 0) return { outcome: "passed", approach };
+    if (own.answered > 0) return this.#passed();
     if (own.refused > 0 && check.hasOwnPods) return this.#changePort();
     // A tunnel may drop what comes from the Service's address. Under the policy Local no proxy lets another node reply.
     if (nodePort?.elsewhere || (own.elsewhere > 0 && !check.isLocal)) return this.#changeToNodePort();
@@ -122,7 +125,7 @@ export class Trial {
   }
 
   #part(
-    name: "own" | "reference" | "nodePort",
+    name: "own" | "reference" | "nodePort" | "address",
     by: RoundPart["by"],
     target: Target,
     syns: number,
@@ -160,6 +163,14 @@ export class Trial {
     this.approach = { ...this.approach, ...change };
     this.#round = this.depth === "urgent" ? 1 : 0;
     this.#passes = 0;
+  }
+
+  /** The node port hides a fault of the address, so it is kept only while replies take another way. */
+  #passed(): Outcome {
+    const { own, address } = this.#tallies;
+    const isNeeded = !address?.sent || address.elsewhere > 0 || Boolean(own?.elsewhere);
+    const usesNodePort = this.approach.usesNodePort && isNeeded;
+    return { outcome: "passed", approach: { ...this.approach, usesNodePort } };
   }
 
   #failed(): Outcome {
