@@ -185,19 +185,22 @@ describe("a Service fails within 3 s", () => {
     expect(node.state?.failedServices).toMatchObject([{ port: 443 }]);
   });
 
-  test.each([0, 5_000])("by its address, %d ms after a slow proxy has stopped passing it to the announcer", (ms) => {
-    const node = new Node([checkOf("web")]);
-    const ownAddress =
-      (reply: Reply): Network =>
-      ({ through, target }) =>
-        through === "own" && target.port === 80 ? reply : "answered";
-    node.network = ownAddress("elsewhere");
-    node.run(1_000);
-    node.network = ownAddress("answered");
-    node.run(ms);
-    node.network = ownAddress(undefined);
-    expect(node.untilFailing("web")).toBeLessThan(3_000);
-  });
+  test.each([0, 5_000])(
+    "by its address, %d ms after a slow proxy has stopped passing it to the announcer",
+    (ms) => {
+      const node = new Node([checkOf("web")]);
+      const ownAddress =
+        (reply: Reply): Network =>
+        ({ through, target }) =>
+          through === "own" && target.port === 80 ? reply : "answered";
+      node.network = ownAddress("elsewhere");
+      node.run(1_000);
+      node.network = ownAddress("answered");
+      node.run(ms);
+      node.network = ownAddress(undefined);
+      expect(node.untilFailing("web")).toBeLessThan(3_000);
+    },
+  );
 
   test("by its node port, where other nodes send all replies of its address", () => {
     const node = new Node([checkOf("web")]);
