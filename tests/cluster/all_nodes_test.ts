@@ -61,7 +61,10 @@ const untilRoutedTo = (count: number, addresses = routed) =>
   );
 
 function expectNoCut(results: Awaited<ReturnType<typeof holding>>): void {
-  expect(Object.entries(results).filter(([, { cut }]) => cut > 0)).toEqual([]);
+  const cuts = Object.entries(results).flatMap(([address, { cut }]) =>
+    cut > 0 ? `${address}: ${cut} cut` : [],
+  );
+  expect(cuts).toEqual([]);
 }
 
 /** The open connections to each address that the node's conntrack has. */
