@@ -1,6 +1,6 @@
 /**
  * The ring of watchers on virtual time: how fast a failure is detected, the traffic, and false positives.
- * `--full` adds 1,000 members, which takes some minutes; the table of docs/benchmarks.md is its output. It
+ * `--full` adds 1,000 members, which takes some minutes. It
  * also measures the cost of authenticating a datagram on this machine.
  */
 import { encodeDatagram } from "#core/membership/ring/mod.ts";

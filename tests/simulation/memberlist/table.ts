@@ -1,5 +1,5 @@
 /**
- * The table of docs/benchmarks.md: `bun tests/simulation/memberlist/table.ts [members …]`. Takes minutes at
+ * How fast memberlist finds a crash: `bun tests/simulation/memberlist/table.ts [members …]`. Takes minutes at
  * 1,000 members; each row is printed once it is ready.
  */
 import { exchangeBytesPerSecond, type Measured, measure } from "./measure.ts";
