@@ -5,7 +5,7 @@ import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { proxyDelayMs } from "#core/traffic/mod.ts";
-import { restartLimitMs } from "./passing_nodes.ts";
+import { joinDelayMs, restartLimitMs } from "./passing_nodes.ts";
 import { testSpeaker } from "./testing/mod.ts";
 
 const names = ["node1", "node2", "node3"];
@@ -138,11 +138,12 @@ test("a node keeps its connections while its speaker restarts, but not for ever"
   expect(own.wait(restartLimitMs + 5).weights).toEqual(["1-1"]);
 });
 
-test("a node that is back from a failure gets no packet before its rules are in place", () => {
+test("a node that is back from a failure is a member once it has its rules, and gets its share later", () => {
   const own = new Node1().play(member("node2", "dead")).play(member("node2", "alive"));
   expect(own.weights).toEqual(["1-1"]);
   expect(own.play(facts("node2", { flaps: 1, passesOn: undefined })).weights).toEqual(["1-1"]);
-  expect(own.play(facts("node2", { flaps: 1 })).weights).toEqual(["121"]);
+  expect(own.play(facts("node2", { flaps: 1 })).weights).toEqual(["101"]);
+  expect(own.wait(joinDelayMs + 5).weights).toEqual(["121"]);
 });
 
 test("after the annotation is removed, connections are kept for as long as after a move", () => {
