@@ -34,6 +34,11 @@ export class Disputes<Port> {
     if (!this.#open.has(entry)) this.#open.set(entry, { rival, port, dueAt: now + patienceMs });
   }
 
+  /** True if another host has claimed the address within the last second. */
+  has(entry: Owned): boolean {
+    return this.#open.has(entry);
+  }
+
   nextDeadline(): number {
     if (this.#open.size > 0) for (const { dueAt } of this.#open.values()) return dueAt;
     return Infinity;

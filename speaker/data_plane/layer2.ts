@@ -291,10 +291,11 @@ export class Layer2 implements Timed {
       this.#probing.stop(entry);
       this.#takeOver(entry, now);
     }
-    // After a short partition both nodes hold the address, and neighbours have cached the MAC of the node that gives it
-    // up.
+    // Neighbours may have cached the MAC of the node that gives the address up: after a short partition, or because that
+    // node learned of the move late and announced once more.
+    const wasClaimed = this.#disputes.has(entry);
     for (const port of this.#ports.all)
-      if (entry.isAnswered && port.carries(entry) && !port.schedule.isInBurst(entry))
+      if (entry.isAnswered && port.carries(entry) && (wasClaimed || !port.schedule.isInBurst(entry)))
         port.schedule.start(entry, now);
   }
 

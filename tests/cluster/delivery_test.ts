@@ -142,6 +142,11 @@ async function isAvoided(routed = ofPool("bgp")): Promise<boolean> {
   });
 }
 
+/** An answer alone does not show it: a node without the proxy's rules routes a request on to the new announcer. */
+async function hasLeft(announced: readonly string[]): Promise<boolean> {
+  return !(await Promise.all(announced.map(neighbourFor))).includes(victim);
+}
+
 async function untilOnVictim(): Promise<void> {
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
   for (const address of ofPool("layer2"))
@@ -241,7 +246,8 @@ onCluster("the delivery check", () => {
           const injectedAt = performance.now();
           await eventually(
             "other nodes serve",
-            async () => (await isAvoided(moving("bgp"))) && isServed(all()),
+            async () =>
+              (await isAvoided(moving("bgp"))) && (await isServed(all())) && hasLeft(moving("layer2")),
             30_000,
             20,
           );
@@ -249,9 +255,8 @@ onCluster("the delivery check", () => {
             `${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`,
           );
           for (const address of ofPool("layer2"))
-            expect((await neighbourFor(address)) !== victim, address).toBe(
-              moving("layer2").includes(address),
-            );
+            if (!moving("layer2").includes(address))
+              expect(await neighbourFor(address), address).toBe(victim);
           const named = only ? `get no answer through ${victim},` : `node ${victim} does not deliver traffic`;
           await until("status names the node", async () => (await status()).includes(named));
         } finally {

@@ -75,6 +75,21 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     for (const node of nodes) expect(node.reports.filter(({ type }) => type === "conflict")).toEqual([]);
   });
 
+  test("a client learns the new node, although the old one hears of the move late and announces last", async () => {
+    const [node1, node2] = await pair();
+    const cached = () => lan.neighbour("client", vip);
+    own(node1, [vip]);
+    await node1.until("announced");
+    lan.ip("client", "neigh", "replace", vip, "lladdr", macOf(node1), "dev", "eth0", "nud", "stale");
+    own(node2, [vip]);
+    await node2.until("announced");
+    node1.command({ type: "announce", addresses: [vip] });
+    await eventually("the old node is cached", () => cached() === macOf(node1), limitMs, 5);
+    own(node1, [vip], "node2");
+    await node1.until("released", undefined, { timeoutMs: limitMs });
+    expect(cached()).toBe(macOf(node2));
+  });
+
   test("a node that probes an address takes it as soon as the other speaker gives it up", async () => {
     const [node1, node2] = await pair();
     own(node1, [vip]);
