@@ -55,6 +55,12 @@ async function counters(address: string): Promise<Record<string, number>> {
   return sums;
 }
 
+/** A scrape may get figures that are a second old, and so lack the latest traffic. */
+async function settledCounters(address: string): Promise<Record<string, number>> {
+  await Bun.sleep(2_000);
+  return await counters(address);
+}
+
 /** The same figures from a capture, without the 14 bytes of Ethernet. */
 async function captured(file: string, address: string): Promise<Record<string, number>> {
   const sums = { received_packets: 0, received_bytes: 0, sent_packets: 0, sent_bytes: 0 };
@@ -176,7 +182,7 @@ onCluster("planned moves with NET_ADMIN", () => {
     await forgetUnanswered();
     const requests = 2_000;
     const capture = join(cluster.state, `${name}.pcap`);
-    const before = await counters(address);
+    const before = await settledCounters(address);
     await cluster.startDaemon(name, "client", [
       "tcpdump",
       "-Zroot",
@@ -222,11 +228,9 @@ onCluster("planned moves with NET_ADMIN", () => {
       "-c2",
       `host ${address} and ip[8] == 77 and tcp[13] == 2`,
     ];
-    await Bun.sleep(2_000);
-    const before = await counters(address);
+    const before = await settledCounters(address);
     await cluster.exec("node1", ...checks);
-    await Bun.sleep(2_000);
-    expect(await counters(address)).toEqual(before);
+    expect(await settledCounters(address)).toEqual(before);
   });
 
   test("an uninstall during a move leaves no table on any node", async () => {
