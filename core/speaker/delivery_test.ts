@@ -305,6 +305,26 @@ describe("a node that fails the check", () => {
     expect(isYielding()).toBe(false);
   });
 
+  test.each([
+    ["announce.not-delivering", ({ facts }) => [facts("node1", failing)]],
+    ["announce.not-delivering", ({ facts, member }) => [member("node3", "left"), facts("node1", failing)]],
+    ["announce.service-not-delivered", ({ facts }) => [facts("node1", { failingAddresses: ["10.0.0.1"] })]],
+    [
+      "move.preferred",
+      ({ node }) => [node("node1", { labels: {} }), node("node2", { labels: { name: "node1" } })],
+    ],
+  ])("records the cause of the move: %s", (code, cause) => {
+    const given = cluster();
+    const { speaker, start, play, last, service, announce } = given;
+    start(...service(1));
+    play(passed);
+    announce();
+    play(...cause(given));
+    const to = last("answer").addresses[0].yieldingTo;
+    play({ type: "released", address: "10.0.0.1", to, why: "claimed", at: 0 });
+    expect(speaker.state().moves).toMatchObject([{ from: "node1", to, why: { code } }]);
+  });
+
   test("withdraws its routes only while a node that passes has a router", () => {
     const { start, play, last, facts, member, service } = cluster({ protocol: "bgp" });
     const routes = () => last("change-routes").changes[0].after.length;

@@ -249,6 +249,13 @@ export class Layer2Places {
     const after = this.#entryOf(known, result, standIn);
     if (before && sameEntry(before, after)) return undefined;
     known.entry = after;
+    if (known.givenUpAtMs !== undefined && after.winner !== undefined)
+      return {
+        address,
+        after,
+        before,
+        whyLastResort: result.election.whyLastResort(this.#node, after.winner),
+      };
     const wasFarBehind =
       before && !before.blocked && !before.standIn && (before.place === "later" || before.place === "none");
     return { address, after, before: isFirst && wasFarBehind ? this.#withWinner(before, result) : before };

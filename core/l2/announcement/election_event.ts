@@ -40,7 +40,7 @@ export function electionEvent(change: Layer2Change, context: ElectionContext): L
   const to = after?.blocked ? undefined : (after?.winner ?? (after && record.to));
   return {
     type: "lost-election",
-    why: whyLeaving(after, to),
+    why: change.whyLastResort ?? whyLeaving(after, to),
     canTake: to !== undefined && canTake(to),
     isUnwanted: !after || after.blocked?.code === "announce.no-advertisement",
     to,

@@ -138,6 +138,11 @@ export function whyLost(loser: Rank, winner: Rank, election: Layer2Election): Re
   return reason("announce.lost", names);
 }
 
+/** Why the loser would announce only if no other node could; undefined if the winner is just the better one. */
+export function whyLastResort(loser: Rank, winner: Rank, election: Layer2Election): Reason | undefined {
+  return decisiveCriterion(loser, winner)?.isLastResort && whyLost(loser, winner, election);
+}
+
 /** The first criterion that puts the loser after the winner. */
 function decisiveCriterion(loser: Rank, winner: Rank): Criterion | undefined {
   return criteria.find((_, index) => hasPenalty(loser, index) && !hasPenalty(winner, index));

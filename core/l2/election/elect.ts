@@ -1,6 +1,6 @@
 import { sha256 } from "#core/bytes/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { penaltiesOf, whyLost, whyWon } from "./criteria.ts";
+import { penaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
 import { dealAddresses } from "./several_addresses.ts";
@@ -188,6 +188,12 @@ export class Layer2Election {
     const own = this.#rankOf(node);
     const behind = own && other !== undefined ? this.#rankOf(other) : undefined;
     return own !== undefined && (!behind || compareRanks(own, behind) < 0);
+  }
+
+  /** The fault or the drain that puts the node behind the winner, if any. */
+  whyLastResort(node: string, winner: string): Reason | undefined {
+    const [own, other] = [this.#rankOf(node), this.#rankOf(winner)];
+    return own && other && whyLastResort(own, other, this);
   }
 
   #rankOf(node: string): Rank | undefined {

@@ -66,4 +66,6 @@ export interface Layer2Change {
   /** Its `winner` is the old announcer, if this node takes the address and the old one is known. */
   readonly before?: Layer2Entry;
   readonly after?: Layer2Entry;
+  /** The fault or the drain for which this node gives the address up, although it is still a candidate. */
+  readonly whyLastResort?: Reason;
 }
