@@ -1,6 +1,6 @@
 /**
  * Today's image with its defaults on real Kubernetes, beside other programs. Each gets a cluster of its own. They rest at the
- * same time; then each in turn loses an announcer, and gets many Services.
+ * same time; then each in turn loses an announcer. Last, each gets many Services, alone on the machine.
  *
  *   --beside X.yaml   another program's manifest; X.tar beside it has its images. May be repeated
  *   --settle N        seconds before the time at rest (300)
@@ -35,11 +35,15 @@ const settle = count("settle");
 const seconds = count("seconds");
 const failovers = count("failovers");
 const services = count("services");
-const all = await install(values.beside.map(other));
-await Bun.sleep(settle * 1e3);
-if (seconds > 0) await measureRest();
-if (failovers > 0) await measureFailover();
-if (services > 0) await measureCreation();
+const others = values.beside.map(other);
+const directory = temporaryDirectory("image");
+try {
+  const programs = [await ours(), ...others];
+  if (seconds > 0 || failovers > 0) await measureTogether(programs);
+  if (services > 0) await measureCreation(programs);
+} finally {
+  rmSync(directory, { recursive: true, force: true });
+}
 process.exit(0);
 
 function count(option: Exclude<keyof typeof values, "beside">): number {
@@ -54,16 +58,19 @@ function other(file: string): Program {
   return { name: basename(images, ".tar"), manifest, images };
 }
 
-async function install(others: readonly Program[]): Promise<Installed[]> {
-  const directory = temporaryDirectory("image");
+async function ours(): Promise<Program> {
   const images = join(directory, "metallb-ts.tar");
   const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
-  try {
-    await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
-    return await Promise.all([{ name: "metallb-ts", manifest, images }, ...others].map(Installed.start));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
+  return { name: "metallb-ts", manifest, images };
+}
+
+async function measureTogether(programs: readonly Program[]): Promise<void> {
+  const all = await Promise.all(programs.map(Installed.start));
+  await Bun.sleep(settle * 1e3);
+  if (seconds > 0) await measureRest(all);
+  if (failovers > 0) await measureFailover(all);
+  for (const { cluster } of all) await cluster.remove();
 }
 
 function sum(usages: readonly Usage[], field: keyof Usage): number {
@@ -82,7 +89,7 @@ function meter(installed: Installed, part: Part) {
   };
 }
 
-async function measureRest(): Promise<void> {
+async function measureRest(all: readonly Installed[]): Promise<void> {
   const meters = parts.flatMap((part) =>
     all.map((each) => ({ name: each.name, part, read: meter(each, part) })),
   );
@@ -97,7 +104,7 @@ async function measureRest(): Promise<void> {
   );
 }
 
-async function measureFailover(): Promise<void> {
+async function measureFailover(all: readonly Installed[]): Promise<void> {
   const gaps = all.map((): number[] => []);
   for (let round = 0; round < failovers; round++) {
     for (const [index, each] of all.entries()) gaps[index]?.push(await each.failover());
@@ -110,9 +117,11 @@ async function measureFailover(): Promise<void> {
   );
 }
 
-async function measureCreation(): Promise<void> {
+/** Even an idle cluster takes CPU time, which would favour the program that comes last. */
+async function measureCreation(programs: readonly Program[]): Promise<void> {
   const rows: (string | number)[][] = [];
-  for (const each of all) {
+  for (const program of programs) {
+    const each = await Installed.start(program);
     const meters = parts.map((part) => ({ part, read: meter(each, part) }));
     const startedAt = performance.now();
     await each.createServices(services);
