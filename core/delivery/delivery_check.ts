@@ -8,7 +8,7 @@ import type { DeliveryFailure, DeliveryState, ServiceCheck, Tally, Tries } from 
 import { type Evidence, isIpv6, wholeNodeFailures } from "./whole_node.ts";
 
 /** The rounds that follow a fault take another second, or more if a reference fails too. */
-const intervalMs = 1_250;
+export const checkIntervalMs = 1_250;
 /** For the two messages of a round, on top of the time for the replies. */
 const roundMs = replyWithinMs + 150;
 /** A Service with many closed ports must not keep a speaker that starts from announcing. */
@@ -142,7 +142,7 @@ export class DeliveryCheck {
   }
 
   #beginRoutine(all: readonly Entry[], now: number): void {
-    this.#routineAt = all.length > 0 || this.#hold.failure ? now + intervalMs : Infinity;
+    this.#routineAt = all.length > 0 || this.#hold.failure ? now + checkIntervalMs : Infinity;
     this.#turn++;
     const begin = (entry: Entry | undefined): void => {
       if (!entry) return;

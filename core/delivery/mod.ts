@@ -9,7 +9,7 @@
  * ```
  */
 export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";
-export { type CheckRequest, DeliveryCheck } from "./delivery_check.ts";
+export { type CheckRequest, checkIntervalMs, DeliveryCheck } from "./delivery_check.ts";
 export {
   type DeliveryMessage,
   decodeDelivery,

@@ -1,5 +1,6 @@
 import { failureChange, isDeliveryKnown, isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import {
+  checkIntervalMs,
   clusterIpServices,
   type DeliveryFailure,
   type DeliveryState,
@@ -20,6 +21,7 @@ import { chooseStandIn } from "./stand_in_choice.ts";
 
 /** Nodes that one update looks at, so that its cost does not grow with the cluster. */
 const searchedNodesMax = 32;
+/** The least time between two updates. */
 const updateGapMs = 250;
 /** So many Services that do not answer stay in the sample, so that their problem stays in sight. */
 const keptUnansweredMax = 4;
@@ -48,7 +50,8 @@ export class Delivery {
   #others: readonly NodeFacts[] = [];
   #nodes: CheckingNodes | undefined;
   #sent: readonly ServiceCheck[] | undefined;
-  #isOutdated = true;
+  /** The next update is due this long after the last one; Infinity if nothing has changed. */
+  #gapMs = updateGapMs;
   #updatedAt = -Infinity;
 
   constructor(
@@ -85,19 +88,21 @@ export class Delivery {
       for (const service of this.services.holdersOf(address)) this.#sample.prefer(service);
     this.#all = nodes;
     this.#nodes = own && { own, ownMacs, others: this.#others.slice(0, searchedNodesMax) };
-    this.#isOutdated = true;
+    this.#gapMs = updateGapMs;
   }
 
   serviceChanged(service: string): void {
     const revision = this.#clusterIps.get(service);
     if (revision === undefined) this.#sample.changed(service);
     else this.#clusterIps.set(service, revision + 1);
-    this.#isOutdated = true;
+    // The check tries one changed Service in each interval. More of them would only push each other out.
+    const mayWait = revision === undefined && this.#sample.isFullWithout(service);
+    this.#gapMs = Math.min(this.#gapMs, mayWait ? checkIntervalMs : updateGapMs);
   }
 
   /** Sessions have changed, or the routes that they were sent. */
   routesChanged(): void {
-    this.#isOutdated = true;
+    this.#gapMs = updateGapMs;
   }
 
   setState(state: DeliveryState, wallMs: number): void {
@@ -145,12 +150,12 @@ export class Delivery {
 
   nextDeadline(): number {
     if (!this.settings.checksDelivery && !this.settings.standInMs) return Infinity;
-    return this.#isOutdated ? this.#updatedAt + updateGapMs : this.#sample.rotateAt;
+    return this.isOutdated ? this.#updatedAt + this.#gapMs : this.#sample.rotateAt;
   }
 
   /** The next tick follows a change, and is not just the sample's rotation. */
   get isOutdated(): boolean {
-    return this.#isOutdated;
+    return this.#gapMs < Infinity;
   }
 
   /** Brings the sample up to date, and sends it if it changed. */
@@ -158,7 +163,7 @@ export class Delivery {
     const { failedServices = [], unanswered = [] } = this.state ?? {};
     const kept = [...failedServices, ...unanswered.slice(0, keptUnansweredMax)];
     this.#sample.update(new Set(kept.map(({ service }) => service)), now);
-    this.#isOutdated = false;
+    this.#gapMs = Infinity;
     this.#updatedAt = now;
     const checks = this.#nodes && this.settings.checksDelivery ? this.#checks(this.#nodes) : [];
     if (!this.settings.checksDelivery || isEqual(checks, this.#sent)) return;

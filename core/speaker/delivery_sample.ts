@@ -42,6 +42,11 @@ export class DeliverySample {
     return this.#namespaces.length === 1 ? service : namespaceOf(service);
   }
 
+  /** Another Service would have to make room for this one. */
+  isFullWithout(service: string): boolean {
+    return this.revisions.size >= sampleMax && !this.revisions.has(service);
+  }
+
   /** The Service or its endpoints changed. */
   changed(service: string): void {
     const revision = this.revisions.get(service);

@@ -160,6 +160,22 @@ describe("the sample", () => {
     expect(new Set(all.map((check) => check.service)).size).toBe(40);
   });
 
+  test("that is full takes new Services in once for each check, but follows its own Services at once", () => {
+    const { start, play, last, actions, service } = cluster();
+    start(...Array.from({ length: 20 }, (_, index) => service(index + 1)).flat());
+    play(passed);
+    /** Ten changes in nine seconds. */
+    const samplesFor = (change: (turn: number) => SpeakerEvent[]) => {
+      actions.length = 0;
+      for (let turn = 0; turn < 10; turn++) play(...change(turn));
+      return actions.filter((each) => each.do === "check-delivery").length;
+    };
+    expect(samplesFor((turn) => service(21 + turn))).toBeWithin(5, 9);
+    play();
+    expect(last("check-delivery").checks.map((check) => check.service)).toContain("default/s30");
+    expect(samplesFor(() => service(30))).toBeGreaterThanOrEqual(10);
+  });
+
   test("keeps the Services of a small namespace while a large one changes all of its own", () => {
     const { start, play, actions, service } = cluster();
     const large = Array.from({ length: 100 }, (_, index) => service(index + 10, { namespace: "tenant" }));
