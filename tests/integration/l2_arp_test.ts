@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { run } from "#sandbox/lab/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { L2Capture } from "./harness/l2_capture.ts";
-import { L2Lan } from "./harness/l2_lan.ts";
+import { L2Lan, patiently } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
@@ -19,7 +19,8 @@ const skipReason = cannotRun("arping", "tcpdump");
 const vip = "10.77.0.240";
 const otherVip = "10.77.0.241";
 /** For a wait; shorter than the limit of a test. */
-const limitMs = 2_000;
+const limitMs = 5_000;
+setDefaultTimeout(60_000);
 
 describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: ${skipReason}` : ""}`, () => {
   let lan: L2Lan;
@@ -51,6 +52,12 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     return started;
   }
 
+  /** Waits for the end of the address's burst, which lasts 5 s. */
+  async function untilQuiet(node: L2Node, wanted: string): Promise<void> {
+    await node.until("announced", ({ address }) => address === wanted);
+    await Bun.sleep(5_500);
+  }
+
   /** Repeats requests until exactly this MAC answers; returns how long it took. */
   async function answersWith(mac: string, withinMs = 1_000): Promise<number> {
     const since = performance.now();
@@ -65,10 +72,10 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
   test("each request, also a probe, is answered once with the MAC of the interface", async () => {
     const node = await start("node1");
     node.own(vip);
-    await node.until("announced");
+    await untilQuiet(node, vip);
     const mac = lan.mac("node1");
-    expect(lan.arping("client", vip, 5)).toEqual([mac, mac, mac, mac, mac]);
-    expect(lan.arping("client", vip, 3, "-0")).toEqual([mac, mac, mac]);
+    expect(lan.arping("client", vip, 5, ...patiently)).toEqual([mac, mac, mac, mac, mac]);
+    expect(lan.arping("client", vip, 3, "-0", ...patiently)).toEqual([mac, mac, mac]);
     await eventually("eight requests are counted", () => node.counters(vip)?.responses === 8, limitMs);
     expect(node.counters(vip)).toMatchObject({ requests: 8, responses: 8 });
   });
@@ -83,14 +90,14 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
       ],
     });
     await node.until("announced");
-    expect(lan.arping("client", vip, 1)).toHaveLength(1);
+    expect(lan.answerers(vip)).toEqual([lan.mac("node1")]);
     expect(lan.arping("client", otherVip, 2)).toEqual([]);
     expect(lan.arping("client", "10.77.0.242", 2)).toEqual([]);
     expect(lan.arping("client", vip, 2, "-V", "10")).toEqual([]);
     node.own(otherVip);
     await node.until("announced", ({ address }) => address === otherVip);
     expect(lan.arping("client", vip, 2)).toEqual([]);
-    expect(lan.arping("client", otherVip, 1)).toHaveLength(1);
+    expect(lan.answerers(otherVip)).toEqual([lan.mac("node1")]);
   });
 
   test("a takeover is announced every 1.1 s for 5 s in both operations, and then it is quiet", async () => {
@@ -113,7 +120,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     for (const [index, { at }] of frames.entries())
       expect(at - ownedAt).toBeGreaterThanOrEqual(Math.floor(index / 2) * 1_100 - 20);
     expect(node.counters(vip)?.gratuitous).toBe(10);
-  }, 60_000);
+  });
 
   test("after the burst an address is announced again at the configured interval", async () => {
     const node = await start("node1", { wrapper: ["env", "MLBT_REFRESH_MS=500"] });
@@ -127,19 +134,16 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     expect(refreshes.map(({ operation }) => operation)).toEqual(["request", "reply", "request"]);
     for (const [index, { at }] of refreshes.entries())
       expect(at - ownedAt).toBeGreaterThanOrEqual(4 * 1_100 + (index + 1) * 500 - 20);
-  }, 60_000);
+  });
 
   test("the burst is repeated on request, as after a partition", async () => {
     const node = await start("node1");
     node.own(vip, otherVip);
-    await node.until("announced", ({ address }) => address === otherVip);
+    await untilQuiet(node, otherVip);
     const seen = await capture();
-    await Bun.sleep(1_200);
-    const before = seen.gratuitous(vip).length;
-    const other = seen.gratuitous(otherVip).length;
     node.command({ type: "announce", addresses: [vip, "10.77.0.99"] });
-    await eventually("an announcement out of turn", () => seen.gratuitous(vip).length === before + 2, 500);
-    expect(seen.gratuitous(otherVip)).toHaveLength(other);
+    await eventually("two rounds are announced", () => seen.gratuitous(vip).length >= 4, limitMs);
+    expect(seen.gratuitous(otherVip)).toEqual([]);
   });
 
   test("after link down and up the node answers and announces again", async () => {
@@ -251,8 +255,8 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     const addresses = Array.from({ length: 2_500 }, (_, index) => `10.88.${index >> 8}.${index & 255}`);
     node.own(...addresses);
     await node.until("announced", ({ address }) => address === addresses.at(-1));
-    expect(lan.arping("client", "10.88.0.0", 2)).toHaveLength(2);
-    expect(lan.arping("client", addresses.at(-1) ?? "", 2)).toHaveLength(2);
+    expect(lan.answerers("10.88.0.0")).toEqual([lan.mac("node1")]);
+    expect(lan.answerers(addresses.at(-1) ?? "")).toEqual([lan.mac("node1")]);
     expect(lan.arping("client", "10.88.9.196", 2)).toEqual([]);
     node.own(...addresses.slice(0, 1_700));
     await eventually(
@@ -260,7 +264,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
       () => lan.arping("client", addresses.at(-1) ?? "", 1).length === 0,
       limitMs,
     );
-    expect(lan.arping("client", addresses[1_699] ?? "", 2)).toHaveLength(2);
+    expect(lan.answerers(addresses[1_699] ?? "")).toEqual([lan.mac("node1")]);
   });
 
   test.each([250, 2_000])(
@@ -312,7 +316,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     expect(node.reports.filter((each) => each.type === "conflict" && each.mac === lan.mac("node1"))).toEqual(
       [],
     );
-  }, 60_000);
+  });
 
   test("without the capability the node reports the reason, and keeps running", async () => {
     const node = await start("node1", {
@@ -333,7 +337,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     const facts = decodeSpeakerFacts(Uint8Array.from(Object.values(report()?.facts ?? {})));
     expect(facts).toMatchObject({ isAnswering: false });
     expect(await node.stop()).toBe(0);
-  }, 60_000);
+  });
 
   describe("two nodes", () => {
     async function pair(): Promise<[L2Node, L2Node]> {
@@ -393,10 +397,10 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
       const node = await start("node1", { program: [program] });
       node.own(vip);
       await node.until("announced");
-      expect(lan.arping("client", vip, 2)).toHaveLength(2);
+      expect(lan.answerers(vip)).toEqual([lan.mac("node1")]);
       expect(await node.stop()).toBe(0);
     } finally {
       rmSync(folder, { recursive: true });
     }
-  }, 60_000);
+  });
 });

@@ -47,8 +47,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
         ...(yieldingTo === undefined ? {} : { yieldingTo }),
       })),
     });
-  /** The nodes that answer; simultaneous announcements may be included. */
-  const owner = () => [...new Set(lan.arping("client", vip, 2))];
+  const owner = () => lan.answerers(vip);
   const macOf = (node: L2Node) => lan.mac(node.name);
 
   test("a planned move leaves no request unanswered", async () => {

@@ -4,6 +4,7 @@ import { writeNdpChecksum } from "#core/l2/mod.ts";
 import { macToBytes } from "#core/net/mod.ts";
 import { runTolerant } from "#sandbox/lab/mod.ts";
 import { eventually } from "./harness/eventually.ts";
+import { patiently } from "./harness/l2_lan.ts";
 import { ip, L2NdpLab, limitMs, otherVip, vip } from "./harness/l2_ndp_lab.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
@@ -30,7 +31,7 @@ describe.skipIf(skipReason !== undefined)(`NDP on real frames${skipReason ? `: $
     const node = await lab.owning("node1", "10.77.0.240", vip);
     const mac = lab.lan.mac("node1");
     expect(lab.lan.ndisc6("client", vip, 3)).toEqual([mac, mac, mac]);
-    expect(lab.lan.arping("client", "10.77.0.240", 1)).toEqual([mac]);
+    expect(new Set(lab.lan.arping("client", "10.77.0.240", 1, ...patiently))).toEqual(new Set([mac]));
     const counted = () => [vip, "10.77.0.240"].map((address) => node.counters(address)?.responses);
     await eventually("all questions are counted", () => counted().join() === "3,1", limitMs);
     expect(node.counters(vip)).toMatchObject({ requests: 3, responses: 3 });

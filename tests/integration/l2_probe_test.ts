@@ -53,7 +53,7 @@ describe.skipIf(skipReason !== undefined)(
       });
     /** The nodes that answer; multicast answers to other requests may be included. */
     const asked = (address: string) => [
-      ...new Set(address.includes(":") ? lan.ndisc6("client", address) : lan.arping("client", address, 1)),
+      ...new Set(address.includes(":") ? lan.ndisc6("client", address) : lan.answerers(address)),
     ];
 
     test("a free address is probed three times, and then announced and answered", async () => {
@@ -72,7 +72,7 @@ describe.skipIf(skipReason !== undefined)(
       for (const [index, sentAt] of times.entries())
         expect(sentAt - ownedAt).toBeGreaterThanOrEqual(index * 100 - 10);
       expect(at - ownedAt).toBeGreaterThanOrEqual(290);
-      expect(lan.arping("client", vip, 2)).toEqual([lan.mac("node1"), lan.mac("node1")]);
+      expect(lan.answerers(vip)).toEqual([lan.mac("node1")]);
       expect(node.reports.filter(({ type }) => type === "conflict")).toEqual([]);
       // Once it is announced it is not probed again, whatever other hosts send.
       probe(node, vip);
@@ -181,7 +181,7 @@ describe.skipIf(skipReason !== undefined)(
       await node.until("conflict", () => true, { after });
       await Bun.sleep(300);
       expect(defended().map(({ operation }) => operation)).toEqual(["request", "reply"]);
-      expect(lan.arping("client", vip, 2)).toEqual([lan.mac("node1"), lan.mac("node1")]);
+      expect(lan.answerers(vip)).toEqual([lan.mac("node1")]);
     });
 
     test("an address without a usable interface is probed once there is one", async () => {

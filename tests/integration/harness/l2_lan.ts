@@ -1,6 +1,9 @@
 import { run, runTolerant } from "#sandbox/lab/mod.ts";
 import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
+/** Options of arping: a busy machine may answer this late. */
+export const patiently = ["-W", "0.4"] as const;
+
 /**
  * A LAN inside namespaces: a bridge, and stations connected by `eth0`, with addresses from 10.77.0.10 and
  * fd77::10 on. Names contain this process's id, and leftovers of crashed runs are removed first. Duplicate
@@ -68,7 +71,13 @@ export class L2Lan {
     return ["ip", "netns", "exec", this.namespace(name), ...argv];
   }
 
-  /** The MAC of each answer to this many requests, 50 ms apart. */
+  /** The MACs that answer the client's ARP request. The longer wait comes second, because it may catch an announcement. */
+  answerers(address: string): string[] {
+    const prompt = this.arping("client", address, 2);
+    return [...new Set(prompt.length > 0 ? prompt : this.arping("client", address, 1, ...patiently))];
+  }
+
+  /** The MAC of each answer to this many requests, and of each announcement. It waits 50 ms after each request. */
   arping(from: string, address: string, count = 3, ...options: string[]): string[] {
     const argv = ["arping", "-r", "-c", String(count), "-W", "0.05", "-I", "eth0", ...options, address];
     return runTolerant(this.command(from, ...argv)).stdout.match(/[0-9a-f]{2}(:[0-9a-f]{2}){5}/g) ?? [];

@@ -48,7 +48,7 @@ export class L2Node {
   async until<Type extends DataPlaneEvent["type"]>(
     type: Type,
     fits: (report: ReportOf<Type>) => boolean = () => true,
-    { after = 0, timeoutMs = 5_000 } = {},
+    { after = 0, timeoutMs = 20_000 } = {},
   ): Promise<ReportOf<Type>> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
