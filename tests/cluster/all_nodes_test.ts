@@ -7,6 +7,7 @@ import {
   type Answer,
   addressesOfService,
   ask,
+  forgetConnections,
   holding,
   neighbourFor,
   nextHopsFor,
@@ -161,7 +162,7 @@ onCluster("every node serves", () => {
       });
 
       test("a node that dies takes only its own connections along, and its return cuts none", async () => {
-        for (const node of nodes) await cluster.exec(node, "conntrack", "--flush");
+        await forgetConnections("--dport 80");
         await using held = await holdConnections(cluster, all, connections);
         const own = await servedOn(victim);
         const announced = await Promise.all(all.map(neighbourFor));

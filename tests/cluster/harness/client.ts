@@ -80,8 +80,13 @@ export async function during(
  * A SYN that passed a node before its proxy had the rules leaves an entry without NAT for two minutes. A later connection
  * that happens to take the same port gets no answer.
  */
-export async function forgetUnanswered(): Promise<void> {
-  const script = "for family in ipv4 ipv6; do conntrack -D -f $family -p tcp --state SYN_SENT || true; done";
+export function forgetUnanswered(): Promise<void> {
+  return forgetConnections("--state SYN_SENT");
+}
+
+/** Deletes these TCP entries of conntrack on all nodes. A flush would also break the speakers' connections to the API server. */
+export async function forgetConnections(filter: string): Promise<void> {
+  const script = `for family in ipv4 ipv6; do conntrack -D -f $family -p tcp ${filter} >/dev/null || true; done`;
   // A node may be stopped.
   await Promise.allSettled(nodes.map((node) => cluster.exec(node, "sh", "-c", script)));
 }
