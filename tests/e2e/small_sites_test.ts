@@ -125,7 +125,8 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     }
     const words = /field manager "other-balancer".*--disable=servicelb/;
     expect(await eventOf("web", "StatusOverwritten")).toMatch(words);
-    expect(await explain("web")).toMatch(words);
+    // The controller publishes its findings a second after the event.
+    await until("explain names it too", async () => words.test(await explain("web")));
   });
 
   test("an IPv6 address follows the prefix of the nodes, and the old one is answered for the grace period", async () => {
@@ -282,7 +283,9 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       server.log().slice(logged).includes(`DHCPACK(eth0) ${address}`),
     );
     await serves(address);
-    expect(await explain("printer")).toContain(`${address} is a lease of DHCP server 192.168.1.1`);
+    await until("explain names the server", async () =>
+      (await explain("printer")).includes(`${address} is a lease of DHCP server 192.168.1.1`),
+    );
     expect(server.log().slice(logged)).not.toContain("DHCPRELEASE");
     await cluster.kubectl("delete", "service", "printer");
     await until("the lease is released", () => !server.leases().includes("printer"));
