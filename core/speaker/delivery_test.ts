@@ -326,6 +326,12 @@ describe("a node that fails the check", () => {
     ["announce.not-delivering", ({ facts, member }) => [member("node3", "left"), facts("node1", failing)]],
     ["announce.service-not-delivered", ({ facts }) => [facts("node1", { failingAddresses: ["10.0.0.1"] })]],
     [
+      "announce.draining",
+      ({ node }) => [
+        node("node1", { labels: { name: "node1" }, annotations: { "metallb.io/drain": "true" } }),
+      ],
+    ],
+    [
       "move.preferred",
       ({ node }) => [node("node1", { labels: {} }), node("node2", { labels: { name: "node1" } })],
     ],
