@@ -17,6 +17,7 @@ const vip = "198.51.100.0";
 const [birdAt, frrAt] = ["192.168.1.1", "192.168.1.100"];
 setDefaultTimeout(120_000);
 
+// Passive, because FRR may close a new session when its own attempt to connect fails. RFC 4724 counts that as a second restart.
 const frrConfiguration = `frr defaults datacenter
 router bgp 64502
  bgp router-id ${frrAt}
@@ -26,6 +27,7 @@ router bgp 64502
  bgp graceful-restart preserve-fw-state
  neighbor nodes peer-group
  neighbor nodes remote-as 64500
+ neighbor nodes passive
  neighbor 192.168.1.11 peer-group nodes
  neighbor 192.168.1.12 peer-group nodes
  neighbor 192.168.1.13 peer-group nodes
