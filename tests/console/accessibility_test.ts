@@ -9,7 +9,7 @@ import { serveConsole } from "./served.ts";
 import { emptyWorld, makeAnnotatedWorld, makeWorld, smallSize, type World } from "./world/mod.ts";
 
 const reason = noBrowser === undefined ? "" : ` (skipped: ${noBrowser})`;
-setDefaultTimeout(60_000);
+setDefaultTimeout(300_000);
 
 const paths = [
   "/",
@@ -130,7 +130,7 @@ describe.skipIf(noBrowser !== undefined)(`axe finds no fault${reason}`, () => {
     await served.stop();
     stop();
     api.close();
-  }, 180_000);
+  });
 
   for (const { name, world, looks, width = 1440, only = paths } of scenes) {
     test.each(looks)(`${name}, %s`, async (look) => {

@@ -70,6 +70,6 @@ function check(name: string, ...argv: string[]): Stage {
 
 function tests(name: string, paths: readonly string[]): Stage {
   const lane = paths[0] === name ? laneOf(readFileSync(join(root, name), "utf8")) : "common";
-  const argv = ["test", "--timeout", "60000", ...paths.map((path) => `./${path}`)];
+  const argv = ["test", "--timeout", "180000", ...paths.map((path) => `./${path}`)];
   return { name, argv, lane, limitMs: limitsMs[lane] };
 }

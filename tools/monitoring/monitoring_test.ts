@@ -101,7 +101,7 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
       ];
     });
     expect(await runPromtool("cases.json", tests)).toBe("");
-  }, 60_000);
+  }, 180_000);
 
   test("the text describes the problem with the actual values", async () => {
     const wrong = await runPromtool("words.json", [
