@@ -17,7 +17,7 @@ const vip = "198.51.100.0";
 const [birdAt, frrAt] = ["192.168.1.1", "192.168.1.100"];
 setDefaultTimeout(120_000);
 
-// Passive, because FRR may close a new session when its own attempt to connect fails. RFC 4724 counts that as a second restart.
+// Without `passive`, a starting FRR may close a session that it has just accepted. RFC 4724 counts that as a second restart.
 const frrConfiguration = `frr defaults datacenter
 router bgp 64502
  bgp router-id ${frrAt}
