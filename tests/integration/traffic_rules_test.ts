@@ -91,6 +91,8 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         lan.ip(name, "neighbour", "replace", address, "lladdr", mac, "dev", "eth0");
     }
 
+    // A delayed ACK would reach the counters of a later step or test.
+    beforeAll(() => on("client", "ip", "route", "add", address, "dev", "eth0", "quickack", "1"));
     beforeEach(async () => {
       round++;
       for (const node of nodes) await on(node, "conntrack", "--flush");
