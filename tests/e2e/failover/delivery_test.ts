@@ -30,6 +30,11 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
   afterEach(async () => {
     for (const node of nodes) await on(node, "nft", "add table ip fault; delete table ip fault");
     await env.cleanUp();
+    // The next test gets the same addresses.
+    await until("no node and no address fails", async () => {
+      const metrics = await Promise.all(nodes.map((node) => env.metrics(node)));
+      return !/^metallb_speaker_(service|delivery)_failing.* 1$/m.test(metrics.join(""));
+    });
   });
   afterAll(() => env?.stop());
 
