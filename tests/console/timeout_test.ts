@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { eventually } from "../e2e/support/eventually.ts";
-import { isRunning, runFixture } from "../e2e/support/fixture.ts";
+import { runFixture } from "../e2e/support/fixture.ts";
+import { isRunning } from "../integration/harness/shared_process.ts";
 import { noBrowser } from "./browser.ts";
 
 const fixture = join(import.meta.dir, "timeout_fixture.ts");

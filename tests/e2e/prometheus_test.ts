@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { alertGroups, panelRows } from "#tools/monitoring/mod.ts";
+import { type SharedProcess, spawnShared } from "../integration/harness/shared_process.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
@@ -15,7 +16,7 @@ const lacking = missing("prometheus", "promtool", "bird");
 
 describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let prometheus: Bun.Subprocess;
+  let prometheus: SharedProcess;
   let data: string;
   let url: string;
 
@@ -31,7 +32,7 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
     await must(["promtool", "check", "config", config]);
     const port = await freePort();
     url = `http://127.0.0.1:${port}`;
-    prometheus = Bun.spawn(
+    prometheus = spawnShared(
       [
         "prometheus",
         `--config.file=${config}`,

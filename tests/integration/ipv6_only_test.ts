@@ -1,4 +1,5 @@
 /** Controller and speaker on nodes that have no IPv4 address, as the manifests start and probe them. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { manifestContainer, probeUrl } from "./harness/manifest.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";
+import { type SharedProcess, spawnShared } from "./harness/shared_process.ts";
 import { temporaryDirectory } from "./harness/temporary.ts";
 
 const lacking = cannotRun("curl");
@@ -18,10 +20,10 @@ describe.skipIf(lacking !== undefined)(`an IPv6 cluster${lacking ? ` (${lacking}
   let lan: NetnsPair;
   let directory: string;
   let token: string;
-  const children: Bun.Subprocess[] = [];
+  const children: SharedProcess[] = [];
 
-  function start(part: Part, command: string[]): Bun.Subprocess<"pipe", "pipe", "inherit"> {
-    const child = Bun.spawn(["ip", "netns", "exec", namespaceOf(part), process.execPath, ...command], {
+  function start(part: Part, command: string[]): SharedProcess<"pipe", "pipe", "inherit"> {
+    const child = spawnShared(["ip", "netns", "exec", namespaceOf(part), process.execPath, ...command], {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "inherit",

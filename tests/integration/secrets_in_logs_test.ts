@@ -1,8 +1,10 @@
 /** Secrets appear nowhere: not in logs at the most detailed level, metrics, states, statuses or events. */
+
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { resources } from "#k8s/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
+import { type SharedProcess, spawnShared } from "./harness/shared_process.ts";
 
 const inline = "inline-s3cret-A1";
 const stored = "stored-s3cret-B2";
@@ -11,7 +13,7 @@ const apiToken = "integration-test-token";
 const secrets = [inline, stored, misplaced].flatMap((secret) => [secret, btoa(secret)]);
 
 let cluster: TestCluster;
-let child: Bun.Subprocess<"ignore", "pipe", "pipe">;
+let child: SharedProcess<"ignore", "pipe", "pipe">;
 let log = "";
 const reading: Promise<void>[] = [];
 
@@ -43,7 +45,7 @@ beforeAll(async () => {
   });
   await cluster.service("web");
   const program = join(import.meta.dir, "harness", "parts_child.ts");
-  child = Bun.spawn(["bun", program, cluster.kubeconfig, ownNamespace, cluster.directory], {
+  child = spawnShared(["bun", program, cluster.kubeconfig, ownNamespace, cluster.directory], {
     stdin: "ignore",
     stdout: "pipe",
     stderr: "pipe",

@@ -2,7 +2,7 @@ import { openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { type Finished, must, run } from "../../e2e/support/run.ts";
-import { outlastTimeouts } from "../../integration/harness/outlast_timeouts.ts";
+import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { type CondaProgram, condaProgram } from "../../packages/conda.ts";
 import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
@@ -118,7 +118,7 @@ const timeoutMs = 120_000;
 
 /** A real etcd and kube-apiserver on loopback, without nodes. Needs no root, and ends with this process. */
 export class ControlPlane implements AsyncDisposable {
-  readonly #running = new Map<ControlPlanePart, Bun.Subprocess<"ignore", "pipe">>();
+  readonly #running = new Map<ControlPlanePart, SharedProcess>();
   /** Checked at the end. */
   readonly audit: AuditLog;
 
@@ -166,8 +166,7 @@ export class ControlPlane implements AsyncDisposable {
   async startPart(part: ControlPlanePart): Promise<void> {
     const logFile = join(this.layout.directory, `${part}.log`);
     const log = openSync(logFile, "a");
-    const command = [...outlastTimeouts("KILL"), ...commandOf(part, this.layout)];
-    this.#running.set(part, Bun.spawn(command, { stdio: ["ignore", "pipe", log] }));
+    this.#running.set(part, spawnShared(commandOf(part, this.layout), { stdio: ["ignore", "ignore", log] }));
     if (part !== "kube-apiserver") return;
     await eventually(
       `${part} is ready (${logFile})`,
@@ -180,8 +179,7 @@ export class ControlPlane implements AsyncDisposable {
   async stopPart(part: ControlPlanePart): Promise<void> {
     const child = this.#running.get(part);
     child?.kill("SIGKILL");
-    // The output ends when the program has, which is after its shell.
-    await child?.stdout.text();
+    await child?.exited;
     this.#running.delete(part);
   }
 

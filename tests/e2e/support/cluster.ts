@@ -8,7 +8,7 @@ import {
   type SandboxStatus,
   socketDirectory,
 } from "#sandbox/mod.ts";
-import { outlastTimeouts } from "../../integration/harness/outlast_timeouts.ts";
+import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
 import { eventually } from "./eventually.ts";
 import { type Finished, must, run } from "./run.ts";
 
@@ -22,9 +22,6 @@ export function missing(...programs: string[]): string | undefined {
   if (process.getuid?.() !== 0) return "root";
   return ["ip", "nft", "kubectl", ...programs].find((program) => !Bun.which(program));
 }
-
-/** The first line of output is the sandbox's process id. */
-const launcher = [...outlastTimeouts("TERM"), "sh", "-c", 'echo $$; exec "$@"', "sh"];
 
 /** Flags of a sandbox in which the addresses of a killed speaker move, as those of a dead node do. */
 export const withoutStandIns = ["--stand-in-time", "0s"];
@@ -40,7 +37,7 @@ interface ClusterOptions {
 /** A sandbox started the way its user starts it: by the command line, in a state directory of its own. */
 export class TestCluster {
   readonly stateDirectory: string;
-  readonly #process: Bun.Subprocess<"ignore", "pipe", "pipe">;
+  readonly #process: SharedProcess<"ignore", "pipe", "pipe">;
   readonly #main: string;
   #output = "";
   #cleanups: (() => unknown)[] = [];
@@ -48,9 +45,8 @@ export class TestCluster {
   private constructor(stateDirectory: string, { flags = [], env, main = ownMain }: ClusterOptions) {
     this.#main = main;
     this.stateDirectory = stateDirectory;
-    this.#process = Bun.spawn(
+    this.#process = spawnShared(
       [
-        ...launcher,
         process.execPath,
         main,
         "sandbox",
@@ -70,6 +66,7 @@ export class TestCluster {
         stderr: "pipe",
         env: { ...process.env, LANG: "C.UTF-8", ...env },
       },
+      "TERM",
     );
     for (const stream of [this.#process.stdout, this.#process.stderr]) void this.#collect(stream);
   }
@@ -95,11 +92,11 @@ export class TestCluster {
 
   /** Everything the sandbox printed. */
   get output(): string {
-    return this.#output.replace(/^\d+\n/, "");
+    return this.#output;
   }
 
   get pid(): number {
-    return Number.parseInt(this.#output, 10) || this.#process.pid;
+    return this.#process.pid;
   }
 
   /** The console's one-time login URL, as printed. */
@@ -175,13 +172,7 @@ export class TestCluster {
   }
 
   signal(name: "SIGINT" | "SIGTERM" | "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
-    if (this.#process.exitCode !== null) return;
-    try {
-      process.kill(this.pid, name);
-    } catch (error) {
-      // The shell ends a moment after the sandbox.
-      if (error.code !== "ESRCH") throw error;
-    }
+    this.#process.kill(name);
   }
 
   /** Freezes the API server in the middle of its work, with all connections open; nodes keep running. */

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { spawnShared } from "../../integration/harness/shared_process.ts";
 import type { TestCluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
 import { ClusterLan } from "./lan.ts";
@@ -43,10 +44,14 @@ export async function startDhcpServer(
     `KEA_${name}_DIR`,
     directory,
   ]);
-  const child = Bun.spawn(new ClusterLan(cluster).command("router", "timeout", `${lifeSeconds}`, ...argv), {
-    env: { ...process.env, ...Object.fromEntries(folders) },
-    stdout: "ignore",
-  });
+  const child = spawnShared(
+    new ClusterLan(cluster).command("router", "timeout", `${lifeSeconds}`, ...argv),
+    {
+      env: { ...process.env, ...Object.fromEntries(folders) },
+      stdout: "ignore",
+    },
+    "TERM",
+  );
   const read = (path: string) => (existsSync(path) ? readFileSync(path, "utf8") : "");
   const stop = async () => {
     child.kill();

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { run } from "./run.ts";
 
 /** Runs the tests of `file` whose names match, in a process of its own. A test there may print `pid 123`. */
@@ -12,13 +11,4 @@ export async function runFixture(file: string, names: string): Promise<{ results
     results: [...new Set(stderr.match(/^\((pass|fail)\) [^[\n]*[^[\s]/gm))],
     pid: Number(/^pid (\d+)$/m.exec(stdout)?.[1]),
   };
-}
-
-/** A zombie does not count, because a container may have no process that reaps it. */
-export function isRunning(pid: number): boolean {
-  try {
-    return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
-  } catch {
-    return false;
-  }
 }

@@ -1,3 +1,5 @@
+import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
+
 /** Identifies stations by the Ethernet address of a frame, and runs programs at them. */
 export interface WitnessedLan {
   readonly stations: readonly { readonly name: string; readonly mac: string }[];
@@ -16,13 +18,13 @@ export interface Announcement {
 export class Witness {
   readonly #lan: WitnessedLan;
   readonly #seen: Announcement[] = [];
-  readonly #tcpdump: Bun.Subprocess<"ignore", "pipe", "pipe">;
+  readonly #tcpdump: SharedProcess<"ignore", "pipe", "pipe">;
   readonly #waiting = new Set<() => void>();
 
   private constructor(lan: WitnessedLan, station: string) {
     this.#lan = lan;
     const argv = ["tcpdump", "-l", "-n", "-e", "-tt", "--immediate-mode", "-i", "eth0", "arp"];
-    this.#tcpdump = Bun.spawn(lan.command(station, ...argv), {
+    this.#tcpdump = spawnShared(lan.command(station, ...argv), {
       stdin: "ignore",
       stdout: "pipe",
       stderr: "pipe",

@@ -19,6 +19,7 @@ import {
   stationNamed,
 } from "#sandbox/lab/mod.ts";
 import { startWorkload } from "#sandbox/workload/mod.ts";
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { isAlive } from "./temporary.ts";
 
 const prefix = "mlbt-agent-";
@@ -45,7 +46,7 @@ export class AgentLab {
   readonly #api: ApiServer;
   readonly #stopServing: () => Promise<void>;
   readonly #abort = new AbortController();
-  readonly #agents = new Map<string, Bun.Subprocess<"ignore", "pipe", "inherit">>();
+  readonly #agents = new Map<string, SharedProcess<"ignore", "pipe", "inherit">>();
 
   private constructor(directory: string, plan: LabPlan, api: ApiServer, stopServing: () => Promise<void>) {
     this.#directory = directory;
@@ -145,7 +146,7 @@ export class AgentLab {
     };
     const script = new URL("./agent_child.ts", import.meta.url).pathname;
     const inside = ["ip", "netns", "exec", stationNamed(this.plan, nodeName).namespace];
-    const child = Bun.spawn([...inside, process.execPath, script, JSON.stringify(options)], {
+    const child = spawnShared([...inside, process.execPath, script, JSON.stringify(options)], {
       stdin: "ignore",
       stdout: "pipe",
       stderr: "inherit",

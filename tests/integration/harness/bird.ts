@@ -1,18 +1,19 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
 /** A real BIRD 2 inside a network namespace, queried over its control socket. */
 export class Bird {
   readonly #directory = temporaryDirectory("bird");
-  readonly #child: Bun.Subprocess;
+  readonly #child: SharedProcess;
 
   private constructor(namespace: string, configuration: string) {
     const file = (name: string) => join(this.#directory, name);
     writeFileSync(file("bird.conf"), `log "${file("log")}" all;\n${configuration}`);
     writeFileSync(file("log"), "");
     const options = ["-f", "-c", file("bird.conf"), "-s", file("bird.ctl"), "-P", file("bird.pid")];
-    this.#child = Bun.spawn(["ip", "netns", "exec", namespace, "bird", ...options], {
+    this.#child = spawnShared(["ip", "netns", "exec", namespace, "bird", ...options], {
       stdout: "ignore",
       stderr: "inherit",
     });

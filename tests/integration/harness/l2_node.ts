@@ -1,6 +1,7 @@
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { Command } from "#speaker/data_plane/protocol.ts";
 import type { L2Lan } from "./l2_lan.ts";
+import { spawnShared } from "./shared_process.ts";
 
 type ReportOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { type: Type }>;
 
@@ -17,7 +18,7 @@ export class L2Node {
     readonly name: string,
     { key = "secret", program = ["bun", child], wrapper = [] as string[] } = {},
   ) {
-    this.#process = Bun.spawn(lan.command(name, ...wrapper, ...program, name, lan.address(name), key), {
+    this.#process = spawnShared(lan.command(name, ...wrapper, ...program, name, lan.address(name), key), {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "inherit",

@@ -1,12 +1,14 @@
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
+
 /** A script of ours inside a network namespace that answers each JSON line with one JSON line. */
 export class LineProcess {
-  readonly #child: Bun.Subprocess<"pipe", "pipe", "inherit">;
+  readonly #child: SharedProcess<"pipe", "pipe", "inherit">;
   readonly #lines: AsyncIterator<string>;
   readonly #script: string;
 
   constructor(namespace: string, script: string) {
     this.#script = script;
-    this.#child = Bun.spawn(["ip", "netns", "exec", namespace, process.execPath, script], {
+    this.#child = spawnShared(["ip", "netns", "exec", namespace, process.execPath, script], {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "inherit",

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "../../e2e/support/run.ts";
 import { eventually } from "./eventually.ts";
+import { spawnShared } from "./shared_process.ts";
 
 /** As in the `auth` field of Docker's config.json. */
 export const credentials: string = btoa("maintainer:secret");
@@ -23,15 +24,8 @@ export async function startRegistry(
     auth,
   };
   writeFileSync(join(directory, "config.yml"), JSON.stringify(settings));
-  const command = [
-    "setpriv",
-    "--pdeathsig",
-    "KILL",
-    "docker-registry",
-    "serve",
-    join(directory, "config.yml"),
-  ];
-  const child = Bun.spawn(command, { stdout: "ignore", stderr: "ignore" });
+  const command = ["docker-registry", "serve", join(directory, "config.yml")];
+  const child = spawnShared(command, { stdout: "ignore", stderr: "ignore" });
   opened.defer(async () => {
     child.kill();
     await child.exited;

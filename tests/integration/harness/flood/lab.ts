@@ -9,6 +9,7 @@ import { eventually } from "../eventually.ts";
 import { L2Client } from "../l2_client.ts";
 import { L2Lan } from "../l2_lan.ts";
 import { LineProcess } from "../line_process.ts";
+import { type SharedProcess, spawnShared } from "../shared_process.ts";
 import { temporaryDirectory } from "../temporary.ts";
 import { strangerAS } from "./flood.ts";
 import type { FloodName, StrangerCommand } from "./stranger.ts";
@@ -28,7 +29,7 @@ export class FloodLab {
   readonly lan = new L2Lan([...nodes, "router", "client", "stranger"]);
   readonly client = new L2Client(this.lan, "client");
   readonly #directory = temporaryDirectory("flood");
-  readonly #children = new Map<string, Bun.Subprocess>();
+  readonly #children = new Map<string, SharedProcess>();
   #bird: Bird | undefined;
   /** Addresses that node1 answers for; floods use the first. */
   owned: string[] = [];
@@ -148,7 +149,7 @@ export class FloodLab {
       secretKey,
     };
     const program = [process.execPath, `${root}/tests/bench/failover/api_server.ts`, JSON.stringify(held)];
-    const api = Bun.spawn(this.lan.command("client", ...program), { stdin: "pipe", stderr: "inherit" });
+    const api = spawnShared(this.lan.command("client", ...program), { stdin: "pipe", stderr: "inherit" });
     this.#children.set("api", api);
     const { url, ca, token } = JSON.parse(
       new TextDecoder().decode((await api.stdout.getReader().read()).value),
@@ -203,7 +204,7 @@ export class FloodLab {
     const env = { ...process.env, ...runtimeEnvironment };
     this.#children.set(
       node,
-      Bun.spawn(command, { env, stdout: Bun.file(`${directory}/${node}.log`), stderr: "inherit" }),
+      spawnShared(command, { env, stdout: Bun.file(`${directory}/${node}.log`), stderr: "inherit" }),
     );
   }
 }
