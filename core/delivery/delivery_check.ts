@@ -93,6 +93,8 @@ export class DeliveryCheck {
     this.#tried = this.#entries.filter(({ trial }) => trial);
     this.#judgeAt = now;
     this.#routers = checks.some(({ routers }) => routers) ? (this.#routers ?? new RouterCheck()) : undefined;
+    // The address of a Service that has left may go to another one, which must not inherit its failure.
+    if (this.#state?.failedServices.length) this.#judge(this.#entries, now);
     if (this.#phase === "waiting") {
       this.#phase = "first-check";
       this.#firstCheckEndsAt = now + firstCheckMaxMs;

@@ -486,6 +486,15 @@ describe("DeliveryCheck", () => {
     expect(node.state?.unanswered).toEqual([]);
   });
 
+  test("forgets the failure of a Service as soon as it leaves the sample", () => {
+    const node = working([checkOf("a/web"), checkOf("a/other"), checkOf("b/mail")]);
+    node.network = dropping(/^a/);
+    node.run(10_000);
+    expect(node.state?.failedServices).toHaveLength(2);
+    node.check.set([checkOf("a/other"), checkOf("b/mail"), checkOf("c/new")], node.now);
+    expect(node.state).toMatchObject({ failure: undefined, failedServices: [{ service: "a/other" }] });
+  });
+
   test("clears a node that has nothing left to check", () => {
     const node = working(clusterIps);
     node.network = ownDrops;

@@ -98,6 +98,10 @@ export class Delivery {
     // The check tries one changed Service in each interval. More of them would only push each other out.
     const mayWait = revision === undefined && this.#sample.isFullWithout(service);
     this.#gapMs = Math.min(this.#gapMs, mayWait ? checkIntervalMs : updateGapMs);
+    // Other nodes know failures by address, and another Service may get this one at once.
+    const failed = this.state?.failedServices.filter((each) => each.service === service) ?? [];
+    if (failed.some(({ serviceAddress }) => !this.services.addressesOf(service).includes(serviceAddress)))
+      this.#gapMs = 0;
   }
 
   /** Sessions have changed, or the routes that they were sent. */

@@ -212,6 +212,22 @@ describe("the sample", () => {
     expect([sampled().length, sampled().includes("default/s50")]).toEqual([17, true]);
   });
 
+  test("drops a failing Service at once when it loses its address, and waits after its other changes", () => {
+    const { speaker, start, play, service } = cluster();
+    start(...service(1), ...service(2));
+    const failure = { service: "default/s1", serviceAddress: "10.0.0.1", address: "10.0.0.1", port: 80 };
+    play({ ...passed, state: { ...passed.state, failedServices: [failure] } });
+    /** The samples that follow within the same millisecond. */
+    const samplesAfter = (events: SpeakerEvent[], steadyMs: number) =>
+      [...events, ...Array(3).fill({ type: "tick" })]
+        .flatMap((event) => speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs }))
+        .flatMap((each) => (each.do === "check-delivery" ? [each.checks.map((check) => check.service)] : []));
+    expect(samplesAfter(service(2), 10_000)).toHaveLength(1);
+    expect(samplesAfter(service(1), 10_001)).toEqual([]);
+    const deleted = { type: "service", service: "default/s1", view: undefined };
+    expect(samplesAfter([deleted, ...service(2)], 10_002)).toEqual([["default/s2"]]);
+  });
+
   test("begins with the cluster IPs of the families in use, which also serve a stand-in", () => {
     const { speaker, start, play, last, service, announce } = cluster();
     const system = { type: "ClusterIP", ingress: [], ports: [{ name: "", protocol: "TCP", port: 443 }] };

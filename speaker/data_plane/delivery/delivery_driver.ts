@@ -52,6 +52,7 @@ export class DeliveryDriver implements Timed {
 
   setSample(checks: readonly ServiceCheck[], now: number): void {
     this.#check.set(checks, now);
+    this.#reportState(now);
   }
 
   receive(node: string, message: DeliveryMessage, now: number): void {
@@ -77,6 +78,10 @@ export class DeliveryDriver implements Timed {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);
       else this.sender.run(tries, now, (tallies, at) => this.#check.result(id, tallies, at));
     }
+    this.#reportState(now);
+  }
+
+  #reportState(now: number): void {
     const { state } = this.#check;
     const before = this.#reported;
     this.#reported = state;

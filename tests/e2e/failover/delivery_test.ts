@@ -30,10 +30,10 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
   afterEach(async () => {
     for (const node of nodes) await on(node, "nft", "add table ip fault; delete table ip fault");
     await env.cleanUp();
-    // The next test gets the same addresses.
-    await until("no node and no address fails", async () => {
+    // A node that has failed as a whole must pass for a while.
+    await until("no node fails", async () => {
       const metrics = await Promise.all(nodes.map((node) => env.metrics(node)));
-      return !/^metallb_speaker_(service|delivery)_failing.* 1$/m.test(metrics.join(""));
+      return !/^metallb_speaker_delivery_failing.* 1$/m.test(metrics.join(""));
     });
   });
   afterAll(() => env?.stop());
@@ -88,6 +88,27 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
       const problems = (await metallb("status")).stdout.match(/✗.*/g) ?? [];
       return problems.length === 1 && problems[0].includes("Pod network: 3 Services");
     });
+  });
+
+  test("a new Service does not inherit the failure of the deleted Service that had its address", async () => {
+    const { address, announcer } = await env.serve("old", { app: "node1" });
+    await env.serve("healthy");
+    await Bun.sleep(firstChecksMs);
+    await drop(announcer, `ip daddr ${address} tcp dport 80`);
+    await untilServed(address, (node) => node !== announcer);
+    // It waits for the address, and gets it as soon as the other is gone.
+    await env.apply("new", { port: 81, annotations: { "metallb.io/loadBalancerIPs": address } });
+    await env.delete("old");
+    await env.announcer(address, (node) => node === announcer);
+    await until("the client is served", async () => {
+      await on("client", "ip", "neighbour", "flush", "all");
+      return (await on("client", "curl", "-sf", "-m1", `${address}:81`)) !== "";
+    });
+    const assigned = await eventually("the event is written", async () => {
+      const events = await env.events("new", "nodeAssigned");
+      return events.some((text) => text.includes(announcer)) && events;
+    });
+    expect(assigned.filter((text) => !text.includes(`"${announcer}"`))).toEqual([]);
   });
 
   test("replies through a tunnel move nothing, and a fault of the node is still found", async () => {
