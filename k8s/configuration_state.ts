@@ -22,6 +22,8 @@ interface Options {
   readonly component: Component;
   /** The component's own Pod: Kubernetes deletes the object together with it. */
   readonly podName: string | undefined;
+  /** Gets the error while the controller's annotations cannot be updated, and otherwise undefined. */
+  readonly onOutdated?: (error: unknown) => void;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly clock?: Clock;
@@ -40,7 +42,7 @@ export class ConfigurationStateWriter {
   readonly #name: string;
   readonly #conditionType: string;
 
-  constructor({ component, podName, ...options }: Options) {
+  constructor({ component, podName, onOutdated, ...options }: Options) {
     const { client, namespace, log, signal, clock = systemClock } = options;
     const node = component.type === "speaker" ? component.node : undefined;
     const fieldManager = node === undefined ? "poolReconciler" : "configReconciler";
@@ -56,7 +58,7 @@ export class ConfigurationStateWriter {
     // Apart from the status, because MetalLB's roles do not allow it.
     this.#annotations =
       node === undefined
-        ? new ObjectReconciler({ ...common, stored, isOptional: true, coalesceMs: 0 })
+        ? new ObjectReconciler({ ...common, stored, isOptional: true, onOutdated, coalesceMs: 0 })
         : undefined;
     this.#objects = new ObjectReconciler({
       ...common,

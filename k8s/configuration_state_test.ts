@@ -5,11 +5,11 @@ import { KubeError, resources } from "./types.ts";
 
 const namespace = "metallb-system";
 
-function open() {
+function open(more = {}) {
   const [client, clock, log, ended] = [new MemoryApi(), new ManualClock(), keptLog(), new AbortController()];
   const component = { type: "speaker", node: "node1" } as const;
   const options = { client, namespace, component, podName: undefined, log, clock, signal: ended.signal };
-  const writer = new ConfigurationStateWriter(options);
+  const writer = new ConfigurationStateWriter({ ...options, ...more });
   const [kind, stop] = [resources.configurationStates, () => ended.abort()];
   return { client, clock, log, writer, stop, stored: () => client.all(kind) };
 }
@@ -50,6 +50,34 @@ describe("ConfigurationStateWriter", () => {
     expect(log.lines).toEqual([
       'warn cannot create ConfigurationState objects {"error":"KubeError: speaker cannot create configurationstates"}',
     ]);
+    stop();
+  });
+
+  test.each([
+    ["a missing right", new KubeError(403, "Forbidden", "controller cannot patch configurationstates")],
+    ["an admission policy", new KubeError(422, "Invalid", "denied by policy")],
+  ])("says for as long as %s keeps the annotations out of date", async (_, error) => {
+    const said = [];
+    const { client, clock, writer, stored, stop } = open({
+      component: { type: "controller" },
+      onOutdated: (why) => said.push(why),
+    });
+    const annotate = async (reports: string, waitMs: number) => {
+      writer.annotate({ reports });
+      await clock.advance(waitMs);
+      return [stored()[0].metadata.annotations.reports, said.at(-1)];
+    };
+    writer.report({ issues: [] });
+    expect(await annotate("well", 1_000)).toEqual(["well", undefined]);
+    const { refuse } = client;
+    client.refuse = () => {
+      throw error;
+    };
+    expect(await annotate("conflict", 1_000)).toEqual(["well", error]);
+    expect(await annotate("well", 10_000)).toEqual(["well", undefined]);
+    expect(await annotate("silent", 10_000)).toEqual(["well", error]);
+    client.refuse = refuse;
+    expect(await annotate("silent", 61_000)).toEqual(["silent", undefined]);
     stop();
   });
 });

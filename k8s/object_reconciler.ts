@@ -76,8 +76,10 @@ export interface ReconcilerOptions {
   /** How a status is written: as a merge patch, or by server-side apply. */
   readonly patchType?: "merge" | "apply";
   readonly fieldManager?: string;
-  /** Roles of earlier releases lack the right: a refusal is not logged, and the request is repeated rarely. */
+  /** Roles of earlier releases lack the right. Until a write succeeds, a refusal is not logged and is retried rarely. */
   readonly isOptional?: boolean;
+  /** Gets the error while failed writes keep an object from its wanted state, and otherwise undefined. */
+  readonly onOutdated?: (error: unknown) => void;
   /** Changes of one object within this time become one write. Default: 500. */
   readonly coalesceMs?: number;
   readonly log: Logger;
@@ -160,6 +162,8 @@ export class ObjectReconciler {
   #isConfirming = false;
   #owner: { pod: PodReference | undefined } | undefined;
   #isComplete = false;
+  #hasWritten = false;
+  #lastError: unknown;
 
   constructor(options: ReconcilerOptions) {
     const { client, resource, namespace, creates, log, signal, clock = systemClock } = options;
@@ -328,6 +332,12 @@ export class ObjectReconciler {
     if (this.#working.has(key)) return;
     if (this.#steps(key).length > 0) this.#queue.add(key);
     else this.#queue.drop(key);
+    this.#options.onOutdated?.(this.#whyOutdated(key));
+  }
+
+  #whyOutdated(key: string): unknown {
+    const isFailing = this.#refused.size > 0 || this.#failures.has(key);
+    return isFailing && this.#neededSteps(key).length > 0 ? this.#lastError : undefined;
   }
 
   /** The remaining steps for the key in order, without those that the API server currently refuses. */
@@ -453,8 +463,10 @@ export class ObjectReconciler {
       else if (step.verb === "delete") await this.#delete(step.object);
       else await this.#patch(key, step.verb, step.object);
       this.#refused.delete(step.verb);
+      this.#hasWritten = true;
       return true;
     } catch (error) {
+      this.#lastError = error;
       // If the kind is not installed, nothing can be created.
       const isMissingKind = step.verb === "create" && error instanceof KubeError && error.code === 404;
       if (!isMissingKind && !(error instanceof KubeError && error.isMissingRight)) throw error;
@@ -539,7 +551,8 @@ export class ObjectReconciler {
 
   /** Pauses requests with this verb; the others continue. */
   #refuse(verb: Verb, error: unknown): void {
-    const { resource, log, signal, isOptional } = this.#options;
+    const { resource, log, signal } = this.#options;
+    const isOptional = this.#options.isOptional && !this.#hasWritten;
     const before = this.#refused.get(verb);
     if (before?.isPaused) return;
     const refusal = { count: (before?.count ?? 0) + 1, isPaused: true };
@@ -563,6 +576,7 @@ export class ObjectReconciler {
     if (failures === 1) log.warn(`cannot write a ${resource.kind}`, { object: key, error: String(error) });
     this.#failures.set(key, failures);
     this.#queue.add(key, backoffMs(failures, this.#clock.random()));
+    this.#options.onOutdated?.(this.#whyOutdated(key));
   }
 
   #noteWrite(key: string, wanted: WantedObject): void {

@@ -98,8 +98,8 @@ export async function statusText(
 
 /** The overview of `/api/v1`, and results that only a reading from outside has. */
 export function statusData(reading: ClusterReading): object {
-  const { state, rejectedBySpeakers, refused, unreported, outOfDate, otherClasses, isControllerDown } =
-    reading;
+  const { state, rejectedBySpeakers, refused, unreported, publishError } = reading;
+  const { outOfDate, otherClasses, isControllerDown } = reading;
   const unwritten = unwrittenDecisions(state).map(({ service, addresses }) => ({ service, addresses }));
   return {
     ...overview(state),
@@ -107,6 +107,7 @@ export function statusData(reading: ClusterReading): object {
     unwritten,
     refused,
     unreported,
+    publishError,
     outOfDate,
     otherClasses,
     isControllerDown,
@@ -164,7 +165,7 @@ function commandOf({ target, patch, object }: Remedy, ownNamespace: string): str
 
 /** What this reading cannot know. */
 export function unknownLines(
-  { unreported, outOfDate, otherClasses, isControllerDown }: ClusterReading,
+  { unreported, publishError, outOfDate, otherClasses, isControllerDown }: ClusterReading,
   translate: Translate,
 ): string[] {
   const aboutNodes = (key: TextKey, all: readonly string[]): string[] => {
@@ -176,6 +177,7 @@ export function unknownLines(
   };
   return [
     ...(isControllerDown ? [translate("controllerDown")] : []),
+    ...(publishError === undefined ? [] : [translate("unpublished", { error: publishError })]),
     ...aboutNodes("unreported", unreported),
     ...aboutNodes("outOfDate", outOfDate),
     ...otherClasses.map((name) => translate("servedClass", { class: name })),

@@ -32,6 +32,7 @@ const english = {
   hints: "Good to know",
   unknown: "Not known",
   controllerDown: "no controller is running: nobody renews its Lease",
+  unpublished: "the controller cannot publish the speakers' reports: {error}",
   unreported:
     "no controller reports on the speakers of {nodes}. Their status objects may be out of date, and show no address conflicts",
   outOfDate: "the speakers of {nodes} do not reach the API server. Their status objects may be out of date",
@@ -101,6 +102,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   hints: "참고",
   unknown: "알 수 없는 내용",
   controllerDown: "실행 중인 컨트롤러가 없습니다. Lease가 갱신되지 않고 있습니다",
+  unpublished: "컨트롤러가 스피커의 보고를 게시하지 못합니다: {error}",
   unreported:
     "{nodes}의 스피커 상태를 알려 주는 컨트롤러가 없습니다. 상태 오브젝트는 오래되었을 수 있고 주소 충돌은 보여 주지 않습니다",
   outOfDate: "{nodes}의 스피커가 API 서버에 연결하지 못합니다. 상태 오브젝트는 오래되었을 수 있습니다",

@@ -10,6 +10,7 @@ import { Allocation } from "./allocation.ts";
 import { ApiServerEndpoints } from "./api_server_endpoints.ts";
 import { ConfigurationEvents } from "./configuration_events.ts";
 import { writeConfigurationStatus } from "./configuration_status.ts";
+import type { Leadership } from "./leadership.ts";
 import { OtherWriters } from "./other_writers.ts";
 import { writePoolStatus } from "./pool_status.ts";
 import { StatusWriter } from "./status_writer.ts";
@@ -27,6 +28,7 @@ export function startDuties(
   { podName, isWebhookOnly }: Pick<ControllerOptions, "podName" | "isWebhookOnly">,
   configuration: Configuration,
   metrics: ControllerMetrics,
+  leadership: Leadership,
 ): EventRecorder {
   const { client, caches, loop, log, clock, signal } = context;
   const otherWriters = new OtherWriters(context, (service) => writer.enqueue(service));
@@ -44,7 +46,12 @@ export function startDuties(
     turn: () => (writer.isBehind ? sleep(clock, eventPauseMs, signal) : undefined),
     ...{ log, clock, signal },
   });
-  const ownState = new ConfigurationStateWriter({ ...context, podName, component: { type: "controller" } });
+  const ownState = new ConfigurationStateWriter({
+    ...context,
+    podName,
+    component: { type: "controller" },
+    onOutdated: (error) => leadership.setPublishError(error),
+  });
   writeValidity(context, ownState);
   new ConfigurationEvents(context, recorder);
   if (isWebhookOnly) return recorder;

@@ -36,6 +36,8 @@ const firstWordMs = 1_000;
 const drainMs = 1_000;
 /** Time limit of a write if no other replica can take over. */
 const soleWriteMs = 10_000;
+/** In characters. A webhook's refusal can be long, and must not keep the Lease from being renewed. */
+const errorLengthMax = 1_000;
 
 /**
  * Whether this replica writes. It leads in terms: each starts with {@link onTerm} and ends with the signal given there.
@@ -115,6 +117,12 @@ export class Leadership {
     if (this.#elector) return this.#elector.release(drained);
     await drained();
     this.#sole.abort();
+  }
+
+  /** Tells `metallb status` through the Lease that the published reports are out of date. Undefined: they are not. */
+  setPublishError(error: unknown): void {
+    if (!this.#elector) return;
+    this.#elector.publishError = error instanceof Error ? error.message.slice(0, errorLengthMax) : undefined;
   }
 
   /** For the console. */

@@ -58,7 +58,7 @@ export class LeaderRole {
     if (mark !== undefined) await fence(context, options.loadBalancerClass, mark);
     if (signal.aborted) return;
     this.#standby.abort();
-    this.#recorder = startDuties(context, options, this.#configuration, metrics);
+    this.#recorder = startDuties(context, options, this.#configuration, metrics, leadership);
     this.#configuration.start("leader");
     if (options.isWebhookOnly) return;
     loop.send({ type: "role", role: "leader" });

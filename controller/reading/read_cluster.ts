@@ -52,6 +52,8 @@ export interface ClusterReading {
   isControllerDown: boolean;
   /** Nodes of whose speakers only status objects are known: these may be out of date, and show no conflict. */
   unreported: string[];
+  /** Why the controller cannot publish the speakers' reports. Its last ones are then ignored. */
+  publishError: string | undefined;
   /** Nodes whose speakers do not reach the API server, so that their status objects are not updated. */
   outOfDate: string[];
   /** The values of the speakers' `--lb-class` that differ from this reading's. It leaves out their Services. */
@@ -99,7 +101,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   }
 }
 
-type Loaded = Pick<ClusterReading, "isControllerDown" | "unreported" | "rejectedBySpeakers">;
+type Loaded = Pick<ClusterReading, "isControllerDown" | "unreported" | "publishError" | "rejectedBySpeakers">;
 
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
 async function load(context: Context): Promise<Loaded> {
@@ -115,7 +117,7 @@ async function load(context: Context): Promise<Loaded> {
     list(resources.configurationStates),
   ]);
   const own = configurationStates.find(({ metadata }) => metadata.name === "controller");
-  const { published, isControllerDown } = await readLeader(context, own);
+  const { published, publishError, isControllerDown } = await readLeader(context, own);
   const written = new WrittenStates(loop.state, objects);
   const unreported = new Set<string>();
   const sendSpeakers = (): void => {
@@ -134,6 +136,7 @@ async function load(context: Context): Promise<Loaded> {
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {
     isControllerDown,
+    publishError,
     unreported: [...unreported].sort(),
     rejectedBySpeakers: rejectedBySpeakers(loop.state, configurationStates),
   };
@@ -154,7 +157,7 @@ const clockSkewMs = 15_000;
 async function readLeader(
   context: Context,
   own: KubeObject | undefined,
-): Promise<{ published?: PublishedReports; isControllerDown: boolean }> {
+): Promise<{ published?: PublishedReports; publishError?: string; isControllerDown: boolean }> {
   const { client, namespace, clock } = context;
   const get = (kind: ResourceType, name: string): Promise<KubeObject | undefined> =>
     client
@@ -166,6 +169,7 @@ async function readLeader(
   const published = parsePublishedReports(own?.metadata.annotations?.[reportsAnnotation]);
   const lease = leaseObject && readLease(leaseObject);
   const isHeld = lease?.holder && clock.now() < Date.parse(lease.renewTime) + lease.durationMs + clockSkewMs;
+  if (isHeld && lease.publishError) return { publishError: lease.publishError, isControllerDown: false };
   if (isHeld)
     return {
       published: podOf(lease.holder) === published?.by ? published : undefined,

@@ -139,12 +139,12 @@ export function rivalGone(election: Election): Election {
   return seen ? { ...election, seen: { ...seen, isFree: true } } : election;
 }
 
-/** The record that makes or keeps us the leader. `podUid`: of our Pod, if known. */
+/** The record that makes or keeps us the leader. */
 export function claim(
   { seen, identity, renewed }: Election,
   timing: LeaseTiming,
   now: Moment,
-  podUid?: string,
+  about: Pick<LeaseRecord, "podUid" | "publishError"> = {},
 ): Claim {
   const time = microTime(now.wallMs);
   const before = seen?.record;
@@ -155,7 +155,7 @@ export function claim(
     acquireTime: isOurs && renewed && before ? before.acquireTime : time,
     renewTime: time,
     transitions: before ? before.transitions + (isOurs ? 0 : 1) : 0,
-    podUid,
+    ...about,
   };
   return { record, ...(before && seen && { upon: seen.resourceVersion }) };
 }

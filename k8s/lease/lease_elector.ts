@@ -56,6 +56,8 @@ export class LeaseElector {
    * there was none.
    */
   isHandedOver = false;
+  /** Written with the next renewal. See `LeaseRecord.publishError`. */
+  publishError: string | undefined;
   readonly #options: ElectorOptions;
   readonly #store: LeaseStore;
   readonly #ended = new AbortController();
@@ -261,7 +263,8 @@ export class LeaseElector {
 
   async #claim(): Promise<void> {
     const began = momentOf(this.#options.clock);
-    const claim = election.claim(this.#election, this.#options.timing, began, this.#podUid);
+    const about = { podUid: this.#podUid, publishError: this.publishError };
+    const claim = election.claim(this.#election, this.#options.timing, began, about);
     if (!this.#term) this.isHandedOver = election.isHandedOver(this.#election);
     const version = await this.#write(claim, this.#ended.signal);
     const next = election.acknowledged(this.#election, claim, version, began, momentOf(this.#options.clock));

@@ -1,7 +1,7 @@
 import type { Clock } from "#clock/mod.ts";
 import { type KubeClient, KubeError, type KubeObject, type OwnerReference, resources } from "../types.ts";
 import type { Claim } from "./election.ts";
-import { leaseMetadata, leaseSpec, newLease } from "./record.ts";
+import { leaseMetadata, leaseSpec, newLease, publishErrorAnnotation } from "./record.ts";
 
 interface Options {
   readonly client: KubeClient;
@@ -41,7 +41,9 @@ export class LeaseStore {
       if (upon === undefined) {
         return client.create(resources.leases, newLease(name, namespace, record, owner), limits);
       }
-      const metadata = { resourceVersion: upon, ...leaseMetadata(record, owner) };
+      const own = leaseMetadata(record, owner);
+      const annotations = { [publishErrorAnnotation]: null, ...own.annotations };
+      const metadata = { resourceVersion: upon, ...own, annotations };
       const body = { metadata, spec: leaseSpec(record) };
       const options = { fieldManager: "metallb-controller", ...limits };
       return client.patch(resources.leases, { name, namespace }, "merge", body, options);

@@ -14,10 +14,13 @@ export interface LeaseRecord {
   readonly transitions: number;
   /** Of the holder's Pod. Absent: the holder runs in no Pod, or its release does not write the uid. */
   readonly podUid?: string;
+  /** Why the holder cannot update the speakers' reports. If it cannot write this either, the Lease expires. */
+  readonly publishError?: string;
 }
 
-/** `<holderIdentity>=<uid>`. Releases that do not know it keep it when the holder changes; then it is ignored. */
+/** Both are `<holderIdentity>=<value>`. A release that does not know one keeps it when the holder changes; then it is ignored. */
 const holderPodAnnotation = "metallb.io/holder-pod";
+export const publishErrorAnnotation = "metallb.io/publish-error";
 
 /** `undefined` if a field is missing or does not match the API's schema; then the defaults of an empty Lease apply. */
 export function readLease(object: KubeObject): LeaseRecord {
@@ -25,24 +28,29 @@ export function readLease(object: KubeObject): LeaseRecord {
   const text = (name: keyof V1LeaseSpec) => (typeof spec[name] === "string" ? spec[name] : "");
   const number = (name: keyof V1LeaseSpec) => (typeof spec[name] === "number" ? spec[name] : 0);
   const holder = text("holderIdentity");
-  const pod = object.metadata.annotations?.[holderPodAnnotation] ?? "";
+  const ofHolder = (name: string): string | undefined => {
+    const value = object.metadata.annotations?.[name];
+    return holder !== "" && value?.startsWith(`${holder}=`) ? value.slice(holder.length + 1) : undefined;
+  };
+  const podUid = ofHolder(holderPodAnnotation);
+  const publishError = ofHolder(publishErrorAnnotation);
   return {
     holder,
     durationMs: number("leaseDurationSeconds") * 1_000,
     acquireTime: text("acquireTime"),
     renewTime: text("renewTime"),
     transitions: number("leaseTransitions"),
-    ...(holder !== "" && pod.startsWith(`${holder}=`) && { podUid: pod.slice(holder.length + 1) }),
+    ...(podUid !== undefined && { podUid }),
+    ...(publishError !== undefined && { publishError }),
   };
 }
 
 /** The metadata that a write changes; `owner`: the Lease is deleted with it. */
-export function leaseMetadata({ holder, podUid }: LeaseRecord, owner?: OwnerReference) {
-  return {
-    ...(podUid !== undefined &&
-      holder !== "" && { annotations: { [holderPodAnnotation]: `${holder}=${podUid}` } }),
-    ...(owner && { ownerReferences: [owner] }),
-  };
+export function leaseMetadata({ holder, podUid, publishError }: LeaseRecord, owner?: OwnerReference) {
+  const annotations: Record<string, string> = {};
+  if (holder && podUid) annotations[holderPodAnnotation] = `${holder}=${podUid}`;
+  if (holder && publishError) annotations[publishErrorAnnotation] = `${holder}=${publishError}`;
+  return { annotations, ...(owner && { ownerReferences: [owner] }) };
 }
 
 export function leaseSpec(record: LeaseRecord): Json<V1LeaseSpec> {

@@ -16,7 +16,7 @@ import {
   uninstall,
   untilRolledOut,
 } from "./harness/shared.ts";
-import { expectUsualStatus } from "./harness/status.ts";
+import { expectStatusWithoutReports, expectUsualStatus } from "./harness/status.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
 const firstService = () =>
@@ -53,6 +53,9 @@ onCluster("kustomize", () => {
   });
 
   test("status says the usual", () => expectUsualStatus(terminal()));
+
+  test("status does not trust the reports of a controller that has lost the right to update them", () =>
+    expectStatusWithoutReports(terminal()));
 
   // NET_BIND_SERVICE and NET_RAW are bits 10 and 13 (capability.h).
   test.each([

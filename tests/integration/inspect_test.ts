@@ -339,6 +339,21 @@ describe("the exit code of status in a cluster without a fault", () => {
     await expectStatus(1, text);
   });
 
+  test("1 while the Lease says that its holder cannot publish, but not for a former holder's error", async () => {
+    const setError = (value: string | null) =>
+      cluster.client.patch(resources.leases, lease, "merge", {
+        metadata: { annotations: { "metallb.io/publish-error": value } },
+      });
+    await setError("controller-1=denied by policy");
+    await expectStatus(1, "the controller cannot publish the speakers' reports: denied by policy");
+    const { code, stdout } = await metallb(["status", "--json"]);
+    expect(code).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject({ publishError: "denied by policy", unreported: nodes });
+    await setError("controller-0=denied by policy");
+    await expectStatus(0, calm);
+    await setError(null);
+  });
+
   test("1 if the speakers serve another class, until --lb-class names it", async () => {
     await publish(nodes, () => ({
       flags: { ignoreExcludeLabel: false, loadBalancerClass: "example.org/lb" },

@@ -2,7 +2,7 @@
 import { expect } from "bun:test";
 import { until } from "./client.ts";
 import { macOf } from "./plan.ts";
-import { cluster } from "./shared.ts";
+import { audit, cluster } from "./shared.ts";
 import type { Terminal } from "./terminal.ts";
 
 const taken = "192.168.1.250";
@@ -41,12 +41,41 @@ ${poolsAndSpeakers(2)}
 /** Checks a healthy cluster, then an address conflict, which is in no status object: only the speakers know it. */
 export async function expectUsualStatus(admin: Terminal): Promise<void> {
   await untilStatus(admin, 0, healthy);
+  await withConflict(admin, () => untilStatus(admin, 1, conflict));
+}
+
+/** The same conflict while the controller may not publish. Its last reports still say that all is well. */
+export async function expectStatusWithoutReports(admin: Terminal): Promise<void> {
+  const kubectl = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+  const { rules } = JSON.parse(await kubectl("get", "role", "controller", "-o=json"));
+  const setRules = (wanted: object[]) =>
+    kubectl("patch", "role", "controller", "--type=merge", "-p", JSON.stringify({ rules: wanted }));
+  await untilStatus(admin, 0, healthy);
+  await audit.intend(/^controller patch configurationstates\/controller: 403 /);
+  await setRules(rules.filter((rule) => `${rule.verbs} ${rule.resources}` !== "patch configurationstates"));
+  try {
+    await withConflict(admin, () =>
+      until("status says what it does not know", async () => {
+        const { code, stdout } = await admin.tryRun("metallb status");
+        expect(stdout).toMatch(/cannot publish the speakers' reports: .*cannot patch resource/);
+        expect(stdout).toContain("no controller reports on the speakers of node1, node2, node3");
+        expect(code).toBe(1);
+        return true;
+      }),
+    );
+  } finally {
+    await setRules(rules);
+  }
+  await untilStatus(admin, 0, healthy);
+}
+
+async function withConflict(admin: Terminal, check: () => Promise<unknown>): Promise<void> {
   await cluster.exec("router", "ip", "address", "add", `${taken}/32`, "dev", "eth0");
   try {
     await admin.run(
       `kubectl expose deployment metallb-demo --name=late --type=LoadBalancer --port=80 --load-balancer-ip=${taken}`,
     );
-    await untilStatus(admin, 1, conflict);
+    await check();
   } finally {
     await cluster.exec("router", "ip", "address", "delete", `${taken}/32`, "dev", "eth0");
     await admin.run("kubectl delete service late");
