@@ -1,17 +1,15 @@
 import type { SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { AcceptedRoutes } from "./accepted_routes.ts";
-import type { BgpSpeaker } from "./bgp/mod.ts";
-import type { BgpStatuses } from "./bgp_status/mod.ts";
+import type { BgpSpeaker, BgpStatuses, Routes } from "./bgp/mod.ts";
+import { peerSettings } from "./bgp/mod.ts";
+import type { ServiceEvents } from "./cluster/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
+import type { ServingChecks } from "./delivery/mod.ts";
 import type { DhcpPools } from "./dhcp/mod.ts";
-import type { Gossip } from "./gossip/mod.ts";
-import type { L2Statuses } from "./l2_status/mod.ts";
+import type { L2Statuses } from "./layer2/mod.ts";
+import type { Gossip } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
-import { peerSettings } from "./peer_settings.ts";
-import type { Routes } from "./routes.ts";
-import type { ServiceEvents } from "./service_events.ts";
-import type { ServingChecks } from "./serving_check.ts";
 import type { Version } from "./status.ts";
 import type { TrafficTables } from "./traffic/mod.ts";
 

@@ -3,8 +3,8 @@ import type { ReturnNumbers } from "#core/traffic/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
+import type { openDataPlane } from "./data_plane/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
-import type { openDataPlane } from "./open_data_plane.ts";
 import type { Version } from "./status.ts";
 
 /** What tests replace: the clock, the connection to the API server, the data plane. */

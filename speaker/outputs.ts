@@ -4,15 +4,13 @@ import { defaultGateways } from "#io/mod.ts";
 import { ownPod, sharedValue } from "#k8s/mod.ts";
 import { AcceptedRoutes } from "./accepted_routes.ts";
 import type { Outputs } from "./actions.ts";
-import { BgpSpeaker } from "./bgp/mod.ts";
-import { openBgpStatuses } from "./bgp_status/mod.ts";
+import { BgpSpeaker, openBgpStatuses, Routes } from "./bgp/mod.ts";
+import { ServiceEvents } from "./cluster/mod.ts";
+import { ServingChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
-import { L2Statuses } from "./l2_status/mod.ts";
+import { L2Statuses } from "./layer2/mod.ts";
 import { openTraffic } from "./open_traffic.ts";
 import type { Connection } from "./options.ts";
-import { Routes } from "./routes.ts";
-import { ServiceEvents } from "./service_events.ts";
-import { ServingChecks } from "./serving_check.ts";
 
 /** Opens what a speaker acts on. What they learn from the network is sent back as events. */
 export function openOutputs(

@@ -10,18 +10,16 @@ import {
   watchForSpeaker,
 } from "#k8s/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
-import { sendClusterEvents } from "./cluster_events.ts";
-import { SpeakerConfiguration } from "./configuration.ts";
+import { SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
+import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel_tables.ts";
+import { Prober } from "./layer2/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
+import { openMemberlist, ringSecret } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
-import { openDataPlane } from "./open_data_plane.ts";
-import { openMemberlist } from "./open_memberlist.ts";
 import { isUninstalled } from "./open_traffic.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
-import { Prober } from "./probe.ts";
-import { ringSecret } from "./ring_secret.ts";
 import { serveSpeaker } from "./serving.ts";
 import { contactState, Version } from "./status.ts";
 import { ReturnPaths } from "./traffic/mod.ts";

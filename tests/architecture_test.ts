@@ -70,14 +70,15 @@ const sandboxArrows: Readonly<Record<string, readonly string[]>> = {
   processes: ["lab", "cluster"],
 };
 
-/** Inside the speaker: the folders are independent, and the files beside them connect them. */
+/** Inside the speaker: a folder for each feature, and the files beside them connect them. */
 const speakerArrows: Readonly<Record<string, readonly string[]>> = {
   bgp: [],
-  bgp_status: [],
+  cluster: ["layer2"],
   data_plane: [],
+  delivery: [],
   dhcp: [],
-  gossip: [],
-  l2_status: [],
+  layer2: [],
+  members: [],
   traffic: [],
 };
 

@@ -22,9 +22,9 @@ import type { BgpAdvertisement, Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { KnownAddresses } from "./addresses.ts";
-import { Layer2Places } from "./places.ts";
-import { type ServingCheckResult, ServingProofs } from "./serving_proofs.ts";
+import { type ServingCheckResult, ServingProofs } from "./delivery/serving_proofs.ts";
+import { KnownAddresses } from "./layer2/addresses.ts";
+import { Layer2Places } from "./layer2/places.ts";
 
 /**
  * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the

@@ -14,8 +14,8 @@ import type {
   OwnedAddress,
   StandbyAddress,
 } from "./data_plane.ts";
-import type { GossipMember, SpeakerPod } from "./members.ts";
-import type { ServingCheckResult } from "./serving_proofs.ts";
+import type { ServingCheckResult } from "./delivery/serving_proofs.ts";
+import type { GossipMember, SpeakerPod } from "./members/members.ts";
 
 /** Everything that can happen to a speaker. A `service` is `namespace/name`. */
 export type SpeakerEvent =

@@ -3,8 +3,8 @@ import type { NodeInterface } from "#core/l2/announcement/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import type { InterfaceState, SelfCheckFault } from "./data_plane.ts";
-import type { Members } from "./members.ts";
-import { membersView, ringView } from "./ring_view.ts";
+import type { Members } from "./members/members.ts";
+import { membersView, ringView } from "./members/ring_view.ts";
 
 /** A node cannot fail twice within this time, because it must send a heartbeat in between. */
 const sameVerdictMs = 500;

@@ -6,19 +6,19 @@ import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
-import { AdvanceRequest } from "./advance_request.ts";
 import { Announcements } from "./announcements.ts";
-import { BfdPeers } from "./bfd_peers.ts";
-import { BgpAnnouncer } from "./bgp_announcer.ts";
-import { Delivery, type DeliverySettings } from "./delivery.ts";
+import { BgpAnnouncer } from "./bgp/announcer.ts";
+import { BfdPeers } from "./bgp/bfd_peers.ts";
+import { AdvanceRequest } from "./delivery/advance_request.ts";
+import { Delivery, type DeliverySettings } from "./delivery/delivery.ts";
+import { RouterPaths } from "./delivery/router_paths.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import { History } from "./history.ts";
-import { Layer2Announcer } from "./layer2_announcer.ts";
+import { Layer2Announcer } from "./layer2/announcer.ts";
 import { LocalNode } from "./local_node.ts";
-import { Members } from "./members.ts";
-import { type RingSettings, ringPeers } from "./ring_peers.ts";
-import { RouterPaths } from "./router_paths.ts";
-import { Traffic, type TrafficSettings } from "./traffic.ts";
+import { Members } from "./members/members.ts";
+import { type RingSettings, ringPeers } from "./members/ring_peers.ts";
+import { Traffic, type TrafficSettings } from "./traffic/traffic.ts";
 
 /*
  * The state of one speaker. Call `apply` with each event, carry out the actions that it returns, and send "tick" at

@@ -5,7 +5,7 @@ import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
 import { TestRing } from "#core/membership/ring/testing/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
-import type { GossipMember } from "./members.ts";
+import type { GossipMember } from "./members/members.ts";
 import { testSpeaker } from "./testing/mod.ts";
 
 const address = "10.0.0.1";

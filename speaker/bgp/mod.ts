@@ -1,5 +1,5 @@
 /**
- * BGP sessions of this node: sockets and timers around the engine in `core/bgp`.
+ * BGP sessions of this node: sockets and timers around the engine in `core/bgp`, and their status objects.
  *
  * ```ts
  * const bgp = new BgpSpeaker({ nodeName: "node1", onChange: (sessions) => console.log(sessions) });
@@ -9,8 +9,11 @@
  * ```
  */
 export type { Dial, Dialed } from "./dial.ts";
+export { peerSettings } from "./peer_settings.ts";
+export { Routes } from "./routes.ts";
 export { restartTimeSeconds } from "./settings.ts";
 export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
+export { BgpStatuses, openBgpStatuses } from "./statuses.ts";
 export type {
   BgpSpeakerOptions,
   MessageCounters,

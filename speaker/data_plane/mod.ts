@@ -10,4 +10,5 @@
  * ```
  */
 export { DataPlane } from "./data_plane.ts";
+export { openDataPlane } from "./open.ts";
 export type { WorkerOptions } from "./protocol.ts";

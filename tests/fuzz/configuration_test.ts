@@ -8,7 +8,7 @@ import { parseDuration } from "#core/duration/mod.ts";
 import { readSettings } from "#core/membership/memberlist/mod.ts";
 import { formatAddress, formatPrefix, parseAddress, parseMac, parsePrefix } from "#core/net/mod.ts";
 import { decodeText, readProxyConfig, withStrictArp } from "#k8s/yaml/mod.ts";
-import { parseExcludedInterfaces } from "#speaker/excluded_interfaces.ts";
+import { parseExcludedInterfaces } from "#speaker/data_plane/excluded_interfaces.ts";
 import { damageBytes, damageJson, damageText } from "./damage.ts";
 import { accepts, fuzz } from "./fuzz.ts";
 import { damagedDocument, examples, varied } from "./generators/objects.ts";

@@ -13,7 +13,7 @@ import { decodeProtobuf } from "#sandbox/api_server/protobuf/mod.ts";
 import { builtInSchema } from "#sandbox/api_server/schema/mod.ts";
 import { type TestApi, testApi, widgetDefinition } from "#sandbox/api_server/testing/mod.ts";
 import { parseText, readFields, writeFields } from "#server/editor/edit_text.ts";
-import { parseExcludedInterfaces } from "#speaker/excluded_interfaces.ts";
+import { parseExcludedInterfaces } from "#speaker/data_plane/excluded_interfaces.ts";
 import { openConsole } from "../console/client.ts";
 import { body } from "./generators/protobuf.ts";
 

@@ -132,7 +132,7 @@ describe.skipIf(reason !== undefined)(group, () => {
   });
 
   test("with localASN the router sees only that AS number of ours", async () => {
-    // speaker/peer_settings.ts makes this of myASN 65100 and localASN 4200000200.
+    // speaker/bgp/peer_settings.ts makes this of myASN 65100 and localASN 4200000200.
     await start(configuration({ neighbor: "as 4200000200" }), { ...four, myASN: 4200000200 });
     await eventually("a route", async () => (await lab.router.routeCount()) === 1);
     expect(await lab.router.ask("show route all")).toContain("BGP.as_path: 4200000200\n");

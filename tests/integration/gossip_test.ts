@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { lanSettings } from "#core/membership/memberlist/mod.ts";
 import { createLogger } from "#io/mod.ts";
-import { Gossip } from "#speaker/gossip/mod.ts";
+import { Gossip } from "#speaker/members/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 
 const isLinux = process.platform === "linux";

@@ -8,9 +8,9 @@ import { testSpeaker } from "#core/speaker/testing/mod.ts";
 import { createLogger } from "#io/mod.ts";
 import type { PodView } from "#k8s/mod.ts";
 import { carryOut, type Outputs } from "#speaker/actions.ts";
-import type { Gossip } from "#speaker/gossip/mod.ts";
 import { Inbox, runLoop } from "#speaker/loop.ts";
-import { openMemberlist } from "#speaker/open_memberlist.ts";
+import type { Gossip } from "#speaker/members/mod.ts";
+import { openMemberlist } from "#speaker/members/open.ts";
 import { Version } from "#speaker/status.ts";
 import { eventually } from "./harness/eventually.ts";
 

@@ -5,12 +5,12 @@
  */
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { familyBits, maskAddress, parseAddress } from "#core/net/mod.ts";
-import { BfdPeers } from "#core/speaker/bfd_peers.ts";
+import { BfdPeers } from "#core/speaker/bgp/bfd_peers.ts";
 import type { SpeakerAction } from "#core/speaker/mod.ts";
 import { BgpSpeaker } from "#speaker/bgp/mod.ts";
+import { peerSettings } from "#speaker/bgp/peer_settings.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
 import { kernelTables } from "#speaker/kernel_tables.ts";
-import { peerSettings } from "#speaker/peer_settings.ts";
 import type { BfdBgpCommand, BfdBgpState } from "./bfd_bgp_speaker.ts";
 
 const log: string[] = [];

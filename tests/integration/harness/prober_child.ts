@@ -4,7 +4,7 @@
  */
 import { networkInterfaces } from "node:os";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { Prober } from "#speaker/probe.ts";
+import { Prober } from "#speaker/layer2/probe.ts";
 
 const [request = "", index = ""] = process.argv.slice(2);
 const eth0 = networkInterfaces().eth0 ?? [];

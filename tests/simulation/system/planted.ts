@@ -25,7 +25,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unhealed-partition": {
     breaks: "one-announcer",
     seed: 727,
-    file: "core/speaker/members.ts",
+    file: "core/speaker/members/members.ts",
     find: `return this.get(node)?.state === "alive";`,
     replace: `if (this.#verdicts.get(node)?.state === "dead") this[node] = "lost"; if (this[node]) return false; $&`,
   },
@@ -65,7 +65,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unprobed-move": {
     breaks: "stranger-first",
     seed: 16,
-    file: "core/speaker/places.ts",
+    file: "core/speaker/layer2/places.ts",
     find: "const isProbed = known.wasAnnounced ?",
     replace: `const isProbed = known.wasAnnounced || (place.place === "first" && known.entry?.place === "second") ?`,
   },

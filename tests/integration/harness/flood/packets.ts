@@ -7,7 +7,7 @@ import { encodeDatagram } from "#core/membership/ring/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { arpFilter, DatagramSocket, interfaceIndex, MemoryBlock, PacketSocket } from "#io/mod.ts";
 import { Authenticator } from "#speaker/data_plane/ring/authenticator.ts";
-import { AesGcm } from "#speaker/gossip/aes_gcm.ts";
+import { AesGcm } from "#speaker/members/aes_gcm.ts";
 import type { Flood, Run } from "./flood.ts";
 
 const least = 20_000;

@@ -1,0 +1,189 @@
+import type { BfdSessionRow } from "#core/cluster/mod.ts";
+import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
+import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
+import type { BfdState, SpeakerAction } from "../events.ts";
+
+/**
+ * Chooses the BGP peers that BFD watches, and reports BFD's state to BGP. The data plane runs the sessions. BGP does
+ * not wait for them to come up, but goes down with them (RFC 5882 §3.2, §4.2).
+ */
+export class BfdPeers {
+  #peers: readonly BgpPeer[] = [];
+  #profiles: readonly BfdProfile[] = [];
+  /** By BGPPeer name. */
+  #addresses: ReadonlyMap<string, string> = new Map();
+  /** By key. Without `status` the data plane has not reported it yet. */
+  #sessions = new Map<string, WantedSession & { status?: BfdSessionStatus }>();
+
+  constructor(
+    private readonly isConnected: (address: IpAddress) => boolean,
+    private readonly actions: SpeakerAction[],
+  ) {}
+
+  get isWatching(): boolean {
+    return this.#sessions.size > 0;
+  }
+
+  /** The BGPPeers of this node, and all profiles. */
+  setPeers(peers: readonly BgpPeer[], profiles: readonly BfdProfile[]): void {
+    this.#peers = peers;
+    this.#profiles = profiles;
+    this.#choose();
+  }
+
+  /** The BGP sessions, which know the addresses of unnumbered peers. */
+  setSessions(sessions: readonly { readonly peer: string; readonly address: string }[]): void {
+    this.#addresses = new Map(sessions.map(({ peer, address }) => [peer, address]));
+    this.#choose();
+  }
+
+  update(statuses: readonly BfdSessionStatus[]): void {
+    for (const status of statuses) {
+      const session = this.#sessions.get(status.key);
+      if (!session) continue;
+      const { settings, peers, status: previous } = session;
+      session.status = status;
+      if (status.problem && status.problem !== previous?.problem)
+        this.actions.push({ do: "log", level: "warn", message: status.problem });
+      const state = clientState(status);
+      if (previous && clientState(previous) === state) continue;
+      const why = state === "up" ? undefined : (status.diagnostic ?? status.remoteDiagnostic);
+      const fields = { peer: peers.join(", "), address: peerText(settings), state: status.state, why };
+      this.actions.push(
+        { do: "log", level: "info", message: "BFD session", fields },
+        stateForBgp(settings, state),
+        { do: "publish" },
+      );
+    }
+  }
+
+  /** In the order of the BGPPeers, without sessions that have not been reported yet. */
+  list(): BfdSessionRow[] {
+    return [...this.#sessions.values()].flatMap(({ settings, peers, status }) => {
+      if (!status) return [];
+      const { key: _, ...shown } = status;
+      const { address, interface: through, vrf = "", isMultihop } = settings;
+      return [{ peers, address, vrf, isMultihop, interface: through, ...shown }];
+    });
+  }
+
+  #choose(): void {
+    const previous = [...this.#sessions.values()];
+    const addressOf = (peer: string) => this.#addresses.get(peer);
+    const wanted = wantedSessions(this.#peers, this.#profiles, { addressOf, isConnected: this.isConnected });
+    this.#sessions = new Map(wanted.map((each) => [each.settings.key, each]));
+    for (const { settings, status } of previous) {
+      if (!status) continue;
+      const next = this.#sessions.get(settings.key);
+      const isSamePath =
+        next &&
+        next.settings.localAddress === settings.localAddress &&
+        next.settings.isMultihop === settings.isMultihop;
+      if (isSamePath) next.status = status;
+      // The state of a session that is replaced or removed no longer counts. Any other is repeated for BGP sessions that
+      // started since.
+      this.actions.push(stateForBgp(settings, isSamePath ? clientState(status) : "adminDown"));
+    }
+    const sessions = wanted.map(({ settings }) => settings);
+    if (JSON.stringify(sessions) !== JSON.stringify(previous.map(({ settings }) => settings)))
+      this.actions.push({ do: "set-bfd-sessions", sessions }, { do: "publish" });
+  }
+}
+
+function stateForBgp(settings: BfdSessionSettings, state: BfdState): SpeakerAction {
+  return { do: "set-bfd-state", address: peerText(settings), vrf: settings.vrf ?? "", state };
+}
+
+function peerText({ address, interface: through }: BfdSessionSettings): string {
+  return through === undefined ? address : `${address}%${through}`;
+}
+
+/** RFC 5882 §3.2: AdminDown is not a failure of the path. */
+function clientState({ state, remoteState }: BfdSessionStatus): BfdState {
+  if (state === "Up") return "up";
+  return remoteState === "AdminDown" || state === "AdminDown" ? "adminDown" : "down";
+}
+
+/** Facts about the node and its BGP sessions. */
+export interface PeerPaths {
+  /**
+   * Returns the address of a peer by BGPPeer name, as text, a link-local one with its zone; undefined if not known yet.
+   */
+  readonly addressOf: (peer: string) => string | undefined;
+  /** The address is in the subnet of one of the node's interfaces. */
+  readonly isConnected: (address: IpAddress) => boolean;
+}
+
+/** A session and its BGPPeers: peers with the same address in the same VRF share one, as in FRR. */
+export interface WantedSession {
+  readonly settings: BfdSessionSettings;
+  readonly peers: string[];
+}
+
+/**
+ * One session for each peer that names a BFDProfile and whose address is known. The first peer of an address sets the
+ * profile.
+ */
+export function wantedSessions(
+  peers: readonly BgpPeer[],
+  profiles: readonly BfdProfile[],
+  paths: PeerPaths,
+): WantedSession[] {
+  const wanted = new Map<string, WantedSession>();
+  for (const peer of peers) {
+    const profile = profiles.find(({ name }) => name === peer.bfdProfile);
+    const settings = profile && sessionSettings(peer, profile, paths);
+    if (!settings) continue;
+    const known = wanted.get(settings.key);
+    if (known) known.peers.push(peer.name);
+    else wanted.set(settings.key, { settings, peers: [peer.name] });
+  }
+  return [...wanted.values()];
+}
+
+function sessionSettings(
+  peer: BgpPeer,
+  profile: BfdProfile,
+  { addressOf, isConnected }: PeerPaths,
+): BfdSessionSettings | undefined {
+  const text = peer.peerAddress ? formatAddress(peer.peerAddress) : addressOf(peer.name);
+  const [bare = "", zone] = (text ?? "").split("%");
+  const address = parseAddress(bare);
+  if (!address) return undefined;
+  const through = zone ?? peer.interface;
+  return {
+    key: sessionKey(bare, peer.vrf ?? "", through),
+    address: bare,
+    isMultihop: isMultihop(peer, address, isConnected),
+    localAddress: peer.sourceAddress && formatAddress(peer.sourceAddress),
+    interface: through,
+    vrf: peer.vrf,
+    transmitIntervalMs: profile.transmitIntervalMs,
+    receiveIntervalMs: profile.receiveIntervalMs,
+    detectMultiplier: profile.detectMultiplier,
+    minimumTtl: profile.minimumTtl,
+    passiveMode: profile.passiveMode,
+    echoMode: profile.echoMode,
+    echoIntervalMs: profile.echoIntervalMs,
+  };
+}
+
+function sessionKey(address: string, vrf: string, through: string | undefined): string {
+  return [address, through === undefined ? "" : `%${through}`, vrf === "" ? "" : ` in ${vrf}`].join("");
+}
+
+/**
+ * As in FRR: eBGP with several hops or TTL security (which FRR keeps as 255 hops), and iBGP outside the node's subnets.
+ * An unnumbered peer is always one hop away.
+ */
+function isMultihop(
+  peer: BgpPeer,
+  address: IpAddress,
+  isConnected: (address: IpAddress) => boolean,
+): boolean {
+  if (peer.ebgpMultiHop) return true;
+  if (peer.interface !== undefined) return false;
+  const isInternal = peer.dynamicASN === "internal" || peer.peerASN === (peer.localASN ?? peer.myASN);
+  return isInternal ? !isConnected(address) : peer.isTtlSecured === true;
+}

@@ -1,0 +1,284 @@
+import type { AddressChange, AddressRecord, Conflict, SpeakerState } from "#core/cluster/mod.ts";
+import type { Layer2Address, Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
+import { isAnswered, nextDeadline, transition } from "#core/l2/announcement/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
+import { type KnownAddress, KnownAddresses, type LocalAddress } from "./addresses.ts";
+
+type Announcement = SpeakerState["announcements"][number];
+
+/** The result of some events. */
+export interface Layer2Outcome {
+  /** {@link Layer2Records.orders} changed. */
+  readonly areOrdersChanged: boolean;
+  /** For the history. */
+  readonly changes: readonly AddressChange[];
+  /** Changed records, before and after. */
+  readonly updates: readonly Layer2Update[];
+}
+
+export interface Layer2Update {
+  readonly address: string;
+  readonly before: Layer2Address | undefined;
+  readonly after: Layer2Address | undefined;
+}
+
+const noOutcome: Layer2Outcome = { areOrdersChanged: false, changes: [], updates: [] };
+
+/** The state of this node's addresses at layer 2. Takes events and returns the resulting orders and changes. */
+export class Layer2Records {
+  readonly #node: string;
+  readonly #isRecordOnly: boolean;
+  readonly #addresses: KnownAddresses;
+  /** Those with {@link KnownAddress.local}, the newest last. */
+  readonly #local = new Set<KnownAddress>();
+  /** Their addresses by Service. */
+  readonly #byService = new Map<string, readonly string[]>();
+  /** At or before the earliest deadline; stored because it is read after each event. */
+  #nextDeadline = Infinity;
+  #interfaces: readonly NodeInterface[] | undefined;
+  #speakerMacs: ReadonlySet<string> = new Set();
+
+  constructor(node: string, { isRecordOnly = false, addresses = new KnownAddresses() } = {}) {
+    this.#node = node;
+    this.#isRecordOnly = isRecordOnly;
+    this.#addresses = addresses;
+  }
+
+  get(address: string): Layer2Address | undefined {
+    return this.#addresses.get(address)?.local?.record;
+  }
+
+  values(): Layer2Address[] {
+    return this.#collect(({ record }) => record);
+  }
+
+  /** The Service's addresses that concern this node. */
+  ofService(service: string): Layer2Address[] {
+    return (this.#byService.get(service) ?? []).flatMap((address) => this.get(address) ?? []);
+  }
+
+  /** Applies events in order. */
+  apply(events: Iterable<readonly [address: string, event: Layer2Event]>, now: number): Layer2Outcome {
+    const outcome = {
+      areOrdersChanged: false,
+      changes: [] as AddressChange[],
+      updates: [] as Layer2Update[],
+    };
+    const situation = {
+      now,
+      node: this.#node,
+      speakerMacs: this.#speakerMacs,
+      isRecordOnly: this.#isRecordOnly,
+      interfaces: this.#interfaces,
+    };
+    for (const [address, event] of events) {
+      const before = this.get(address);
+      const family = before?.family ?? parseAddress(address)?.family;
+      if (!family) continue;
+      const [after, actions] = transition({ address, family, record: before }, event, situation);
+      for (const action of actions) {
+        if (action.do === "record") outcome.changes.push(action.change);
+        else outcome.areOrdersChanged = true;
+      }
+      if (after === before) continue;
+      this.#set(this.#addresses.of(address), after);
+      if (isNews(before, after)) outcome.updates.push({ address, before, after });
+    }
+    return outcome;
+  }
+
+  /** Sets the node's interfaces, with the faults from the self-check. */
+  setInterfaces(interfaces: readonly NodeInterface[], now: number): Layer2Outcome {
+    const before = this.#interfaces;
+    this.#interfaces = interfaces;
+    if (!before) return this.#recheck(() => true, now);
+    const changed = new Set(
+      [...before, ...interfaces]
+        .filter((one) => ![before, interfaces].every((list) => list.some((each) => isSame(each, one))))
+        .map(({ name }) => name),
+    );
+    if (changed.size === 0) return noOutcome;
+    // Interfaces of Pods come and go; addresses announced on other interfaces are not affected.
+    return this.#recheck(
+      ({ state, sentOn }) => state !== "announced" || sentOn.some(({ name }) => changed.has(name)),
+      now,
+    );
+  }
+
+  /** Sets the MACs of all speakers' interfaces. */
+  setSpeakerMacs(macs: ReadonlySet<string>, now: number): Layer2Outcome {
+    this.#speakerMacs = macs;
+    return this.#recheck(({ conflicts }) => conflicts.length > 0, now);
+  }
+
+  /** Stores counters that changed. */
+  count(counters: readonly AddressCounters[]): void {
+    for (const each of counters) {
+      const local = this.#addresses.get(each.address)?.local;
+      if (!local || local.record.state === "withdrawn") continue;
+      const { address } = local.record;
+      // Replacing thousands of old objects each minute would cost a full garbage collection.
+      if (local.counters) Object.assign(local.counters, each, { address, gratuitousAt: each.gratuitousAt });
+      else local.counters = { ...each, address };
+      local.announcement = undefined;
+    }
+  }
+
+  /** Call it at {@link nextDeadline}. */
+  tick(now: number): Layer2Outcome {
+    const outcome = this.#recheck((record) => nextDeadline(record) <= now, now);
+    this.#nextDeadline = this.values().reduce(
+      (first, record) => Math.min(first, nextDeadline(record)),
+      Infinity,
+    );
+    return outcome;
+  }
+
+  /** Epoch ms; Infinity if no change depends on time alone. */
+  nextDeadline(): number {
+    return this.#nextDeadline;
+  }
+
+  /** All addresses that the data plane should answer for. */
+  orders(): OwnedAddress[] {
+    return this.#collect((local) => {
+      local.order ??= orderOf(local.record);
+      return local.order;
+    });
+  }
+
+  /** Addresses that are being handed over, or were taken over before the election decided so. */
+  moving(): Layer2Address[] {
+    return this.#collect(({ record }) =>
+      record.takenFor !== undefined || record.state === "handing-over" ? record : undefined,
+    );
+  }
+
+  list(): AddressRecord[] {
+    return this.#collect((local) => {
+      local.row ??= rowOf(local.record);
+      return local.row;
+    });
+  }
+
+  /** The addresses that are answered or probed for. */
+  announcements(): Announcement[] {
+    return this.#collect((local) => {
+      local.announcement ??= announcementOf(local);
+      return local.announcement;
+    });
+  }
+
+  conflicts(): Conflict[] {
+    return this.#collect(({ record: { conflicts } }) =>
+      conflicts.length > 0 ? conflicts : undefined,
+    ).flat();
+  }
+
+  counters(): AddressCounters[] {
+    return this.#collect(({ counters }) => counters);
+  }
+
+  #collect<Item>(itemOf: (local: LocalAddress) => Item | undefined): Item[] {
+    const items: Item[] = [];
+    for (const { local } of this.#local) {
+      const item = local && itemOf(local);
+      if (item !== undefined) items.push(item);
+    }
+    return items;
+  }
+
+  #recheck(isAffected: (record: Layer2Address) => boolean, now: number): Layer2Outcome {
+    const events = this.#collect(({ record }) =>
+      isAffected(record) ? ([record.address, { type: "recheck" }] as const) : undefined,
+    );
+    return this.apply(events, now);
+  }
+
+  #set(known: KnownAddress, after: Layer2Address | undefined): void {
+    const { address, local } = known;
+    const before = local?.record;
+    if (after) {
+      const counters = after.state === "withdrawn" ? undefined : local?.counters;
+      known.local = { record: after, counters, order: undefined, row: undefined, announcement: undefined };
+      this.#local.add(known);
+      this.#nextDeadline = Math.min(this.#nextDeadline, nextDeadline(after));
+    } else {
+      known.local = undefined;
+      this.#local.delete(known);
+      this.#addresses.prune(known);
+    }
+    if (before?.services === after?.services) return;
+    for (const service of before?.services ?? []) {
+      const others = this.#byService.get(service)?.filter((each) => each !== address) ?? [];
+      if (others.length > 0) this.#byService.set(service, others);
+      else this.#byService.delete(service);
+    }
+    for (const service of after?.services ?? [])
+      this.#byService.set(service, [...(this.#byService.get(service) ?? []), address]);
+  }
+}
+
+function orderOf({
+  address,
+  state,
+  isProbed,
+  to,
+  allowed: interfaces,
+  standIn,
+}: Layer2Address): OwnedAddress | undefined {
+  if (state === "withdrawn") return undefined;
+  const order: OwnedAddress = { address, interfaces };
+  if (isProbed) order.isProbed = isProbed;
+  if (standIn) order.macs = standIn.macs;
+  if (state === "handing-over") order.yieldingTo = to;
+  return order;
+}
+
+function rowOf(record: Layer2Address): AddressRecord {
+  const { address, services, state, why, since, sentOn, to } = record;
+  const interfaces = isAnswered(record) ? sentOn.map(({ name }) => name) : undefined;
+  return { address, protocol: "layer2", services, state, why, since, interfaces, to };
+}
+
+function announcementOf({ record, counters }: LocalAddress): Announcement | undefined {
+  const { address, services, state, since, sentOn, sentAt, conflicts, to, standIn } = record;
+  const isProbing = state === "probing" || conflicts.some(({ phase }) => phase === "probe");
+  if (!isAnswered(record) && !isProbing) return undefined;
+  return {
+    address,
+    services,
+    protocol: "layer2",
+    interfaces: sentOn,
+    since,
+    requests: counters?.requests ?? 0,
+    responses: counters?.responses ?? 0,
+    gratuitous: counters?.gratuitous ?? 0,
+    gratuitousAt: counters?.gratuitousAt ?? sentAt,
+    phase: isProbing ? "probing" : undefined,
+    yieldingTo: state === "handing-over" ? to : undefined,
+    standsInFor: standIn?.node,
+  };
+}
+
+function isSame(a: NodeInterface, b: NodeInterface): boolean {
+  return (
+    a.name === b.name &&
+    a.mac === b.mac &&
+    a.families.join() === b.families.join() &&
+    a.faults.ipv4 === b.faults.ipv4 &&
+    a.faults.ipv6 === b.faults.ipv6
+  );
+}
+
+function isNews(a: Layer2Address | undefined, b: Layer2Address | undefined): boolean {
+  return (
+    a?.state !== b?.state ||
+    a?.why !== b?.why ||
+    a?.sentOn !== b?.sentOn ||
+    a?.services !== b?.services ||
+    a?.conflicts !== b?.conflicts ||
+    a?.to !== b?.to
+  );
+}

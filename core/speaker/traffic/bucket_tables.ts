@@ -1,0 +1,196 @@
+import {
+  type AnnouncedService,
+  isEqual,
+  isServedFromAll,
+  type Moment,
+  type NodeFacts,
+} from "#core/cluster/mod.ts";
+import {
+  type Advertisements,
+  type BucketRules,
+  bucketOwners,
+  bucketTable,
+  gatewayTo,
+  keepersOf,
+  membersOf,
+  type PortRule,
+  portKey,
+  proxyDelayMs,
+  shareOf,
+} from "#core/traffic/mod.ts";
+import type { Announcements } from "../announcements.ts";
+
+/** Only UDP flows that send within this time after a change are passed on, so that later ones depend on no other node. */
+export const udpLearningMs = 10_000;
+/** The kernel ends the rules after this time. They are renewed after half of it. */
+const lifeMs = 600_000;
+
+interface Settings {
+  readonly nodeName: string;
+  readonly ignoreExcludeLabel: boolean;
+  readonly keepConnectionsMs?: number;
+}
+
+/** The other nodes that this one can pass packets to, and itself. */
+interface Group {
+  readonly nodes: readonly NodeFacts[];
+  readonly gateways: ReadonlyMap<string, string | undefined>;
+}
+
+/**
+ * This node's tables for the Services with `metallb.io/serve-from: all-nodes`. They depend on no history, so a speaker
+ * that starts has the same as the others. A change of a Service costs its addresses, and one of a node all such Services.
+ */
+export class BucketTables {
+  readonly #services = new Map<string, readonly PortRule[]>();
+  /** Services that have lost the annotation, and until when their connections are still looked for; steady ms. */
+  readonly #ending = new Map<string, number>();
+  /** Services with a node whose first Pod is new, and when that changes; steady ms. */
+  readonly #young = new Map<string, number>();
+  readonly #outdated = new Set<string>();
+  #config: Advertisements = { l2Advertisements: [], bgpAdvertisements: [] };
+  #nodes: readonly NodeFacts[] = [];
+  readonly #groups = new Map<boolean, Group>();
+  #rules: BucketRules | undefined;
+
+  constructor(
+    private readonly settings: Settings,
+    private readonly announcements: Pick<Announcements, "announced" | "holdersOf">,
+  ) {}
+
+  /** Undefined until the first {@link update}. */
+  get rules(): BucketRules | undefined {
+    return this.#rules;
+  }
+
+  /** Call {@link serviceChanged} for all Services too. */
+  setConfig(config: Advertisements): void {
+    this.#config = config;
+  }
+
+  serviceChanged(service: string): void {
+    this.#outdated.add(service);
+  }
+
+  /** The nodes that may have connections, with this one. */
+  setNodes(nodes: readonly NodeFacts[]): void {
+    this.#nodes = nodes;
+    this.#groups.clear();
+    for (const service of this.#services.keys()) this.#outdated.add(service);
+  }
+
+  /** This node's share of each Service's first address, if it has one. */
+  *shares(): Generator<[service: string, share: number]> {
+    const known = new Map<string, number>();
+    for (const [service, [first]] of this.#services) {
+      const { name = "", members = [] } = first?.table ?? {};
+      const share = known.get(name) ?? shareOf(bucketOwners(members), this.settings.nodeName);
+      known.set(name, share);
+      if (share > 0) yield [service, share];
+    }
+  }
+
+  nextDeadline(): number {
+    if (this.#services.size === 0) return Infinity;
+    return Math.min(
+      (this.#rules?.untilMs ?? 0) - lifeMs / 2,
+      ...this.#ending.values(),
+      ...this.#young.values(),
+    );
+  }
+
+  /** {@link rules} stays the same object if nothing has changed. */
+  update(now: Moment): void {
+    const { nodeName: node } = this.settings;
+    for (const times of [this.#ending, this.#young])
+      for (const [service, atMs] of times) if (atMs <= now.steadyMs) this.#outdated.add(service);
+    let isChanged = false;
+    // The loop also visits the Services that are added to the set meanwhile.
+    for (const service of this.#outdated) {
+      const before = this.#services.get(service) ?? [];
+      const after = this.#rulesOf(service, before, now);
+      for (const { address } of [...before, ...after])
+        for (const holder of this.announcements.holdersOf(address)) this.#outdated.add(holder);
+      if (isEqual(before, after)) continue;
+      isChanged = true;
+      if (after.length > 0) this.#services.set(service, after);
+      else this.#services.delete(service);
+    }
+    this.#outdated.clear();
+    const interfaces = this.#services.size > 0 ? this.#interfaces() : [];
+    const isDue = this.#services.size > 0 && (this.#rules?.untilMs ?? 0) - lifeMs / 2 <= now.steadyMs;
+    if (isChanged || isDue || !isEqual(interfaces, this.#rules?.interfaces))
+      this.#rules = {
+        node,
+        interfaces,
+        ports: [...this.#services.values()].flat(),
+        untilMs: now.steadyMs + lifeMs,
+      };
+  }
+
+  #rulesOf(key: string, before: readonly PortRule[], now: Moment): PortRule[] {
+    const { announcements, settings } = this;
+    const service = announcements.announced(key);
+    const { l2Advertisements, bgpAdvertisements } = this.#config;
+    const isOn = (each: AnnouncedService): boolean =>
+      isServedFromAll(each, l2Advertisements, bgpAdvertisements);
+    const holders = (service?.view.ingress ?? []).map((address) =>
+      [...announcements.holdersOf(address)].flatMap((holder) =>
+        holder === key ? (service ?? []) : (announcements.announced(holder) ?? []),
+      ),
+    );
+    const isWanted = holders.flat().some(isOn);
+    const endsAtMs = this.#ending.get(key) ?? now.steadyMs + (settings.keepConnectionsMs ?? 0);
+    for (const times of [this.#ending, this.#young]) times.delete(key);
+    if (!service || (!isWanted && (before.length === 0 || endsAtMs <= now.steadyMs))) return [];
+    if (!isWanted) this.#ending.set(key, endsAtMs);
+    const leftMs = Array.from(
+      service.endpointsSince?.values() ?? [],
+      (since) => since + proxyDelayMs - now.wallMs,
+    );
+    if (leftMs.some((ms) => ms > 0))
+      this.#young.set(key, now.steadyMs + Math.min(...leftMs.filter((ms) => ms > 0)) + 1);
+
+    return service.view.ingress.map((address, at): PortRule => {
+      const { nodes, gateways } = this.#groupFor(address);
+      const sharing = holders[at] ?? [];
+      const found = isOn(service)
+        ? membersOf(service, sharing, { ...settings, nodes }, this.#config, now.wallMs)
+        : keepersOf(sharing, nodes);
+      // Others may see this node's first Pod sooner. Then it must pass their packets on; one table does that for all.
+      const members = found.some(({ node }) => node === settings.nodeName) ? found : keepersOf([], nodes);
+      const table = bucketTable(
+        members.map((member) => ({ ...member, gateway: gateways.get(member.node) })),
+        service.view.hasSessionAffinity === true,
+      );
+      const same = before.find((rule) => rule.address === address && rule.table.name === table.name);
+      const learnsUdpUntilMs = same?.learnsUdpUntilMs ?? now.steadyMs + udpLearningMs;
+      return { address, ports: service.view.ports.map(portKey), table, learnsUdpUntilMs };
+    });
+  }
+
+  #groupFor(address: string): Group {
+    const isIpv6 = address.includes(":");
+    const known = this.#groups.get(isIpv6);
+    if (known) return known;
+    const own = this.#own();
+    const gateways = new Map(
+      this.#nodes.map((node) => [node.name, own && node !== own ? gatewayTo(node, own, address) : undefined]),
+    );
+    const nodes = this.#nodes.filter((node) => node === own || gateways.get(node.name) !== undefined);
+    const group = { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), gateways };
+    this.#groups.set(isIpv6, group);
+    return group;
+  }
+
+  #own(): NodeFacts | undefined {
+    return this.#nodes.find(({ name }) => name === this.settings.nodeName);
+  }
+
+  /** Those on which it may announce, which leaves out those of Pods. */
+  #interfaces(): string[] {
+    return (this.#own()?.facts?.interfaces ?? [])
+      .map(({ name }) => name)
+      .filter((name) => !/["\\*]/.test(name));
+  }
+}

@@ -1,0 +1,172 @@
+import { expect, test } from "bun:test";
+import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
+import { parseConfig } from "#core/config/mod.ts";
+import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import { view } from "#core/ipam/testing/services.ts";
+import { parsePrefix } from "#core/net/mod.ts";
+import { proxyDelayMs } from "#core/traffic/mod.ts";
+import { testSpeaker } from "../testing/mod.ts";
+import { joinDelayMs, restartLimitMs } from "./passing_nodes.ts";
+
+const names = ["node1", "node2", "node3"];
+const allNodes = { "metallb.io/serve-from": "all-nodes" };
+const ipOf = (name: string) => `192.168.1.1${name.at(-1)}`;
+const configWith = (annotations: object) => ({
+  type: "config",
+  config: parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", annotations, {})] })
+    .config,
+});
+const facts = (node: string, more = {}) => {
+  const interfaces = [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24")] }];
+  const usual = { stableSince: 1, flaps: 0, isAnswering: true, knowsDelivery: true, failingAddresses: [] };
+  const encoded = encodeSpeakerFacts({ interfaces, ...usual, hasNetAdmin: true, passesOn: true, ...more });
+  return { type: "facts", node, facts: encoded };
+};
+const member = (node: string, state: string) => ({ type: "member", node, state, lastHeardAt: 0, at: 0 });
+const node = (name: string, more = {}) => ({
+  type: "node",
+  name,
+  view: { name, labels: {}, networkUnavailable: false, internalIPs: [ipOf(name)], ...more },
+});
+const service = (name: string, more = {}) => ({
+  type: "service",
+  service: `default/${name}`,
+  view: view(name, { ingress: ["10.0.0.1"], externalTrafficPolicy: "Local", annotations: allNodes, ...more }),
+});
+const pods = (name: string, byNode: object) => ({
+  type: "endpoints",
+  service: `default/${name}`,
+  endpoints: Object.entries(byNode).map(([nodeName, more]) => ({
+    addresses: ["x"],
+    nodeName,
+    canServe: true,
+    ...more,
+  })),
+});
+
+class Node1 {
+  readonly speaker;
+  nowMs = 1_000;
+  rules;
+  answers = 0;
+
+  constructor(first: object[] = [], settings = {}) {
+    this.speaker = testSpeaker({ keepConnectionsMs: 60_000, ...settings });
+    this.play(
+      ...[service("web"), pods("web", { node1: {}, node2: { count: 2 }, node3: {} }), configWith({})],
+      { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
+      ...names.flatMap((name) => [
+        node(name),
+        facts(name),
+        ...(name === "node1" ? [] : [member(name, "alive")]),
+      ]),
+      ...[...first, { type: "synced" }, { type: "settled" }],
+    );
+  }
+
+  get now() {
+    return { wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
+  }
+
+  play(...events: object[]): this {
+    for (const action of [...events, { type: "tick" }].flatMap((event) =>
+      this.speaker.apply(event, this.now),
+    )) {
+      if (action.do === "set-buckets") this.rules = action.rules;
+      if (action.do === "answer") this.answers = action.addresses.length;
+    }
+    return this;
+  }
+
+  /** Ticks only if the speaker asks for it. */
+  wait(ms: number): this {
+    const at = this.speaker.nextDeadline(this.now);
+    this.nowMs += ms;
+    return at <= this.nowMs ? this.play() : this;
+  }
+
+  /** One digit for each node; a dash for one that is no member. */
+  get weights(): string[] {
+    return this.rules.ports.map(({ table }) =>
+      names.map((name) => table.members.find((each) => each.node === name)?.weight ?? "-").join(""),
+    );
+  }
+}
+
+test.each([
+  ["ready Pods", [], "121"],
+  ["the policy Cluster", [service("web", { externalTrafficPolicy: "Cluster" })], "111"],
+  ["an advertisement's annotation", [service("web", { annotations: {} }), configWith(allNodes)], "121"],
+  ["a drain", [node("node2", { annotations: { "metallb.io/drain": "true" } })], "101"],
+  ["a failed check of the address", [facts("node2", { failingAddresses: ["10.0.0.1"] })], "101"],
+  [
+    "Pods that terminate or are not ready",
+    [pods("web", { node1: {}, node2: { isTerminating: true }, node3: { canServe: false } })],
+    "100",
+  ],
+  [
+    "only terminating Pods",
+    [pods("web", { node1: { isTerminating: true }, node2: { isTerminating: true } })],
+    "11-",
+  ],
+  ["a death", [member("node2", "dead")], "1-1"],
+  ["another link", [node("node3", { internalIPs: ["192.168.2.13"] })], "12-"],
+  ["no Pod on this node", [pods("web", { node2: {} })], "000"],
+])("the weights with %s", (_, events, weights) => {
+  expect(new Node1().play(...events).weights).toEqual([weights]);
+});
+
+test("without the annotation, or if the Service declines it, there is no table", () => {
+  expect(new Node1([service("web", { annotations: {} })]).weights).toEqual([]);
+  const declined = service("web", { annotations: { "metallb.io/serve-from": "announcer" } });
+  expect(new Node1([declined, configWith(allNodes)]).weights).toEqual([]);
+});
+
+test("a node's own address is never passed on", () => {
+  expect(new Node1([node("node2", { internalIPs: [ipOf("node2"), "10.0.0.1"] })]).weights).toEqual([]);
+});
+
+test("a node's first Pod gets connections when its proxy has had time", () => {
+  const own = new Node1([pods("web", { node1: {} })]).play(pods("web", { node1: {}, node2: {} }));
+  expect(own.weights).toEqual(["10-"]);
+  expect(own.wait(proxyDelayMs + 5).weights).toEqual(["11-"]);
+});
+
+test("a node keeps its connections while its speaker restarts, but not for ever", () => {
+  const own = new Node1().play(member("node2", "left"));
+  expect(own.weights).toEqual(["101"]);
+  expect(own.wait(restartLimitMs + 5).weights).toEqual(["1-1"]);
+});
+
+test("a node that is back from a failure is a member once it has its rules, and gets its share later", () => {
+  const own = new Node1().play(member("node2", "dead")).play(member("node2", "alive"));
+  expect(own.weights).toEqual(["1-1"]);
+  expect(own.play(facts("node2", { flaps: 1, passesOn: undefined })).weights).toEqual(["1-1"]);
+  expect(own.play(facts("node2", { flaps: 1 })).weights).toEqual(["101"]);
+  expect(own.wait(joinDelayMs + 5).weights).toEqual(["121"]);
+});
+
+test("after the annotation is removed, connections are kept for as long as after a move", () => {
+  const own = new Node1().play(service("web", { annotations: {} }));
+  expect([own.weights, own.wait(60_005).weights]).toEqual([["000"], []]);
+});
+
+test("the rules are renewed before the kernel ends them", () => {
+  const own = new Node1();
+  const { untilMs } = own.rules;
+  expect(own.wait(untilMs / 2 + 1_000).rules.untilMs).toBeGreaterThan(untilMs);
+});
+
+test("a speaker that starts announces only when its table is in place", () => {
+  const own = new Node1([pods("web", { node1: {} })], { hasDataPlane: true });
+  expect([own.weights, own.answers]).toEqual([["1--"], 0]);
+  expect(own.play({ type: "buckets-set" }).answers).toBe(1);
+});
+
+test("Local Services with different Pods share an address, if every speaker can pass on", () => {
+  const mail = service("mail", { ports: [{ protocol: "TCP", port: 25 }] });
+  const drained = node("node2", { annotations: { "metallb.io/drain": "true" } });
+  const own = new Node1([mail, drained, pods("web", { node1: {} }), pods("mail", { node2: {} })]);
+  expect([own.weights, own.answers]).toEqual([["10-", "01-"], 1]);
+  expect(own.play(facts("node3", { hasNetAdmin: undefined })).answers).toBe(0);
+});

@@ -1,0 +1,343 @@
+import { isEqual, type Moment, type NodeFacts } from "#core/cluster/mod.ts";
+import type { Layer2Change } from "#core/l2/election/mod.ts";
+import {
+  type AddressRule,
+  type Advertisements,
+  gatewayTo,
+  noRules,
+  portKey,
+  RecentAnnouncers,
+} from "#core/traffic/mod.ts";
+import type { Announcements } from "../announcements.ts";
+import type { OwnedAddress } from "../data_plane.ts";
+import type { SpeakerAction } from "../events.ts";
+import type { Members } from "../members/members.ts";
+import { BucketTables, udpLearningMs } from "./bucket_tables.ts";
+import { PassingNodes, restartLimitMs } from "./passing_nodes.ts";
+
+/** An address waits for its rules no longer than this. The old announcer answers meanwhile, for 10 s at most. */
+export const rulesLimitMs = 5_000;
+
+type Answer = Extract<SpeakerAction, { do: "answer" }>;
+
+/** An address that waits for its rules. */
+interface HeldAddress {
+  /** The node that still serves it. */
+  readonly from: string;
+  readonly revision: number;
+  readonly untilMs: number;
+  /** If this node stands in for that one, it goes on with that. */
+  readonly order: OwnedAddress | undefined;
+}
+
+export interface TrafficSettings {
+  readonly nodeName: string;
+  readonly ignoreExcludeLabel: boolean;
+  /** For how long after a move connections are kept; undefined without NET_ADMIN, when there are no rules. */
+  readonly keepConnectionsMs?: number;
+}
+
+/**
+ * Decides this node's nftables rules, and holds an address back from the data plane until they are in place. Times are
+ * steady ms.
+ */
+export class Traffic {
+  readonly buckets: BucketTables;
+  readonly #node: string;
+  readonly #isOn: boolean;
+  readonly #announcers: RecentAnnouncers;
+  readonly #counted = new Set<string>();
+  #nodes: ReadonlyMap<string, NodeFacts> = new Map();
+  readonly #passing: PassingNodes;
+  #lastNodes: readonly NodeFacts[] = [];
+  /** The addresses that have buckets, and need no list of announcers. */
+  #shared: ReadonlySet<string> = new Set();
+  /** Until when the start waits for the first buckets. */
+  #startAtMs: number | undefined;
+  /** By Service: the ports on its addresses. */
+  readonly #open = new Map<string, readonly string[]>();
+  readonly #changedServices = new Set<string>();
+  #rules = noRules;
+  /** Of the last "set-rules"; 0 until the first decision. */
+  #revision = 0;
+  #isOutdated = false;
+  /** The rules of the previous speaker on this node, until the first decision. */
+  #found: readonly AddressRule[] = [];
+  /** Earlier announcers whose speaker has stopped, and since when. */
+  #stopped = new Map<string, number>();
+  readonly #held = new Map<string, HeldAddress>();
+  #answer: Answer | undefined;
+
+  constructor(
+    settings: TrafficSettings,
+    private readonly announcements: Announcements,
+    private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
+    private readonly actions: SpeakerAction[],
+  ) {
+    const { nodeName, keepConnectionsMs } = settings;
+    this.buckets = new BucketTables(settings, announcements);
+    this.#passing = new PassingNodes(nodeName, members);
+    this.#node = nodeName;
+    this.#isOn = keepConnectionsMs !== undefined;
+    this.#announcers = new RecentAnnouncers(nodeName, keepConnectionsMs ?? 0);
+  }
+
+  found(moved: readonly AddressRule[]): void {
+    this.#found = moved;
+  }
+
+  setConfig(config: Advertisements): void {
+    if (!this.#isOn) return;
+    this.buckets.setConfig(config);
+    for (const service of [...this.announcements.services(), ...this.#open.keys()])
+      this.serviceChanged(service);
+  }
+
+  /** The Service or its endpoints. */
+  serviceChanged(service: string): void {
+    if (!this.#isOn) return;
+    this.buckets.serviceChanged(service);
+    this.#changedServices.add(service);
+  }
+
+  /** A speaker that starts announces only when this is true: traffic that it attracts may belong to other nodes. */
+  prepare(nodes: readonly NodeFacts[], now: Moment): boolean {
+    if (!this.#isOn) return true;
+    this.#startAtMs ??= now.steadyMs + rulesLimitMs;
+    this.#updateBuckets(nodes, now);
+    return this.#shared.size === 0 || now.steadyMs >= this.#startAtMs;
+  }
+
+  bucketsInstalled(): void {
+    this.#startAtMs = -Infinity;
+  }
+
+  /** Another node's ServiceL2Status has begun to name these addresses. */
+  announcedBy(node: string, addresses: readonly string[], now: number): void {
+    // About itself this node knows better, and sooner.
+    if (!this.#isOn || node === this.#node) return;
+    for (const address of addresses) {
+      const current = this.#announcers.current(address);
+      if (current === node || (this.#revision > 0 && !this.#counted.has(address))) continue;
+      this.#announcers.announced(address, node, now);
+      if (this.#isElected(address)) this.#announcers.announced(address, this.#node, now);
+      this.#isOutdated ||= this.#isElected(address) || this.#announcers.own(address) !== undefined;
+    }
+  }
+
+  /**
+   * The handover has ended. Until then this node's rules stay as they are: the next announcer may not have its own yet,
+   * and would reset what it is sent.
+   */
+  released(address: string, to: string, now: number): void {
+    if (!this.#isElected(address)) this.announcedBy(to, [address], now);
+  }
+
+  /** Call it with the changes of each decision, before they reach the data plane. */
+  decided(changes: readonly Layer2Change[], nodes: readonly NodeFacts[], moment: Moment): void {
+    if (!this.#isOn) return;
+    const now = moment.steadyMs;
+    this.#updateBuckets(nodes, moment);
+    this.#nodes = new Map(nodes.map((node) => [node.name, node]));
+    const arrivals = new Map<string, string>();
+    let isCountedChanged = false;
+    for (const change of changes) {
+      const { address, after } = change;
+      isCountedChanged ||= this.#counted.has(address) !== (after !== undefined);
+      if (after) this.#counted.add(address);
+      else this.#counted.delete(address);
+      const from = this.#follow(change, now);
+      if (from !== undefined) arrivals.set(address, from);
+    }
+    for (const rule of this.#found) this.#continue(rule);
+    this.#found = [];
+    this.#update(now, isCountedChanged ? [...this.#counted] : this.#rules.counted, this.#openPorts());
+    this.#hold(arrivals, now);
+    this.#release(({ from }) => !this.#isUp(from));
+  }
+
+  /** `nft` has ended, whether it succeeded or not. */
+  installed(revision: number): void {
+    this.#release((held) => held.revision <= revision);
+  }
+
+  /** When to call {@link decided} again, although nothing has changed. */
+  nextDecision(): number {
+    return Math.min(this.buckets.nextDeadline(), this.#passing.nextDeadline());
+  }
+
+  nextDeadline(): number {
+    if (this.#isOutdated) return -Infinity;
+    const [first] = this.#held.values();
+    return Math.min(first?.untilMs ?? Infinity, Math.min(...this.#stopped.values()) + restartLimitMs);
+  }
+
+  tick(now: number): void {
+    if (this.nextDeadline() > now) return;
+    this.#update(now, this.#rules.counted, this.#rules.open);
+    const { size } = this.#held;
+    this.#release(({ untilMs }) => untilMs <= now);
+    const message = "nft takes too long; announcing without its rules may cut connections";
+    if (this.#held.size < size) this.actions.push({ do: "log", level: "warn", message });
+  }
+
+  /** Takes the addresses that wait for rules out of an order for the data plane. */
+  withoutHeld(action: SpeakerAction): SpeakerAction {
+    if (action.do !== "answer" || !this.#isOn) return action;
+    this.#answer = action;
+    if (this.#held.size === 0) return action;
+    const addresses = action.addresses.flatMap(
+      (order) => (this.#held.get(order.address) ?? { order }).order ?? [],
+    );
+    return { ...action, addresses };
+  }
+
+  /** If this node is drained: the addresses whose connections it may still serve, also while they are idle. */
+  drainedAddresses(now: number): Set<string> | undefined {
+    if (!this.#nodes.get(this.#node)?.isDraining) return undefined;
+    const isServed = (address: string): boolean =>
+      this.#shared.has(address) ||
+      this.#announcers.current(address) === this.#node ||
+      (this.#announcers.own(address)?.untilMs ?? now) > now;
+    return new Set(this.#counted.values().filter(isServed));
+  }
+
+  #updateBuckets(nodes: readonly NodeFacts[], now: Moment): void {
+    const { buckets } = this;
+    const before = buckets.rules;
+    if (nodes !== this.#lastNodes || this.#passing.nextDeadline() <= now.steadyMs)
+      buckets.setNodes(this.#passing.among(nodes, now.steadyMs));
+    this.#lastNodes = nodes;
+    buckets.update(now);
+    const { rules } = buckets;
+    if (!rules || rules === before) return;
+    this.#shared = new Set(rules.ports.map(({ address }) => address));
+    this.actions.push({ do: "set-buckets", rules });
+  }
+
+  #openPorts(): readonly string[] {
+    let isChanged = false;
+    for (const service of this.#changedServices) {
+      const ports = this.announcements.known(service).view?.ports.map(portKey) ?? [];
+      const open = this.announcements
+        .addressesOf(service)
+        .flatMap((address) => ports.map((port) => `${address} . ${port}`));
+      isChanged ||= !isEqual(open, this.#open.get(service) ?? []);
+      if (open.length > 0) this.#open.set(service, open);
+      else this.#open.delete(service);
+    }
+    this.#changedServices.clear();
+    return isChanged ? [...this.#open.values()].flat() : this.#rules.open;
+  }
+
+  /** Its speaker is alive, or another stands in for it. */
+  #isUp(node: string): boolean {
+    return this.#nodes.get(node)?.hasSpeaker ?? false;
+  }
+
+  #isElected(address: string): boolean {
+    return this.announcements.addresses.get(address)?.entry?.place === "first";
+  }
+
+  /** Returns the old announcer if this node takes the address from one that still answers. */
+  #follow({ address, before, after }: Layer2Change, now: number): string | undefined {
+    const announcers = this.#announcers;
+    if (!after) return void announcers.forget(address);
+    if (after.place !== "first" || before?.place === "first") return undefined;
+    const current = announcers.current(address);
+    const incumbents = after.services.map((service) => this.announcements.incumbentOf(service));
+    const from = before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node;
+    announcers.announced(address, from, now);
+    announcers.announced(address, this.#node, now);
+    if (from === this.#node) return undefined;
+    if (this.#isUp(from)) return from;
+    // A failover. The list is already in order, so the old announcer is its first entry.
+    announcers.setEarlier(address, announcers.before(address).slice(1));
+    return undefined;
+  }
+
+  /** Goes on with a move that began before this speaker started. */
+  #continue({ address, receivesUntilMs, passOn }: AddressRule): void {
+    if (!this.#counted.has(address)) return;
+    const next =
+      passOn && this.#nodes.keys().find((node) => this.#gatewayTo(node, address) === passOn.gateway);
+    const current = this.#announcers.current(address);
+    // While this speaker was away, another node may have had the address.
+    const later = current === this.#node ? this.#announcers.before(address) : [];
+    const found = [
+      { node: this.#node, untilMs: receivesUntilMs },
+      { node: next, untilMs: passOn?.untilMs },
+    ].flatMap(({ node, untilMs }) =>
+      node && untilMs && node !== current && !later.some((each) => each.node === node)
+        ? { node, sinceMs: -Infinity, untilMs }
+        : [],
+    );
+    this.#announcers.setEarlier(address, [...later, ...found]);
+  }
+
+  #update(now: number, counted: readonly string[], open: readonly string[]): void {
+    this.#isOutdated = false;
+    const stopped = new Map<string, number>();
+    this.#announcers.prune(now, (node) => {
+      if (this.members.isAlive(node)) return !this.members.isCapable(node);
+      if (this.#nodes.get(node)?.standIn !== undefined) return false;
+      const { state, by } = this.members.get(node) ?? {};
+      const since = this.#stopped.get(node) ?? now;
+      const isGone = (state === "dead" && by !== "pod") || now >= since + restartLimitMs;
+      if (!isGone) stopped.set(node, since);
+      return isGone;
+    });
+    this.#stopped = stopped;
+    const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address) ?? []);
+    const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
+    const isSame =
+      moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
+    if (this.#revision > 0 && isSame) return;
+    this.#rules = { counted, open, moved };
+    this.actions.push({ do: "set-rules", rules: this.#rules, revision: ++this.#revision });
+  }
+
+  #ruleOf(address: string): AddressRule | undefined {
+    if (this.#shared.has(address)) return undefined;
+    const receivesUntilMs = this.#announcers.own(address)?.untilMs;
+    const passOn = this.#passOn(address);
+    if (receivesUntilMs === undefined) return passOn && { address, passOn };
+    const announcer = this.#gatewayTo(this.#announcers.current(address) ?? "", address);
+    return { address, receivesUntilMs, announcer, passOn };
+  }
+
+  #passOn(address: string): AddressRule["passOn"] {
+    for (const { node, sinceMs, untilMs } of this.#announcers.before(address)) {
+      const gateway = this.#gatewayTo(node, address);
+      if (gateway === undefined) continue;
+      // A UDP flow does not end when its Pod does: it would be passed on to nowhere for as long as it sends.
+      const isServed = this.announcements.isServedBy(address, node) && !this.#nodes.get(node)?.failsCheck;
+      const learnsUdpUntilMs = isServed ? Math.min(sinceMs + udpLearningMs, untilMs) : undefined;
+      return { gateway, untilMs, learnsUdpUntilMs };
+    }
+    return undefined;
+  }
+
+  #gatewayTo(node: string, address: string): string | undefined {
+    const [to, own] = [this.#nodes.get(node), this.#nodes.get(this.#node)];
+    return to && own && gatewayTo(to, own, address);
+  }
+
+  /** An address that the data plane still answers for, because its handover has not ended, is not taken away. */
+  #hold(arrivals: ReadonlyMap<string, string>, now: number): void {
+    if (arrivals.size === 0) return;
+    const orders = new Map(this.#answer?.addresses.map((order) => [order.address, order]));
+    for (const { address, passOn } of this.#rules.moved) {
+      const [from, order] = [arrivals.get(address), orders.get(address)];
+      if (from === undefined || !passOn || order?.yieldingTo !== undefined || this.#held.has(address))
+        continue;
+      this.#held.set(address, { from, order, revision: this.#revision, untilMs: now + rulesLimitMs });
+    }
+  }
+
+  #release(isOver: (held: HeldAddress) => boolean): void {
+    const { size } = this.#held;
+    for (const [address, held] of this.#held) if (isOver(held)) this.#held.delete(address);
+    if (this.#held.size < size && this.#answer) this.actions.push(this.#answer);
+  }
+}

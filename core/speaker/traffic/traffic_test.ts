@@ -1,0 +1,258 @@
+import { describe, expect, test } from "bun:test";
+import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
+import { parseConfig } from "#core/config/mod.ts";
+import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import { view } from "#core/ipam/testing/services.ts";
+import { parsePrefix } from "#core/net/mod.ts";
+import type { AddressRule } from "#core/traffic/mod.ts";
+import type { SpeakerAction, SpeakerEvent } from "../events.ts";
+import { testSpeaker } from "../testing/mod.ts";
+import { udpLearningMs } from "./bucket_tables.ts";
+import { restartLimitMs } from "./passing_nodes.ts";
+import { rulesLimitMs } from "./traffic.ts";
+
+const address = "10.0.0.1";
+const service = "default/web";
+const hourMs = 3_600_000;
+const names = ["node1", "node2", "node3", "node4"];
+const { config } = parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", {}, {})] });
+const ipOf = (node: string): string => `192.168.1.1${node.slice(4)}`;
+const facts = (node: string, more: Partial<SpeakerFacts> = {}): SpeakerEvent => ({
+  type: "facts",
+  node,
+  facts: encodeSpeakerFacts({
+    interfaces: [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24"), parsePrefix("10.0.0.0/8")] }],
+    macs: [`02:00:00:00:00:0${node.slice(4)}`],
+    ...{ isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true, knowsDelivery: true, ...more },
+  }),
+});
+const member = (node: string, state: "alive" | "dead" | "left"): SpeakerEvent => ({
+  ...{ type: "member", node, state, lastHeardAt: 0, at: 0 },
+});
+const endpoints = (...nodes: string[]): SpeakerEvent => ({
+  type: "endpoints",
+  service,
+  endpoints: nodes.map((nodeName) => ({ addresses: [nodeName], nodeName, canServe: true })),
+});
+/** All other nodes are drained. */
+const only = (announcer: string, ip = ipOf): SpeakerEvent[] =>
+  names.map((name) => {
+    const annotations = name === announcer ? {} : { "metallb.io/drain": "true" };
+    const node = { name, labels: {}, annotations, networkUnavailable: false, internalIPs: [ip(name)] };
+    return { type: "node", name, view: node };
+  });
+const status = (node: string): SpeakerEvent => ({ type: "announced-by", node, addresses: [address] });
+const released = (to: string): SpeakerEvent => ({ type: "released", address, to, why: "claimed", at: 0 });
+
+class Node {
+  readonly speaker;
+  nowMs = 1_000;
+  rule: AddressRule | undefined;
+  revision = 0;
+  isAnswering = false;
+  /** It answers with the MAC of another node. */
+  isStandingIn = false;
+
+  constructor(name: string, first: SpeakerEvent[], settings = { keepConnectionsMs: hourMs }) {
+    this.speaker = testSpeaker({ nodeName: name, ...settings });
+    this.play(
+      { type: "service", service, view: view("web", { ingress: [address], externalTrafficPolicy: "Local" }) },
+      endpoints(...names),
+      { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
+      ...names.flatMap((node) => (node === name ? [] : member(node, "alive"))),
+      ...names.map((node) => facts(node)),
+      { type: "config", config },
+      ...first,
+      { type: "synced" },
+    );
+  }
+
+  play(...events: SpeakerEvent[]): this {
+    const now = { wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
+    for (const event of [...events, { type: "tick" } as const])
+      for (const action of this.speaker.apply(event, now)) this.#carryOut(action);
+    return this;
+  }
+
+  /** Ticks only if the speaker asks for it. */
+  wait(ms: number): this {
+    const at = this.speaker.nextDeadline({ wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs });
+    this.nowMs += ms;
+    return at <= this.nowMs ? this.play() : this;
+  }
+
+  installed(): this {
+    return this.play({ type: "rules-set", revision: this.revision });
+  }
+
+  get next(): string | undefined {
+    return names.find((name) => ipOf(name) === this.rule?.passOn?.gateway);
+  }
+
+  #carryOut(action: SpeakerAction): void {
+    if (action.do === "answer") this.isAnswering = action.addresses.length > 0;
+    if (action.do === "answer") this.isStandingIn = action.addresses[0]?.macs !== undefined;
+    if (action.do === "set-rules") [this.rule, this.revision] = [action.rules.moved[0], action.revision];
+  }
+}
+
+/** node1 has just won the address from node2. */
+const taking = () =>
+  new Node("node1", [...only("node2"), status("node2")]).installed().play(...only("node1"));
+
+describe("a planned move", () => {
+  test("is announced only when its rules are in place", () => {
+    const node = taking();
+    expect([node.rule?.passOn, node.isAnswering]).toEqual([
+      { gateway: ipOf("node2"), untilMs: 1_000 + hourMs, learnsUdpUntilMs: 1_000 + udpLearningMs },
+      false,
+    ]);
+    expect(node.play({ type: "rules-set", revision: node.revision - 1 }).isAnswering).toBe(false);
+    expect(node.installed().isAnswering).toBe(true);
+  });
+
+  test("is announced although nft hangs", () => {
+    const node = taking();
+    expect([node.wait(rulesLimitMs - 1).isAnswering, node.wait(1).isAnswering]).toEqual([false, true]);
+  });
+
+  test("stops waiting and passing on when the old node fails", () => {
+    expect(taking().play(member("node2", "dead"))).toMatchObject({ isAnswering: true, rule: undefined });
+  });
+
+  test("back to a speaker that has just started passes on to the node in the status", () => {
+    const node = new Node("node1", [...only("node1"), status("node1"), status("node3")]);
+    expect([node.next, node.isAnswering, node.installed().isAnswering]).toEqual(["node3", false, true]);
+  });
+
+  test("outlasts a restart of the old node's speaker, but not its end", () => {
+    const node = taking()
+      .play(member("node2", "left"))
+      .wait(restartLimitMs - 1);
+    expect(node.play(member("node2", "alive")).wait(restartLimitMs).next).toBe("node2");
+    expect(node.play(member("node2", "left")).wait(restartLimitMs).next).toBeUndefined();
+  });
+
+  test("from a node whose speaker restarts: the stand-in answers for it until its own rules are in place", () => {
+    const node = new Node("node1", [...only("node2"), status("node2")]);
+    node.play(facts("node1", { standsInFor: "node2" }), member("node2", "left")).play(...only("node1"));
+    expect([node.next, node.isStandingIn]).toEqual(["node2", true]);
+    expect(node.installed()).toMatchObject({ isAnswering: true, isStandingIn: false });
+  });
+
+  test.each([
+    ["has lost its endpoint", endpoints("node1")],
+    ["fails the delivery check", facts("node2", { failsCheck: true })],
+  ])("passes no UDP on to a node that %s", (_, event) => {
+    const { passOn } = taking().play(event).rule ?? {};
+    expect(passOn).toEqual({ gateway: ipOf("node2"), untilMs: 1_000 + hourMs });
+  });
+
+  test.each([
+    ["in another subnet", () => "172.16.0.1"],
+    ["with an address of the other family", () => "fd00::1"],
+  ])("from a node %s passes nothing on, and does not wait", (_, ip) => {
+    const node = new Node("node1", only("node2", ip)).play(...only("node1", ip));
+    expect([node.rule, node.isAnswering]).toEqual([undefined, true]);
+  });
+
+  test.each([undefined, 0])("passes nothing on, and does not wait, if connections are kept for %p", (ms) => {
+    const node = new Node("node1", only("node2"), { keepConnectionsMs: ms }).play(...only("node1"));
+    expect([node.rule, node.isAnswering, node.revision]).toEqual([undefined, true, ms === 0 ? 1 : 0]);
+  });
+
+  test("leaves connections on the drained node until its time is over", () => {
+    const { traffic } = new Node("node1", only("node1"))
+      .play(...only("node2"))
+      .play(released("node2")).speaker;
+    expect([hourMs, 1_000 + hourMs].map((at) => traffic.drainedAddresses(at)?.size)).toEqual([1, 0]);
+    expect(taking().speaker.traffic.drainedAddresses(1_000)).toBeUndefined();
+  });
+});
+
+test.each(["dead", "left"] as const)(
+  "a failover from a node that is %s neither waits nor passes on",
+  (state) => {
+    const drained = only("node1").filter(({ name }) => name !== "node2");
+    const node = new Node("node1", [...only("node2"), status("node2")]).play(
+      member("node2", state),
+      ...drained,
+    );
+    expect([node.rule, node.isAnswering]).toEqual([undefined, true]);
+  },
+);
+
+test.each([
+  ["announces", "node1", undefined],
+  ["gave the address up", "node3", 60_000],
+])("a speaker that %s goes on with the rules of the one before it", (_, announcer, receivesUntilMs) => {
+  const rule = { address, receivesUntilMs, passOn: { gateway: ipOf("node2"), untilMs: 50_000 } };
+  const node = new Node("node1", [
+    { type: "rules-found", moved: [rule] },
+    ...only(announcer),
+    status(announcer),
+  ]);
+  expect([node.rule?.receivesUntilMs, node.next, node.rule?.passOn?.untilMs]).toEqual([
+    receivesUntilMs,
+    "node2",
+    50_000,
+  ]);
+  expect(node.isAnswering).toBe(announcer === "node1");
+});
+
+describe("in any four moves between four nodes", () => {
+  const histories = (length: number): string[][] =>
+    length === 1
+      ? [["node1"]]
+      : histories(length - 1).flatMap((all) =>
+          names.filter((name) => name !== all.at(-1)).map((name) => [...all, name]),
+        );
+
+  /** The nodes that a packet from a client visits if none of them knows it; cut short in a loop. */
+  function pathFrom(first: string, nodes: Map<string, Node>): string[] {
+    const announcerFor = (node = "") => names.find((name) => ipOf(name) === nodes.get(node)?.rule?.announcer);
+    const path = [first];
+    let next = announcerFor(first) ?? nodes.get(first)?.next;
+    for (; next && path.length < 9; next = nodes.get(next)?.next) path.push(next);
+    return path.concat(announcerFor(path.at(-1)) ?? []);
+  }
+
+  test.each(["first", "second", "last"])(
+    "no connection is reset if the old announcer decides %s, and no loop stays",
+    (when) => {
+      for (const history of histories(5)) {
+        const nodes = new Map(
+          names.map((name) => [name, new Node(name, [...only("node1"), status("node1")])]),
+        );
+        for (const [at, to] of history.slice(1).entries()) {
+          const from = history[at] ?? "";
+          const holders = new Set(history.slice(0, at + 1));
+          const entries = new Set([from]);
+          const play = (some: string[], ...events: SpeakerEvent[]): void => {
+            for (const name of some)
+              nodes
+                .get(name)
+                ?.play(...only(to), ...events)
+                .installed();
+            if (some.includes(to)) entries.add(to);
+            for (const path of entries.values().map((entry) => pathFrom(entry, nodes)))
+              if (path.length < 9) expect([...holders.difference(new Set(path))], `${history}`).toEqual([]);
+          };
+          if (when === "first") play([from]);
+          play([to]);
+          if (when !== "last") play([from], released(to));
+          play(
+            names.filter((name) => name !== from),
+            status(to),
+          );
+          play([from]);
+          play([from], released(to), status(to));
+          const path = [...new Set(history.slice(0, at + 2).reverse())].concat(to);
+          expect(pathFrom(to, nodes), `${history}`).toEqual(path);
+          for (const name of path.slice(1, -1)) expect(pathFrom(name, nodes)).toEqual([name, ...path]);
+        }
+      }
+    },
+    60_000,
+  );
+});

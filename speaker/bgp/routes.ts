@@ -1,0 +1,94 @@
+import { parseCommunity, type Route } from "#core/bgp/mod.ts";
+import { type MergedRoute, type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
+import { formatPrefix, type Prefix, parsePrefix } from "#core/net/mod.ts";
+import type { ServiceRoute } from "#core/speaker/mod.ts";
+import type { BgpSpeaker } from "./speaker.ts";
+import type { PeerSettings } from "./types.ts";
+
+/** By Service, `namespace/name`. */
+type Deliveries = ReadonlyMap<string, readonly ServiceRoute[]>;
+
+/** The routes of this node's Services: passes each change to the BGP sessions, and knows the state of each route. */
+export class Routes {
+  readonly #table = new RouteTable();
+  readonly #bgp: BgpSpeaker;
+  /** Prefixes of each Service. */
+  readonly #prefixes = new Map<string, readonly string[]>();
+  /** Undefined until setPeers(): a speaker that only records has no sessions. */
+  #peers: readonly string[] | undefined;
+  readonly #onDelivery: (services: Deliveries) => void;
+
+  /** Calls back with the Services whose routes were sent, withdrawn, withheld, or lost with their session. */
+  constructor(bgp: BgpSpeaker, onDelivery: (services: Deliveries) => void) {
+    this.#bgp = bgp;
+    this.#onDelivery = onDelivery;
+    bgp.onDelivery((changed) => this.#delivered(changed));
+  }
+
+  setPeers(peers: readonly PeerSettings[]): void {
+    const before = new Set(this.#peers);
+    this.#bgp.setPeers(peers);
+    this.#peers = peers.map((peer) => peer.name);
+    for (const peer of this.#peers) if (!before.has(peer)) this.#bgp.setRoutes(peer, this.#allFor(peer));
+  }
+
+  /** The delivery of a Service's routes. */
+  of(service: string): ServiceRoute[] {
+    return (this.#prefixes.get(service) ?? []).flatMap((text) => {
+      const prefix = parsePrefix(text);
+      if (!prefix) return [];
+      const peers = (this.#peers ?? []).flatMap((peer) => this.#bgp.delivery(peer, prefix) ?? []);
+      return [{ prefix: text, peers }];
+    });
+  }
+
+  apply(changes: readonly RouteChange[]): void {
+    const touched = new Set<string>();
+    for (const change of changes) {
+      for (const prefix of this.#table.apply(change)) touched.add(prefix);
+      const prefixes = [...new Set(change.after.map((route) => formatPrefix(route.prefix)))];
+      if (prefixes.length > 0) this.#prefixes.set(change.service, prefixes);
+      else this.#prefixes.delete(change.service);
+    }
+    if (touched.size === 0) return;
+    for (const peer of this.#peers ?? []) this.#send(peer, touched);
+    // A Service that shares its prefix with others changes nothing on the wire, but still has peers.
+    this.#notify(new Set(changes.map((change) => change.service)));
+  }
+
+  #delivered(changed: ReadonlySet<Prefix>): void {
+    this.#notify(new Set([...changed].flatMap((prefix) => this.#table.servicesOf(formatPrefix(prefix)))));
+  }
+
+  #notify(services: ReadonlySet<string>): void {
+    if (services.size > 0)
+      this.#onDelivery(new Map(Array.from(services, (service) => [service, this.of(service)])));
+  }
+
+  #send(peer: string, touched: ReadonlySet<string>): void {
+    const announce: Route[] = [];
+    const withdraw = [];
+    for (const text of touched) {
+      const merged = this.#table.routeFor(text, peer);
+      if (merged) announce.push(engineRoute(merged));
+      else withdraw.push(parsePrefix(text));
+    }
+    this.#bgp.changeRoutes(peer, { announce, withdraw: withdraw.filter((prefix) => prefix !== undefined) });
+  }
+
+  *#allFor(peer: string): Generator<Route> {
+    for (const prefix of this.#table.prefixes()) {
+      const merged = this.#table.routeFor(prefix, peer);
+      if (merged) yield engineRoute(merged);
+    }
+  }
+}
+
+function engineRoute(route: MergedRoute): Route {
+  return {
+    prefix: route.prefix,
+    communities: route.communities.flatMap((text) => parseCommunity(text) ?? []),
+    localPref: route.localPref,
+    steering: route.steering,
+  };
+}

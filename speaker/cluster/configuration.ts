@@ -1,0 +1,95 @@
+import { Deadline } from "#clock/mod.ts";
+import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
+import type { AddressRange } from "#core/net/mod.ts";
+import type { SpeakerEvent } from "#core/speaker/mod.ts";
+import {
+  type ConfigKind,
+  type ConfigObject,
+  ConfigurationStateWriter,
+  configKinds,
+  configObjects,
+  configurationResult,
+  isDefined,
+  configResources as resourceOf,
+} from "#k8s/mod.ts";
+import type { Connection } from "../options.ts";
+import { configResources, issuesOfNode, issuesOn, onConfigChange, onRelabelled } from "./config_objects.ts";
+import { HeldConfiguration } from "./held_configuration.ts";
+
+/** Reads the configuration objects, once for all changes of one turn, and sends the configuration in force on this node. */
+export class SpeakerConfiguration {
+  readonly #held: HeldConfiguration<ConfigKind, ConfigObject>;
+  readonly #nextRead: Deadline;
+  readonly #state: ConfigurationStateWriter;
+  #config: Config | undefined;
+  #issues: readonly ConfigIssue[] = [];
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly send: (event: SpeakerEvent) => void,
+  ) {
+    const { options, client, signal, clock } = connection;
+    this.#nextRead = new Deadline(clock, signal, () => this.#read());
+    this.#held = new HeldConfiguration<ConfigKind, ConfigObject>("pools", {
+      isDefined: (kind) => isDefined(client, resourceOf[kind], signal, clock),
+      changed: () => this.#nextRead.within(0),
+    });
+    const component = { type: "speaker", node: options.nodeName } as const;
+    this.#state = new ConfigurationStateWriter({ ...connection, component, podName: options.podName });
+  }
+
+  /** Rejected objects that concern this node. */
+  get issues(): readonly ConfigIssue[] {
+    return this.#issues;
+  }
+
+  /** Addresses of all pools. */
+  get ranges(): readonly AddressRange[] {
+    return (this.#config?.pools ?? []).flatMap(({ ranges }) => ranges);
+  }
+
+  /** Call it when the caches are complete. The first configuration is sent before it returns. */
+  start(): void {
+    const { cluster, options } = this.connection;
+    onConfigChange(cluster, () => this.#nextRead.within(0));
+    // The node's labels decide which conflicts apply to it.
+    onRelabelled(cluster, options.nodeName, () => this.#nextRead.within(0));
+    this.#read();
+  }
+
+  /** If an object is rejected, its previous version stays in force. */
+  #read(): void {
+    const { options, cluster, metrics, log } = this.connection;
+    const { nodeName: node } = options;
+    const objects = { ...configResources(cluster, node), ...this.#objects() };
+    const { config, issues: all } = parseConfig(objects, this.#config);
+    const own = cluster.nodes.get(node);
+    const issues = [...issuesOn(node, cluster, all), ...(own ? issuesOfNode(own, config.peers) : [])];
+    const isNews = !Bun.deepEquals(issues, this.#issues);
+    this.#config = config;
+    this.#issues = issues;
+    metrics.configLoaded.set(1);
+    metrics.configStale.set(issues.length > 0 ? 1 : 0);
+    if (issues.length > 0) metrics.updateErrors.inc();
+    if (isNews) {
+      for (const issue of issues) log.warn("configuration object rejected", { ...issue });
+      if (issues.length === 0) log.info("every configuration object is in force");
+    }
+    this.#state.report(configurationResult(cluster, issues, configKinds));
+    this.send({ type: "config", config });
+  }
+
+  /** The existing objects, and those that stay for a while after all pools vanished. */
+  #objects(): ReturnType<typeof configObjects> {
+    const { cluster, clock, log, metrics } = this.connection;
+    const wasHolding = this.#held.isHolding;
+    const objects = this.#held.take(configObjects(cluster), clock.steady());
+    const { isHolding } = this.#held;
+    metrics.configHeld.set(isHolding ? 1 : 0);
+    if (isHolding && !wasHolding)
+      log.error("all IPAddressPools vanished: what Services hold is announced by the last configuration");
+    if (wasHolding && !isHolding) log.info("there are IPAddressPools again");
+    this.#nextRead.set(this.#held.nextDeadline());
+    return objects;
+  }
+}

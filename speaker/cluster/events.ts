@@ -1,0 +1,50 @@
+import { serviceKey } from "#core/ipam/mod.ts";
+import type { SpeakerEvent } from "#core/speaker/mod.ts";
+import {
+  announcedAddresses,
+  EndpointIndex,
+  onAnyChange,
+  type SpeakerCaches,
+  whenAnswered,
+} from "#k8s/mod.ts";
+import type { L2Statuses } from "../layer2/mod.ts";
+import type { SpeakerConfiguration } from "./configuration.ts";
+
+/** Sends an event for each change in the cluster. Resolves when every cache is complete. */
+export async function sendClusterEvents(
+  cluster: SpeakerCaches,
+  statuses: L2Statuses,
+  configuration: SpeakerConfiguration,
+  send: (event: SpeakerEvent) => void,
+): Promise<void> {
+  cluster.services.subscribe({
+    changed(view, previous, service) {
+      send({ type: "service", service, view, previous });
+      // A status may come before its Service. One that names no addresses may be about earlier ones.
+      for (const addresses of statuses.announcedOf(service))
+        if (addresses) send({ type: "l2-status", service, addresses });
+    },
+    removed: (view) => send({ type: "service", service: serviceKey(view) }),
+  });
+  new EndpointIndex(cluster.slices, (service, endpoints) => send({ type: "endpoints", service, endpoints }));
+  cluster.nodes.subscribe({
+    changed: (view) => send({ type: "node", name: view.name, view }),
+    removed: ({ name }) => send({ type: "node", name }),
+  });
+  statuses.onIncumbent((service, node) => send({ type: "incumbent", service, node }));
+  cluster.l2Statuses.subscribe({
+    changed: (status) =>
+      send({ type: "l2-status", service: status.service, addresses: announcedAddresses(status) }),
+    removed() {},
+  });
+
+  await whenAnswered(cluster);
+  const sendPods = () => send({ type: "pods", pods: [...cluster.speakers.values()] });
+  let isListed = false;
+  // A new subscriber is called for each Pod that exists, and one event is enough for all of them.
+  onAnyChange(cluster.speakers, () => isListed && sendPods());
+  isListed = true;
+  sendPods();
+  configuration.start();
+  send({ type: "synced" });
+}

@@ -1,0 +1,44 @@
+import { parseDuration } from "#core/duration/mod.ts";
+import type { Logger } from "#io/mod.ts";
+import type { SpeakerOptions } from "../options.ts";
+import { DataPlane } from "./data_plane.ts";
+import { readExcludedInterfaces } from "./excluded_interfaces.ts";
+import { heartbeatKey } from "./heartbeat_key.ts";
+
+const refreshMinMs = 1_000;
+
+/** Starts the data plane; undefined if announcements are only recorded. Rejects invalid settings. */
+export async function openDataPlane(
+  options: SpeakerOptions,
+  log: Logger,
+  secret: Uint8Array | undefined,
+): Promise<DataPlane | undefined> {
+  if (options.recordOnly) return undefined;
+  if (!secret) log.warn("heartbeats are not protected: no secret key was given (--ml-secret-key-path)");
+  const excluded = await readExcludedInterfaces(options.excludedInterfacesFile);
+  if (!excluded.isThere) {
+    log.info("no interface is excluded by its name: there is no file", {
+      file: options.excludedInterfacesFile,
+    });
+  }
+  return new DataPlane({
+    node: options.nodeName,
+    heartbeatAddress: options.memberlistAddress,
+    heartbeatPort: options.memberlistPort + 1,
+    heartbeatKey: heartbeatKey(secret),
+    heartbeatIntervalMs: options.ringIntervalMs ?? 150,
+    gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
+    excludedInterfaces: excluded.patterns,
+    hasNetAdmin: options.keepConnectionsMs !== undefined || undefined,
+  });
+}
+
+/** A Go duration; 0 means never. Throws an Error that names the allowed values. */
+export function gratuitousRefreshMs(text: string): number {
+  const ms = parseDuration(text);
+  if (ms === 0) return Infinity;
+  if (ms !== undefined && ms >= refreshMinMs) return ms;
+  throw new Error(
+    `--gratuitous-refresh "${text}" is neither 0 (never) nor a duration of at least 1s, such as 30s or 5m`,
+  );
+}

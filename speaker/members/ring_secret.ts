@@ -1,0 +1,35 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { secretValue } from "#k8s/mod.ts";
+import type { Connection, SpeakerOptions } from "../options.ts";
+
+const key = "secretkey";
+
+type Settings = Pick<SpeakerOptions, "secretKeyPath" | "memberlistSecretName">;
+
+/**
+ * The secret that all speakers share: the file `secretkey` in the folder where its Secret is mounted. At the first
+ * start the folder is empty until the controller has created the Secret; then the speaker waits for it and reads it
+ * from the API. Undefined without a folder, or if Secrets may not be read.
+ */
+export async function ringSecret(
+  { secretKeyPath: folder, memberlistSecretName: name = "memberlist" }: Settings,
+  {
+    client,
+    namespace,
+    log,
+    clock,
+    signal,
+  }: Pick<Connection, "client" | "namespace" | "log" | "clock" | "signal">,
+): Promise<Uint8Array | undefined> {
+  if (folder === undefined) return undefined;
+  const path = join(folder, key);
+  try {
+    return new Uint8Array(await readFile(path));
+  } catch (cause) {
+    const error = (cause as NodeJS.ErrnoException).code === "ENOENT" ? undefined : { path, error: cause };
+    if (error) log.warn("cannot read the secret key", error);
+    else log.info("waiting for the speakers' secret", { path, secret: `${namespace}/${name}` });
+    return secretValue(client, { namespace, name, key }, { clock, signal, limitMs: Infinity });
+  }
+}
