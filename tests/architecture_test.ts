@@ -14,16 +14,17 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   k8s: ["core", "clock", "yaml"],
   io: ["core", "clock"],
   yaml: ["core"],
-  clock: [],
+  clock: ["core"],
   core: [],
 };
 
-/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. */
+/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time. */
 const coreArrows: Readonly<Record<string, readonly string[]>> = {
   bytes: [],
   duration: [],
   net: ["bytes"],
   queue: [],
+  time: [],
   reason: [],
   problem: ["reason"],
   input: ["reason"],
@@ -136,7 +137,7 @@ describe("architecture", () => {
         return source.imports
           .map((target) => ({ target, to: target.split("/")[1] as string }))
           .filter(
-            ({ target, to }) => target.startsWith("core/") && to !== from && !coreArrows[from]?.includes(to),
+            ({ target, to }) => target.startsWith("core/") && ![from, "time", ...(coreArrows[from] ?? [])].includes(to),
           )
           .map(({ target }) => `${source.path} imports ${target}`);
       });

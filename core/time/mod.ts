@@ -1,0 +1,14 @@
+/**
+ * The two clocks. A time of one is not accepted in place of the other's; a sum or a duration is a plain number.
+ *
+ * ```ts
+ * const deadline: SteadyMs = now.steadyMs + holdTimeMs;
+ * const wrong: SteadyMs = now.wallMs; // does not compile
+ * ```
+ */
+
+/** Epoch ms, for times that people and other nodes read. The clock can be set, and goes on while the machine sleeps. */
+export type WallMs = number & { readonly clock?: "wall" };
+
+/** For durations and deadlines. The clock cannot be set, but may stop while the machine sleeps. */
+export type SteadyMs = number & { readonly clock?: "steady" };
