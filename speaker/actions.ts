@@ -1,4 +1,4 @@
-import type { SpeakerAction } from "#core/speaker/mod.ts";
+import type { DataPlaneAction, SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { AcceptedRoutes } from "./accepted_routes.ts";
 import type { BgpSpeaker, BgpStatuses, Routes } from "./bgp/mod.ts";
@@ -31,24 +31,25 @@ export interface Outputs {
   readonly log: Logger;
 }
 
+const toDataPlane = (action: DataPlaneAction, { dataPlane }: Outputs) => dataPlane?.send(action);
+
 const handlers: {
   readonly [Name in SpeakerAction["do"]]: (
     action: Extract<SpeakerAction, { do: Name }>,
     outputs: Outputs,
   ) => void;
 } = {
-  answer: ({ addresses, losses }, { dataPlane }) => dataPlane?.own(addresses, losses),
-  "stand-by": ({ addresses, unwanted }, { dataPlane }) => dataPlane?.standby(addresses, unwanted),
-  "announce-again": ({ addresses }, { dataPlane }) => dataPlane?.announce(addresses),
-  "set-backups": ({ nodes }, { dataPlane }) => dataPlane?.backups(nodes),
-  "set-ring": ({ peers }, { dataPlane }) => dataPlane?.peers(peers),
-  "set-gone": ({ nodes }, { dataPlane }) => dataPlane?.send({ type: "gone", nodes }),
-  "set-bfd-sessions": ({ sessions }, { dataPlane }) => dataPlane?.bfd(sessions),
-  "check-delivery": ({ checks }, { dataPlane }) => dataPlane?.send({ type: "check-delivery", checks }),
-  "ask-in-advance": ({ standIn }, { dataPlane }) => dataPlane?.send({ type: "ask-in-advance", standIn }),
-  "end-stand-in": (_, { dataPlane }) => dataPlane?.send({ type: "end-stand-in" }),
-  "set-routing": ({ isRouting }, { dataPlane }) =>
-    dataPlane?.send({ type: "facts", facts: { isRouting: isRouting || undefined } }),
+  answer: toDataPlane,
+  "stand-by": toDataPlane,
+  "announce-again": toDataPlane,
+  "set-backups": toDataPlane,
+  "set-ring": toDataPlane,
+  "set-gone": toDataPlane,
+  "set-bfd-sessions": toDataPlane,
+  "check-delivery": toDataPlane,
+  "ask-in-advance": toDataPlane,
+  "end-stand-in": toDataPlane,
+  "set-facts": toDataPlane,
 
   "set-rules": ({ rules, revision }, { traffic }) => traffic?.set(rules, revision),
   "set-buckets": ({ rules }, { traffic }) => traffic?.setBuckets(rules),

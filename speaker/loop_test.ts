@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
-import type { DataPlaneEvent, OwnedAddress, SpeakerEvent } from "#core/speaker/mod.ts";
+import type { DataPlaneAction, DataPlaneEvent, OwnedAddress, SpeakerEvent } from "#core/speaker/mod.ts";
 import { testSpeaker } from "#core/speaker/testing/mod.ts";
 import { type KubeObject, type ResourceType, resources, watchForSpeaker } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
@@ -53,10 +53,11 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   const orders: OwnedAddress[][] = [];
   const again: string[][] = [];
   const dataPlane = {
-    own: (addresses: OwnedAddress[]) => orders.push(addresses),
-    send() {},
-    announce: (addresses: string[]) => again.push(addresses),
-    ...{ standby() {}, backups() {}, peers() {}, onEvent() {} },
+    send(action: DataPlaneAction) {
+      if (action.do === "answer") orders.push(action.addresses);
+      if (action.do === "announce-again") again.push(action.addresses);
+    },
+    onEvent() {},
   };
   const recorded: string[] = [];
   const recorder = {

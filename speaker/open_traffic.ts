@@ -30,7 +30,8 @@ export function openTraffic(
     keepConnectionsMs,
     answersPing,
     send,
-    setPassing: (passesOn) => dataPlane?.send({ type: "facts", facts: { passesOn: passesOn || undefined } }),
+    setPassing: (passesOn) =>
+      dataPlane?.send({ do: "set-facts", facts: { passesOn: passesOn || undefined } }),
     drainedAddresses: () => speaker.traffic.drainedAddresses(clock.steady()),
     changed: (what) => (what === "state" ? version.bump() : version.refresh(0)),
     log,

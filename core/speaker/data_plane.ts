@@ -1,7 +1,8 @@
 /** What the data plane is told, and what it reports. It runs in another thread, so all values survive structured clone. */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
-import type { DeliveryState } from "#core/delivery/mod.ts";
+import type { SpeakerFacts } from "#core/cluster/mod.ts";
+import type { DeliveryState, ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
@@ -70,10 +71,36 @@ export interface SelfCheckFault {
   why: string;
 }
 
+export type DataPlaneAction =
+  /**
+   * All addresses that this node answers for; new ones are announced. `losses`: how many `member` reports of failed and
+   * left nodes the decision has taken into account. Addresses taken over because of a later one stay.
+   */
+  | { do: "answer"; addresses: OwnedAddress[]; losses: number }
+  /** New and changed addresses for which this node is the backup, and those for which it no longer is. */
+  | { do: "stand-by"; addresses: StandbyAddress[]; unwanted: string[] }
+  /** Repeats the gratuitous burst, after a partition. */
+  | { do: "announce-again"; addresses: string[] }
+  /** The nodes that take over from this one, those with the most addresses first. They learn first of its failure. */
+  | { do: "set-backups"; nodes: string[] }
+  /** The heartbeat endpoints of all other speakers. */
+  | { do: "set-ring"; peers: HeartbeatPeer[] }
+  /** All speakers that memberlist reports dead or left. */
+  | { do: "set-gone"; nodes: string[] }
+  /** All sessions. A session stays up if only its intervals change. */
+  | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
+  /** The whole sample of the delivery check. */
+  | { do: "check-delivery"; checks: readonly ServiceCheck[] }
+  /** The stand-in for the case that this speaker is killed. */
+  | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
+  | { do: "end-stand-in" }
+  /** Those of this node's facts that the main thread knows. One that is left out stays as it is. */
+  | { do: "set-facts"; facts: Pick<SpeakerFacts, "isRouting" | "passesOn"> };
+
 export type DataPlaneEvent =
   | { type: "ready" }
   /**
-   * Sent once after the first `peers` command, when every live speaker has had time to send a heartbeat. Before that, a
+   * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a
    * node that just started may seem to be alone, and must own nothing.
    */
   | { type: "settled"; at: number }
@@ -91,7 +118,7 @@ export type DataPlaneEvent =
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
   | { type: "facts"; node: string; facts: Uint8Array }
   /**
-   * A standby address was taken over because `from` failed. `loss` counts like `losses` of `own`: the next `own` with
+   * A standby address was taken over because `from` failed. `loss` counts like `losses` of "answer": the next one with
    * as many losses should contain the address.
    */
   | { type: "taken"; address: string; from: string; loss: number; at: number }

@@ -1,19 +1,12 @@
 import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
-import type { ServiceCheck, StandInRequest } from "#core/delivery/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { AddressRule, BucketRules, TrafficRules } from "#core/traffic/mod.ts";
 import type { ServingCheck } from "./announcements.ts";
-import type {
-  BfdSessionSettings,
-  DataPlaneEvent,
-  HeartbeatPeer,
-  OwnedAddress,
-  StandbyAddress,
-} from "./data_plane.ts";
+import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ServingCheckResult } from "./delivery/serving_proofs.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
 
@@ -75,20 +68,7 @@ export type BfdState = "up" | "down" | "adminDown";
 
 /** Everything that a speaker does, to be carried out in order. */
 export type SpeakerAction =
-  // The data plane
-  /** All addresses to answer for, decided after this many failures of other speakers. */
-  | { do: "answer"; addresses: OwnedAddress[]; losses: number }
-  | { do: "stand-by"; addresses: StandbyAddress[]; unwanted: string[] }
-  | { do: "announce-again"; addresses: string[] }
-  | { do: "set-backups"; nodes: string[] }
-  | { do: "set-ring"; peers: HeartbeatPeer[] }
-  | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
-  | { do: "check-delivery"; checks: readonly ServiceCheck[] }
-  /** The stand-in for the case that this speaker is killed. */
-  | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
-  | { do: "end-stand-in" }
-  /** Whether a BGP session is established, for this node's facts. */
-  | { do: "set-routing"; isRouting: boolean }
+  | DataPlaneAction
   // nftables
   | { do: "set-rules"; rules: TrafficRules; revision: number }
   | { do: "set-buckets"; rules: BucketRules }
@@ -101,8 +81,6 @@ export type SpeakerAction =
   | { do: "probe-rarely"; isRare: boolean }
   | { do: "declare-dead"; node: string }
   | { do: "confirm-alive"; node: string }
-  /** Tells the ring which speakers memberlist reports dead or left. */
-  | { do: "set-gone"; nodes: string[] }
   // DHCP and kube-proxy
   /** The DHCP clients of the pools in `own` run on this node; those of the other `pools` on other nodes. */
   | { do: "run-dhcp"; own: readonly Pool[]; pools: readonly Pool[] }

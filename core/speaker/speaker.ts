@@ -293,7 +293,8 @@ export class Speaker {
     "bgp-sessions": ({ sessions }) => {
       this.bfd.setSessions(sessions);
       if (this.#routers.setSessions(sessions)) this.delivery.routesChanged();
-      this.#do({ do: "set-routing", isRouting: sessions.some(({ state }) => state === "Established") });
+      const isRouting = sessions.some(({ state }) => state === "Established") || undefined;
+      this.#do({ do: "set-facts", facts: { isRouting } });
       this.#do({ do: "publish" });
     },
     // Routers may take the end of BFD for a failure, so it ends after BGP.

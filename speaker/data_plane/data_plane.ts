@@ -1,14 +1,8 @@
 import { type StandInRequest, StandInSearch } from "#core/delivery/mod.ts";
-import type {
-  BfdSessionSettings,
-  DataPlaneEvent,
-  HeartbeatPeer,
-  OwnedAddress,
-  StandbyAddress,
-} from "#core/speaker/mod.ts";
+import type { DataPlaneAction, DataPlaneEvent } from "#core/speaker/mod.ts";
 import { EventFd } from "#io/mod.ts";
-import { OwnChanges } from "./own_changes.ts";
-import type { WireCommand, WorkerData, WorkerOptions } from "./protocol.ts";
+import { AnswerPieces } from "./answer_pieces.ts";
+import type { Command, WorkerData, WorkerOptions } from "./protocol.ts";
 
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
@@ -20,7 +14,7 @@ export class DataPlane {
   readonly #bell = new EventFd();
   readonly #listeners = new Set<(report: DataPlaneEvent) => void>();
   readonly #ended: Promise<void>;
-  readonly #ownChanges = new OwnChanges();
+  readonly #answerPieces = new AnswerPieces();
   #isStopping = false;
   #hasEnded = false;
 
@@ -62,42 +56,14 @@ export class DataPlane {
   ping(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const unsubscribe = this.onEvent(({ type }) => type === "ready" && resolve());
-    this.send({ type: "ping" });
+    if (!this.#isStopping) this.#post([{ do: "ping" }]);
     return promise.then(unsubscribe);
   }
 
-  /** Sets all addresses that this node answers for. `losses`: how many losses the decision has taken into account. */
-  own(addresses: OwnedAddress[], losses: number): void {
-    if (this.#isStopping) return;
-    for (const piece of this.#ownChanges.take(addresses, losses)) this.#port.postMessage(piece);
-    this.#bell.ring();
-  }
-
-  /** Adds and removes addresses that this node takes over at once when their announcer fails. */
-  standby(addresses: StandbyAddress[], unwanted: string[] = []): void {
-    this.send({ type: "standby", addresses, unwanted });
-  }
-
-  /** Sets the nodes that take over from this one, those with the most addresses first. */
-  backups(nodes: string[]): void {
-    this.send({ type: "backups", nodes });
-  }
-
-  /** Sets all BFD sessions of this node; also during {@link stop}, which waits for the last one to end. */
-  bfd(sessions: BfdSessionSettings[]): void {
-    if (this.#hasEnded) return;
-    this.#port.postMessage({ type: "bfd", sessions } satisfies WireCommand);
-    this.#bell.ring();
-  }
-
-  /** Sets the heartbeat endpoints of all other speakers. */
-  peers(peers: HeartbeatPeer[]): void {
-    this.send({ type: "peers", peers });
-  }
-
-  /** Repeats the gratuitous burst of these addresses, after a partition. */
-  announce(addresses: string[]): void {
-    this.send({ type: "announce", addresses });
+  /** After {@link stop} only BFD sessions are still set: the worker waits for the last one to end. */
+  send(action: DataPlaneAction): void {
+    if (this.#isStopping && action.do !== "set-bfd-sessions") return;
+    this.#post(action.do === "answer" ? this.#answerPieces.take(action.addresses, action.losses) : [action]);
   }
 
   /**
@@ -105,7 +71,7 @@ export class DataPlane {
    * passed. Then closes every socket and ends the worker.
    */
   async stop(graceMs = 0, standIn?: StandInRequest): Promise<void> {
-    this.send({ type: "stop", graceMs, standIn });
+    if (!this.#isStopping) this.#post([{ do: "stop", graceMs, standIn }]);
     this.#isStopping = true;
     const limit = setTimeout(
       () => this.#worker.terminate(),
@@ -115,10 +81,9 @@ export class DataPlane {
     clearTimeout(limit);
   }
 
-  /** Does nothing after {@link stop}. */
-  send(command: WireCommand): void {
-    if (this.#isStopping) return;
-    this.#port.postMessage(command);
+  #post(commands: readonly Command[]): void {
+    if (this.#hasEnded) return;
+    for (const command of commands) this.#port.postMessage(command);
     this.#bell.ring();
   }
 }

@@ -20,7 +20,7 @@ import type { Port } from "./port.ts";
 import type { ServingLink } from "./port_protocol.ts";
 import { Ports } from "./ports.ts";
 import type { Problems } from "./problems.ts";
-import type { OwnChange } from "./protocol.ts";
+import type { AnswerPiece } from "./protocol.ts";
 
 /** Frames read, and addresses announced and probed, per interface and turn. */
 const turnBudget = 64;
@@ -118,7 +118,7 @@ export class Layer2 implements Timed {
    * drops addresses that were taken over after one of the first `losses` failures and are not wanted. Those of later
    * losses stay, because the main thread did not know of these losses yet.
    */
-  own({ wanted, unwanted, isLast, losses }: OwnChange, now: number): void {
+  answer({ wanted, unwanted, isLast, losses }: AnswerPiece, now: number): void {
     for (const address of unwanted) this.#drop(this.#owned.find(address));
     for (const each of wanted) this.#want(each, now);
     if (isLast) for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
@@ -126,7 +126,7 @@ export class Layer2 implements Timed {
   }
 
   /** Repeats the gratuitous burst of these addresses. */
-  announce(addresses: readonly string[], now: number): void {
+  announceAgain(addresses: readonly string[], now: number): void {
     for (const address of addresses) {
       const entry = this.#owned.find(address);
       if (entry?.isAnswered) this.#announce(entry, now);
@@ -134,7 +134,7 @@ export class Layer2 implements Timed {
   }
 
   /** Adds or updates standby addresses, and removes others. */
-  setStandby(wanted: readonly StandbyAddress[], unwanted: readonly string[] = []): void {
+  standBy(wanted: readonly StandbyAddress[], unwanted: readonly string[]): void {
     for (const address of unwanted) this.#standby.delete(address);
     for (const each of wanted) this.#standby.set(each.address, each);
   }

@@ -21,7 +21,7 @@ function worker({ isPresumedDead = false } = {}) {
     random: () => 0,
   });
   const own = (wanted: object[], now: number, losses = 0, unwanted: string[] = []) =>
-    layer2.own({ wanted: wanted as never, unwanted, isLast: true, losses }, now);
+    layer2.answer({ wanted: wanted as never, unwanted, isLast: true, losses }, now);
   const offer = (from: string, now: number) =>
     layer2.receive(from, handoverKind.offer, encodeHandover([bytes])[0] as Uint8Array, now);
   const isAnswered = () => layer2.owned.find(address)?.isAnswered;
@@ -31,7 +31,7 @@ function worker({ isPresumedDead = false } = {}) {
 describe("an address that was taken over by the verdict of the ring", () => {
   test("survives decisions made before the main thread received its reports", () => {
     const { layer2, own, isAnswered } = worker();
-    layer2.setStandby(standby);
+    layer2.standBy(standby, []);
     layer2.lost("node2", "dead", 0);
     own([], 10, 0);
     expect(isAnswered()).toBeTrue();
@@ -43,7 +43,7 @@ describe("an address that was taken over by the verdict of the ring", () => {
   test("is given up when the decision that heeds the verdict does not want it", () => {
     const { layer2, own, isAnswered } = worker();
     layer2.lost("node7", "dead", 0);
-    layer2.setStandby(standby);
+    layer2.standBy(standby, []);
     layer2.lost("node2", "left", 0);
     own([], 10, 1);
     expect(isAnswered()).toBeTrue();
@@ -67,7 +67,7 @@ describe("a node that others may have found dead", () => {
     const { layer2, own, isAnswered } = worker({ isPresumedDead: true });
     own([owned()], 0);
     expect(isAnswered()).toBeFalse();
-    layer2.setStandby([{ address: "192.168.1.241", interfaces: [], behind: "node2" }]);
+    layer2.standBy([{ address: "192.168.1.241", interfaces: [], behind: "node2" }], []);
     layer2.lost("node2", "dead", 0);
     expect(layer2.owned.find("192.168.1.241")?.isAnswered).toBeTrue();
   });
@@ -109,7 +109,7 @@ describe("an address that is probed for before its first use", () => {
 
   test("is not taken over from a node that failed", () => {
     const { layer2, own, isAnswered } = worker();
-    layer2.setStandby([{ address, interfaces: [], behind: "node2", isProbed: true }]);
+    layer2.standBy([{ address, interfaces: [], behind: "node2", isProbed: true }], []);
     layer2.lost("node2", "dead", 0);
     expect(isAnswered()).toBeFalse();
     own([owned({ isProbed: true })], 10, 1);
@@ -134,8 +134,8 @@ describe("an address that is probed for before its first use", () => {
 test("a standby address that was removed, or is now behind another node, is not taken over", () => {
   const { layer2 } = worker();
   const other = { address: "192.168.1.241", interfaces: [], behind: "node2" };
-  layer2.setStandby([...standby, other]);
-  layer2.setStandby([{ ...other, behind: "node3" }], [address]);
+  layer2.standBy([...standby, other], []);
+  layer2.standBy([{ ...other, behind: "node3" }], [address]);
   layer2.lost("node2", "dead", 0);
   expect(layer2.owned.size).toBe(0);
   layer2.lost("node3", "dead", 0);

@@ -4,8 +4,8 @@
  * ```ts
  * const dataPlane = new DataPlane(options);
  * dataPlane.onEvent((report) => console.log(report));
- * dataPlane.own([{ address: "192.168.1.240", interfaces: [] }], 0); // answers, and announces what is new
- * dataPlane.peers([{ node: "node2", address: "192.168.1.12", port: 7947 }]);
+ * dataPlane.send({ do: "answer", addresses: [{ address: "192.168.1.240", interfaces: [] }], losses: 0 });
+ * dataPlane.send({ do: "set-ring", peers: [{ node: "node2", address: "192.168.1.12", port: 7947 }] });
  * await dataPlane.stop(); // says goodbye to the peers
  * ```
  */

@@ -20,7 +20,7 @@ import { Layer2 } from "./layer2.ts";
 import { Loop } from "./loop.ts";
 import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
-import type { WireCommand, WorkerData } from "./protocol.ts";
+import type { Command, WorkerData } from "./protocol.ts";
 import { RingDriver } from "./ring/mod.ts";
 import { SelfCheck } from "./self_check.ts";
 
@@ -119,6 +119,32 @@ const loop = new Loop(
   },
 );
 
+const handlers: {
+  readonly [Name in Command["do"]]: (command: Extract<Command, { do: Name }>, now: number) => void;
+} = {
+  answer: (piece, now) => layer2.answer(piece, now),
+  "stand-by": ({ addresses, unwanted }) => layer2.standBy(addresses, unwanted),
+  "announce-again": ({ addresses }, now) => layer2.announceAgain(addresses, now),
+  "set-backups"({ nodes }, now) {
+    layer2.setBackups(nodes);
+    ring.setBackups(nodes, now);
+  },
+  "set-ring": ({ peers }, now) => ring.setPeers(peers, now),
+  "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
+  "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
+  "check-delivery": ({ checks }, now) => delivery.setSample(checks, now),
+  "ask-in-advance": ({ standIn }, now) => standIns.askInAdvance(standIn, now),
+  "end-stand-in": (_, now) => standIns.end(now),
+  "set-facts": (command, now) => facts.set(command.facts, now),
+  ping: () => report({ type: "ready" }),
+  stop: ({ standIn, graceMs }, now) =>
+    standIns.leave(standIn, now, (at) => {
+      ring.leave(at);
+      layer2.leave(at);
+      ending.begin(at, graceMs);
+    }),
+};
+
 preferShortSlices();
 // The garbage of loading the code; nothing waits for this thread yet.
 garbage.collectAll();
@@ -153,31 +179,8 @@ function reportOfRing(event: DataPlaneEvent): void {
 /** One command per turn, so that requests are answered between the pieces of a large change. */
 function readCommands(now: number): void {
   bell.silence();
-  const received: { message: WireCommand } | undefined = receiveMessageOnPort(port);
+  const received: { message: Command } | undefined = receiveMessageOnPort(port);
   if (!received) return;
   bell.ring();
-  apply(received.message, now);
-}
-
-function apply(command: WireCommand, now: number): void {
-  if (command.type === "own") layer2.own(command, now);
-  else if (command.type === "standby") layer2.setStandby(command.addresses, command.unwanted);
-  else if (command.type === "backups") {
-    layer2.setBackups(command.nodes);
-    ring.setBackups(command.nodes, now);
-  } else if (command.type === "peers") ring.setPeers(command.peers, now);
-  else if (command.type === "gone") ring.setGone(command.nodes, now);
-  else if (command.type === "ping") report({ type: "ready" });
-  else if (command.type === "announce") layer2.announce(command.addresses, now);
-  else if (command.type === "bfd") bfd.set(command.sessions, now);
-  else if (command.type === "check-delivery") delivery.setSample(command.checks, now);
-  else if (command.type === "ask-in-advance") standIns.askInAdvance(command.standIn, now);
-  else if (command.type === "end-stand-in") standIns.end(now);
-  else if (command.type === "facts") facts.set(command.facts, now);
-  else if (command.type === "stop")
-    standIns.leave(command.standIn, now, (at) => {
-      ring.leave(at);
-      layer2.leave(at);
-      ending.begin(at, command.graceMs);
-    });
+  handlers[received.message.do](received.message as never, now);
 }

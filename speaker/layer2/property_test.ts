@@ -7,8 +7,8 @@ import { LocalNode } from "#core/speaker/local_node.ts";
 import { type KnownSpeaker, Members } from "#core/speaker/members/members.ts";
 import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 import { History, type SpeakerAction } from "#core/speaker/mod.ts";
-import { OwnChanges } from "../data_plane/own_changes.ts";
-import type { WireCommand } from "../data_plane/protocol.ts";
+import { AnswerPieces } from "../data_plane/answer_pieces.ts";
+import type { Command } from "../data_plane/protocol.ts";
 
 const addresses = ["192.0.2.1", "192.0.2.2"] as const;
 const others = ["node2", "node3"] as const;
@@ -31,19 +31,16 @@ interface Entry {
  */
 class Network {
   readonly entries = new Map<string, Entry>();
-  readonly commands: WireCommand[] = [];
+  readonly commands: Command[] = [];
   readonly reports: DataPlaneEvent[] = [];
-  readonly #changes = new OwnChanges();
+  readonly #changes = new AnswerPieces();
   readonly #up = new Set<Name>(["eth0", "eth1"]);
   #standby: StandbyAddress[] = [];
   #losses = 0;
 
-  own(wanted: OwnedAddress[], losses: number): void {
-    this.commands.push(...this.#changes.take(wanted, losses));
-  }
-
-  standby(wanted: StandbyAddress[], unwanted: string[] = []): void {
-    this.commands.push({ type: "standby", addresses: wanted, unwanted });
+  take(action: SpeakerAction): void {
+    if (action.do === "answer") this.commands.push(...this.#changes.take(action.addresses, action.losses));
+    if (action.do === "stand-by") this.commands.push(action);
   }
 
   answers(address: string): boolean {
@@ -59,14 +56,14 @@ class Network {
   /** Executes one command. */
   execute(): void {
     const command = this.commands.shift();
-    if (command?.type === "standby") {
-      const outdated = [...(command.unwanted ?? []), ...command.addresses.map(({ address }) => address)];
+    if (command?.do === "stand-by") {
+      const outdated = [...command.unwanted, ...command.addresses.map(({ address }) => address)];
       this.#standby = [
         ...this.#standby.filter(({ address }) => !outdated.includes(address)),
         ...command.addresses,
       ];
     }
-    if (command?.type !== "own") return;
+    if (command?.do !== "answer") return;
     for (const address of command.unwanted) this.entries.delete(address);
     for (const each of command.wanted) this.#want(each);
     for (const [address, { takenFor = Infinity }] of this.entries)
@@ -180,8 +177,7 @@ class Speaker {
 
   #carryOut(): void {
     for (const action of this.#actions.splice(0)) {
-      if (action.do === "answer") this.network.own(action.addresses, action.losses);
-      if (action.do === "stand-by") this.network.standby(action.addresses, action.unwanted);
+      this.network.take(action);
     }
   }
 

@@ -28,7 +28,7 @@ dataPlane.onEvent((report) => {
 });
 
 function obey(command: BenchCommand): BenchState {
-  if (command.do === "sessions") dataPlane.bfd(command.sessions);
+  if (command.do === "sessions") dataPlane.send({ do: "set-bfd-sessions", sessions: command.sessions });
   else if (command.do === "busy") setBusy(command.isBusy);
   const all = [...reports.values()];
   return {

@@ -83,7 +83,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
   test("no answer for an address that is not owned, on another interface or in an unknown VLAN", async () => {
     const node = await start("node1");
     node.command({
-      type: "own",
+      do: "answer",
       addresses: [
         { address: vip, interfaces: ["eth0"] },
         { address: otherVip, interfaces: ["eth1"] },
@@ -141,7 +141,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     node.own(vip, otherVip);
     await untilQuiet(node, otherVip);
     const seen = await capture();
-    node.command({ type: "announce", addresses: [vip, "10.77.0.99"] });
+    node.command({ do: "announce-again", addresses: [vip, "10.77.0.99"] });
     await eventually("two rounds are announced", () => seen.gratuitous(vip).length >= 4, limitMs);
     expect(seen.gratuitous(otherVip)).toEqual([]);
   });

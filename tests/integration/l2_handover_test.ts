@@ -40,7 +40,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
   }
   const own = (node: L2Node, addresses: string[], yieldingTo?: string) =>
     node.command({
-      type: "own",
+      do: "answer",
       addresses: addresses.map((address) => ({
         address,
         interfaces: [],
@@ -82,7 +82,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     lan.ip("client", "neigh", "replace", vip, "lladdr", macOf(node1), "dev", "eth0", "nud", "stale");
     own(node2, [vip]);
     await node2.until("announced");
-    node1.command({ type: "announce", addresses: [vip] });
+    node1.command({ do: "announce-again", addresses: [vip] });
     await eventually("the old node is cached", () => cached() === macOf(node1), limitMs, 5);
     own(node1, [vip], "node2");
     await node1.until("released", undefined, { timeoutMs: limitMs });
@@ -94,7 +94,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     own(node1, [vip]);
     await node1.until("announced");
     // Both consider the address theirs: node2 keeps receiving node1's answer.
-    node2.command({ type: "own", addresses: [{ address: vip, interfaces: [], isProbed: true }] });
+    node2.command({ do: "answer", addresses: [{ address: vip, interfaces: [], isProbed: true }] });
     await node2.until("conflict", ({ phase }) => phase === "probe", { timeoutMs: limitMs });
     await Bun.sleep(1_500);
     own(node1, [vip], "node2");
@@ -139,7 +139,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     const [node1, node2] = await pair();
     own(node1, [vip]);
     await node1.until("announced");
-    node2.command({ type: "standby", addresses: [{ address: vip, interfaces: [], behind: "node1" }] });
+    node2.command({ do: "stand-by", addresses: [{ address: vip, interfaces: [], behind: "node1" }] });
     await Bun.sleep(200);
     const killedAt = Date.now();
     await node1.kill();
@@ -158,7 +158,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     const [node1, node2] = await pair();
     own(node1, [vip]);
     await node1.until("announced");
-    node2.command({ type: "standby", addresses: [{ address: vip, interfaces: [], behind: "node1" }] });
+    node2.command({ do: "stand-by", addresses: [{ address: vip, interfaces: [], behind: "node1" }] });
     await Bun.sleep(200);
     const pinger = await L2Pinger.start(lan, "client", vip);
     const graceMs = 8_000;

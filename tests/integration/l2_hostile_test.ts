@@ -78,7 +78,7 @@ describe.skipIf(skipReason !== undefined)(`Hostile frames${skipReason ? `: ${ski
   test("an address that no interface can carry is reported, with what it needs", async () => {
     node = new L2Node(lan, "node2");
     await node.until("interfaces");
-    node.command({ type: "own", addresses: [{ address: vip6, interfaces: ["eth9"] }] });
+    node.command({ do: "answer", addresses: [{ address: vip6, interfaces: ["eth9"] }] });
     const { message } = await node.until("problem", undefined, { timeoutMs: 10_000 });
     expect(message).toBe(
       `Cannot announce ${vip6}: none of eth9 is up, with carrier, and with a link-local address`,

@@ -59,7 +59,7 @@ describe.skipIf(skipReason !== undefined)(`NDP on real frames${skipReason ? `: $
   test("no answer for an address that is not owned, or is owned on another interface", async () => {
     const node = await lab.start("node1");
     node.command({
-      type: "own",
+      do: "answer",
       addresses: [
         { address: vip, interfaces: ["eth0"] },
         { address: otherVip, interfaces: ["eth1"] },

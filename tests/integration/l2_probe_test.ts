@@ -48,7 +48,7 @@ describe.skipIf(skipReason !== undefined)(
 
     const probe = (node: L2Node, ...addresses: string[]) =>
       node.command({
-        type: "own",
+        do: "answer",
         addresses: addresses.map((address) => ({ address, interfaces: [], isProbed: true })),
       });
     /** The nodes that answer; multicast answers to other requests may be included. */
@@ -144,7 +144,7 @@ describe.skipIf(skipReason !== undefined)(
         interfaces: [],
         isProbed: address !== vip,
       }));
-      node.command({ type: "own", addresses });
+      node.command({ do: "answer", addresses });
       const sent = (address = ""): number => node.counters(address)?.gratuitous ?? 0;
       await eventually("the takeover has more frames than a thin burst", () => sent(vip) > 6, 20_000);
       await Bun.sleep(3_000);

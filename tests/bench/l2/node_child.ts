@@ -22,10 +22,8 @@ for await (const line of console) {
   const { family, value } = parseAddress(first) as IpAddress;
   const nth = (index: number) => formatAddress({ family, value: value + BigInt(index) });
   setBusy(isBusy);
-  dataPlane.own(
-    Array.from({ length: count }, (_, index) => ({ address: nth(index), interfaces: [] })),
-    0,
-  );
+  const addresses = Array.from({ length: count }, (_, index) => ({ address: nth(index), interfaces: [] }));
+  dataPlane.send({ do: "answer", addresses, losses: 0 });
   while (announced < count) await Bun.sleep(10);
   console.log(announced);
 }

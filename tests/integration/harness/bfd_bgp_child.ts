@@ -38,7 +38,7 @@ dataPlane.onEvent((report) => {
 function withBfd(change: () => void): void {
   change();
   for (const action of actions.splice(0)) {
-    if (action.do === "set-bfd-sessions") dataPlane.bfd(action.sessions);
+    if (action.do === "set-bfd-sessions") dataPlane.send(action);
     else if (action.do === "set-bfd-state") bgp.bfdChanged(action.address, action.vrf, action.state);
     else if (action.do === "log") log.push(JSON.stringify([action.message, action.fields]));
   }

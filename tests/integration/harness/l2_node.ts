@@ -1,5 +1,4 @@
-import type { DataPlaneEvent } from "#core/speaker/mod.ts";
-import type { Command } from "#speaker/data_plane/protocol.ts";
+import type { DataPlaneAction, DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { L2Lan } from "./l2_lan.ts";
 import { spawnShared } from "./shared_process.ts";
 
@@ -30,19 +29,19 @@ export class L2Node {
     return this.#process.pid;
   }
 
-  command(command: Command): void {
+  command(command: Partial<DataPlaneAction> | { do: "stop"; graceMs: number }): void {
     this.#process.stdin.write(`${JSON.stringify(command)}\n`);
     void this.#process.stdin.flush();
   }
 
   /** Answers for the addresses on every usable interface. */
   own(...addresses: string[]): void {
-    this.command({ type: "own", addresses: addresses.map((address) => ({ address, interfaces: [] })) });
+    this.command({ do: "answer", addresses: addresses.map((address) => ({ address, interfaces: [] })) });
   }
 
   peers(lan: L2Lan, ...nodes: string[]): void {
     const peers = nodes.map((node) => ({ node, address: lan.address(node), port: 7947 }));
-    this.command({ type: "peers", peers });
+    this.command({ do: "set-ring", peers });
   }
 
   /** The next matching report of a type; an earlier one counts, unless `after` gives how many are known. */
@@ -81,7 +80,7 @@ export class L2Node {
 
   /** Shuts down in order and returns the exit code. */
   async stop(graceMs = 0): Promise<number> {
-    this.command({ type: "stop", graceMs });
+    this.command({ do: "stop", graceMs });
     return await this.#process.exited;
   }
 

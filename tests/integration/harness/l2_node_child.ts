@@ -19,14 +19,11 @@ dataPlane.onEvent((report) => process.stdout.write(`${JSON.stringify(report)}\n`
 let graceMs = 0;
 for await (const line of console) {
   const command = JSON.parse(line);
-  if (command.type === "own") dataPlane.own(command.addresses, command.losses ?? Number.MAX_SAFE_INTEGER);
-  else if (command.type === "standby") dataPlane.standby(command.addresses);
-  else if (command.type === "backups") dataPlane.backups(command.nodes);
-  else if (command.type === "peers") dataPlane.peers(command.peers);
-  else if (command.type === "announce") dataPlane.announce(command.addresses);
-  else {
+  if (command.do === "stop") {
     graceMs = command.graceMs;
     break;
   }
+  // What a test may leave out.
+  dataPlane.send({ losses: Number.MAX_SAFE_INTEGER, unwanted: [], ...command });
 }
 await dataPlane.stop(graceMs);

@@ -1,6 +1,6 @@
-import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
+import type { DataPlaneAction, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
+import { AnswerPieces } from "../../../speaker/data_plane/answer_pieces.ts";
 import type { DataPlane } from "../../../speaker/data_plane/mod.ts";
-import { OwnChanges } from "../../../speaker/data_plane/own_changes.ts";
 
 /**
  * The main thread's end of a data plane without a network: it confirms announcements, and counts what would
@@ -8,7 +8,7 @@ import { OwnChanges } from "../../../speaker/data_plane/own_changes.ts";
  */
 export class SilentDataPlane {
   readonly #listeners = new Set<(report: DataPlaneEvent) => void>();
-  readonly #changes = new OwnChanges();
+  readonly #changes = new AnswerPieces();
   readonly owned = new Set<string>();
   bursts = 0;
   releases = 0;
@@ -26,28 +26,22 @@ export class SilentDataPlane {
     return () => this.#listeners.delete(listener);
   }
 
-  own(addresses: OwnedAddress[], losses: number): void {
+  send(action: DataPlaneAction): void {
+    if (action.do === "answer") this.#answer(action.addresses, action.losses);
+    if (action.do === "announce-again") for (const address of action.addresses) this.#announce(address);
+    if (action.do !== "set-ring" || this.#isSettled) return;
+    this.#isSettled = true;
+    this.#report({ type: "settled", at: this.now() });
+  }
+
+  async stop(): Promise<void> {}
+
+  #answer(addresses: OwnedAddress[], losses: number): void {
     for (const { wanted, unwanted } of this.#changes.take(addresses, losses)) {
       for (const { address } of wanted) this.#announce(address);
       for (const address of unwanted) if (this.owned.delete(address)) this.releases++;
     }
   }
-
-  announce(addresses: string[]): void {
-    for (const address of addresses) this.#announce(address);
-  }
-
-  peers(): void {
-    if (this.#isSettled) return;
-    this.#isSettled = true;
-    this.#report({ type: "settled", at: this.now() });
-  }
-
-  standby(_addresses: StandbyAddress[]): void {}
-  backups(_nodes: string[]): void {}
-  bfd(): void {}
-  send(): void {}
-  async stop(): Promise<void> {}
 
   #announce(address: string): void {
     this.bursts++;

@@ -1,19 +1,19 @@
 import { withoutCommonEnds } from "#core/cluster/mod.ts";
 import type { OwnedAddress } from "#core/speaker/mod.ts";
-import type { WireCommand } from "./protocol.ts";
+import type { Command } from "./protocol.ts";
 
 /** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
 const pieceMax = 16;
 
 /** Keeps the last set that was sent, and splits the difference to a new one into messages. */
-export class OwnChanges {
+export class AnswerPieces {
   #sent: readonly OwnedAddress[] = [];
 
   /**
    * Returns at least one message, even without a difference: it makes the worker drop addresses that it took over by
    * itself.
    */
-  take(addresses: readonly OwnedAddress[], losses: number): Extract<WireCommand, { type: "own" }>[] {
+  take(addresses: readonly OwnedAddress[], losses: number): Extract<Command, { do: "answer" }>[] {
     const { before, after } = withoutCommonEnds(this.#sent, addresses, isSame);
     this.#sent = addresses.slice();
     const left = new Map(before.map((each) => [each.address, each]));
@@ -22,7 +22,7 @@ export class OwnChanges {
     const unwanted = [...left.keys()];
     const pieces = Math.max(1, Math.ceil(Math.max(wanted.length, unwanted.length) / pieceMax));
     return Array.from({ length: pieces }, (_, index) => ({
-      type: "own",
+      do: "answer",
       wanted: wanted.slice(index * pieceMax, (index + 1) * pieceMax),
       unwanted: unwanted.slice(index * pieceMax, (index + 1) * pieceMax),
       isLast: index === pieces - 1,

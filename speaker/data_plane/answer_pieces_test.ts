@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
-import { OwnChanges } from "./own_changes.ts";
+import { AnswerPieces } from "./answer_pieces.ts";
 
 const any = (address: string) => ({ address, interfaces: [] });
 
-test("OwnChanges sends new, changed and removed addresses, and always at least one message", () => {
-  const changes = new OwnChanges();
+test("AnswerPieces sends new, changed and removed addresses, and always at least one message", () => {
+  const changes = new AnswerPieces();
   expect(changes.take([any("a"), { ...any("b"), isProbed: true }], 7)).toEqual([
     {
-      type: "own",
+      do: "answer",
       wanted: [any("a"), { ...any("b"), isProbed: true }],
       unwanted: [],
       isLast: true,
@@ -16,18 +16,18 @@ test("OwnChanges sends new, changed and removed addresses, and always at least o
   ]);
   // `isProbed` matters for new addresses only, so this is no difference.
   expect(changes.take([any("a"), any("b")], 7)).toEqual([
-    { type: "own", wanted: [], unwanted: [], isLast: true, losses: 7 },
+    { do: "answer", wanted: [], unwanted: [], isLast: true, losses: 7 },
   ]);
   const yielding = { ...any("a"), yieldingTo: "node2" };
   expect(changes.take([yielding], 7)).toEqual([
-    { type: "own", wanted: [yielding], unwanted: ["b"], isLast: true, losses: 7 },
+    { do: "answer", wanted: [yielding], unwanted: ["b"], isLast: true, losses: 7 },
   ]);
   const moved = { ...yielding, interfaces: ["eth1"] };
   expect(changes.take([moved], 7)[0]?.wanted).toEqual([moved]);
 });
 
-test("OwnChanges cuts a large change into pieces, of which one is the last", () => {
-  const changes = new OwnChanges();
+test("AnswerPieces cuts a large change into pieces, of which one is the last", () => {
+  const changes = new AnswerPieces();
   const many = Array.from({ length: 1_000 }, (_, index) => any(`${index}`));
   const pieces = changes.take(many, 7);
   expect(pieces.map(({ isLast }) => isLast)).toEqual([...Array(62).fill(false), true]);
