@@ -1,17 +1,17 @@
 import type { DataPlaneAction, SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
-import type { AcceptedRoutes } from "./accepted_routes.ts";
 import type { BgpSpeaker, BgpStatuses, Routes } from "./bgp/mod.ts";
 import { peerSettings } from "./bgp/mod.ts";
 import type { ServiceEvents } from "./cluster/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
 import type { ServingChecks } from "./delivery/mod.ts";
 import type { DhcpPools } from "./dhcp/mod.ts";
+import type { Reconciler } from "./kernel/mod.ts";
 import type { L2Statuses } from "./layer2/mod.ts";
 import type { Gossip } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
 import type { Version } from "./status.ts";
-import type { TrafficTables } from "./traffic/mod.ts";
+import type { Counters } from "./traffic/mod.ts";
 
 /** What a speaker acts on. One that only records has no data plane, memberlist or BGP statuses. */
 export interface Outputs {
@@ -19,12 +19,12 @@ export interface Outputs {
   readonly gossip?: Gossip;
   readonly bgp: BgpSpeaker;
   readonly routes: Routes;
-  readonly accepted: AcceptedRoutes;
+  readonly reconciler: Reconciler;
   readonly dhcp: DhcpPools;
   readonly servingChecks: ServingChecks;
   readonly l2Statuses: L2Statuses;
   readonly bgpStatuses?: BgpStatuses;
-  readonly traffic?: TrafficTables;
+  readonly counters?: Counters;
   readonly events: ServiceEvents;
   readonly metrics: SpeakerMetrics;
   readonly version: Version;
@@ -51,8 +51,8 @@ const handlers: {
   "end-stand-in": toDataPlane,
   "set-facts": toDataPlane,
 
-  "set-rules": ({ rules, revision }, { traffic }) => traffic?.set(rules, revision),
-  "set-buckets": ({ rules }, { traffic }) => traffic?.setBuckets(rules),
+  "set-kernel": (order, { reconciler }) => reconciler.set(order),
+  "resolve-neighbours": ({ hops }, { reconciler }) => void reconciler.resolveNeighbours(hops),
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));
@@ -83,6 +83,7 @@ const handlers: {
   "report-failure": ({ services, why }, { events }) => events.announceFailed(services, why),
   "report-takeover": (takeover, { events }) => events.announcerLost(takeover.services, takeover),
   "report-not-delivering": ({ service, why }, { events }) => events.nodeNotDelivering(service, why),
+  "report-routes-refused": ({ peer, why }, { events }) => events.routesRefused(peer, why),
   "report-conflict"({ services, conflict }, { events, metrics }) {
     metrics.conflictFrames.inc({ ip: conflict.address });
     events.addressConflict(services, conflict);

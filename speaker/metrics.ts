@@ -4,7 +4,7 @@ import { hostPort } from "#core/net/mod.ts";
 import type { Members, Speaker } from "#core/speaker/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
-import type { TrafficTables } from "./traffic/mod.ts";
+import type { Counters } from "./traffic/mod.ts";
 
 /** A speaker's metrics. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -26,6 +26,11 @@ export class SpeakerMetrics extends ComponentMetrics {
   readonly configHeld = this.gauge(
     "metallb_speaker_config_held_bool",
     "1 while every pool has vanished and the last configuration stays in force for what Services hold",
+  );
+  readonly kernelRepairs = this.counter(
+    "metallb_speaker_kernel_repairs_total",
+    "Times that the speaker found one of its nftables tables, or its routes, changed by something else",
+    ["area"],
   );
   readonly conflictFrames = this.counter(
     "metallb_speaker_address_conflict_frames_total",
@@ -51,7 +56,7 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
-  watchTraffic(tables: Pick<TrafficTables, "state">, { traffic }: Speaker): void {
+  watchTraffic(counters: Counters, { traffic }: Speaker): void {
     const node = this.#node;
     this.live(
       "metallb_traffic_share_ratio",
@@ -71,19 +76,18 @@ export class SpeakerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, help, field] of families) {
       this.liveCounter(`metallb_traffic_${name}_total`, help, ["ip", "node"], (counter) => {
-        for (const each of tables.state().traffic ?? []) counter.inc({ ip: each.address, node }, each[field]);
+        for (const each of counters.traffic) counter.inc({ ip: each.address, node }, each[field]);
       });
     }
     const read = (name: string, help: string, value: (state: NetAdminState) => number | undefined): void =>
       this.live(name, help, ["node"], (gauge) => {
-        const { netAdmin } = tables.state();
-        const current = netAdmin && value(netAdmin);
+        const current = traffic.state && value(traffic.state);
         if (current !== undefined) gauge.set({ node }, current);
       });
     read(
       "metallb_traffic_drained_connections",
       "Connections that this node still serves while it is drained",
-      ({ connections }) => connections,
+      () => counters.connections,
     );
     read(
       "metallb_traffic_rules_ok_bool",

@@ -1,17 +1,18 @@
-import type { DeliverySettings } from "#core/speaker/mod.ts";
-import type { ReturnNumbers } from "#core/traffic/mod.ts";
+import type { DeliverySettings, NetAdminSettings } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
 import type { openDataPlane } from "./data_plane/mod.ts";
+import type { Kernel } from "./kernel/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
 import type { Version } from "./status.ts";
 
-/** What tests replace: the clock, the connection to the API server, the data plane. */
+/** What tests replace: the clock, the connection to the API server, the data plane, the kernel. */
 export interface SpeakerDependencies {
   clock?: Clock;
   connect?: typeof connectKubernetes;
   dataPlaneOf?: typeof openDataPlane;
+  kernel?: Kernel;
 }
 
 /** A running speaker's connection to the cluster, with what it is observed by. */
@@ -63,14 +64,8 @@ export interface SpeakerOptions extends DeliverySettings {
   ringIntervalMs?: number;
   /** Time between two announcements of an address: a Go duration, 0 for never. */
   gratuitousRefresh?: string;
-  /** For how long after a move connections are kept; undefined without `--net-admin`. */
-  keepConnectionsMs?: number;
-  /** With NET_ADMIN; true if absent. */
-  answersPing?: boolean;
-  /** The protocol number of the routes and rules that the speaker installs. Default: 109. */
-  routeProtocol?: number;
-  /** For `metallb.io/return-via`; undefined without `--net-admin`. */
-  returnNumbers?: Omit<ReturnNumbers, "protocol">;
+  /** Undefined without `--net-admin`. */
+  netAdmin?: NetAdminSettings;
   loadBalancerClass: string;
   ignoreExcludeLabel: boolean;
   /** Decides and shows everything, but sends nothing on the network. */

@@ -2,25 +2,26 @@ import { addressCount } from "#core/config/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
 import { ownPod, sharedValue } from "#k8s/mod.ts";
-import { AcceptedRoutes } from "./accepted_routes.ts";
 import type { Outputs } from "./actions.ts";
 import { BgpSpeaker, openBgpStatuses, Routes } from "./bgp/mod.ts";
 import { ServiceEvents } from "./cluster/mod.ts";
 import { ServingChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
+import { type Kernel, LinuxKernel, Reconciler } from "./kernel/mod.ts";
 import { L2Statuses } from "./layer2/mod.ts";
-import { openTraffic } from "./open_traffic.ts";
 import type { Connection } from "./options.ts";
+import { Counters } from "./traffic/mod.ts";
 
 /** Opens what a speaker acts on. What they learn from the network is sent back as events. */
 export function openOutputs(
   connection: Connection,
-  { dataPlane, gossip }: Pick<Outputs, "dataPlane" | "gossip">,
+  { dataPlane, gossip, ...given }: Pick<Outputs, "dataPlane" | "gossip"> & { kernel?: Kernel },
   speaker: Speaker,
   send: (event: SpeakerEvent) => void,
 ): Outputs {
   const { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal } = connection;
   const { nodeName: node, recordOnly } = options;
+  const kernel = given.kernel ?? new LinuxKernel(options.netAdmin?.routeProtocol ?? 0, clock);
   const api = { client, namespace, log, clock, signal };
 
   dataPlane?.onEvent((event) => {
@@ -32,13 +33,11 @@ export function openOutputs(
   if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
 
   const bgpStatuses = openBgpStatuses({ ...api, options });
-  const accepted = new AcceptedRoutes(connection);
   const bgp = new BgpSpeaker({
     nodeName: node,
     onChange(sessions) {
-      send({ type: "bgp-sessions", sessions });
+      send({ type: "bgp-sessions", sessions, imports: bgp.imports() });
       bgpStatuses?.sessions(sessions);
-      accepted.set(bgp.imports());
     },
     log: (level, peer, message) => log[level](message, { protocol: "bgp", peer }),
   });
@@ -65,18 +64,32 @@ export function openOutputs(
     pod: ownPod(client, namespace, options.podName),
     isRecordOnly: recordOnly,
   });
-  const events = new ServiceEvents({ recorder, node, service: (key) => cluster.services.get(key), clock });
+  const events = new ServiceEvents({
+    recorder,
+    node,
+    service: (key) => cluster.services.get(key),
+    peer: (name) => ({
+      namespace,
+      uid: [...cluster.peers.values()].find(({ metadata }) => metadata.name === name)?.metadata.uid,
+    }),
+    clock,
+  });
   return {
     dataPlane,
     gossip,
     bgp,
     routes,
-    accepted,
+    reconciler: new Reconciler(kernel, {
+      send,
+      repairing: (area) => metrics.kernelRepairs.inc({ area }),
+      log,
+      clock,
+    }),
     dhcp,
     servingChecks,
     l2Statuses,
     bgpStatuses,
-    traffic: openTraffic(connection, speaker, dataPlane, send),
+    counters: options.netAdmin && new Counters(connection, kernel, speaker.traffic),
     events,
     metrics,
     version,

@@ -1,5 +1,5 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import { Speaker, type SpeakerEvent } from "#core/speaker/mod.ts";
+import { Speaker } from "#core/speaker/mod.ts";
 import { createLogger } from "#io/mod.ts";
 import {
   ApiContact,
@@ -10,19 +10,17 @@ import {
   watchForSpeaker,
 } from "#k8s/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
-import { SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
+import { isUninstalled, SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
-import { kernelTables } from "./kernel_tables.ts";
+import { kernelTables } from "./kernel/mod.ts";
 import { Prober } from "./layer2/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
 import { openMemberlist, ringSecret } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
-import { isUninstalled } from "./open_traffic.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { serveSpeaker } from "./serving.ts";
 import { contactState, Version } from "./status.ts";
-import { ReturnPaths } from "./traffic/mod.ts";
 
 /** Time for other nodes to take this node's addresses; they need a fraction of it. */
 const handoverGraceMs = 1_500;
@@ -50,16 +48,17 @@ export async function runSpeaker(
 
   const speaker = new Speaker({ ...options, namespace, hasDataPlane: dataPlane !== undefined }, kernelTables);
   const inbox = new Inbox();
-  const returnPaths = new ReturnPaths(connection, () => outputs.bgp.sessions());
-  const send = (event: SpeakerEvent): void => {
-    inbox.send(event);
-    returnPaths.see(event);
-  };
-  const outputs: Outputs = openOutputs(connection, { dataPlane, gossip }, speaker, send);
+  const { send } = inbox;
+  const outputs: Outputs = openOutputs(
+    connection,
+    { dataPlane, gossip, kernel: dependencies.kernel },
+    speaker,
+    send,
+  );
   const configuration = new SpeakerConfiguration(connection, send);
   metrics.watch(speaker, outputs.bgp);
-  if (outputs.traffic) metrics.watchTraffic(outputs.traffic, speaker);
-  await outputs.traffic?.start();
+  if (outputs.counters) metrics.watchTraffic(outputs.counters, speaker);
+  void outputs.counters?.run(send);
   const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);
@@ -70,10 +69,9 @@ export async function runSpeaker(
       ...stateOf(options, speaker, outputs),
       ...contactState(contact),
       startedAt,
-      returnPath: returnPaths.state,
       issues: [...configuration.issues],
     }),
-    beforeScrape: async () => outputs.traffic?.refresh(),
+    beforeScrape: async () => outputs.counters?.beforeScrape(),
     waitingFor() {
       if (!speaker.isSynced) return ["Services, nodes and configuration are not listed yet"];
       return speaker.isTakingOver ? ["this node has not taken its addresses yet"] : [];
@@ -91,21 +89,13 @@ export async function runSpeaker(
     async stop() {
       if (ended.signal.aborted) return;
       ended.abort();
-      const left = leave(speaker, outputs, inbox);
-      let answer: Promise<boolean> | undefined;
-      const isLast = (): Promise<boolean> => {
-        answer ??= isUninstalled(connection);
-        return answer;
+      const removal = async (): Promise<void> => {
+        if (speaker.kernel.leavesSomething(clock.steady()) && (await isUninstalled(connection)))
+          send({ type: "uninstalled" });
       };
-      await Promise.all([
-        left,
-        outputs.accepted.stop(left, isLast),
-        connection.recorder.flush(),
-        outputs.traffic?.stop(isLast),
-        returnPaths.stop(isLast),
-      ]);
+      await Promise.all([leave(speaker, outputs, inbox), removal(), connection.recorder.flush()]);
       inbox.close();
-      await Promise.all([loop, served.stop()]);
+      await Promise.all([loop.then(() => outputs.reconciler.stop()), served.stop()]);
       log.info("speaker stopped");
     },
   };
@@ -144,7 +134,7 @@ async function connectCluster(
 function stateOf(
   options: SpeakerOptions,
   speaker: Speaker,
-  { bgp, accepted, dhcp, gossip, traffic, version }: Outputs,
+  { bgp, dhcp, gossip, counters, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
   const {
     nodeName: node,
@@ -154,6 +144,7 @@ function stateOf(
     ignoreExcludeLabel,
     loadBalancerClass,
   } = options;
+  const { netAdmin, ...state } = speaker.state();
   return {
     version: version.number,
     node,
@@ -161,10 +152,11 @@ function stateOf(
     build,
     recordOnly,
     flags: { ignoreExcludeLabel, loadBalancerClass },
-    ...speaker.state(),
-    ...traffic?.state(),
+    ...state,
+    netAdmin: netAdmin && { ...netAdmin, connections: counters?.connections },
+    traffic: counters?.traffic,
+    trafficAt: counters?.readAt,
     sessions: bgp.sessionsWithRoutes(),
-    accepted: accepted.state(),
     dhcp: dhcp.reports(),
     readsDhcpIdentity: true,
     memberlist: gossip?.state(),

@@ -33,12 +33,14 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   ipam: ["config", "net", "bytes", "reason"],
   cluster: ["ipam", "config", "net", "bytes", "reason"],
   l2: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  bgp: ["cluster", "config", "net", "bytes", "queue", "reason"],
-  traffic: ["bytes", "cluster", "config", "delivery", "net"],
+  bgp: ["kernel", "cluster", "config", "net", "bytes", "queue", "reason"],
+  kernel: ["bytes", "cluster", "net"],
+  traffic: ["bytes", "cluster", "config", "delivery", "kernel", "net"],
   speaker: [
     "l2",
     "bgp",
     "traffic",
+    "kernel",
     "bfd",
     "delivery",
     "membership",
@@ -80,7 +82,8 @@ const speakerArrows: Readonly<Record<string, readonly string[]>> = {
   dhcp: [],
   layer2: [],
   members: [],
-  traffic: [],
+  kernel: [],
+  traffic: ["kernel"],
 };
 
 /** Top-level folders with subfolders, and what every subfolder may import. */
@@ -137,7 +140,8 @@ describe("architecture", () => {
         return source.imports
           .map((target) => ({ target, to: target.split("/")[1] as string }))
           .filter(
-            ({ target, to }) => target.startsWith("core/") && ![from, "time", ...(coreArrows[from] ?? [])].includes(to),
+            ({ target, to }) =>
+              target.startsWith("core/") && ![from, "time", ...(coreArrows[from] ?? [])].includes(to),
           )
           .map(({ target }) => `${source.path} imports ${target}`);
       });
@@ -204,6 +208,14 @@ describe("architecture", () => {
     const unused =
       /^(controller|sandbox|server\/(views|i18n|webhooks|live)|core\/\w+\/shapes)\/|^@kubernetes\/|^@peculiar\//;
     expect([...loaded].filter((target) => unused.test(target))).toEqual([]);
+  });
+
+  test("only the kernel's driver starts programs for a speaker", () => {
+    const loaded = loadedBy("speaker/mod.ts", "speaker/data_plane/worker.ts");
+    const starting = sources.filter(
+      ({ path, code }) => loaded.has(path) && /\boutputOf\(|Bun\.(spawn|\$)|child_process/.test(code),
+    );
+    expect(starting.map(({ path }) => path)).toEqual(["io/programs.ts", "speaker/kernel/linux.ts"]);
   });
 
   test("a controller loads the console only when somebody opens it", () => {

@@ -236,12 +236,18 @@ export function speakerStart(flags: Flags, version: string) {
     memberlistSettingsFile: flags.mlConfigFile ?? "",
     ignoreExcludeLabel: flags.ignoreExcludeLb,
     recordOnly: flags.recordOnly,
-    keepConnectionsMs: flags.netAdmin && !flags.recordOnly ? flags.keepConnections : undefined,
-    answersPing: flags.answerPing,
-    routeProtocol: flags.routeProtocol,
-    returnNumbers:
+    netAdmin:
       flags.netAdmin && !flags.recordOnly
-        ? { table: flags.returnTable, priority: flags.returnRulePriority, markMask: flags.returnMarkMask }
+        ? {
+            keepConnectionsMs: flags.keepConnections,
+            answersPing: flags.answerPing,
+            routeProtocol: flags.routeProtocol,
+            returnNumbers: {
+              table: flags.returnTable,
+              priority: flags.returnRulePriority,
+              markMask: flags.returnMarkMask,
+            },
+          }
         : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     gratuitousRefresh: flags.gratuitousRefresh ?? "",

@@ -1,11 +1,11 @@
 import {
   type AddressRange,
   compareAddress,
-  compareRange,
   familyNames,
   formatAddress,
   formatRange,
   type IpAddress,
+  mergeRanges,
   rangesOverlap,
 } from "#core/net/mod.ts";
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
@@ -95,7 +95,7 @@ class AddressReader {
   constructor(metadata: Annotated, pool: PoolRanges, report: Report) {
     this.#metadata = metadata;
     this.#pool = pool;
-    this.#all = merged(pool.ranges);
+    this.#all = mergeRanges(pool.ranges);
     this.#report = report;
   }
 
@@ -106,7 +106,7 @@ class AddressReader {
       if (meets(this.#all, range)) found.push(range);
       else this.#reject(exclude, "rule.exclude-outside", { text: quote(text), own: this.#rangesText() });
     }
-    return merged(found);
+    return mergeRanges(found);
   }
 
   reservations(excluded: readonly AddressRange[]): Reservation[] {
@@ -191,16 +191,4 @@ function meets(ranges: readonly AddressRange[], range: AddressRange): boolean {
   }
   const found = ranges[low];
   return found !== undefined && rangesOverlap(found, range);
-}
-
-function merged(ranges: readonly AddressRange[]): AddressRange[] {
-  const result: AddressRange[] = [];
-  for (const range of ranges.toSorted(compareRange)) {
-    const last = result.at(-1);
-    const touches =
-      last && last.last.family === range.first.family && range.first.value <= last.last.value + 1n;
-    if (!last || !touches) result.push(range);
-    else if (range.last.value > last.last.value) result[result.length - 1] = { ...last, last: range.last };
-  }
-  return result;
 }

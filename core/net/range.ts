@@ -62,3 +62,16 @@ export function formatRange(range: AddressRange): string {
   if (only && prefixes.length === 1) return formatPrefix(only);
   return `${formatAddress(range.first)}-${formatAddress(range.last)}`;
 }
+
+/** Sorted, and joined where they overlap or touch. */
+export function mergeRanges(ranges: readonly AddressRange[]): AddressRange[] {
+  const result: AddressRange[] = [];
+  for (const range of ranges.toSorted(compareRange)) {
+    const last = result.at(-1);
+    const touches =
+      last && last.last.family === range.first.family && range.first.value <= last.last.value + 1n;
+    if (!last || !touches) result.push(range);
+    else if (range.last.value > last.last.value) result[result.length - 1] = { ...last, last: range.last };
+  }
+  return result;
+}

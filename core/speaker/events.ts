@@ -2,13 +2,14 @@ import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
+import type { KernelState, NextHop } from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { AddressRule, BucketRules, TrafficRules } from "#core/traffic/mod.ts";
 import type { ServingCheck } from "./announcements.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ServingCheckResult } from "./delivery/serving_proofs.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
+import type { BgpView, FoundAreas, KernelArea } from "./part.ts";
 
 /** Everything that can happen to a speaker. A `service` is `namespace/name`. */
 export type SpeakerEvent =
@@ -33,26 +34,40 @@ export type SpeakerEvent =
   | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
   /** A node's ServiceL2Status has begun to name these addresses. */
   | { type: "announced-by"; node: string; addresses: readonly string[] }
-  // From nftables
-  /** What the previous speaker on this node left; it comes before "synced". */
-  | { type: "rules-found"; moved: readonly AddressRule[] }
-  /** `nft` has ended for this "set-rules" and all before it, whether it succeeded or not. */
-  | { type: "rules-set"; revision: number }
-  /** The same for a "set-buckets". */
-  | { type: "buckets-set" }
+  /** After "stop": no speaker will follow. */
+  | { type: "uninstalled" }
+  // From the kernel
+  /** Areas that "set-kernel" asked for, at first and after each change. */
+  | { type: "kernel-found"; found: FoundAreas }
+  /** The result of a "set-kernel", and of each later try. `lacking`: the features of chains that the kernel goes without. */
+  | {
+      type: "kernel";
+      revision: number;
+      parts: Readonly<Record<string, KernelResult>>;
+      lacking: readonly string[];
+    }
+  | { type: "neighbours"; unresolved: readonly NextHop[] }
+  /** The proxy that takes the Services' packets before nftables sees them. */
+  | { type: "ebpf-proxy"; proxy: string | undefined }
   // From the network
   | { type: "gossip"; member: GossipMember }
   | { type: "gateways"; gateways: string[] }
   | { type: "serving-check"; service: string; result: ServingCheckResult }
   /** The delivery of these Services' routes may have changed. */
   | { type: "routes-delivered"; services: ReadonlyMap<string, readonly ServiceRoute[]> }
-  /** All sessions, by BGPPeer name; the address of an unnumbered peer is found by its session. */
-  | {
-      type: "bgp-sessions";
-      sessions: readonly { readonly peer: string; readonly address: string; readonly state?: string }[];
-    }
+  /** All sessions, and the routes that they may give the node. */
+  | ({ type: "bgp-sessions" } & BgpView)
   /** All sessions have ended, after "stop". */
   | { type: "bgp-stopped" };
+
+export interface KernelOrder {
+  /** By part. */
+  readonly wanted: Readonly<Record<string, KernelState>>;
+  readonly reads: readonly KernelArea[];
+  readonly revision: number;
+}
+
+export type KernelResult = "done" | { readonly error: string };
 
 /** One route of a Service, with its delivery to each peer that it is meant for, in the order of the BGPPeers. */
 export interface ServiceRoute {
@@ -69,9 +84,9 @@ export type BfdState = "up" | "down" | "adminDown";
 /** Everything that a speaker does, to be carried out in order. */
 export type SpeakerAction =
   | DataPlaneAction
-  // nftables
-  | { do: "set-rules"; rules: TrafficRules; revision: number }
-  | { do: "set-buckets"; rules: BucketRules }
+  // The kernel
+  | ({ do: "set-kernel" } & KernelOrder)
+  | { do: "resolve-neighbours"; hops: readonly NextHop[] }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }
@@ -94,6 +109,7 @@ export type SpeakerAction =
   | { do: "report-failure"; services: readonly string[]; why: Reason }
   | { do: "report-takeover"; services: readonly string[]; address: string; from: string; tookMs: number }
   | { do: "report-not-delivering"; service: string; why: Reason }
+  | { do: "report-routes-refused"; peer: string; why: Reason }
   | { do: "report-conflict"; services: readonly string[]; conflict: Conflict }
   // Metrics, the log and readers of the state
   | { do: "count-move"; change: AddressChange }

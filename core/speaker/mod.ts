@@ -12,7 +12,15 @@ export { Announcements, type ServingCheck } from "./announcements.ts";
 export type * from "./data_plane.ts";
 export type { DeliverySettings } from "./delivery/delivery.ts";
 export type { ServingCheckResult } from "./delivery/serving_proofs.ts";
-export type { BfdState, ServiceRoute, SpeakerAction, SpeakerEvent } from "./events.ts";
+export type {
+  BfdState,
+  KernelOrder,
+  KernelResult,
+  ServiceRoute,
+  SpeakerAction,
+  SpeakerEvent,
+} from "./events.ts";
 export { History } from "./history.ts";
 export type { GossipMember, Members } from "./members/members.ts";
+export type { FoundAreas, FoundLinks, KernelArea, NetAdminSettings } from "./part.ts";
 export { type KernelTables, Speaker } from "./speaker.ts";

@@ -3,10 +3,11 @@ import type { Moment, NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
 import { decodeSpeakerFacts, isDraining, nodeFacts, peersOf, ReportedFacts } from "#core/cluster/mod.ts";
 import { type Config, serviceAnnotations } from "#core/config/mod.ts";
 import type { StandInRequest } from "#core/delivery/mod.ts";
-import type { NodeView } from "#core/ipam/mod.ts";
+import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
 import { Announcements } from "./announcements.ts";
+import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { BgpAnnouncer } from "./bgp/announcer.ts";
 import { BfdPeers } from "./bgp/bfd_peers.ts";
 import { AdvanceRequest } from "./delivery/advance_request.ts";
@@ -14,11 +15,15 @@ import { Delivery, type DeliverySettings } from "./delivery/delivery.ts";
 import { RouterPaths } from "./delivery/router_paths.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import { History } from "./history.ts";
+import { WantedKernel } from "./kernel.ts";
 import { Layer2Announcer } from "./layer2/announcer.ts";
 import { LocalNode } from "./local_node.ts";
 import { Members } from "./members/members.ts";
 import { type RingSettings, ringPeers } from "./members/ring_peers.ts";
-import { Traffic, type TrafficSettings } from "./traffic/traffic.ts";
+import type { BgpView, Part } from "./part.ts";
+import type { TrafficSettings } from "./traffic/bucket_tables.ts";
+import { ReturnPaths } from "./traffic/return_paths.ts";
+import { Traffic } from "./traffic/traffic.ts";
 
 /*
  * The state of one speaker. Call `apply` with each event, carry out the actions that it returns, and send "tick" at
@@ -64,6 +69,15 @@ const pauseMaxMs = 250;
 const checkingStepMs = 20;
 /** The latest changes are listed one by one; the history has all of them. */
 const movesMax = 200;
+/** The events that change what the parts with a share of the kernel see. */
+const viewEvents = new Set<SpeakerEvent["type"]>([
+  "config",
+  "node",
+  "service",
+  "interfaces",
+  "bgp-sessions",
+  "neighbours",
+]);
 const memberMessages = { alive: "speaker joined", dead: "speaker failed", left: "speaker left" } as const;
 
 export class Speaker {
@@ -74,15 +88,20 @@ export class Speaker {
   readonly bfd: BfdPeers;
   readonly traffic: Traffic;
   readonly delivery: Delivery;
+  readonly kernel: WantedKernel;
   readonly history = new History();
   readonly #settings: SpeakerSettings;
-  readonly #kernel: KernelTables;
+  readonly #tables: KernelTables;
+  readonly #returnPaths: ReturnPaths;
+  readonly #accepted: AcceptedRoutesPart;
   readonly #actions: SpeakerAction[] = [];
   readonly #announcements: Announcements;
   readonly #routers: RouterPaths;
   readonly #advance: AdvanceRequest;
   readonly #facts: ReportedFacts;
   readonly #nodes = new Map<string, NodeView>();
+  readonly #services = new Map<string, ServiceView>();
+  #bgpView: BgpView | undefined;
   #nodeFacts: readonly NodeFacts[] = [];
   #config: Config | undefined;
   #configInForce: Config | undefined;
@@ -98,7 +117,7 @@ export class Speaker {
   #decideAgainAt = Infinity;
   #backups = "";
 
-  constructor(settings: SpeakerSettings, kernel: KernelTables) {
+  constructor(settings: SpeakerSettings, tables: KernelTables) {
     const { nodeName: node, ignoreExcludeLabel, recordOnly: isRecordOnly } = settings;
     const { history } = this;
     const actions = this.#actions;
@@ -116,10 +135,12 @@ export class Speaker {
       actions,
     );
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
-    this.bfd = new BfdPeers(kernel.isConnected, actions);
-    this.traffic = new Traffic(settings, this.#announcements, this.members, actions);
+    this.bfd = new BfdPeers(tables.isConnected, actions);
+    this.traffic = new Traffic(settings, this.#announcements, this.members, actions, () =>
+      this.kernel.update(),
+    );
     const checking = settings.hasDataPlane ? settings : {};
-    this.#routers = new RouterPaths(this.bgp.records, kernel.neighbourMacs, settings.memberlistPort);
+    this.#routers = new RouterPaths(this.bgp.records, tables.neighbourMacs, settings.memberlistPort);
     this.delivery = new Delivery(
       node,
       settings.namespace,
@@ -132,17 +153,37 @@ export class Speaker {
       (watchers) => this.delivery.standInFor(this.layer2.records.values(), watchers),
       actions,
     );
-    this.#kernel = kernel;
+    this.#tables = tables;
+    this.#returnPaths = new ReturnPaths(node, settings.netAdmin?.returnNumbers, actions);
+    this.#accepted = new AcceptedRoutesPart(settings.netAdmin !== undefined, actions);
+    // The buckets come first: after a failure, traffic waits for them.
+    const parts: Record<string, Part> = {
+      buckets: this.traffic.buckets,
+      counters: this.traffic,
+      "return-paths": this.#returnPaths,
+      "accepted-routes": this.#accepted,
+    };
+    const view = () =>
+      this.#config && {
+        config: this.#config,
+        nodes: this.#nodes,
+        services: this.#services,
+        interfaces: this.node.interfaces ?? [],
+        bgp: this.#bgpView,
+      };
+    this.kernel = new WantedKernel(parts, view, actions);
   }
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
     this.#handlers[event.type](event as never, now);
+    if (viewEvents.has(event.type)) this.kernel.changed(now.steadyMs);
     return this.#actions.splice(0).map((action) => this.traffic.withoutHeld(action));
   }
 
   /** When to send "tick", steady ms. */
   nextDeadline({ wallMs, steadyMs }: Moment): number {
-    if (this.#phase === "waiting" || this.#phase === "stopped") return Infinity;
+    if (this.#phase === "waiting" || this.#phase === "stopped")
+      return Math.max(this.kernel.nextDeadline(), steadyMs);
     if (this.#phase === "starting") return steadyMs;
     if (this.#phase === "checking") return steadyMs + checkingStepMs;
     const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
@@ -150,6 +191,7 @@ export class Speaker {
       this.#nextDecision(),
       this.members.nextDeadline(),
       this.traffic.nextDeadline(),
+      this.kernel.nextDeadline(),
       this.delivery.nextDeadline(),
       this.#advance.nextDeadline(),
       steadyMs + (records - wallMs),
@@ -196,6 +238,9 @@ export class Speaker {
       conflicts: records.conflicts(),
       bfd: this.bfd.list(),
       delivery: this.delivery.view(),
+      netAdmin: this.traffic.state,
+      returnPath: this.#returnPaths.state,
+      accepted: this.#accepted.states.length > 0 ? [...this.#accepted.states] : undefined,
       ...this.node.state(),
     } satisfies Partial<SpeakerState>;
   }
@@ -208,7 +253,9 @@ export class Speaker {
     settled: ({ type }, now) => this.#arrived(type, now),
     stop: () => {
       this.#phase = "stopped";
+      this.kernel.stop();
     },
+    uninstalled: () => this.kernel.uninstall(),
 
     config: ({ config }) => {
       this.#config = config;
@@ -282,15 +329,20 @@ export class Speaker {
 
     "announced-by": ({ node, addresses }, { steadyMs }) =>
       this.traffic.announcedBy(node, addresses, steadyMs),
-    "rules-found": ({ moved }) => this.traffic.found(moved),
-    "rules-set": ({ revision }) => this.traffic.installed(revision),
-    "buckets-set": () => this.traffic.bucketsInstalled(),
+    "kernel-found": ({ found }, { steadyMs }) => this.kernel.found(found, steadyMs),
+    kernel: (event, { steadyMs }) => {
+      this.kernel.applied(event, steadyMs);
+      this.traffic.applied(event);
+    },
+    neighbours: ({ unresolved }) => this.#returnPaths.setUnresolved(unresolved),
+    "ebpf-proxy": ({ proxy }) => this.traffic.setEbpfProxy(proxy),
 
     "routes-delivered": ({ services }, { wallMs }) => {
       this.bgp.delivered(services, { now: wallMs, isStarting: this.#phase === "starting" });
       if (!this.#routers.isEmpty) this.delivery.routesChanged();
     },
-    "bgp-sessions": ({ sessions }) => {
+    "bgp-sessions": ({ sessions, imports }) => {
+      this.#bgpView = { sessions, imports };
       this.bfd.setSessions(sessions);
       if (this.#routers.setSessions(sessions)) this.delivery.routesChanged();
       const isRouting = sessions.some(({ state }) => state === "Established") || undefined;
@@ -298,7 +350,10 @@ export class Speaker {
       this.#do({ do: "publish" });
     },
     // Routers may take the end of BFD for a failure, so it ends after BGP.
-    "bgp-stopped": () => this.bfd.setPeers([], []),
+    "bgp-stopped": (_, { steadyMs }) => {
+      this.bfd.setPeers([], []);
+      this.kernel.leave(steadyMs);
+    },
     bfd: ({ sessions }) => this.bfd.update(sessions),
     problem: ({ message }) => this.#log("warn", message),
     ready() {},
@@ -321,8 +376,8 @@ export class Speaker {
   }
 
   #startIfChecked(now: Moment): void {
-    const { checksDelivery, keepConnectionsMs, hasDataPlane } = this.#settings;
-    if (hasDataPlane && (checksDelivery || keepConnectionsMs !== undefined)) {
+    const { checksDelivery, netAdmin, hasDataPlane } = this.#settings;
+    if (hasDataPlane && (checksDelivery || netAdmin)) {
       this.#updateFacts(now.wallMs);
       // Only their facts tell which speakers can check this node, and which take packets from it.
       const awaitsFacts =
@@ -352,6 +407,7 @@ export class Speaker {
   }
 
   #tick(now: Moment): void {
+    if (this.kernel.nextDeadline() <= now.steadyMs) this.kernel.decide(now.steadyMs);
     if (this.#phase === "waiting" || this.#phase === "stopped") return;
     if (this.members.nextDeadline() <= now.steadyMs) this.#reviewMembers(now.steadyMs);
     if (this.#phase === "checking") {
@@ -458,6 +514,8 @@ export class Speaker {
   // Services
 
   #setService({ service, view, previous }: EventOf<"service">): void {
+    if (view) this.#services.set(service, view);
+    else this.#services.delete(service);
     // Other types have no class; their external IPs are announced if a pool allows it.
     const isOurs =
       view?.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === this.#settings.loadBalancerClass;
@@ -549,7 +607,7 @@ export class Speaker {
   #isMetallbSpeaker(mac: string): boolean {
     const others = this.members.list().filter(({ isCapable }) => !isCapable);
     if (others.length === 0) return false;
-    const macs = this.#kernel.neighbourMacs();
+    const macs = this.#tables.neighbourMacs();
     return others.some(({ address }) => macs.get(address) === mac);
   }
 

@@ -11,6 +11,7 @@ import {
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
 import { type Config, matchesAnySelector } from "#core/config/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { BucketMember } from "./buckets.ts";
 
 export type Advertisements = Pick<Config, "l2Advertisements" | "bgpAdvertisements">;
@@ -20,14 +21,14 @@ export const proxyDelayMs = 2_000;
 
 /**
  * The nodes of `group` that may have connections to the address, with their weights for one of its `holders`. The group
- * is the nodes that can pass packets to one another; `nowMs` is epoch ms.
+ * is the nodes that can pass packets to one another.
  */
 export function membersOf(
   service: AnnouncedService,
   holders: readonly AnnouncedService[],
   group: Cluster,
   config: Advertisements,
-  nowMs: number,
+  nowMs: WallMs,
 ): BucketMember[] {
   const weights = weightsOf(service, group, config, nowMs);
   return keepersOf(holders, group.nodes).map(({ node }) => ({ node, weight: weights.get(node) ?? 0 }));
@@ -44,7 +45,7 @@ function weightsOf(
   service: AnnouncedService,
   { nodes, ignoreExcludeLabel }: Cluster,
   { l2Advertisements, bgpAdvertisements }: Advertisements,
-  nowMs: number,
+  nowMs: WallMs,
 ): Map<string, number> {
   const { endpoints, endpointsSince, view } = service;
   const ads = matchingAdvertisements(service, [...l2Advertisements, ...bgpAdvertisements]);

@@ -10,38 +10,19 @@
  * ```
  */
 
-export {
-  type BucketRules,
-  bucketNftTables,
-  bucketScripts,
-  bucketTable,
-  type FoundChains,
-  type PortRule,
-  portKey,
-} from "./bucket_rules.ts";
+export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } from "./bucket_rules.ts";
 export { type BucketMember, bucketOwners, searchOrder, shareOf } from "./buckets.ts";
 export { gatewayTo } from "./gateway.ts";
-export { type FoundRules, isConnectionTo, parseChains, parseListing } from "./listing.ts";
 export { type Advertisements, keepersOf, membersOf, proxyDelayMs } from "./members.ts";
-export type { NftScript } from "./pass_on.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
-export { type NextHop, type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
-export {
-  type ByFamily,
-  parseRouting,
-  type ReturnNumbers,
-  type Routing,
-  returnRules,
-  returnTable,
-  routingScript,
-} from "./return_rules.ts";
+export { type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
+export { type ReturnNumbers, returnRules } from "./return_rules.ts";
 export {
   type AddressRule,
-  type Feature,
-  features,
-  featureTrial,
+  movesIn,
   noRules,
-  rulesScripts,
   type TrafficRules,
-  tablesOf,
+  trafficIn,
+  trafficTableNames,
+  trafficTables,
 } from "./rules.ts";

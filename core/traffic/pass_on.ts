@@ -6,6 +6,7 @@
  * An address that has moved has one bucket, whose owner is the announcer (rules.ts). With `metallb.io/serve-from` a port
  * has many (bucket_rules.ts).
  */
+import { type NftSet, nftSet } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 
 /**
@@ -48,59 +49,13 @@ export function isIcmpError(family: Family): string {
  * UDP has no first packet, so a flow counts as old if it is seen while its address is in the set `learning_udp`. `isOld`
  * matches such a flow, for as long as conntrack would remember it. If the set is full, further flows count as new.
  */
-export function udpFlows(family: Family, table: string): Record<"declaration" | "learn" | "isOld", string> {
+export function udpFlows(family: Family): { set: NftSet; learn: string; isOld: string } {
   const { ip, type } = words[family];
   const flow = `${ip} saddr . udp sport . ${ip} daddr . udp dport`;
   const key = `${type} . inet_service . ${type} . inet_service`;
   return {
-    declaration: `add set ${table} udp_flows { type ${key}; flags dynamic, timeout; timeout 2m; size 65535; }`,
+    set: nftSet(`type ${key}; flags dynamic, timeout; timeout 2m; size 65535;`),
     learn: `update @udp_flows { ${flow} }`,
     isOld: `${flow} @udp_flows update @udp_flows { ${flow} }`,
   };
-}
-
-/** The lines that give a chain these rules, whether it exists or not. */
-export function chainLines(
-  table: string,
-  chains: Record<string, { hook?: string; rules: string[] }>,
-): string[] {
-  return [
-    ...Object.entries(chains).flatMap(([name, { hook }]) => [
-      `add chain ${table} ${name}${hook ? ` { type ${hook}; }` : ""}`,
-      `flush chain ${table} ${name}`,
-    ]),
-    ...Object.entries(chains).flatMap(([name, { rules }]) =>
-      rules.map((rule) => `add rule ${table} ${name} ${rule}`),
-    ),
-  ];
-}
-
-export function elements(
-  verb: "add" | "delete",
-  table: string,
-  set: string,
-  all: readonly string[],
-): string[] {
-  return all.length > 0 ? [`${verb} element ${table} ${set} { ${all.join(", ")} }`] : [];
-}
-
-/** An element that the kernel removes at that time; none if it is over. */
-export function timed(key: string, untilMs: number | undefined, nowMs: number, value = ""): string[] {
-  const seconds = Math.ceil(((untilMs ?? nowMs) - nowMs) / 1_000);
-  return seconds > 0 ? [`${key} timeout ${seconds}s${value && ` : ${value}`}`] : [];
-}
-
-/** Deleting a table that does not exist is an error. */
-export function removal(table: string): string[] {
-  return [`add table ${table}`, `delete table ${table}`];
-}
-
-/** One transaction for `nft -f`, which changes one table. */
-export interface NftScript {
-  readonly table: string;
-  readonly text: string;
-}
-
-export function scriptOf(table: string, lines: readonly string[]): NftScript[] {
-  return lines.length > 0 ? [{ table, text: lines.map((line) => `${line}\n`).join("") }] : [];
 }

@@ -13,12 +13,13 @@
  * moves down, and the last node returns it to the first for good. So it cannot loop while the speakers agree. They differ
  * for a moment after a move, and then the packet's TTL ends a loop.
  */
+import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface EarlierAnnouncer {
   readonly node: string;
   /** When it gave the address up, and when its connections are no longer kept. */
-  readonly sinceMs: number;
-  readonly untilMs: number;
+  readonly sinceMs: SteadyMs;
+  readonly untilMs: SteadyMs;
 }
 
 export class RecentAnnouncers {
@@ -41,7 +42,7 @@ export class RecentAnnouncers {
   }
 
   /** The node announces the address from now on. */
-  announced(address: string, node: string, nowMs: number): void {
+  announced(address: string, node: string, nowMs: SteadyMs): void {
     const previous = this.#current.get(address);
     if (previous === node) return;
     this.#current.set(address, node);
@@ -56,7 +57,7 @@ export class RecentAnnouncers {
   }
 
   /** Drops the earlier announcers whose time is over, and those that are gone. */
-  prune(nowMs: number, isGone: (node: string) => boolean): void {
+  prune(nowMs: SteadyMs, isGone: (node: string) => boolean): void {
     const isKept = ({ node, untilMs }: EarlierAnnouncer): boolean => untilMs > nowMs && !isGone(node);
     for (const [address, earlier] of this.#earlier)
       if (!earlier.every(isKept)) this.setEarlier(address, earlier.filter(isKept));

@@ -14,15 +14,10 @@ import {
   parseGateway,
   usableRanges,
 } from "#core/config/mod.ts";
+import type { NextHop } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 
 type Labels = Readonly<Record<string, string>>;
-
-export interface NextHop {
-  /** Without a zone. */
-  readonly address: string;
-  readonly interface: string;
-}
 
 /** Replies from these addresses leave by one of the next hops. */
 export interface ReturnPath {

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { type Config, lint, type NodeNetwork, parseConfig } from "#core/config/mod.ts";
+import { noRouting } from "#core/kernel/mod.ts";
 import { formatRange, type Prefix, parsePrefix } from "#core/net/mod.ts";
 import { type ReturnFacts, returnPaths } from "./return_paths.ts";
-import { parseRouting, returnRules, routingScript } from "./return_rules.ts";
+import { returnRules } from "./return_rules.ts";
 
 function parsed(via: string | undefined, advertisements: object[] = [{}], annotations: object = {}) {
   const object = (kind: string, name: string, spec: object) => ({ kind, metadata: { name }, spec });
@@ -85,28 +86,26 @@ describe("next hops", () => {
 });
 
 describe("rules", () => {
-  const numbers = { protocol: 109, table: 500, priority: 70, markMask: 0xf000_0000 };
-  const none = parseRouting("", "", 109);
-  const plan = (via: string, ipv4 = none) =>
-    returnRules(pathsOf(parsed(via)), [], { ipv4, ipv6: none }, numbers).routing.ipv4;
+  const numbers = { table: 500, priority: 70, markMask: 0xf000_0000 };
+  const plan = (via: string, found = noRouting) =>
+    returnRules(pathsOf(parsed(via)), [], found, numbers).policy;
 
   test("a new gateway gets another table, and a known one keeps its own", () => {
     const first = plan("10.20.0.1");
     const second = plan("10.20.0.2", first);
-    expect([...first.tables.keys(), ...second.tables.keys()]).toEqual([501, 502]);
-    expect([...second.rules]).toContain("priority 71 fwmark 0x20000000/0xf0000f00 table 502");
-    expect(routingScript("add", plan("10.20.0.2", second), second, 109)).toBe("");
-  });
-
-  test("rules of other programs and routes in main are not ours", () => {
-    const rules = [{ priority: 70, fwmark: "0x1", table: "501", protocol: "12" }, { priority: 0 }];
-    const routes = [{ dst: "default", gateway: "10.20.0.1", dev: "eth1" }];
-    expect(parseRouting(JSON.stringify(rules), JSON.stringify(routes), 109)).toEqual(none);
+    expect([...first.routes, ...second.routes].map(({ table }) => table)).toEqual([501, 502]);
+    expect(second.rules).toContainEqual({
+      family: "ipv4",
+      priority: 71,
+      selector: "fwmark 0x20000000/0xf0000f00",
+      table: 502,
+    });
+    expect(plan("10.20.0.2", second)).toEqual(second);
   });
 
   test("more gateways than the mask can number are an error", () => {
     const paths = Array.from({ length: 8 }, (_, at) => pathsOf(parsed(`10.20.0.${at + 1}`))).flat();
-    expect(() => returnRules(paths, [], { ipv4: none, ipv6: none }, numbers)).toThrow("room for 7 sets");
+    expect(returnRules(paths, [], noRouting, numbers).error).toContain("room for 7 sets");
   });
 });
 

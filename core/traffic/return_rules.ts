@@ -1,21 +1,33 @@
 /*
- * Return paths as scripts for `ip -batch` and `nft -f`.
+ * Return paths as routes, rules and an nftables table.
  *
  * A reply gets the Service's address back only after routing, so conntrack recognises it, and nftables marks it. Rules
  * send a marked packet to a table with one default route, unless `main` has a closer route. Each set of next hops has
- * its own table, and the mark is that table's offset. So a change adds routes, switches the marks, and then deletes
- * routes; no reply is without its route meanwhile.
+ * its own table, and the mark is that table's offset. So no reply is without its route during a change.
  *
  * Strict `rp_filter` looks up the way back when a request arrives. That lookup ignores the mark, unless the node has
  * `src_valid_mark`, which is not ours to set. It does use three bits of the DSCP. So a request has them set while it is
  * routed, and its mark holds what they were.
  */
-import { type Family, formatAddress } from "#core/net/mod.ts";
-import type { NextHop, ReturnPath } from "./return_paths.ts";
+import { isEqual } from "#core/cluster/mod.ts";
+import {
+  type KernelRoute,
+  type KernelState,
+  mainTable,
+  type NextHop,
+  type NftChain,
+  type NftSet,
+  nftSet,
+  nftTable,
+  noTable,
+  type Routing,
+  type RoutingRule,
+  sortedHops,
+} from "#core/kernel/mod.ts";
+import { type AddressRange, type Family, formatAddress, mergeRanges } from "#core/net/mod.ts";
+import type { ReturnPath } from "./return_paths.ts";
 
 export interface ReturnNumbers {
-  /** Marks our routes and rules. */
-  readonly protocol: number;
   /** Our tables follow this one. */
   readonly table: number;
   /** Our rules have this priority and the next. */
@@ -24,17 +36,6 @@ export interface ReturnNumbers {
   readonly markMask: number;
 }
 
-/** Our routes and rules of one family, in the words of `ip`. */
-export interface Routing {
-  /** The next hops of each table's default route. */
-  readonly tables: ReadonlyMap<number, string>;
-  readonly rules: ReadonlySet<string>;
-}
-
-export type ByFamily<Value> = Readonly<Record<Family, Value>>;
-
-export const returnTable = "inet metallb_return";
-const mainTable = 254;
 const returnTablesMax = 255;
 /** DSCPs that end in 111 are for local use (RFC 2474 §6). */
 const dscpBits = 7;
@@ -43,180 +44,127 @@ const foreignBits = 0x0f00;
 /** After kube-proxy's chains and the usual firewalls. */
 const lastPriority = 400;
 
-/** The rules for the paths. Tables that `found` has keep their numbers. Throws if the mask has too few bits. */
+/** Tables that `found` has keep their numbers. */
 export function returnRules(
   paths: readonly ReturnPath[],
   strictInterfaces: readonly string[],
-  found: ByFamily<Routing>,
+  found: Routing,
   numbers: ReturnNumbers,
-): { routing: ByFamily<Routing>; nft: string } {
-  const plans = { ipv4: new Plan(found.ipv4, numbers), ipv6: new Plan(found.ipv6, numbers) };
-  const { requestBit, lowestBit, compared, keep } = bitsOf(numbers.markMask);
-  const [sets, replies, requests]: [string[], string[], string[]] = [[], [], []];
-  const isStrict = (hop: NextHop): boolean => strictInterfaces.includes(hop.interface);
-  const strictHops = paths.flatMap(({ family, nextHops }) =>
-    family === "ipv4" ? nextHops.filter(isStrict) : [],
-  );
-
-  for (const same of Map.groupBy(
-    paths,
-    ({ family, nextHops }) => `${family} ${hopsText(nextHops)}`,
+): KernelState | { readonly error: string } {
+  const plan = new Plan(found, numbers);
+  const { lowestBit, compared, keep } = bitsOf(numbers.markMask);
+  const sets: Record<string, NftSet> = {};
+  const replies: string[] = [];
+  const requests: string[] = [];
+  const strictHops: NextHop[] = [];
+  for (const same of Map.groupBy(paths, ({ family, nextHops }) =>
+    JSON.stringify([family, sortedHops(nextHops)]),
   ).values()) {
     const [{ family, nextHops }] = same as [ReturnPath];
-    const table = plans[family].tableFor(nextHops);
+    const table = plan.tableFor(family, nextHops);
     const mark = (table - numbers.table) * lowestBit;
-    plans[family].addRules(`fwmark ${hex(mark)}/${hex(compared)}`, table);
+    plan.addRules(family, `fwmark ${hex(mark)}/${hex(compared)}`, table);
     const name = `${family}_${table}`;
-    const ranges = same.flatMap((path) => path.ranges);
-    const elements = ranges.map(({ first, last }) =>
-      first.value === last.value ? formatAddress(first) : `${formatAddress(first)}-${formatAddress(last)}`,
-    );
-    sets.push(
-      `set ${name} { type ${family}_addr; flags interval; auto-merge; elements = { ${[...new Set(elements)].join(", ")} }; }`,
+    sets[name] = nftSet(
+      `type ${family}_addr; flags interval;`,
+      mergeRanges(same.flatMap(({ ranges }) => ranges)).map(interval),
     );
     const isOfPath = `ct original ${family === "ipv4" ? "ip" : "ip6"} daddr @${name}`;
     replies.push(`${isOfPath} meta mark set ${keep} | ${hex(mark)} accept`);
-    for (const hop of family === "ipv4" ? nextHops.filter(isStrict) : [])
-      requests.push(`iifname "${hop.interface}" ${isOfPath} goto set_dscp`);
+    const strict = nextHops.filter((hop) => family === "ipv4" && strictInterfaces.includes(hop.interface));
+    requests.push(...strict.map((hop) => `iifname "${hop.interface}" ${isOfPath} goto set_dscp`));
+    strictHops.push(...strict);
   }
   if (strictHops.length > 0)
-    plans.ipv4.addRules(`tos ${hex(dscpBits << 2)}`, plans.ipv4.tableFor(strictHops));
-
-  const dscps = Array.from({ length: 64 }, (_, dscp) => ({
-    dscp,
-    mark: hex(requestBit + (dscp & dscpBits) * lowestBit),
-  }));
-  const isRequest = `meta mark & ${hex(requestBit)} != 0 goto restore_dscp`;
-  const chains = [
-    chain("replies", replies),
-    chain("prerouting", ["ct direction reply goto replies", ...requests], "filter", lastPriority),
+    plan.addRules("ipv4", `tos ${hex(dscpBits << 2)}`, plan.tableFor("ipv4", strictHops));
+  if (plan.isFull)
+    return { error: `--return-mark-mask has room for ${plan.tables.length} sets of gateways of each family` };
+  const isReply = "ct direction reply goto replies";
+  const chains = {
+    replies: { rules: replies },
+    prerouting: {
+      hook: { type: "filter", name: "prerouting", priority: lastPriority },
+      rules: [isReply, ...requests],
+    },
     // Replies of Pods on the host network, and the node's ICMP errors.
-    chain("output", ["ct direction reply goto replies"], "route", lastPriority),
-    ...(strictHops.length === 0
-      ? []
-      : [
-          chain(
-            "set_dscp",
-            dscps.map(
-              ({ dscp, mark }) =>
-                `ip dscp ${dscp} meta mark set ${keep} | ${mark} ip dscp set ${dscp | dscpBits} accept`,
-            ),
-          ),
-          chain(
-            "restore_dscp",
-            dscps.map(
-              ({ dscp, mark }) =>
-                `meta mark & ${hex(compared)} == ${mark} ip dscp ${dscp | dscpBits} ip dscp set ${dscp} meta mark set ${keep} accept`,
-            ),
-          ),
-          chain("forward", [isRequest], "filter", -lastPriority),
-          chain("input", [isRequest], "filter", -lastPriority),
-        ]),
-  ];
-  const table = paths.length > 0 ? [`table ${returnTable} {`, ...sets, ...chains, "}"] : [];
-  // Deleting a table that does not exist is an error.
+    output: { hook: { type: "route", name: "output", priority: lastPriority }, rules: [isReply] },
+    ...(strictHops.length > 0 && dscpChains(numbers.markMask)),
+  };
   return {
-    routing: plans,
-    nft: lines([`add table ${returnTable}`, `delete table ${returnTable}`, ...table]),
+    tables: new Map([["inet metallb_return", paths.length > 0 ? nftTable(sets, chains) : noTable]]),
+    policy: { routes: plan.routes, rules: plan.rules },
   };
 }
 
-class Plan implements Routing {
-  readonly tables = new Map<number, string>();
-  readonly rules = new Set<string>();
+function dscpChains(mask: number): Record<string, NftChain> {
+  const { requestBit, lowestBit, compared, keep } = bitsOf(mask);
+  const forEachDscp = (rule: (dscp: number, mark: string) => string): NftChain => ({
+    rules: Array.from({ length: 64 }, (_, dscp) =>
+      rule(dscp, hex(requestBit + (dscp & dscpBits) * lowestBit)),
+    ),
+  });
+  const afterRouting = (name: string): NftChain => ({
+    hook: { type: "filter", name, priority: -lastPriority },
+    rules: [`meta mark & ${hex(requestBit)} != 0 goto restore_dscp`],
+  });
+  return {
+    set_dscp: forEachDscp(
+      (dscp, mark) => `ip dscp ${dscp} meta mark set ${keep} | ${mark} ip dscp set ${dscp | dscpBits} accept`,
+    ),
+    restore_dscp: forEachDscp(
+      (dscp, mark) =>
+        `meta mark & ${hex(compared)} == ${mark} ip dscp ${dscp | dscpBits} ip dscp set ${dscp} meta mark set ${keep} accept`,
+    ),
+    forward: afterRouting("forward"),
+    input: afterRouting("input"),
+  };
+}
+
+class Plan {
+  readonly routes: KernelRoute[] = [];
+  readonly rules: RoutingRule[] = [];
+  /** The numbers that a mark can stand for. */
+  readonly tables: readonly number[];
+  isFull = false;
 
   constructor(
     private readonly found: Routing,
     private readonly numbers: ReturnNumbers,
-  ) {}
+  ) {
+    const { requestBit, lowestBit } = bitsOf(numbers.markMask);
+    const length = Math.min(requestBit / lowestBit - 1, returnTablesMax);
+    this.tables = Array.from({ length }, (_, at) => numbers.table + 1 + at);
+  }
 
-  tableFor(nextHops: readonly NextHop[]): number {
-    const text = hopsText(nextHops);
-    const { requestBit, lowestBit } = bitsOf(this.numbers.markMask);
-    const count = Math.min(requestBit / lowestBit - 1, returnTablesMax);
-    const all = Array.from({ length: count }, (_, at) => this.numbers.table + 1 + at);
+  tableFor(family: Family, hops: readonly NextHop[]): number {
+    const nextHops = sortedHops(hops);
+    const [planned, found] = [this, this.found].map(
+      ({ routes }) =>
+        new Map(
+          routes.filter((route) => route.family === family).map((route) => [route.table, route.nextHops]),
+        ),
+    );
     const table =
-      all.find((each) => (this.tables.get(each) ?? this.found.tables.get(each)) === text) ??
-      all.find((each) => !this.tables.has(each) && !this.found.tables.has(each)) ??
-      all.find((each) => !this.tables.has(each));
-    if (table === undefined)
-      throw new Error(`--return-mark-mask has room for ${count} sets of gateways of each family`);
-    this.tables.set(table, text);
-    return table;
+      this.tables.find((each) => isEqual(planned?.get(each) ?? found?.get(each), nextHops)) ??
+      this.tables.find((each) => !planned?.has(each) && !found?.has(each)) ??
+      this.tables.find((each) => !planned?.has(each));
+    if (table === undefined) this.isFull = true;
+    else if (!planned?.has(table))
+      this.routes.push({ family, prefix: family === "ipv4" ? "0.0.0.0/0" : "::/0", table, nextHops });
+    return table ?? 0;
   }
 
-  addRules(selector: string, table: number): void {
+  addRules(family: Family, selector: string, table: number): void {
     const { priority } = this.numbers;
-    this.rules.add(`priority ${priority} ${selector} table ${mainTable} suppress_prefixlength 0`);
-    this.rules.add(`priority ${priority + 1} ${selector} table ${table}`);
+    this.rules.push(
+      { family, priority, selector, table: mainTable, skipsDefault: true },
+      { family, priority: priority + 1, selector, table },
+    );
   }
 }
 
-/** Adds or deletes what `these` has and `others` lacks. */
-export function routingScript(
-  verb: "add" | "delete",
-  these: Routing,
-  others: Routing,
-  protocol: number,
-): string {
-  const routes = [...these.tables].flatMap(([table, hops]) => {
-    const [route, other] = [`default table ${table} protocol ${protocol}`, others.tables.get(table)];
-    if (verb === "delete") return other === undefined ? `route delete ${route}` : [];
-    // `add` fails if another program has a route there.
-    return other === hops ? [] : `route ${other === undefined ? "add" : "replace"} ${route} ${hops}`;
-  });
-  const rules = [...these.rules.difference(others.rules)].map(
-    (rule) => `rule ${verb} ${rule} protocol ${protocol}`,
-  );
-  return lines([...routes, ...rules]);
-}
-
-interface ListedHop {
-  readonly gateway?: string;
-  readonly via?: { readonly host: string };
-  readonly dev: string;
-}
-
-interface ListedRule {
-  readonly priority: number;
-  readonly protocol?: string;
-  readonly fwmark?: string;
-  readonly fwmask?: string;
-  readonly tos?: string;
-  readonly table?: string;
-  readonly suppress_prefixlen?: number;
-}
-
-/** Reads `ip -json -N` for the rules, and for the default routes of our protocol in all tables. Those in `main` are from BGP. */
-export function parseRouting(rules: string, routes: string, protocol: number): Routing {
-  const listedRoutes: (ListedHop & { table?: string; nexthops?: ListedHop[] })[] = JSON.parse(routes || "[]");
-  const listedRules: ListedRule[] = JSON.parse(rules || "[]");
-  const tables = listedRoutes
-    .filter(({ table = mainTable }) => Number(table) !== mainTable)
-    .map(({ table, nexthops, ...only }): [number, string] => [
-      Number(table),
-      hopsText(
-        (nexthops ?? [only]).map(({ gateway, via, dev }) => ({
-          address: gateway ?? via?.host ?? "",
-          interface: dev,
-        })),
-      ),
-    ]);
-  const ours = listedRules
-    .filter((rule) => Number(rule.protocol) === protocol && (rule.fwmark ?? rule.tos) !== undefined)
-    .map(({ priority, fwmark, fwmask = "0xffffffff", tos, table, suppress_prefixlen: suppressed }) => {
-      const selector = fwmark === undefined ? `tos ${hex(Number(tos))}` : `fwmark ${fwmark}/${fwmask}`;
-      return `priority ${priority} ${selector} table ${table}${suppressed === undefined ? "" : ` suppress_prefixlength ${suppressed}`}`;
-    });
-  return { tables: new Map(tables), rules: new Set(ours) };
-}
-
-function hopsText(nextHops: readonly NextHop[]): string {
-  const texts = nextHops.map(
-    ({ address, interface: name }) =>
-      `nexthop via ${address.includes(":") ? "inet6 " : ""}${address} dev ${name}`,
-  );
-  return [...new Set(texts)].sort().join(" ");
+function interval({ first, last }: AddressRange): string {
+  return first.value === last.value ? formatAddress(first) : `${formatAddress(first)}-${formatAddress(last)}`;
 }
 
 /** `keep` is the expression for the bits of other programs. */
@@ -230,20 +178,6 @@ function bitsOf(mask: number): { lowestBit: number; requestBit: number; compared
   };
 }
 
-/** With a type, the name is also the hook. */
-function chain(name: string, rules: readonly string[], type?: string, priority?: number): string {
-  return [
-    `chain ${name} {`,
-    ...(type ? [`type ${type} hook ${name} priority ${priority};`] : []),
-    ...rules,
-    "}",
-  ].join("\n");
-}
-
 function hex(value: number): string {
   return `0x${value.toString(16)}`;
-}
-
-function lines(all: readonly string[]): string {
-  return all.map((line) => `${line}\n`).join("");
 }

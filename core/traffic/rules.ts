@@ -1,27 +1,35 @@
 /*
- * The speaker's nftables tables, as scripts for `nft -f`. There is one for each family, because `dup` exists only there.
- * The chains never change: what differs between addresses is in sets, so a packet costs the same with any number of them.
+ * The tables that count the traffic of each address, and keep connections after a move. There is one for each family,
+ * because `dup` exists only there. The chains never change: what differs between addresses is in sets, so a packet costs
+ * the same with any number of them.
  */
+import type { AddressTraffic } from "#core/cluster/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
-import type { Family } from "#core/net/mod.ts";
 import {
-  chainLines,
-  elements,
+  type KernelState,
+  type NftChain,
+  type NftElement,
+  type NftSet,
+  type NftTable,
+  nftSet,
+  nftTable,
+  noTable,
+  type TableName,
+} from "#core/kernel/mod.ts";
+import type { Family } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import {
   families,
   familyOf,
   isIcmpError,
-  type NftScript,
   passedTtl,
   passOnRules,
-  removal,
   returnedTtl,
-  scriptOf,
-  timed,
   udpFlows,
   words,
 } from "./pass_on.ts";
 
-/** Addresses are in their canonical form. Times are steady ms; the kernel ends each rule by itself at its time. */
+/** Addresses are in their canonical form. The kernel ends each rule by itself at its time. */
 export interface TrafficRules {
   /** The addresses of all Services. */
   readonly counted: readonly string[];
@@ -33,24 +41,21 @@ export interface TrafficRules {
 export interface AddressRule {
   readonly address: string;
   /** Until then other nodes may pass packets on to this one. */
-  readonly receivesUntilMs?: number;
+  readonly receivesUntilMs?: SteadyMs;
   /** The gateway to the announcer. It gets unknown packets that clients still send here, or that have nowhere else to go. */
   readonly announcer?: string;
   /** Until `untilMs`, packets of connections that this node does not know go to the gateway. */
   readonly passOn?: {
     readonly gateway: string;
-    readonly untilMs: number;
+    readonly untilMs: SteadyMs;
     /** UDP has no first packet, so a flow counts as old if it is seen until then. Undefined: UDP is not passed on. */
-    readonly learnsUdpUntilMs?: number;
+    readonly learnsUdpUntilMs?: SteadyMs;
   };
 }
 
 export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
-/** The sets with a counter for each address. */
-export const counterSets = ["received", "sent", "opened", "passed"] as const;
-const timedSets = ["passing", "passing_udp", "learning_udp"] as const;
-const maps = ["gateways", "announcers"] as const;
+export const trafficTableNames: readonly TableName[] = families.map(tableOf);
 
 /** After conntrack (-200), which also joins fragments, and before kube-proxy's first chain (-110). */
 const preroutingPriority = -120;
@@ -61,87 +66,67 @@ const pingPriority = -105;
 /** After the node's firewall (0), which may prefer to be silent. */
 const forwardPriority = 10;
 
-function tableOf(family: Family): string {
+function tableOf(family: Family): TableName {
   return `${words[family].ip} metallb`;
 }
 
-/** The tables that these rules need; without rules, all that there can be. */
-export function tablesOf(rules?: TrafficRules): string[] {
-  const isUsed = (family: Family): boolean =>
-    rules?.counted.some((each) => familyOf(each) === family) ?? true;
-  return families.filter(isUsed).map(tableOf);
+export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
+  return {
+    tables: new Map(families.map((family) => [tableOf(family), trafficTable(family, rules, answersPing)])),
+  };
 }
 
-/** What the tables can do without. */
-export const features = ["passing", "ping", "refusal"] as const;
-export type Feature = (typeof features)[number];
-
-/** Changes nothing, and fails if the kernel lacks what the counters or the feature need. */
-export function featureTrial(feature?: Feature): NftScript[] {
-  const table = "ip metallb_trial";
-  const without = new Set(features.filter((each) => each !== feature));
-  return scriptOf(table, [...declarations("ipv4", table, without), `delete table ${table}`]);
-}
-
-/**
- * The transactions that lead to the wanted rules. `installed` is what the last ones installed. "unknown" keeps only the
- * UDP flows of the tables that exist, and "broken" keeps nothing.
- */
-export function rulesScripts(
-  installed: TrafficRules | "unknown" | "broken",
-  wanted: TrafficRules,
-  nowMs: number,
-  without: ReadonlySet<Feature> = new Set(),
-): NftScript[] {
-  return families.flatMap((family) => {
-    const table = tableOf(family);
-    const known = typeof installed === "string" ? undefined : installed;
-    const ours = (all: readonly string[] = []) => new Set(all.filter((each) => familyOf(each) === family));
-    const [before, after] = [ours(known?.counted), ours(wanted.counted)];
-    if (after.size === 0) return scriptOf(table, known && before.size === 0 ? [] : removal(table));
-    const isNew = before.size === 0;
-    const change = (set: string, had: Set<string>, has: Set<string>): string[] => [
-      ...(isNew ? [`flush set ${table} ${set}`] : []),
-      ...elements("delete", table, set, isNew ? [] : [...had.difference(has)]),
-      ...elements("add", table, set, [...(isNew ? has : has.difference(had))]),
-    ];
-    const moved = wanted.moved.filter(({ address }) => after.has(address));
-    return scriptOf(table, [
-      ...(installed === "broken" ? removal(table) : []),
-      ...(isNew ? declarations(family, table, without) : []),
-      ...[...counterSets, "addresses"].flatMap((set) => change(set, before, after)),
-      ...(isNew || known?.open !== wanted.open ? change("open", ours(known?.open), ours(wanted.open)) : []),
-      ...(isNew || known?.moved !== wanted.moved ? timedElements(table, moved, nowMs) : []),
-    ]);
-  });
-}
-
-function declarations(family: Family, table: string, without: ReadonlySet<Feature>): string[] {
+function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean): NftTable {
   const { type } = words[family];
-  return [
-    `add table ${table}`,
-    ...counterSets.map((set) => `add set ${table} ${set} { type ${type}; counter; }`),
-    `add set ${table} addresses { type ${type}; }`,
-    `add set ${table} open { type ${type} . inet_proto . inet_service; }`,
-    ...timedSets.map((set) => `add set ${table} ${set} { type ${type}; flags timeout; }`),
-    ...maps.map((map) => `add map ${table} ${map} { type ${type} : ${type}; flags timeout; }`),
-    udpFlows(family, table).declaration,
+  const ours = (all: readonly string[]): string[] => all.filter((each) => familyOf(each) === family);
+  const addresses = nftSet(`type ${type};`, ours(rules.counted));
+  if (!addresses.elements?.size) return noTable;
+  const counters = { ...addresses, declaration: `type ${type}; counter;` };
+  const moved = rules.moved.filter(({ address }) => addresses.elements?.has(address));
+  const timed = (types: string, elementOf: (rule: AddressRule) => NftElement): NftSet =>
+    nftSet(
+      `type ${types}; flags timeout;`,
+      moved
+        .map((rule) => [rule.address, elementOf(rule)] as const)
+        .filter(([, { untilMs }]) => untilMs !== undefined),
+    );
+  const { ping, ...chains } = chainsOf(family);
+  const sets = {
+    received: counters,
+    sent: counters,
+    opened: counters,
+    passed: counters,
+    addresses,
+    open: nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
+    // A node stays in the list for longer than those before it.
+    passing: timed(type, ({ receivesUntilMs, passOn }) => ({ untilMs: receivesUntilMs ?? passOn?.untilMs })),
+    passing_udp: timed(type, ({ passOn }) =>
+      passOn?.learnsUdpUntilMs === undefined ? {} : { untilMs: passOn.untilMs },
+    ),
+    learning_udp: timed(type, ({ passOn }) => ({ untilMs: passOn?.learnsUdpUntilMs })),
+    gateways: timed(`${type} : ${type}`, ({ passOn }) => ({
+      value: passOn?.gateway,
+      untilMs: passOn?.untilMs,
+    })),
+    announcers: timed(`${type} : ${type}`, ({ announcer: value, receivesUntilMs: untilMs }) =>
+      value ? { value, untilMs } : {},
+    ),
+    udp_flows: udpFlows(family).set,
     // The senders of the delivery check, whose packets and replies are not counted.
-    `add set ${table} checks { type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096; }`,
-    ...chainLines(table, chainsOf(family, without)),
-  ];
+    checks: nftSet(`type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096;`),
+  };
+  return nftTable(sets, answersPing && ping ? { ...chains, ping } : chains);
 }
 
 /** A lookup in a set with counters counts the packet. */
-function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typeof chainLines>[1] {
+function chainsOf(family: Family): Record<string, NftChain> {
   const { ip, ttl, icmp } = words[family];
-  const udp = udpFlows(family, "");
-  const sendBy = (map: (typeof maps)[number]): string =>
+  const udp = udpFlows(family);
+  const sendBy = (map: "gateways" | "announcers"): string =>
     `dup to ${ip} daddr map @${map} ${ip} daddr @passed drop`;
-  const of = <Chain>(feature: Feature, chain: Chain) => (without.has(feature) ? { rules: [] } : chain);
   return {
     prerouting: {
-      hook: `filter hook prerouting priority ${preroutingPriority}`,
+      hook: { type: "filter", name: "prerouting", priority: preroutingPriority },
       rules: [
         `${ttl} ${checkHopLimit} update @checks { ${ip} saddr . tcp sport } accept`,
         `${ip} daddr @received goto to_service`,
@@ -155,7 +140,8 @@ function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typ
         `ct state new meta l4proto { udp, sctp } ${ip} daddr @opened`,
       ],
     },
-    unknown: of("passing", {
+    unknown: {
+      feature: "passing",
       rules: [
         // Also a segment that does not fit an entry with its ports, which may be of a closed connection.
         "ct state new,invalid tcp flags & syn == 0 goto pass_on",
@@ -165,8 +151,9 @@ function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typ
         `${ip} daddr @learning_udp fib daddr . iif oif exists ${udp.learn}`,
         `${udp.isOld} goto pass_on`,
       ],
-    }),
-    pass_on: of("passing", {
+    },
+    pass_on: {
+      feature: "passing",
       rules: [
         // It is in a loop, because the speakers disagree for a moment. A repeated one will find its node.
         `${ttl} ${returnedTtl + 1} drop`,
@@ -175,14 +162,16 @@ function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typ
           `${ip} daddr @passing_udp ${sendBy("gateways")}`,
         ]),
       ],
-    }),
-    ping: of("ping", {
-      hook: `nat hook prerouting priority ${pingPriority}`,
+    },
+    ping: {
+      feature: "ping",
+      hook: { type: "nat", name: "prerouting", priority: pingPriority },
       rules: [`${icmp} type echo-request ${ip} daddr @addresses redirect`],
-    }),
+    },
     // No proxy has taken these packets, and they would go back to where they came from.
-    forward: of("refusal", {
-      hook: `filter hook forward priority ${forwardPriority}`,
+    forward: {
+      feature: "refusal",
+      hook: { type: "filter", name: "forward", priority: forwardPriority },
       rules: [
         "ct state != new accept",
         `${ip} daddr != @addresses accept`,
@@ -190,29 +179,38 @@ function chainsOf(family: Family, without: ReadonlySet<Feature>): Parameters<typ
         "meta l4proto tcp fib daddr . iif oif exists reject with tcp reset",
         "meta l4proto udp fib daddr . iif oif exists reject",
       ],
-    }),
+    },
     postrouting: {
-      hook: `filter hook postrouting priority ${postroutingPriority}`,
+      hook: { type: "filter", name: "postrouting", priority: postroutingPriority },
       rules: [`tcp flags & (syn | rst) != 0 ${ip} daddr . tcp dport @checks accept`, `${ip} saddr @sent`],
     },
   };
 }
 
-/** An element may have expired, and deleting it would be an error. So all are replaced. */
-function timedElements(table: string, moved: readonly AddressRule[], nowMs: number): string[] {
-  const until = ({ address }: AddressRule, untilMs?: number, value?: string): string[] =>
-    timed(address, untilMs, nowMs, value);
-  const elementOf: Record<(typeof timedSets | typeof maps)[number], (rule: AddressRule) => string[]> = {
-    // A node stays in the list for longer than those before it.
-    passing: (rule) => until(rule, rule.receivesUntilMs ?? rule.passOn?.untilMs),
-    passing_udp: (rule) =>
-      rule.passOn?.learnsUdpUntilMs === undefined ? [] : until(rule, rule.passOn.untilMs),
-    learning_udp: (rule) => until(rule, rule.passOn?.learnsUdpUntilMs),
-    gateways: (rule) => until(rule, rule.passOn?.untilMs, rule.passOn?.gateway),
-    announcers: (rule) => (rule.announcer ? until(rule, rule.receivesUntilMs, rule.announcer) : []),
-  };
-  return [...timedSets, ...maps].flatMap((name, at) => [
-    `flush ${at < timedSets.length ? "set" : "map"} ${table} ${name}`,
-    ...elements("add", table, name, moved.flatMap(elementOf[name])),
-  ]);
+/** The moves in a table that was found, without their rules for UDP and their announcer, which the speaker knows anew. */
+export function movesIn({ sets }: NftTable): AddressRule[] {
+  const moved = new Map<string, AddressRule>();
+  for (const [address, { untilMs }] of sets.get("announcers")?.elements ?? [])
+    moved.set(address, { address, receivesUntilMs: untilMs });
+  for (const [address, { value: gateway = "", untilMs = 0 }] of sets.get("gateways")?.elements ?? [])
+    moved.set(address, { ...moved.get(address), address, passOn: { gateway, untilMs } });
+  return [...moved.values()];
+}
+
+/** The addresses that had traffic, in a table that was found. */
+export function trafficIn({ sets }: NftTable): AddressTraffic[] {
+  return [...(sets.get("received")?.elements?.keys() ?? [])].flatMap((address) => {
+    const counted = (set: string) =>
+      sets.get(set)?.elements?.get(address)?.counter ?? { packets: 0, bytes: 0 };
+    if (counted("received").packets === 0) return [];
+    return {
+      address,
+      packetsReceived: counted("received").packets,
+      bytesReceived: counted("received").bytes,
+      packetsSent: counted("sent").packets,
+      bytesSent: counted("sent").bytes,
+      connections: counted("opened").packets,
+      packetsPassedOn: counted("passed").packets,
+    };
+  });
 }

@@ -1,9 +1,10 @@
 /** What `nft` is given, as files that can be read and reviewed. `UPDATE=1 bun test ./core/traffic` writes them. */
 import { expect, test } from "bun:test";
+import { difference, nftScript, noRouting } from "#core/kernel/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { bucketScripts, bucketTable } from "./bucket_rules.ts";
+import { bucketTable, bucketTables } from "./bucket_rules.ts";
 import { returnRules } from "./return_rules.ts";
-import { rulesScripts } from "./rules.ts";
+import { trafficTables } from "./rules.ts";
 
 const address = "192.0.2.1";
 const moved = {
@@ -28,24 +29,17 @@ const path = {
   ranges: [{ first: parseAddress(address), last: parseAddress("192.0.2.9") }],
   nextHops: [{ address: "192.0.2.254", interface: "eth1" }],
 };
-const none = { tables: new Map(), rules: new Set() };
-const numbers = { protocol: 109, table: 10_900, priority: 30_900, markMask: 0x3f };
+const numbers = { table: 10_900, priority: 30_900, markMask: 0x3f };
 
 const rulesets = {
-  counters: rulesScripts(
-    "unknown",
-    { counted: [address], open: [`${address} . tcp . 80`], moved: [moved] },
-    0,
-  )[0].text,
-  buckets: bucketScripts(
-    new Map(),
-    { node: "node1", interfaces: ["eth0"], ports: [port], untilMs: 600_000 },
-    0,
-  )[0].text,
-  return_paths: returnRules([path], [], { ipv4: none, ipv6: none }, numbers).nft,
+  counters: trafficTables({ counted: [address], open: [`${address} . tcp . 80`], moved: [moved] }, true),
+  buckets: bucketTables({ node: "node1", interfaces: ["eth0"], ports: [port], untilMs: 600_000 }),
+  return_paths: returnRules([path], [], noRouting, numbers),
 };
 
-test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (name, text) => {
+test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (name, wanted) => {
+  const { table, changes } = difference({}, wanted).find((each) => "table" in each);
+  const text = nftScript(table, changes, 0).replace(/ comment ".*"/g, "");
   const file = Bun.file(`${import.meta.dir}/rulesets/${name}.nft`);
   // Four buckets of each map are enough to read.
   const shown = text.replace(/((?:\d+ : [\d.]+, ){4}).* }/g, "$1… }");
@@ -54,11 +48,8 @@ test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (n
 });
 
 test("our routing rules match no mark of Cilium, which has its cluster's number in the same bits", () => {
-  const { rules } = returnRules([path], [], { ipv4: none, ipv6: none }, numbers).routing.ipv4;
-  const [value, mask] = /fwmark (\w+)\/(\w+)/
-    .exec([...rules][0])
-    .slice(1)
-    .map(Number);
+  const { rules } = returnRules([path], [], noRouting, numbers).policy;
+  const [value, mask] = /fwmark (\w+)\/(\w+)/.exec(rules[0].selector).slice(1).map(Number);
   for (const kind of [0x0200, 0x0a00, 0x0c00, 0x0f00])
     expect((0x1234_0000 | kind | value) & mask).not.toBe(value);
 });

@@ -11,13 +11,11 @@
 export type { Dial, Dialed } from "./dial.ts";
 export { peerSettings } from "./peer_settings.ts";
 export { Routes } from "./routes.ts";
-export { restartTimeSeconds } from "./settings.ts";
 export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
 export { BgpStatuses, openBgpStatuses } from "./statuses.ts";
 export type {
   BgpSpeakerOptions,
   MessageCounters,
-  PeerImport,
   PeerMetrics,
   PeerSettings,
   RouteDelivery,

@@ -147,11 +147,15 @@ export class PeerSession implements PairOwner {
     }
   }
 
+  /** Ends a restart that takes too long, and asks for routes that were over the limit. Call it every few seconds. */
   checkReceived(): void {
+    const { revision, isOverLimit } = this.received;
     const now = this.dependencies.clock.steady();
     this.received.tick(now);
     // A new session would withdraw our routes, which costs more than the missing ones.
     if (this.state.negotiated?.routeRefresh && this.received.takeRefresh(now)) this.#askForRoutes();
+    if (revision !== this.received.revision || isOverLimit !== this.received.isOverLimit)
+      this.dependencies.changed();
   }
 
   /** RFC 2918. A router that cannot send its routes again gets a new session. */

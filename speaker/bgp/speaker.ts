@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
+import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
@@ -11,7 +12,7 @@ import type { AcceptsPassword } from "./password_rotation.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
-import type { BgpSpeakerOptions, PeerImport, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
+import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { peerMetrics, routeDelivery, routeGroups, sessionRow } from "./views.ts";
 
@@ -154,14 +155,16 @@ export class BgpSpeaker {
       .filter(({ settings }) => settings.routeImport)
       .map((session) => {
         const { settings, received, address } = session;
-        const { name: peer, interface: device, enableGracefulRestart: isGraceful = false } = settings;
         return {
-          peer,
-          received,
+          peer: settings.name,
           address,
-          interface: device,
-          isGraceful,
-          tick: () => session.checkReceived(),
+          interface: settings.interface,
+          routes: [...received.routes.values()],
+          refused: [...received.refused.values()],
+          limit: settings.routeImport?.limit ?? 0,
+          isComplete: received.isComplete,
+          isOverLimit: received.isOverLimit,
+          restartMs: settings.enableGracefulRestart ? restartTimeSeconds * 1_000 : undefined,
         };
       });
   }
@@ -284,6 +287,7 @@ export class BgpSpeaker {
       return;
     }
     this.#addressTimer ??= setInterval(() => {
+      for (const session of this.#sessions.values()) session.checkReceived();
       const sessions = [...this.#sessions.values()].filter((session) => session.usesOtherAddresses);
       if (sessions.length === 0) return;
       const all = this.#dependencies.interfaceAddresses();

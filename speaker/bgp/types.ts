@@ -1,4 +1,3 @@
-import type { ReceivedRoutes } from "#core/bgp/accepted/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { RouteImport } from "#core/config/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
@@ -50,18 +49,6 @@ export interface PeerSettings {
   readonly bfdProfile?: string;
   /** Which of its routes the node may install. After a change the peer is asked to send them again. */
   readonly routeImport?: RouteImport;
-}
-
-/** A peer whose routes the node may install. */
-export interface PeerImport {
-  readonly peer: string;
-  readonly received: ReceivedRoutes;
-  readonly address: IpAddress | undefined;
-  readonly interface: string | undefined;
-  /** Its BGPPeer asks for graceful restart. */
-  readonly isGraceful: boolean;
-  /** Call it every few seconds: it ends a restart that takes too long, and asks for routes that were over the limit. */
-  tick(): void;
 }
 
 /** A peer whose address is known. */

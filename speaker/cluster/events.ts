@@ -33,8 +33,12 @@ export async function sendClusterEvents(
   });
   statuses.onIncumbent((service, node) => send({ type: "incumbent", service, node }));
   cluster.l2Statuses.subscribe({
-    changed: (status) =>
-      send({ type: "l2-status", service: status.service, addresses: announcedAddresses(status) }),
+    changed(status, previous) {
+      const [addresses, known] = [announcedAddresses(status), previous && announcedAddresses(previous)];
+      const added = addresses?.filter((address) => !known?.includes(address)) ?? [];
+      if (added.length > 0) send({ type: "announced-by", node: status.node, addresses: added });
+      send({ type: "l2-status", service: status.service, addresses });
+    },
     removed() {},
   });
 

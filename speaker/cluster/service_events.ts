@@ -8,6 +8,8 @@ interface Options {
   readonly node: string;
   /** By `namespace/name`. */
   service(key: string): ServiceView | undefined;
+  /** The BGPPeer with that name. */
+  peer(name: string): { namespace: string; uid?: string };
   readonly clock: Clock;
 }
 
@@ -92,6 +94,13 @@ export class ServiceEvents {
     const { phase, since: _, lastAt: __, ...params } = conflict;
     const message = reasonText(reason(`conflict.${phase}`, { ...params, node: this.#options.node }));
     for (const service of services) this.#record(service, "Warning", "addressConflict", message);
+  }
+
+  /** The one event that is on a BGPPeer. */
+  routesRefused(name: string, why: Reason): void {
+    const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", name, ...this.#options.peer(name) };
+    const event = why.code === "accept.limit" ? "routeLimitReached" : "routesNotInstalled";
+    this.#options.recorder.record(peer, "Warning", event, reasonText(why));
   }
 
   #record(service: string, type: "Normal" | "Warning", reason: string, message: string): void {

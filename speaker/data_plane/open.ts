@@ -29,7 +29,7 @@ export async function openDataPlane(
     heartbeatIntervalMs: options.ringIntervalMs ?? 150,
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
     excludedInterfaces: excluded.patterns,
-    hasNetAdmin: options.keepConnectionsMs !== undefined || undefined,
+    hasNetAdmin: options.netAdmin && true,
   });
 }
 

@@ -1,79 +1,83 @@
-import type { Clock } from "#clock/mod.ts";
+import { sleep } from "#clock/mod.ts";
 import type { AddressTraffic } from "#core/cluster/mod.ts";
-import {
-  type FoundRules,
-  isConnectionTo,
-  parseListing,
-  type TrafficRules,
-  tablesOf,
-} from "#core/traffic/mod.ts";
-import { countConntrack, type Logger, listNftTable } from "#io/mod.ts";
+import { isAbsent } from "#core/kernel/mod.ts";
+import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { trafficIn } from "#core/traffic/mod.ts";
+import type { Kernel } from "../kernel/mod.ts";
+import type { Connection } from "../options.ts";
+import { ebpfProxy } from "./ebpf_proxy.ts";
 
+const checkEveryMs = 5_000;
 /** The counters are read this often if no scrape asks for them, and less often with many addresses. */
 const readEveryMs = 15_000;
 const readEveryMsPerAddress = 10;
-/** A scrape gets figures of at most this age. */
+/** A scrape gets figures of at most this age, unless `nft` takes longer than the limit. */
 const freshMs = 1_000;
+const waitLimitMs = 2_000;
 /** A drained node is in use for this long after the last packet that a router sent to it. */
 const routedWithinMs = 15_000;
 
-interface Options {
-  changed(what: "counters"): void;
-  readonly log: Logger;
-  readonly clock: Clock;
-}
-
-export async function listTable(table: string, clock: Clock): Promise<FoundRules> {
-  return parseListing(await listNftTable(table), clock.steady());
-}
-
-/** What the kernel has counted. Its methods throw if the tables cannot be read. */
+/** What the kernel has counted. Figures that cannot be read stay as they are. */
 export class Counters {
   traffic: AddressTraffic[] = [];
-  /** Epoch ms. */
-  readAt: number | undefined;
+  readAt: WallMs | undefined;
+  /** Those that the node still serves, if it is drained. */
+  connections: number | undefined;
   #reading: Promise<void> | undefined;
-  #triedAt = -Infinity;
+  #triedAt: SteadyMs = -Infinity;
   /** While drained, by address: its count of packets, and when that last grew. */
-  readonly #received = new Map<string, { packets: number; grewAt: number }>();
+  readonly #received = new Map<string, { packets: number; grewAt: SteadyMs }>();
 
   constructor(
-    private readonly options: Options,
-    private readonly installed: () => TrafficRules | "unknown",
+    private readonly options: Connection,
+    private readonly kernel: Kernel,
+    private readonly wanted: Speaker["traffic"],
   ) {}
 
-  async refresh(ageMaxMs: number = freshMs): Promise<void> {
-    const { clock } = this.options;
-    if (clock.steady() - this.#triedAt < ageMaxMs) return;
-    this.#reading ??= this.#read().finally(() => {
-      [this.#reading, this.#triedAt] = [undefined, clock.steady()];
-    });
+  /** Until the speaker stops. */
+  async run(send: (event: SpeakerEvent) => void): Promise<void> {
+    const { clock, signal, version } = this.options;
+    for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
+      send({ type: "ebpf-proxy", proxy: await ebpfProxy() });
+      const drained = this.wanted.drainedAddresses(clock.steady());
+      const before = this.traffic;
+      await this.#refresh(
+        Math.max(drained ? 0 : readEveryMs, this.wanted.addressCount * readEveryMsPerAddress),
+      );
+      if (!drained) this.#received.clear();
+      const connections = drained && (await this.#connections(drained, this.#stillReceiving(before)));
+      if (connections !== this.connections) version.bump();
+      this.connections = connections;
+    }
+  }
+
+  async beforeScrape(): Promise<void> {
+    const done = new AbortController();
+    await Promise.race([this.#refresh(freshMs), sleep(this.options.clock, waitLimitMs, done.signal)]);
+    done.abort();
+  }
+
+  async #refresh(ageMaxMs: number): Promise<void> {
+    const { clock, log } = this.options;
+    if (clock.steady() - this.#triedAt < ageMaxMs || !this.wanted.isCounting) return;
+    this.#reading ??= this.#read()
+      .catch((error) => log.debug("cannot read the counters", { error: `${error}` }))
+      .finally(() => {
+        this.#reading = undefined;
+        this.#triedAt = clock.steady();
+      });
     await this.#reading;
   }
 
-  /** Reads them if it is time. Returns the connections that the node still serves, if it is drained. */
-  async check(drained: ReadonlySet<string> | undefined): Promise<number | undefined> {
-    const [installed, before] = [this.installed(), this.traffic];
-    const addresses = installed === "unknown" ? 0 : installed.counted.length;
-    await this.refresh(Math.max(drained ? 0 : readEveryMs, addresses * readEveryMsPerAddress));
-    if (!drained) this.#received.clear();
-    return drained && this.#connections(drained, this.#stillReceiving(before));
-  }
-
   async #read(): Promise<void> {
-    const installed = this.installed();
-    if (installed === "unknown") return;
     const traffic: AddressTraffic[] = [];
-    try {
-      for (const table of tablesOf(installed))
-        traffic.push(...(await listTable(table, this.options.clock)).traffic);
-    } catch (error) {
-      if (installed === this.installed()) throw error;
-      return;
-    }
+    for (const [name, table] of this.wanted.kernel()?.tables ?? [])
+      if (!isAbsent(table)) traffic.push(...trafficIn(await this.kernel.readTable(name)));
     // Unchanged counters are news too: the traffic has ended.
-    [this.traffic, this.readAt] = [traffic, this.options.clock.now()];
-    this.options.changed("counters");
+    this.traffic = traffic;
+    this.readAt = this.options.clock.now();
+    this.options.version.refresh(0);
   }
 
   /** Conntrack remembers for days the connections that a router has sent elsewhere, so over BGP only new packets count. */
@@ -95,7 +99,7 @@ export class Counters {
     const addresses = kept.union(receiving);
     if (addresses.size === 0) return 0;
     try {
-      const open = await countConntrack((line) => isConnectionTo(addresses, line));
+      const open = await this.kernel.countConnections(addresses);
       // Short requests may all have ended when conntrack is read.
       return Math.max(open, receiving.difference(kept).size);
     } catch (error) {

@@ -1,5 +1,2 @@
-/** The speaker's nftables tables and return paths: installs what core decides, and reads the counters. */
-
-export { type KernelPart, Reconciler } from "./reconciler.ts";
-export { ReturnPaths } from "./return_paths.ts";
-export { TrafficTables } from "./tables.ts";
+/** What a speaker with NET_ADMIN measures: its counters, a drained node's connections, and proxies that bypass its rules. */
+export { Counters } from "./counters.ts";

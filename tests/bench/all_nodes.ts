@@ -1,6 +1,8 @@
 /** `metallb.io/serve-from: all-nodes`: what three nodes send beside one, what passing a packet costs, and loading the tables. */
+
+import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { bucketScripts, bucketTable } from "#core/traffic/mod.ts";
+import { bucketTable, bucketTables } from "#core/traffic/mod.ts";
 import { must } from "../e2e/support/run.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
 import { LineProcess } from "../integration/harness/line_process.ts";
@@ -31,10 +33,10 @@ function install(tables: ReturnType<typeof bucketTable>[]): Promise<string> {
     table: each,
     learnsUdpUntilMs: 0,
   }));
-  return nft(
-    "A",
-    bucketScripts(new Map(), { node: "A", interfaces: ["eth0"], ports, untilMs: 600_000 }, 0)[0].text,
-  );
+  const wanted = bucketTables({ node: "A", interfaces: ["eth0"], ports, untilMs: 600_000 });
+  const found = { tables: new Map([["ip metallb_buckets", { ...noTable, isUnusable: true }]]) };
+  const [{ table: name, changes }] = difference(found, wanted);
+  return nft("A", nftScript(name, changes, 0));
 }
 
 function share(weights: readonly number[], addresses = 1): Promise<string> {

@@ -6,9 +6,10 @@
  */
 import { parseArgs } from "node:util";
 import { formatAddress } from "#core/net/mod.ts";
-import { noRules, rulesScripts, type TrafficRules } from "#core/traffic/mod.ts";
+import { noRules, type TrafficRules, trafficTables } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
+import { KernelDriver } from "../integration/harness/kernel_driver.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
 import { wholeNumber } from "../whole_number.ts";
 import { cleanUpOnSignal } from "./ending.ts";
@@ -28,6 +29,7 @@ const loads = {
 const lan = new L2Lan(["client", "node", "pod"]);
 const nft = (input: string): Promise<string> => must(lan.command("node", "nft", "-f", "-"), { input });
 const server = Bun.spawn(lan.command("pod", "iperf3", "--server"), { stdout: "ignore" });
+const driver = await new KernelDriver(lan.namespace("node")).start();
 cleanUpOnSignal(cleanUp);
 try {
   await measure();
@@ -39,7 +41,7 @@ function rulesFor(count: number, isMoved = false): TrafficRules {
   const counted = Array.from({ length: count }, (_, at) =>
     formatAddress({ family: "ipv4", value: 0x0a58_0000n + BigInt(at) }),
   );
-  const passOn = { gateway: "10.77.0.99", untilMs: 3_600_000 };
+  const passOn = { gateway: "10.77.0.99", untilMs: Date.now() + 3_600_000 };
   return {
     counted,
     open: counted.map((each) => `${each} . tcp . 5201`),
@@ -65,17 +67,8 @@ async function measure(): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const first = round % variants.length;
     for (const { rules, loadMs, rates } of [...variants.slice(first), ...variants.slice(0, first)]) {
-      loadMs.push(
-        (
-          await cost(() =>
-            nft(
-              rulesScripts("broken", rules, 0)
-                .map(({ text }) => text)
-                .join(""),
-            ),
-          )
-        ).wallMs,
-      );
+      await driver.want({ counters: trafficTables(noRules, true) });
+      loadMs.push((await cost(() => driver.want({ counters: trafficTables(rules, true) }))).wallMs);
       for (const [at, { flags, bitsPerUnit }] of Object.values(loads).entries())
         rates[at]?.push((await iperf(flags)) / bitsPerUnit);
     }
@@ -107,5 +100,6 @@ function iperf(flags: readonly string[]): Promise<number> {
 async function cleanUp(): Promise<void> {
   server.kill();
   await server.exited;
+  await driver.end();
   lan.remove();
 }

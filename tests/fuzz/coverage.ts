@@ -8,7 +8,7 @@ const decoders: Readonly<Record<string, string>> = {
     "core/membership/memberlist/{com*,encryption,fields,label,lzw,me[st]*,msgpack,stream,wire,settings_file}.ts",
   ring: "core/{membership/ring/wire,membership/ring/receiver,cluster/speaker_facts}.ts",
   DHCP: "core/dhcp/*",
-  netlink: "io/netlink_codec.ts",
+  netlink: "io/netlink_{codec,watch}.ts",
   configuration: "{core/config,core/input,core/schema,yaml,k8s/yaml,k8s/schema,cli/convert}/**",
   "objects and reviews": "{k8s/views/*,k8s/watch_stream.ts,server/webhooks/*}",
   "speaker states": "server/speaker_state.ts",

@@ -5,6 +5,7 @@ import { readRouterMessage, routerAdvertisement, routerSolicitation } from "#cor
 import { decodeDelivery, decodeSegment, encodeDelivery, encodeSegment, Sender } from "#core/delivery/mod.ts";
 import * as l2 from "#core/l2/mod.ts";
 import { addressToBytes, type IpAddress, macToBytes, parseAddress } from "#core/net/mod.ts";
+import { changedTables } from "#io/mod.ts";
 import { decodeNetlink, netlink } from "#io/netlink_codec.ts";
 import type { Choices } from "./choices.ts";
 import { damageBytes } from "./damage.ts";
@@ -233,5 +234,16 @@ fuzz("netlink", {
     // No length inside a message may reach into the next one.
     expect(messages).toEqual([...decodeNetlink(Uint8Array.from(first)), ...decodeNetlink(rest)]);
     return messages.length > 0;
+  },
+});
+
+fuzz("news of nftables", {
+  runs: 2_000,
+  generate: (choose) => ({ rest: damageBytes(choose, anyNetlinkMessage(choose)) }),
+  check({ rest }) {
+    const deletion = message(0x0a02, [10, 0, 0, 0, ...attribute(1, ascii("metallb"))]);
+    const [first, ...others] = changedTables(Uint8Array.of(...deletion, ...rest));
+    expect(first).toBe("ip6 metallb");
+    return others.length > 0;
   },
 });

@@ -1,6 +1,8 @@
 /** The routes and rules of `metallb.io/return-via` in the kernel. tests/cluster sends requests through them. */
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { must } from "../e2e/support/run.ts";
+import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { returnRules } from "#core/traffic/mod.ts";
+import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
@@ -9,21 +11,27 @@ const via = (...addresses: string[]) => addresses.map((address) => ({ address, i
 
 describe.skipIf(lacking !== undefined)(`return paths${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: L2Lan;
+  let driver: KernelDriver;
   beforeEach(() => {
     lan = new L2Lan(["node"]);
+    driver = new KernelDriver(lan.namespace("node"), 77);
   });
-  afterEach(() => lan?.remove());
+  afterEach(async () => {
+    await driver?.end();
+    lan?.remove();
+  });
 
   const ip = (command: string): string => lan.ip("node", ...command.split(" "));
-  const install = (paths: object, strict: string[] = []): Promise<string> =>
-    must(
-      lan.command(
-        "node",
-        process.execPath,
-        `${import.meta.dir}/harness/return_child.ts`,
-        JSON.stringify({ paths, strict }),
-      ),
-    );
+  /** As a speaker that starts. Returns its error. */
+  async function install(hops: object, strict: string[] = []): Promise<string> {
+    const paths = Object.entries(hops).map(([text, nextHops]) => {
+      const range = prefixToRange(parsePrefix(text));
+      return { family: range.first.family, ranges: [range], nextHops };
+    });
+    const { policy } = (await (await driver.start()).want({}, ["routes"])).found.routes;
+    const wanted = returnRules(paths, strict, policy, { table: 500, priority: 70, markMask: 0xf000_0000 });
+    return (await driver.want({ wanted })).parts.wanted.error ?? "";
+  }
   const listing = (): string =>
     ["-4", "-6"]
       .map((family) => ip(`${family} rule`) + ip(`${family} route show table all default`))

@@ -1,16 +1,17 @@
 /** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { isConnectionTo, parseTable, withoutFeatures } from "#core/kernel/mod.ts";
 import {
   type AddressRule,
-  bucketScripts,
   bucketTable,
-  isConnectionTo,
-  parseChains,
-  parseListing,
-  rulesScripts,
+  bucketTables,
+  movesIn,
+  trafficIn,
+  trafficTables,
 } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
+import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
 import { LineProcess } from "./harness/line_process.ts";
@@ -20,9 +21,8 @@ import type { TrafficCommand } from "./harness/traffic_child.ts";
 const lacking = cannotRun("nft", "conntrack", "tcpdump");
 const nodes = ["A", "B", "C"];
 const hourMs = 3_600_000;
-const textOf = (scripts: { text: string }[]) => scripts.map(({ text }) => text).join("");
-const rulesScript = (installed, wanted, nowMs, without?) =>
-  textOf(rulesScripts(installed, { open: [], ...wanted }, nowMs, without));
+/** The drivers' steady clocks are near the wall clock. */
+const inAnHour = Date.now() + hourMs;
 
 describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: L2Lan;
@@ -30,11 +30,23 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   const on = (node: string, ...argv: string[]) => must(lan.command(node, ...argv));
   const nft = (node: string, input: string) => must(lan.command(node, "nft", "-f", "-"), { input });
 
+  const drivers = new Map<string, KernelDriver>();
+  const want = async (node: string, parts: object) =>
+    expect(new Set(Object.values((await drivers.get(node).want(parts)).parts))).toEqual(new Set(["done"]));
+  const setRules = (node: string, rules: object) =>
+    want(node, { counters: trafficTables({ open: [], ...rules }, true) });
+  /** As a speaker that starts. */
+  const startWith = async (node: string, rules: object) => {
+    await drivers.get(node).start();
+    await setRules(node, rules);
+  };
+
   beforeAll(async () => {
     lan = new L2Lan([...nodes, "client"]);
     for (const name of [...nodes, "client"])
       children.set(name, new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`));
     for (const name of nodes) {
+      drivers.set(name, new KernelDriver(lan.namespace(name)));
       for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
         lan.sysctl(name, `net.${setting}=1`);
       await nft(
@@ -48,7 +60,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     }
   }, 60_000);
   afterAll(async () => {
-    for (const child of children.values()) await child.end();
+    for (const child of [...children.values(), ...drivers.values()]) await child.end();
     lan?.remove();
   });
 
@@ -61,9 +73,9 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       const target = what === "close" || what === "reset" ? {} : { address };
       return children.get("client")?.ask({ do: what, flow: `${family} ${round} ${flow}`, ...target, bytes });
     };
-    const found = async (node: string) =>
-      parseListing(await on(node, "nft", "--json", "list", "table", ip, "metallb"), 0);
-    const trafficOn = async (node: string) => (await found(node)).traffic[0];
+    const found = async (node: string, table = "metallb") =>
+      parseTable(await on(node, "nft", "--json", "--numeric-protocol", "list", "table", ip, table), 0);
+    const trafficOn = async (node: string) => trafficIn(await found(node))[0];
     const gatewayOf = (node: string) => (family === "ipv4" ? lan.address(node) : lan.address6(node));
     const connectionsOn = async (node: string) =>
       (await on(node, "conntrack", "--dump", "--family", family))
@@ -77,13 +89,13 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         const next = at < 0 ? undefined : list[at + 1];
         const rule: AddressRule = {
           address,
-          receivesUntilMs: at > 0 ? hourMs : undefined,
+          receivesUntilMs: at > 0 ? inAnHour : undefined,
           announcer: at > 0 ? gatewayOf(list[0] ?? "") : undefined,
           passOn: next
-            ? { gateway: gatewayOf(next), untilMs: hourMs, learnsUdpUntilMs: 0, ...passOn }
+            ? { gateway: gatewayOf(next), untilMs: inAnHour, learnsUdpUntilMs: 0, ...passOn }
             : undefined,
         };
-        await nft(node, rulesScript("unknown", { counted: [address], moved: [rule] }, 0));
+        await startWith(node, { counted: [address], moved: [rule] });
       }
       const mac = lan.mac(list[0] ?? "");
       lan.ip(list[0] ?? "", "neighbour", "flush", "to", address, "nud", "all");
@@ -141,16 +153,18 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     }
 
     test("a change of the rules lets no packet of an old flow through", async () => {
-      const passOn = { gateway: gatewayOf("B"), untilMs: hourMs, learnsUdpUntilMs: hourMs };
-      const rules = () => ({ counted: [address], moved: [{ address, passOn }] });
+      const passOn = { gateway: gatewayOf("B"), untilMs: inAnHour, learnsUdpUntilMs: inAnHour };
+      const rules = (turn) => ({
+        counted: [address],
+        moved: [{ address, passOn: { ...passOn, untilMs: inAnHour + turn } }],
+      });
       // Every second time as a speaker that starts.
-      const renew = (turn) => nft("A", rulesScript(turn % 2 ? "unknown" : rules(), rules(), 0));
+      const renew = (turn) => (turn % 2 ? startWith : setRules)("A", rules(turn));
       await renew(0);
       expect(await keptDuring(renew)).toBe(0);
     }, 30_000);
 
     describe("with buckets", () => {
-      const installed = new Map();
       const answers = async (what: "tcp" | "udp", stem: string, bytes?: number) => {
         const found: string[] = [];
         for (const flow of flows) found.push(await send(what, `${stem} ${flow}`, bytes));
@@ -174,14 +188,12 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
             table: bucketTable(members, isSticky),
             learnsUdpUntilMs,
           };
-          const rules = { node: own, interfaces: ["eth0"], ports: [port], untilMs: hourMs };
-          for (const { text } of bucketScripts(installed.get(own) ?? new Map(), rules, 0))
-            await nft(own, text);
-          installed.set(own, rules);
+          const rules = { node: own, interfaces: ["eth0"], ports: [port], untilMs: inAnHour };
+          await want(own, { buckets: bucketTables(rules) });
         }
       }
       afterAll(async () => {
-        for (const node of nodes) await nft(node, textOf(bucketScripts(new Map(), { ports: [] }, 0)));
+        for (const node of nodes) await want(node, { buckets: bucketTables({ ports: [] }) });
       });
 
       test("connections stay on their nodes, whichever node gets them and whichever speakers know of a change", async () => {
@@ -209,12 +221,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
 
       test("a speaker that starts lets no packet of another node through, and leaves no old chain", async () => {
         await weights("011");
-        const table = `${ip} metallb_buckets`;
-        const chains = async () =>
-          parseChains(await on("A", "nft", "--json", "--terse", `list table ${table}`));
+        const chains = async () => [...(await found("A", "metallb_buckets")).chains.keys()];
         const { length } = await chains();
         const restart = async (turn) => {
-          installed.set("A", new Map([[table, await chains()]]));
+          await drivers.get("A").start();
           await weights(turn % 4 < 2 ? "012" : "011", { where: "A" });
         };
         expect(await keptDuring(restart)).toBe(0);
@@ -245,7 +255,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         expect(servers(before)).toBe("BC");
         const counter = family === "ipv4" ? "IcmpInDestUnreachs" : "Icmp6InDestUnreachs";
         const errors = async () => JSON.parse(await on("C", "nstat", "-asjz", counter)).kernel[counter];
-        await weights("100", { learnsUdpUntilMs: hourMs });
+        await weights("100", { learnsUdpUntilMs: inAnHour });
         expect(await answers("udp", "old", 4_000)).toEqual(before);
         await weights("100");
         expect([await answers("udp", "old"), servers(await answers("udp", "new"))]).toEqual([before, "A"]);
@@ -262,9 +272,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     });
 
     test("without dup in the kernel, the counters still count", async () => {
-      const script = rulesScript("broken", { counted: [address], moved: [] }, 0, new Set(["passing"]));
-      expect(script).not.toContain("dup");
-      await nft("A", script);
+      const { tables } = trafficTables({ counted: [address], open: [], moved: [] }, true);
+      const lacking = [...tables].map(([name, table]) => [name, withoutFeatures(table, ["passing"])]);
+      await want("A", { counters: { tables: new Map(lacking) } });
+      expect(await on("A", "nft", "list", "table", ip, "metallb")).not.toContain("dup");
       await send("tcp", "one");
       expect((await trafficOn("A")).connections).toBe(1);
     });
@@ -330,8 +341,12 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     test("while two nodes pass on to each other, the TTL ends the loop", async () => {
       await send("tcp", "lost");
       await announcers(["B", "C"]);
-      const rule = { address, receivesUntilMs: hourMs, passOn: { gateway: gatewayOf("B"), untilMs: hourMs } };
-      await nft("C", rulesScript("unknown", { counted: [address], moved: [rule] }, 0));
+      const rule = {
+        address,
+        receivesUntilMs: inAnHour,
+        passOn: { gateway: gatewayOf("B"), untilMs: inAnHour },
+      };
+      await startWith("C", { counted: [address], moved: [rule] });
       await send("reset", "lost");
       await eventually(
         "the packet has gone round",
@@ -343,7 +358,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
 
     test("a UDP flow stays on its node with fragments and ICMP errors, and a later one is new", async () => {
       expect(await send("udp", "old")).toBe("A");
-      await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
+      await announcers(["B", "A"], { learnsUdpUntilMs: inAnHour });
       expect([await send("udp", "old", 4_000), await send("udp", "early", 4_000)]).toEqual(["A", "B"]);
       await announcers(["B", "A"]);
       expect([await send("udp", "old"), await send("udp", "new", 4_000)]).toEqual(["A", "B"]);
@@ -357,7 +372,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
 
     test("UDP is not passed on to a node that cannot serve it", async () => {
       await send("udp", "old");
-      await announcers(["B", "A"], { learnsUdpUntilMs: hourMs });
+      await announcers(["B", "A"], { learnsUdpUntilMs: inAnHour });
       expect(await send("udp", "old")).toBe("A");
       await announcers(["B", "A"], { learnsUdpUntilMs: undefined });
       expect(await send("udp", "old")).toBe("B");
@@ -366,12 +381,12 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     test("the next speaker finds the rules, and without one they end by themselves", async () => {
       await send("tcp", "old");
       await announcers(["B", "A"]);
-      expect((await found("A")).moved).toMatchObject([
-        { address, receivesUntilMs: expect.closeTo(hourMs, -5) },
+      expect(movesIn(await found("A"))).toMatchObject([
+        { address, receivesUntilMs: expect.closeTo(inAnHour - Date.now(), -5) },
       ]);
-      expect((await found("B")).moved).toMatchObject([{ address, passOn: { gateway: gatewayOf("A") } }]);
-      await announcers(["B", "A"], { untilMs: 1_000 });
-      await eventually("the rule has ended", async () => (await found("B")).moved.length === 0);
+      expect(movesIn(await found("B"))).toMatchObject([{ address, passOn: { gateway: gatewayOf("A") } }]);
+      await announcers(["B", "A"], { untilMs: Date.now() + 2_000 });
+      await eventually("the rule has ended", async () => movesIn(await found("B")).length === 0);
       expect(await send("tcp", "old")).toBe("cut");
     });
 
@@ -400,10 +415,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       const other = address.replace("200", "201");
       const rules = (...counted: string[]) => ({ counted, open: [], moved: [] });
       await send("udp", "one");
-      await nft("A", rulesScript(rules(address), rules(address, other), 0));
-      await nft("A", rulesScript(rules(address, other), rules(address), 0));
+      await setRules("A", rules(address, other));
+      await setRules("A", rules(address));
       expect(await trafficOn("A")).toMatchObject({ packetsReceived: 1 });
-      await nft("A", rulesScript(rules(address), rules(), 0));
+      await setRules("A", rules());
       expect(await on("A", "nft", "list", "tables")).toBe("table inet proxy\n");
     });
   });

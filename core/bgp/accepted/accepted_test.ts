@@ -1,8 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { peerAnnotations } from "#core/config/mod.ts";
+import { parseRoutes } from "#core/kernel/mod.ts";
 import { formatPrefix, parseAddress, parsePrefix } from "#core/net/mod.ts";
 import { ipv4Unicast } from "../codec/mod.ts";
-import { parseKernelRoutes, planRoutes, ReceivedRoutes, routeCommands } from "./mod.ts";
+import { planRoutes, ReceivedRoutes } from "./mod.ts";
 
 const importOf = (text, limit = 1_000) => ({
   filters: peerAnnotations.acceptRoutes.read({ annotations: { "metallb.io/accept-routes": text } }),
@@ -130,7 +131,7 @@ describe("the routes that a node installs", () => {
     { dst: "10.244.1.0/24", gateway: "192.168.1.12", dev: "eth0" },
     { dst: "172.16.0.0/12", gateway: "192.168.1.253", dev: "eth0", protocol: "109" },
   ];
-  const kernel = parseKernelRoutes({ ipv4: JSON.stringify(listing), ipv6: "" }, 109);
+  const kernel = parseRoutes([{ family: "ipv4", routes: JSON.stringify(listing), rules: "" }], 109);
   const cluster = {
     pods: ["10.244.1.0/24", "10.245.0.0/24"].map(parsePrefix),
     clusterIps: [parseAddress("10.96.0.1")],
@@ -157,7 +158,10 @@ describe("the routes that a node installs", () => {
     ["10.96.0.0/12", "accept.service-network"],
   ])("%s: %s", (prefix, code) => {
     const { routes, results } = plan(update([prefix]));
-    expect([results.get("p0")[0].why?.code, routes.has(prefix)]).toEqual([code, code === undefined]);
+    expect([results.get("p0")[0].why?.code, routes.some((route) => route.prefix === prefix)]).toEqual([
+      code,
+      code === undefined,
+    ]);
   });
 
   test.each(["10.9.9.9", "192.168.1.11"])("the next hop %s is refused", (via) => {
@@ -177,14 +181,21 @@ describe("the routes that a node installs", () => {
       update(["198.51.100.0/24"]),
       update(["198.51.100.0/24"], { via: "192.168.1.2", ...second }),
     );
-    expect(routes.get("198.51.100.0/24")).toEqual(hosts.map((host) => `via inet 192.168.1.${host} dev eth0`));
+    expect(routes[0].nextHops).toEqual(
+      hosts.map((host) => ({ address: `192.168.1.${host}`, interface: "eth0" })),
+    );
   });
 
   test("a link-local next hop is on the interface of the peer", () => {
     const { routes } = session("0.0.0.0/0 le 32", [update(["198.51.100.0/24"], { via: "fe80::1" })]);
     const planned = planRoutes([{ peer: "tor", interface: "eth1", routes: routes.values() }], [], cluster);
-    expect(routeCommands(new Map(), planned.routes, 109)).toBe(
-      "route add 198.51.100.0/24 proto 109 metric 4096 via inet6 fe80::1 dev eth1\n",
-    );
+    expect(planned.routes).toEqual([
+      {
+        family: "ipv4",
+        prefix: "198.51.100.0/24",
+        table: 254,
+        nextHops: [{ address: "fe80::1", interface: "eth1" }],
+      },
+    ]);
   });
 });

@@ -3,10 +3,8 @@
  *
  * ```ts
  * received.receive(update);
- * const plan = planRoutes([{ peer: "tor", received, address }], parseKernelRoutes(listings, 109), cluster);
- * await runIp(routeCommands(kernel, plan.routes, 109));
+ * const { routes } = planRoutes([{ peer: "tor", routes: [...received.routes.values()], address }], foreign, cluster);
  * ```
  */
-export { type KernelRoutes, parseKernelRoutes, routeCommands } from "./kernel_routes.ts";
-export { type ClusterNetworks, type Offer, planRoutes, type RoutePlan } from "./plan.ts";
+export { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "./plan.ts";
 export { ReceivedRoutes } from "./received_routes.ts";

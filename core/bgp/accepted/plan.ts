@@ -1,5 +1,12 @@
 /* Which of the received routes a node installs. The rule above all others: nothing that works today takes another way. */
 import {
+  type ForeignRoute,
+  type KernelRoute,
+  mainTable,
+  type NextHop,
+  sortedHops,
+} from "#core/kernel/mod.ts";
+import {
   compareAddress,
   formatAddress,
   formatPrefix,
@@ -11,16 +18,23 @@ import {
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { type PrefixKey, prefixKey } from "../rib/route.ts";
-import { type ForeignRoute, hopText, type OwnRoutes } from "./kernel_routes.ts";
-import type { ReceivedPath, ReceivedRoute } from "./received_routes.ts";
+import type { ReceivedPath, ReceivedRoute, ReceivedRoutes } from "./received_routes.ts";
 
 /** The matching routes of one peer. */
 export interface Offer {
   readonly peer: string;
-  readonly routes: Iterable<ReceivedRoute>;
+  readonly routes: readonly ReceivedRoute[];
   /** Link-local next hops are on this interface, or else on that of the peer's address. */
   readonly interface?: string;
   readonly address?: IpAddress;
+}
+
+/** All that a peer with `metallb.io/accept-routes` has sent. */
+export interface PeerImport extends Offer, Pick<ReceivedRoutes, "isComplete" | "isOverLimit"> {
+  readonly refused: readonly { readonly prefix: Prefix; readonly why: Reason }[];
+  readonly limit: number;
+  /** With graceful restart: for how long the router keeps our routes while the speaker restarts. */
+  readonly restartMs: number | undefined;
 }
 
 export interface ClusterNetworks {
@@ -29,7 +43,7 @@ export interface ClusterNetworks {
 }
 
 export interface RoutePlan {
-  readonly routes: OwnRoutes;
+  readonly routes: readonly KernelRoute[];
   /** By peer. A route without `why` is installed. */
   readonly results: ReadonlyMap<string, readonly { route: ReceivedRoute; why?: Reason }[]>;
 }
@@ -56,16 +70,17 @@ export function planRoutes(
         peer: offer.peer,
         route,
         path: route.path,
-        hop: hop ?? "",
+        hop,
         why: whyHarmful(route.prefix) ?? noHop,
       };
     }),
   );
-  const routes = new Map<string, string[]>();
+  const routes: KernelRoute[] = [];
   const usable = all.filter(({ why }) => !why);
   for (const [prefix, rivals] of Map.groupBy(usable, ({ route }) => formatPrefix(route.prefix))) {
     const best = bestOf(rivals);
-    routes.set(prefix, [...new Set(best.map(({ hop }) => hop))].sort());
+    const nextHops = sortedHops(best.flatMap(({ hop }) => hop ?? []));
+    routes.push({ family: prefix.includes(":") ? "ipv6" : "ipv4", prefix, table: mainTable, nextHops });
     for (const rival of rivals)
       if (!best.includes(rival)) rival.why = reason("accept.better-path", { peer: best[0]?.peer ?? "" });
   }
@@ -92,7 +107,7 @@ function hopOf(
   { nextHops }: ReceivedPath,
   offer: Offer,
   links: PrefixTable<ForeignRoute>,
-): string | undefined {
+): NextHop | undefined {
   const linkOf = (address: IpAddress | undefined): ForeignRoute | undefined =>
     address && links.around({ address, length: 128 });
   for (const address of nextHops) {
@@ -100,7 +115,7 @@ function hopOf(
     const device = prefixContains(linkLocal, address)
       ? (offer.interface ?? linkOf(offer.address)?.device)
       : link?.device;
-    if (device !== undefined && link?.source !== text) return hopText(text, device);
+    if (device !== undefined && link?.source !== text) return { address: text, interface: device };
   }
   return undefined;
 }

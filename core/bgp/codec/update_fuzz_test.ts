@@ -5,6 +5,7 @@ import { formatPrefix } from "#core/net/mod.ts";
 import { attributesByCode } from "./attribute_table.ts";
 import { BgpError, type BgpMessage, decodeMessage, describeMessage, encodeMessage } from "./mod.ts";
 import {
+  type AttributeBytes,
   asn,
   bytesOf,
   codes,
@@ -12,7 +13,6 @@ import {
   known,
   mandatory,
   outcome,
-  type Part,
   partOf,
   updateOf,
   wide,
@@ -153,7 +153,7 @@ describe("UPDATEs with several damaged parts", () => {
   });
   type Bend = { at: number; how: string; value: number };
 
-  function bendAll(parts: Part[], bends: readonly Bend[]): void {
+  function bendAll(parts: AttributeBytes[], bends: readonly Bend[]): void {
     for (const { at, how, value } of bends) {
       const index = at % Math.max(1, parts.length);
       const part = parts[index];

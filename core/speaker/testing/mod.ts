@@ -1,4 +1,13 @@
+import type { NetAdminSettings } from "../part.ts";
 import { type KernelTables, Speaker, type SpeakerSettings } from "../speaker.ts";
+
+/** The defaults of the flags. */
+export const netAdmin: NetAdminSettings = {
+  keepConnectionsMs: 3_600_000,
+  answersPing: true,
+  routeProtocol: 109,
+  returnNumbers: { table: 10_900, priority: 30_900, markMask: 0x3f },
+};
 
 /** The speaker of node1, which starts without waiting for heartbeats. */
 export function testSpeaker(

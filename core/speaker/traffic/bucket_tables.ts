@@ -5,11 +5,14 @@ import {
   type Moment,
   type NodeFacts,
 } from "#core/cluster/mod.ts";
+import { emptied, type KernelState } from "#core/kernel/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type Advertisements,
   type BucketRules,
   bucketOwners,
   bucketTable,
+  bucketTables,
   gatewayTo,
   keepersOf,
   membersOf,
@@ -19,16 +22,18 @@ import {
   shareOf,
 } from "#core/traffic/mod.ts";
 import type { Announcements } from "../announcements.ts";
+import type { NetAdminSettings, Part } from "../part.ts";
 
 /** Only UDP flows that send within this time after a change are passed on, so that later ones depend on no other node. */
 export const udpLearningMs = 10_000;
 /** The kernel ends the rules after this time. They are renewed after half of it. */
 const lifeMs = 600_000;
 
-interface Settings {
+export interface TrafficSettings {
   readonly nodeName: string;
   readonly ignoreExcludeLabel: boolean;
-  readonly keepConnectionsMs?: number;
+  /** Without it there are no rules. */
+  readonly netAdmin?: NetAdminSettings;
 }
 
 /** The other nodes that this one can pass packets to, and itself. */
@@ -41,26 +46,42 @@ interface Group {
  * This node's tables for the Services with `metallb.io/serve-from: all-nodes`. They depend on no history, so a speaker
  * that starts has the same as the others. A change of a Service costs its addresses, and one of a node all such Services.
  */
-export class BucketTables {
+export class BucketTables implements Part {
   readonly #services = new Map<string, readonly PortRule[]>();
-  /** Services that have lost the annotation, and until when their connections are still looked for; steady ms. */
-  readonly #ending = new Map<string, number>();
-  /** Services with a node whose first Pod is new, and when that changes; steady ms. */
-  readonly #young = new Map<string, number>();
+  /** Services that have lost the annotation, and until when their connections are still looked for. */
+  readonly #ending = new Map<string, SteadyMs>();
+  /** Services with a node whose first Pod is new, and when that changes. */
+  readonly #young = new Map<string, SteadyMs>();
   readonly #outdated = new Set<string>();
   #config: Advertisements = { l2Advertisements: [], bgpAdvertisements: [] };
   #nodes: readonly NodeFacts[] = [];
   readonly #groups = new Map<boolean, Group>();
   #rules: BucketRules | undefined;
+  #wanted: KernelState | undefined;
+  #lacksDup = false;
 
   constructor(
-    private readonly settings: Settings,
+    private readonly settings: TrafficSettings,
     private readonly announcements: Pick<Announcements, "announced" | "holdersOf">,
   ) {}
 
   /** Undefined until the first {@link update}. */
   get rules(): BucketRules | undefined {
     return this.#rules;
+  }
+
+  kernel(): KernelState | undefined {
+    return this.#wanted;
+  }
+
+  leftBehind(): KernelState | undefined {
+    return this.#wanted;
+  }
+
+  /** The kernel cannot pass packets on. */
+  giveUp(): void {
+    if (!this.#lacksDup) this.#wanted &&= emptied(this.#wanted);
+    this.#lacksDup = true;
   }
 
   /** Call {@link serviceChanged} for all Services too. */
@@ -90,7 +111,7 @@ export class BucketTables {
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#services.size === 0) return Infinity;
     return Math.min(
       (this.#rules?.untilMs ?? 0) - lifeMs / 2,
@@ -119,13 +140,10 @@ export class BucketTables {
     this.#outdated.clear();
     const interfaces = this.#services.size > 0 ? this.#interfaces() : [];
     const isDue = this.#services.size > 0 && (this.#rules?.untilMs ?? 0) - lifeMs / 2 <= now.steadyMs;
-    if (isChanged || isDue || !isEqual(interfaces, this.#rules?.interfaces))
-      this.#rules = {
-        node,
-        interfaces,
-        ports: [...this.#services.values()].flat(),
-        untilMs: now.steadyMs + lifeMs,
-      };
+    if (!isChanged && !isDue && isEqual(interfaces, this.#rules?.interfaces)) return;
+    const ports = [...this.#services.values()].flat();
+    this.#rules = { node, interfaces, ports, untilMs: now.steadyMs + lifeMs };
+    this.#wanted = bucketTables({ ...this.#rules, ports: this.#lacksDup ? [] : ports }, this.#wanted);
   }
 
   #rulesOf(key: string, before: readonly PortRule[], now: Moment): PortRule[] {
@@ -140,7 +158,7 @@ export class BucketTables {
       ),
     );
     const isWanted = holders.flat().some(isOn);
-    const endsAtMs = this.#ending.get(key) ?? now.steadyMs + (settings.keepConnectionsMs ?? 0);
+    const endsAtMs = this.#ending.get(key) ?? now.steadyMs + (settings.netAdmin?.keepConnectionsMs ?? 0);
     for (const times of [this.#ending, this.#young]) times.delete(key);
     if (!service || (!isWanted && (before.length === 0 || endsAtMs <= now.steadyMs))) return [];
     if (!isWanted) this.#ending.set(key, endsAtMs);

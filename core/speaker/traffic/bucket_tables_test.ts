@@ -3,9 +3,10 @@ import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
+import { noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { proxyDelayMs } from "#core/traffic/mod.ts";
-import { testSpeaker } from "../testing/mod.ts";
+import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { joinDelayMs, restartLimitMs } from "./passing_nodes.ts";
 
 const names = ["node1", "node2", "node3"];
@@ -47,11 +48,11 @@ const pods = (name: string, byNode: object) => ({
 class Node1 {
   readonly speaker;
   nowMs = 1_000;
-  rules;
+  order;
   answers = 0;
 
   constructor(first: object[] = [], settings = {}) {
-    this.speaker = testSpeaker({ keepConnectionsMs: 60_000, ...settings });
+    this.speaker = testSpeaker({ netAdmin: { ...netAdmin, keepConnectionsMs: 60_000 }, ...settings });
     this.play(
       ...[service("web"), pods("web", { node1: {}, node2: { count: 2 }, node3: {} }), configWith({})],
       { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
@@ -64,6 +65,10 @@ class Node1 {
     );
   }
 
+  get rules() {
+    return this.speaker.traffic.buckets.rules;
+  }
+
   get now() {
     return { wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
   }
@@ -72,7 +77,7 @@ class Node1 {
     for (const action of [...events, { type: "tick" }].flatMap((event) =>
       this.speaker.apply(event, this.now),
     )) {
-      if (action.do === "set-buckets") this.rules = action.rules;
+      if (action.do === "set-kernel") this.order = action;
       if (action.do === "answer") this.answers = action.addresses.length;
     }
     return this;
@@ -160,7 +165,12 @@ test("the rules are renewed before the kernel ends them", () => {
 test("a speaker that starts announces only when its table is in place", () => {
   const own = new Node1([pods("web", { node1: {} })], { hasDataPlane: true });
   expect([own.weights, own.answers]).toEqual([["1--"], 0]);
-  expect(own.play({ type: "buckets-set" }).answers).toBe(1);
+  const found = { "ip metallb": noTable, "ip6 metallb": noTable };
+  expect(own.play({ type: "kernel-found", found }).answers).toBe(0);
+  expect(
+    own.play({ type: "kernel", revision: own.order.revision, parts: { buckets: "done" }, lacking: [] })
+      .answers,
+  ).toBe(1);
 });
 
 test("Local Services with different Pods share an address, if every speaker can pass on", () => {

@@ -1,4 +1,5 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Members } from "../members/members.ts";
 
 /** A node whose speaker has stopped still forwards packets, unless it is shutting down. */
@@ -6,11 +7,11 @@ export const restartLimitMs = 30_000;
 /** A node that joins gets new connections only after this time: by then every other node looks for them there. */
 export const joinDelayMs = 2_000;
 
-/** The nodes that packets can be passed to: those whose rules are in place, also while their speaker restarts. Times are steady ms. */
+/** The nodes that packets can be passed to: those whose rules are in place, also while their speaker restarts. */
 export class PassingNodes {
   /** Infinity while its speaker says so. */
-  readonly #untilMs = new Map<string, number>();
-  readonly #joiningUntilMs = new Map<string, number>();
+  readonly #untilMs = new Map<string, SteadyMs>();
+  readonly #joiningUntilMs = new Map<string, SteadyMs>();
   #isFirst = true;
 
   constructor(
@@ -18,12 +19,12 @@ export class PassingNodes {
     private readonly members: Pick<Members, "get">,
   ) {}
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(...this.#untilMs.values(), ...this.#joiningUntilMs.values());
   }
 
   /** With this node. One that has just joined is listed without `passesOn`, so that it has no weight yet. */
-  among(nodes: readonly NodeFacts[], now: number): NodeFacts[] {
+  among(nodes: readonly NodeFacts[], now: SteadyMs): NodeFacts[] {
     const before = new Map(this.#untilMs);
     this.#untilMs.clear();
     for (const { name, hasSpeaker, facts, isShuttingDown } of nodes) {

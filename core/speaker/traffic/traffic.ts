@@ -1,18 +1,24 @@
-import { isEqual, type Moment, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual, type Moment, type NetAdminState, type NodeFacts } from "#core/cluster/mod.ts";
+import { emptied, type KernelState, type TableName } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type AddressRule,
   type Advertisements,
   gatewayTo,
+  movesIn,
   noRules,
   portKey,
   RecentAnnouncers,
+  trafficTableNames,
+  trafficTables,
 } from "#core/traffic/mod.ts";
 import type { Announcements } from "../announcements.ts";
 import type { OwnedAddress } from "../data_plane.ts";
-import type { SpeakerAction } from "../events.ts";
+import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import type { Members } from "../members/members.ts";
-import { BucketTables, udpLearningMs } from "./bucket_tables.ts";
+import type { KernelArea, Part, View } from "../part.ts";
+import { BucketTables, type TrafficSettings, udpLearningMs } from "./bucket_tables.ts";
 import { PassingNodes, restartLimitMs } from "./passing_nodes.ts";
 
 /** An address waits for its rules no longer than this. The old announcer answers meanwhile, for 10 s at most. */
@@ -25,26 +31,20 @@ interface HeldAddress {
   /** The node that still serves it. */
   readonly from: string;
   readonly revision: number;
-  readonly untilMs: number;
+  readonly untilMs: SteadyMs;
   /** If this node stands in for that one, it goes on with that. */
   readonly order: OwnedAddress | undefined;
 }
 
-export interface TrafficSettings {
-  readonly nodeName: string;
-  readonly ignoreExcludeLabel: boolean;
-  /** For how long after a move connections are kept; undefined without NET_ADMIN, when there are no rules. */
-  readonly keepConnectionsMs?: number;
-}
-
-/**
- * Decides this node's nftables rules, and holds an address back from the data plane until they are in place. Times are
- * steady ms.
- */
-export class Traffic {
+/** The part with the counters and the moves. It holds an address back from the data plane until its rules are in place. */
+export class Traffic implements Part {
+  /** Undefined without NET_ADMIN. */
+  state: NetAdminState | undefined;
+  /** Until then the counters are those of the previous speaker. */
+  isCounting = false;
   readonly buckets: BucketTables;
   readonly #node: string;
-  readonly #isOn: boolean;
+  readonly #answersPing: boolean;
   readonly #announcers: RecentAnnouncers;
   readonly #counted = new Set<string>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
@@ -53,18 +53,21 @@ export class Traffic {
   /** The addresses that have buckets, and need no list of announcers. */
   #shared: ReadonlySet<string> = new Set();
   /** Until when the start waits for the first buckets. */
-  #startAtMs: number | undefined;
+  #startAtMs: SteadyMs | undefined;
   /** By Service: the ports on its addresses. */
   readonly #open = new Map<string, readonly string[]>();
   readonly #changedServices = new Set<string>();
   #rules = noRules;
-  /** Of the last "set-rules"; 0 until the first decision. */
-  #revision = 0;
+  /** Undefined until the first decision. */
+  #wanted: KernelState | undefined;
+  /** Whether the kernel has had this speaker's buckets, and whether other nodes may pass packets to it. */
+  #hadBuckets = false;
+  #passesOn = false;
   #isOutdated = false;
-  /** The rules of the previous speaker on this node, until the first decision. */
-  #found: readonly AddressRule[] = [];
+  /** The rules of the previous speaker on this node: undefined until they are read, and empty after the next decision. */
+  #found: readonly AddressRule[] | undefined;
   /** Earlier announcers whose speaker has stopped, and since when. */
-  #stopped = new Map<string, number>();
+  #stopped = new Map<string, SteadyMs>();
   readonly #held = new Map<string, HeldAddress>();
   #answer: Answer | undefined;
 
@@ -73,21 +76,41 @@ export class Traffic {
     private readonly announcements: Announcements,
     private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
     private readonly actions: SpeakerAction[],
+    /** Passes the shares on, and returns the revision that has them, unless they are in place. */
+    private readonly updateKernel: () => number | undefined,
   ) {
-    const { nodeName, keepConnectionsMs } = settings;
+    const { nodeName, netAdmin } = settings;
     this.buckets = new BucketTables(settings, announcements);
     this.#passing = new PassingNodes(nodeName, members);
     this.#node = nodeName;
-    this.#isOn = keepConnectionsMs !== undefined;
-    this.#announcers = new RecentAnnouncers(nodeName, keepConnectionsMs ?? 0);
+    this.#answersPing = netAdmin?.answersPing ?? false;
+    this.state = netAdmin && { keepConnectionsMs: netAdmin.keepConnectionsMs };
+    this.#announcers = new RecentAnnouncers(nodeName, netAdmin?.keepConnectionsMs ?? 0);
   }
 
-  found(moved: readonly AddressRule[]): void {
-    this.#found = moved;
+  get reads(): readonly KernelArea[] {
+    return this.state && !this.#found ? trafficTableNames : [];
+  }
+
+  decide({ found }: View): void {
+    const tables = this.reads.flatMap((area) => found[area as TableName] ?? []);
+    if (tables.length === trafficTableNames.length) this.#found = tables.flatMap(movesIn);
+  }
+
+  kernel(): KernelState | undefined {
+    return this.#wanted;
+  }
+
+  /** The tables stay during a move, and while nodes share a Service. */
+  leftBehind(now: SteadyMs): KernelState | undefined {
+    const isMoving = this.#rules.moved.some(
+      ({ receivesUntilMs = now, passOn }) => Math.max(receivesUntilMs, passOn?.untilMs ?? now) > now,
+    );
+    return isMoving || this.#shared.size > 0 ? this.#wanted : this.#wanted && emptied(this.#wanted);
   }
 
   setConfig(config: Advertisements): void {
-    if (!this.#isOn) return;
+    if (!this.state) return;
     this.buckets.setConfig(config);
     for (const service of [...this.announcements.services(), ...this.#open.keys()])
       this.serviceChanged(service);
@@ -95,30 +118,27 @@ export class Traffic {
 
   /** The Service or its endpoints. */
   serviceChanged(service: string): void {
-    if (!this.#isOn) return;
+    if (!this.state) return;
     this.buckets.serviceChanged(service);
     this.#changedServices.add(service);
   }
 
   /** A speaker that starts announces only when this is true: traffic that it attracts may belong to other nodes. */
   prepare(nodes: readonly NodeFacts[], now: Moment): boolean {
-    if (!this.#isOn) return true;
+    if (!this.state) return true;
     this.#startAtMs ??= now.steadyMs + rulesLimitMs;
     this.#updateBuckets(nodes, now);
-    return this.#shared.size === 0 || now.steadyMs >= this.#startAtMs;
-  }
-
-  bucketsInstalled(): void {
-    this.#startAtMs = -Infinity;
+    this.updateKernel();
+    return (this.#found && (this.#shared.size === 0 || this.#hadBuckets)) || now.steadyMs >= this.#startAtMs;
   }
 
   /** Another node's ServiceL2Status has begun to name these addresses. */
-  announcedBy(node: string, addresses: readonly string[], now: number): void {
+  announcedBy(node: string, addresses: readonly string[], now: SteadyMs): void {
     // About itself this node knows better, and sooner.
-    if (!this.#isOn || node === this.#node) return;
+    if (!this.state || node === this.#node) return;
     for (const address of addresses) {
       const current = this.#announcers.current(address);
-      if (current === node || (this.#revision > 0 && !this.#counted.has(address))) continue;
+      if (current === node || (this.#wanted && !this.#counted.has(address))) continue;
       this.#announcers.announced(address, node, now);
       if (this.#isElected(address)) this.#announcers.announced(address, this.#node, now);
       this.#isOutdated ||= this.#isElected(address) || this.#announcers.own(address) !== undefined;
@@ -129,13 +149,13 @@ export class Traffic {
    * The handover has ended. Until then this node's rules stay as they are: the next announcer may not have its own yet,
    * and would reset what it is sent.
    */
-  released(address: string, to: string, now: number): void {
+  released(address: string, to: string, now: SteadyMs): void {
     if (!this.#isElected(address)) this.announcedBy(to, [address], now);
   }
 
   /** Call it with the changes of each decision, before they reach the data plane. */
   decided(changes: readonly Layer2Change[], nodes: readonly NodeFacts[], moment: Moment): void {
-    if (!this.#isOn) return;
+    if (!this.state) return;
     const now = moment.steadyMs;
     this.#updateBuckets(nodes, moment);
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
@@ -149,32 +169,52 @@ export class Traffic {
       const from = this.#follow(change, now);
       if (from !== undefined) arrivals.set(address, from);
     }
-    for (const rule of this.#found) this.#continue(rule);
-    this.#found = [];
+    for (const rule of this.#found ?? []) this.#continue(rule);
+    this.#found &&= [];
     this.#update(now, isCountedChanged ? [...this.#counted] : this.#rules.counted, this.#openPorts());
     this.#hold(arrivals, now);
     this.#release(({ from }) => !this.#isUp(from));
   }
 
-  /** `nft` has ended, whether it succeeded or not. */
-  installed(revision: number): void {
+  /** An address waits for its rules only until they have been tried. */
+  applied({
+    revision,
+    parts: { buckets, counters },
+    lacking,
+  }: Extract<SpeakerEvent, { type: "kernel" }>): void {
     this.#release((held) => held.revision <= revision);
+    const lacksDup = lacking.includes("passing") || undefined;
+    if (lacksDup) this.buckets.giveUp();
+    this.#hadBuckets ||= buckets !== undefined;
+    this.isCounting ||= counters === "done";
+    const failed = [lacksDup ? "done" : buckets, counters].find((result) => typeof result === "object");
+    this.#report({ problem: failed?.error, lacksDup });
+  }
+
+  setEbpfProxy(ebpfProxy: string | undefined): void {
+    this.#report({ ebpfProxy });
+  }
+
+  /** How many addresses are counted. */
+  get addressCount(): number {
+    return this.#counted.size;
   }
 
   /** When to call {@link decided} again, although nothing has changed. */
-  nextDecision(): number {
+  nextDecision(): SteadyMs {
     return Math.min(this.buckets.nextDeadline(), this.#passing.nextDeadline());
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#isOutdated) return -Infinity;
     const [first] = this.#held.values();
     return Math.min(first?.untilMs ?? Infinity, Math.min(...this.#stopped.values()) + restartLimitMs);
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
     this.#update(now, this.#rules.counted, this.#rules.open);
+    this.updateKernel();
     const { size } = this.#held;
     this.#release(({ untilMs }) => untilMs <= now);
     const message = "nft takes too long; announcing without its rules may cut connections";
@@ -183,7 +223,7 @@ export class Traffic {
 
   /** Takes the addresses that wait for rules out of an order for the data plane. */
   withoutHeld(action: SpeakerAction): SpeakerAction {
-    if (action.do !== "answer" || !this.#isOn) return action;
+    if (action.do !== "answer" || !this.state) return action;
     this.#answer = action;
     if (this.#held.size === 0) return action;
     const addresses = action.addresses.flatMap(
@@ -193,7 +233,7 @@ export class Traffic {
   }
 
   /** If this node is drained: the addresses whose connections it may still serve, also while they are idle. */
-  drainedAddresses(now: number): Set<string> | undefined {
+  drainedAddresses(now: SteadyMs): Set<string> | undefined {
     if (!this.#nodes.get(this.#node)?.isDraining) return undefined;
     const isServed = (address: string): boolean =>
       this.#shared.has(address) ||
@@ -212,7 +252,17 @@ export class Traffic {
     const { rules } = buckets;
     if (!rules || rules === before) return;
     this.#shared = new Set(rules.ports.map(({ address }) => address));
-    this.actions.push({ do: "set-buckets", rules });
+  }
+
+  #report(change: Partial<NetAdminState>): void {
+    if (!this.state) return;
+    const state = { ...this.state, ...change };
+    const passesOn = this.#hadBuckets && !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
+    if (passesOn !== this.#passesOn)
+      this.actions.push({ do: "set-facts", facts: { passesOn: passesOn || undefined } });
+    if (!isEqual(state, this.state)) this.actions.push({ do: "publish" });
+    this.#passesOn = passesOn;
+    this.state = state;
   }
 
   #openPorts(): readonly string[] {
@@ -240,7 +290,7 @@ export class Traffic {
   }
 
   /** Returns the old announcer if this node takes the address from one that still answers. */
-  #follow({ address, before, after }: Layer2Change, now: number): string | undefined {
+  #follow({ address, before, after }: Layer2Change, now: SteadyMs): string | undefined {
     const announcers = this.#announcers;
     if (!after) return void announcers.forget(address);
     if (after.place !== "first" || before?.place === "first") return undefined;
@@ -275,7 +325,7 @@ export class Traffic {
     this.#announcers.setEarlier(address, [...later, ...found]);
   }
 
-  #update(now: number, counted: readonly string[], open: readonly string[]): void {
+  #update(now: SteadyMs, counted: readonly string[], open: readonly string[]): void {
     this.#isOutdated = false;
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
@@ -292,9 +342,9 @@ export class Traffic {
     const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
     const isSame =
       moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
-    if (this.#revision > 0 && isSame) return;
+    if (this.#wanted && isSame) return;
     this.#rules = { counted, open, moved };
-    this.actions.push({ do: "set-rules", rules: this.#rules, revision: ++this.#revision });
+    this.#wanted = trafficTables(this.#rules, this.#answersPing);
   }
 
   #ruleOf(address: string): AddressRule | undefined {
@@ -324,14 +374,15 @@ export class Traffic {
   }
 
   /** An address that the data plane still answers for, because its handover has not ended, is not taken away. */
-  #hold(arrivals: ReadonlyMap<string, string>, now: number): void {
-    if (arrivals.size === 0) return;
+  #hold(arrivals: ReadonlyMap<string, string>, now: SteadyMs): void {
+    const revision = this.updateKernel();
+    if (arrivals.size === 0 || revision === undefined) return;
     const orders = new Map(this.#answer?.addresses.map((order) => [order.address, order]));
     for (const { address, passOn } of this.#rules.moved) {
       const [from, order] = [arrivals.get(address), orders.get(address)];
       if (from === undefined || !passOn || order?.yieldingTo !== undefined || this.#held.has(address))
         continue;
-      this.#held.set(address, { from, order, revision: this.#revision, untilMs: now + rulesLimitMs });
+      this.#held.set(address, { from, order, revision, untilMs: now + rulesLimitMs });
     }
   }
 

@@ -3,10 +3,11 @@ import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { view } from "#core/ipam/testing/services.ts";
+import { noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
-import type { AddressRule } from "#core/traffic/mod.ts";
+import { type AddressRule, trafficTables } from "#core/traffic/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
-import { testSpeaker } from "../testing/mod.ts";
+import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { udpLearningMs } from "./bucket_tables.ts";
 import { restartLimitMs } from "./passing_nodes.ts";
 import { rulesLimitMs } from "./traffic.ts";
@@ -50,10 +51,16 @@ class Node {
   rule: AddressRule | undefined;
   revision = 0;
   isAnswering = false;
+  passesOn;
   /** It answers with the MAC of another node. */
   isStandingIn = false;
 
-  constructor(name: string, first: SpeakerEvent[], settings = { keepConnectionsMs: hourMs }) {
+  constructor(
+    name: string,
+    first: SpeakerEvent[],
+    settings = { netAdmin },
+    found = { "ip metallb": noTable, "ip6 metallb": noTable },
+  ) {
     this.speaker = testSpeaker({ nodeName: name, ...settings });
     this.play(
       { type: "service", service, view: view("web", { ingress: [address], externalTrafficPolicy: "Local" }) },
@@ -62,6 +69,7 @@ class Node {
       ...names.flatMap((node) => (node === name ? [] : member(node, "alive"))),
       ...names.map((node) => facts(node)),
       { type: "config", config },
+      { type: "kernel-found", found },
       ...first,
       { type: "synced" },
     );
@@ -81,8 +89,8 @@ class Node {
     return at <= this.nowMs ? this.play() : this;
   }
 
-  installed(): this {
-    return this.play({ type: "rules-set", revision: this.revision });
+  installed(revision = this.revision, counters = "done", lacking = []): this {
+    return this.play({ type: "kernel", revision, parts: { buckets: "done", counters }, lacking });
   }
 
   get next(): string | undefined {
@@ -92,8 +100,22 @@ class Node {
   #carryOut(action: SpeakerAction): void {
     if (action.do === "answer") this.isAnswering = action.addresses.length > 0;
     if (action.do === "answer") this.isStandingIn = action.addresses[0]?.macs !== undefined;
-    if (action.do === "set-rules") [this.rule, this.revision] = [action.rules.moved[0], action.revision];
+    if (action.do === "set-facts") this.passesOn = action.facts.passesOn;
+    if (action.do === "set-kernel") [this.rule, this.revision] = [ruleIn(action.wanted), action.revision];
   }
+}
+
+function ruleIn({ counters }): AddressRule | undefined {
+  const of = (set: string) => counters?.tables.get("ip metallb").sets.get(set)?.elements.get(address);
+  const [next, announcer] = [of("gateways"), of("announcers")];
+  const passOn = next && {
+    gateway: next.value,
+    untilMs: next.untilMs,
+    learnsUdpUntilMs: of("learning_udp")?.untilMs,
+  };
+  return (
+    of("passing") && { address, receivesUntilMs: announcer?.untilMs, announcer: announcer?.value, passOn }
+  );
 }
 
 /** node1 has just won the address from node2. */
@@ -107,7 +129,7 @@ describe("a planned move", () => {
       { gateway: ipOf("node2"), untilMs: 1_000 + hourMs, learnsUdpUntilMs: 1_000 + udpLearningMs },
       false,
     ]);
-    expect(node.play({ type: "rules-set", revision: node.revision - 1 }).isAnswering).toBe(false);
+    expect(node.installed(node.revision - 1).isAnswering).toBe(false);
     expect(node.installed().isAnswering).toBe(true);
   });
 
@@ -157,8 +179,10 @@ describe("a planned move", () => {
   });
 
   test.each([undefined, 0])("passes nothing on, and does not wait, if connections are kept for %p", (ms) => {
-    const node = new Node("node1", only("node2"), { keepConnectionsMs: ms }).play(...only("node1"));
-    expect([node.rule, node.isAnswering, node.revision]).toEqual([undefined, true, ms === 0 ? 1 : 0]);
+    const node = new Node("node1", only("node2"), {
+      netAdmin: ms === 0 ? { ...netAdmin, keepConnectionsMs: ms } : undefined,
+    }).play(...only("node1"));
+    expect([node.rule, node.isAnswering, node.revision > 0]).toEqual([undefined, true, ms === 0]);
   });
 
   test("leaves connections on the drained node until its time is over", () => {
@@ -186,18 +210,32 @@ test.each([
   ["announces", "node1", undefined],
   ["gave the address up", "node3", 60_000],
 ])("a speaker that %s goes on with the rules of the one before it", (_, announcer, receivesUntilMs) => {
-  const rule = { address, receivesUntilMs, passOn: { gateway: ipOf("node2"), untilMs: 50_000 } };
-  const node = new Node("node1", [
-    { type: "rules-found", moved: [rule] },
-    ...only(announcer),
-    status(announcer),
-  ]);
+  const rule = {
+    address,
+    receivesUntilMs,
+    announcer: ipOf(announcer),
+    passOn: { gateway: ipOf("node2"), untilMs: 50_000 },
+  };
+  const found = Object.fromEntries(
+    trafficTables({ counted: [address], open: [], moved: [rule] }, true).tables,
+  );
+  const node = new Node("node1", [...only(announcer), status(announcer)], undefined, found);
   expect([node.rule?.receivesUntilMs, node.next, node.rule?.passOn?.untilMs]).toEqual([
     receivesUntilMs,
     "node2",
     50_000,
   ]);
   expect(node.isAnswering).toBe(announcer === "node1");
+});
+
+test("other nodes may pass packets to this one only while its rules are in place and in effect", () => {
+  const node = new Node("node1", only("node1"));
+  expect([node.passesOn, node.installed().passesOn]).toEqual([undefined, true]);
+  expect(node.installed(undefined, { error: "nft failed" }).passesOn).toBeUndefined();
+  expect([node.speaker.state().netAdmin.problem, node.installed().passesOn]).toEqual(["nft failed", true]);
+  expect(node.play({ type: "ebpf-proxy", proxy: "Cilium" }).passesOn).toBeUndefined();
+  expect(node.play({ type: "ebpf-proxy" }).passesOn).toBe(true);
+  expect(node.installed(undefined, "done", ["passing"]).passesOn).toBeUndefined();
 });
 
 describe("in any four moves between four nodes", () => {

@@ -4,7 +4,7 @@
  */
 import { BgpError, type BgpMessage, type CodecContext, decodeMessage } from "../mod.ts";
 
-export interface Part {
+export interface AttributeBytes {
   code: number;
   flags: number;
   value: number[];
@@ -54,14 +54,14 @@ export const known: Record<number, Known> = {
 export const codes = Object.keys(known).map(Number);
 export const mandatory = (isExternal: boolean) => (isExternal ? [1, 2, 3] : [1, 2, 3, 5]);
 
-export const partOf = (code: number): Part => {
+export const partOf = (code: number): AttributeBytes => {
   const { flags = 0xc0, value = [] } = known[code] ?? {};
   return { code, flags, value: [...value] };
 };
 
 export const wide = (value: number) => [(value >> 8) & 0xff, value & 0xff];
 
-export function bytesOf({ code, flags, value }: Part): number[] {
+export function bytesOf({ code, flags, value }: AttributeBytes): number[] {
   const isLong = value.length > 255 || (flags & 0x10) !== 0;
   return [isLong ? flags | 0x10 : flags, code, ...(isLong ? wide(value.length) : [value.length]), ...value];
 }
@@ -72,7 +72,7 @@ export function framed(type: number, body: readonly number[]): Uint8Array {
 
 /** The routes of every UPDATE built here: 10.1.2.0/24 and 172.16.0.0/16. */
 const nlri = [24, 10, 1, 2, 16, 172, 16];
-export function updateOf(parts: readonly Part[], withRoutes = nlri): Uint8Array {
+export function updateOf(parts: readonly AttributeBytes[], withRoutes = nlri): Uint8Array {
   const attributes = parts.flatMap(bytesOf);
   return framed(2, [0, 0, ...wide(attributes.length), ...attributes, ...withRoutes]);
 }

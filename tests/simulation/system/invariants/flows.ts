@@ -35,7 +35,11 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     (!operator.wanted.service.get(service).isLocal ||
       operator.wanted.endpoints.get(service).nodes.includes(node.name));
   const passed = (from: Host, { service, address, bucket }: Omit<Flow, "node">, map): Host | undefined => {
-    const gateway = from.buckets.gateway(address, operator.wanted.service.get(service).port, map, bucket);
+    const table = `${address.includes(":") ? "ip6" : "ip"} metallb_buckets`;
+    const lookUp = (set: string, key: string) =>
+      from.tables.lookUp(table, set, key, performance.now())?.value;
+    const chain = lookUp("ports", `${address} . tcp . ${operator.wanted.service.get(service).port}`);
+    const gateway = lookUp(`${chain?.replace("jump ", "")}_${map}`, `${bucket}`);
     return gateway && nodes.find((node) => node.address === gateway || node.ipv6 === gateway);
   };
 

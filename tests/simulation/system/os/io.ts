@@ -22,16 +22,6 @@ export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [gatewayAddress];
 export const groupsOf: typeof real.groupsOf = () => new Set(currentProcess().host.groups.keys());
 
-/** `nft` takes its time, so speakers disagree for a moment. */
-export const runNft: typeof real.runNft = async (table, script) => {
-  const { host, random } = currentProcess();
-  await Bun.sleep(10 + random() ** 4 * 300);
-  host.buckets.run(table, script);
-};
-export const listNftTable: typeof real.listNftTable = async () => '{"nftables":[]}';
-export const listIp: typeof real.listIp = async () => "[]";
-export const countConntrack: typeof real.countConntrack = async () => 0;
-
 export const createLogger: typeof real.createLogger = (options) => {
   const { name, scheduler } = currentProcess();
   const write = (line: string) => {

@@ -1,7 +1,7 @@
 import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "#core/delivery/mod.ts";
+import { TablesModel } from "#core/kernel/testing/mod.ts";
 import { arpOffsets, ndpOffsets, ndpType } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
-import { Buckets } from "./buckets.ts";
 import { Process, type Thread } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Listener } from "./tcp.ts";
@@ -34,7 +34,7 @@ export class Host {
   ipv6: string;
   hasPower = true;
   hasNetAdmin = false;
-  readonly buckets = new Buckets();
+  readonly tables = new TablesModel();
   hasCarrier = true;
   /** Its kernel passes SYNs for Services on to a Pod, which answers. */
   isDelivering = true;

@@ -115,7 +115,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   reboot: onPods(async (pods, last) => {
     for (const { host } of pods) host.hasPower = false;
     for (const { process } of pods) process?.kill();
-    for (const { host } of pods) host.buckets.clear();
+    for (const { host } of pods) host.tables.clear();
     await last();
     for (const { host } of pods) host.hasPower = true;
     for (const pod of pods) await pod.start();

@@ -1,8 +1,10 @@
 import { runController } from "#controller/mod.ts";
+import { netAdmin } from "#core/speaker/testing/mod.ts";
 import { defaultLeaseMs } from "#k8s/lease/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { serviceAccountDirectory } from "#k8s/service_account.ts";
 import { runSpeaker } from "#speaker/mod.ts";
+import { kernelOf } from "../os/kernel.ts";
 // Loaded during a run, its modules would use up random numbers in the first run only.
 import "#speaker/data_plane/worker.ts";
 import { ownNamespace } from "../../objects.ts";
@@ -95,12 +97,15 @@ export class Pod {
     } as const;
     if (this.component === "controller")
       return runController({ ...common, hostname: address, leaderElection: { leaseMs: defaultLeaseMs } });
-    return runSpeaker({
-      ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
-      ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
-      ...{ checksDelivery: true, standInMs: 60_000 },
-      keepConnectionsMs: this.host.hasNetAdmin ? 3_600_000 : undefined,
-    });
+    return runSpeaker(
+      {
+        ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
+        ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
+        ...{ checksDelivery: true, standInMs: 60_000 },
+        netAdmin: this.host.hasNetAdmin ? netAdmin : undefined,
+      },
+      { kernel: kernelOf(this.host) },
+    );
   }
 }
 

@@ -1,0 +1,12 @@
+/**
+ * The kernel's state as data, and the transactions from one state to another.
+ *
+ * ```ts
+ * const found = { tables: new Map([["ip metallb", parseTable(listing, now)]]) };
+ * for (const each of difference(found, wanted)) if ("table" in each) nftScript(each.table, each.changes, now);
+ * ```
+ */
+export { difference, type Transaction } from "./difference.ts";
+export * from "./parse.ts";
+export * from "./render.ts";
+export * from "./state.ts";

@@ -1,0 +1,125 @@
+import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "#core/bgp/accepted/mod.ts";
+import { type AcceptedState, isEqual } from "#core/cluster/mod.ts";
+import { type FoundRoutes, isEmpty, type KernelRoute, type KernelState } from "#core/kernel/mod.ts";
+import { formatAddress, formatPrefix, parseAddress, parsePrefix } from "#core/net/mod.ts";
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { SpeakerAction } from "../events.ts";
+import type { KernelArea, Part, View } from "../part.ts";
+
+/** For each peer, of the installed routes and of the refused ones. */
+const listedMax = 50;
+
+/** The routes that the node's BGPPeers may give it (`metallb.io/accept-routes`). */
+export class AcceptedRoutesPart implements Part {
+  reads: readonly KernelArea[] = [];
+  decideAt: SteadyMs = Infinity;
+  states: readonly AcceptedState[] = [];
+  #wanted: KernelState | undefined;
+  #startedAt: SteadyMs | undefined;
+  /** The routes of the previous speaker, while the routers have yet to send theirs. */
+  #inherited: readonly KernelRoute[] | undefined;
+  #planWith: ((peers: readonly PeerImport[]) => RoutePlan) | undefined;
+  #peers: readonly PeerImport[] = [];
+
+  constructor(
+    private readonly hasRight: boolean,
+    private readonly actions: SpeakerAction[],
+  ) {}
+
+  kernel(): KernelState | undefined {
+    return this.#wanted;
+  }
+
+  /** The routes of peers without graceful restart end with their sessions. */
+  leftBehind(): KernelState | undefined {
+    return this.#planWith && this.#stateOf(this.#planWith(this.#peers.filter(({ restartMs }) => restartMs)));
+  }
+
+  decide(view: View, now: SteadyMs): void {
+    if (!view.bgp) return;
+    const peers = view.bgp.imports ?? [];
+    const isInUse = this.hasRight && (peers.length > 0 || !this.#wanted || !isEmpty(this.#wanted));
+    this.reads = isInUse ? ["routes"] : [];
+    this.decideAt = Infinity;
+    const before = this.#wanted;
+    const routes = isInUse ? view.found.routes : undefined;
+    const plan = routes && !("error" in routes) ? this.#plan(peers, routes, view, now) : undefined;
+    // Only what the kernel has been given is reported.
+    if (view.isPending || this.#wanted !== before || (isInUse && !routes)) return;
+    const problem = routes && "error" in routes ? routes.error : view.error;
+    this.#report(peers.map((peer) => stateOf(peer, plan, this.#whyNot(peer, problem))));
+  }
+
+  #plan(peers: readonly PeerImport[], { main, foreign }: FoundRoutes, view: View, now: SteadyMs): RoutePlan {
+    // RFC 4724 §4.1: after our own restart the old routes stay until the routers have sent theirs.
+    this.#startedAt ??= now;
+    const awaitedMs = Math.max(
+      0,
+      ...peers.map(({ isComplete, restartMs = 0 }) => (isComplete ? 0 : restartMs)),
+    );
+    this.#inherited = now < this.#startedAt + awaitedMs ? (this.#inherited ?? main.routes) : [];
+    if (this.#inherited.length > 0) this.decideAt = this.#startedAt + awaitedMs;
+    const networks = clusterNetworks(view);
+    this.#peers = peers;
+    this.#planWith = (some) => planRoutes(some, foreign, networks);
+    const plan = this.#planWith(peers);
+    if (!isEqual(this.#stateOf(plan), this.#wanted)) this.#wanted = this.#stateOf(plan);
+    return plan;
+  }
+
+  #stateOf({ routes }: RoutePlan): KernelState {
+    const byPrefix = new Map([...(this.#inherited ?? []), ...routes].map((route) => [route.prefix, route]));
+    return { main: { routes: [...byPrefix.values()], rules: [] } };
+  }
+
+  #whyNot({ peer, isOverLimit, limit }: PeerImport, problem: string | undefined): Reason | undefined {
+    if (!this.hasRight) return reason("accept.no-right", { peer });
+    if (problem !== undefined) return reason("accept.failed", { peer, problem });
+    return isOverLimit ? reason("accept.limit", { peer, limit }) : undefined;
+  }
+
+  #report(states: AcceptedState[]): void {
+    if (isEqual(states, this.states)) return;
+    for (const { peer, problem: why } of states)
+      if (why && why.code !== this.states.find((state) => state.peer === peer)?.problem?.code)
+        this.actions.push(
+          { do: "log", level: "warn", message: reasonText(why), fields: { protocol: "bgp", peer } },
+          { do: "report-routes-refused", peer, why },
+        );
+    this.states = states;
+    this.actions.push({ do: "publish" });
+  }
+}
+
+function clusterNetworks({ nodes, services }: View): ClusterNetworks {
+  const blocks = new Set(services.values().map(({ clusterIpBlocks = [] }) => clusterIpBlocks));
+  return {
+    pods: [...nodes.values()].flatMap(({ podCIDRs = [] }) =>
+      podCIDRs.flatMap((text) => parsePrefix(text) ?? []),
+    ),
+    clusterIps: [...new Set([...blocks].flat())].flatMap((text) => parseAddress(text) ?? []),
+  };
+}
+
+function stateOf(peer: PeerImport, plan: RoutePlan | undefined, problem: Reason | undefined): AcceptedState {
+  const results = plan?.results.get(peer.peer) ?? [];
+  const installed = problem?.code === "accept.failed" ? [] : results.filter(({ why }) => !why);
+  const refused = [
+    ...results.flatMap(({ route: { prefix }, why }) => (why ? { prefix, why } : [])),
+    ...peer.refused,
+  ];
+  return {
+    peer: peer.peer,
+    installed: installed.length,
+    problem,
+    routes: [
+      ...refused.slice(0, listedMax).map(({ prefix, why }) => ({ prefix: formatPrefix(prefix), why })),
+      ...installed.slice(0, listedMax).map(({ route: { prefix, path, isStale } }) => ({
+        prefix: formatPrefix(prefix),
+        nextHop: path.nextHops.map(formatAddress)[0],
+        isStale: isStale || undefined,
+      })),
+    ],
+  };
+}

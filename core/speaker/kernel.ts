@@ -1,0 +1,118 @@
+import { isEqual } from "#core/cluster/mod.ts";
+import { emptied, isEmpty, type KernelState } from "#core/kernel/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { SpeakerAction, SpeakerEvent } from "./events.ts";
+import type { FoundAreas, KernelArea, Part, View } from "./part.ts";
+
+/** The changes of this time are decided together. */
+const pauseMs = 100;
+
+/** Collects what the parts want in the kernel into one action, and tells them what came of it. */
+export class WantedKernel {
+  #revision = 0;
+  #appliedRevision = 0;
+  /** By part, with the revision in which it last changed. */
+  readonly #shares = new Map<string, { state: KernelState | undefined; revision: number }>();
+  readonly #errors = new Map<string, string | undefined>();
+  #reads: readonly KernelArea[] = [];
+  #found: FoundAreas = {};
+  #changedAt: SteadyMs = Infinity;
+  #phase: "running" | "stopping" | "stopped" = "running";
+
+  /** The kernel gets the shares in the order of the parts. `view` is undefined until there is a configuration. */
+  constructor(
+    private readonly parts: Readonly<Record<string, Part>>,
+    private readonly view: () => Omit<View, "found" | "error" | "isPending"> | undefined,
+    private readonly actions: SpeakerAction[],
+  ) {}
+
+  /** Something in the view has. */
+  changed(now: SteadyMs): void {
+    this.#changedAt = Math.min(this.#changedAt, now);
+  }
+
+  nextDeadline(): SteadyMs {
+    if (this.#phase !== "running") return Infinity;
+    return Math.min(
+      this.#changedAt + pauseMs,
+      ...Object.values(this.parts).map(({ decideAt = Infinity }) => decideAt),
+    );
+  }
+
+  decide(now: SteadyMs): void {
+    this.#changedAt = Infinity;
+    const view = this.view();
+    if (!view || this.#phase !== "running") return;
+    for (const [name, part] of Object.entries(this.parts)) {
+      const isPending = (this.#shares.get(name)?.revision ?? 0) > this.#appliedRevision;
+      part.decide?.({ ...view, found: this.#found, error: this.#errors.get(name), isPending }, now);
+    }
+    this.update();
+  }
+
+  /** Decides at once, so that the driver does not restore a route whose link has gone. */
+  found(areas: FoundAreas, now: SteadyMs): void {
+    this.#found = { ...this.#found, ...areas };
+    this.decide(now);
+  }
+
+  applied({ revision, parts }: Extract<SpeakerEvent, { type: "kernel" }>, now: SteadyMs): void {
+    this.#appliedRevision = revision;
+    for (const [part, result] of Object.entries(parts)) {
+      const error = result === "done" ? undefined : result.error;
+      if (error !== undefined && error !== this.#errors.get(part))
+        this.actions.push({
+          do: "log",
+          level: "warn",
+          message: "cannot change the kernel",
+          fields: { part, error },
+        });
+      this.#errors.set(part, error);
+    }
+    this.changed(now);
+  }
+
+  /** Passes on what the parts want now. Returns the revision to wait for, or undefined if the kernel has been given all. */
+  update(): number | undefined {
+    const reads = [...new Set(Object.values(this.parts).flatMap((part) => part.reads ?? []))];
+    if (this.#phase === "running") this.#want((part) => part.kernel(), reads);
+    return this.#revision > this.#appliedRevision ? this.#revision : undefined;
+  }
+
+  /** The speaker's sessions end from now on, and that must change nothing. */
+  stop(): void {
+    if (this.#phase === "running") this.#phase = "stopping";
+  }
+
+  leavesSomething(now: SteadyMs): boolean {
+    return Object.values(this.parts).some((part) => !isEmpty(part.leftBehind(now) ?? {}));
+  }
+
+  /** The last word, unless the product then turns out to be uninstalled. */
+  leave(now: SteadyMs): void {
+    if (this.#phase !== "stopped") this.#want((part) => part.leftBehind(now), []);
+  }
+
+  uninstall(): void {
+    this.#phase = "stopped";
+    this.#want((part) => part.kernel() && emptied(part.kernel() ?? {}), []);
+  }
+
+  #want(shareOf: (part: Part) => KernelState | undefined, reads: readonly KernelArea[]): void {
+    const revision = this.#revision + 1;
+    const changed = Object.entries(this.parts)
+      .map(([name, part]) => [name, shareOf(part)] as const)
+      .filter(([name, state]) => state !== this.#shares.get(name)?.state);
+    if (changed.length === 0 && isEqual(reads, this.#reads)) return;
+    for (const [name, state] of changed) this.#shares.set(name, { state, revision });
+    // What is no longer watched would be out of date when it is needed again.
+    this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
+    this.#reads = reads;
+    this.#revision = revision;
+    const wanted = Object.keys(this.parts).flatMap((name) => {
+      const { state } = this.#shares.get(name) ?? {};
+      return state ? [[name, state] as const] : [];
+    });
+    this.actions.push({ do: "set-kernel", wanted: Object.fromEntries(wanted), reads, revision });
+  }
+}

@@ -1,0 +1,176 @@
+/** The only place where the speaker starts `nft`, `ip` and `conntrack`. */
+import { networkInterfaces } from "node:os";
+import type { TimeSource } from "#clock/mod.ts";
+import {
+  type FoundRoutes,
+  ipScript,
+  isConnectionTo,
+  type NextHop,
+  type NftTable,
+  nftScript,
+  noTable,
+  parseRoutes,
+  parseTable,
+  type TableName,
+  type Transaction,
+} from "#core/kernel/mod.ts";
+import { parsePrefix } from "#core/net/mod.ts";
+import type { FoundLinks, KernelArea } from "#core/speaker/mod.ts";
+import {
+  changedTables,
+  defaultInterfaces,
+  linkRoutes,
+  type NetlinkWatch,
+  outputOf,
+  strictInterfaces,
+  watchNetlink,
+} from "#io/mod.ts";
+
+/** What the simulator puts in its place. */
+export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
+
+const ipFlags = { ipv4: "-4", ipv6: "-6" } as const;
+
+/** The methods throw if a program is missing or fails. All but {@link readLinks} need CAP_NET_ADMIN. */
+export class LinuxKernel {
+  /** Called when an area that was read may have changed. Our own changes of tables are left out. */
+  changed: (area: KernelArea) => void = () => {};
+  readonly #tables = new Set<TableName>();
+  readonly #watches: Partial<Record<"nftables" | "network", NetlinkWatch>> = {};
+  /** The tables of the transaction whose messages are arriving. */
+  readonly #touched = new Set<string>();
+  /** The table that our `nft` is changing, until a transaction has been put down to it. */
+  #expected: TableName | undefined;
+  #hasNftCrashed = false;
+
+  constructor(
+    private readonly protocol: number,
+    private readonly clock: TimeSource,
+  ) {}
+
+  async readTable(table: TableName): Promise<NftTable> {
+    this.#tables.add(table);
+    this.#watches.nftables ??= watchNetlink("nftables", (bytes) => this.#tablesChanged(bytes));
+    const text = await run(["nft", "--json", "--numeric-protocol", `list table ${table}`]).catch((error) =>
+      `${error}`.includes("No such file") ? undefined : Promise.reject(error),
+    );
+    const found = text === undefined ? noTable : parseTable(text, this.clock.steady());
+    return { ...found, chains: new Map(found.chains.entries().filter(([name]) => name !== "listed")) };
+  }
+
+  async readRoutes(): Promise<FoundRoutes> {
+    this.#watchNetwork();
+    const list = async (family: keyof typeof ipFlags) => {
+      const text = await run(
+        ["ip", "-json", "-N", ipFlags[family], "-batch", "-"],
+        "route show table all\nrule show\n",
+      );
+      const [routes = "", rules = ""] = text.split("\n");
+      return { family, routes, rules };
+    };
+    // A kernel may lack IPv6.
+    return parseRoutes([await list("ipv4"), await list("ipv6").catch(() => [])].flat(), this.protocol);
+  }
+
+  async readLinks(): Promise<FoundLinks> {
+    this.#watchNetwork();
+    const addressed = Object.entries(networkInterfaces()).map(([label, addresses = []]) => ({
+      name: label.replace(/:.*/, ""),
+      connected: addresses.flatMap(({ cidr }) => parsePrefix(cidr ?? "") ?? []),
+    }));
+    const subnets = [...addressed, ...Array.from(linkRoutes(), ([name, connected]) => ({ name, connected }))];
+    return {
+      subnets,
+      strict: strictInterfaces(subnets.map(({ name }) => name)),
+      defaults: defaultInterfaces(),
+    };
+  }
+
+  /** A trial changes nothing. A command of `ip` that fails does not stop the others. */
+  async apply(transaction: Transaction, isTrial = false): Promise<void> {
+    if ("family" in transaction) {
+      await run(
+        ["ip", ipFlags[transaction.family], "-force", "-batch", "-"],
+        ipScript(transaction.changes, this.protocol),
+      );
+      return;
+    }
+    const { table, changes } = transaction;
+    // Before a change, nft 1.0.6 reads the sets of all tables, and crashes on those that nft 1.1 has made. If the script
+    // ends with a listing, it reads only that table. That is slower, and leaves an empty table in place of a deleted one.
+    const listing = this.#hasNftCrashed
+      ? `add table ${table}\nadd chain ${table} listed\nlist chain ${table} listed\n`
+      : "";
+    this.#expected = table;
+    try {
+      await run(
+        ["nft", ...(isTrial ? ["--check"] : []), "--file", "-"],
+        nftScript(table, changes, this.clock.steady()) + listing,
+      );
+    } catch (error) {
+      if (listing || !`${error}`.endsWith("SIGSEGV")) throw error;
+      this.#hasNftCrashed = true;
+      await this.apply(transaction, isTrial);
+    } finally {
+      this.#watches.nftables?.drain();
+      this.#expected = undefined;
+    }
+  }
+
+  /** Whether the kernel knows the next hop's MAC. It is asked to find out, as it would for a packet. */
+  async isResolved({ address, interface: name }: NextHop): Promise<boolean> {
+    const listed = await run(["ip", "-json", "neighbour", "show", "to", address, "dev", name, "nud", "all"]);
+    const [{ state = [], lladdr } = {}]: { state?: string[]; lladdr?: string }[] = JSON.parse(listed || "[]");
+    // `use` would turn a static entry into a dynamic one.
+    if (state.includes("PERMANENT") || state.includes("NOARP")) return true;
+    if (!state.includes("REACHABLE")) await run(["ip", "neighbour", "replace", address, "dev", name, "use"]);
+    return lladdr !== undefined;
+  }
+
+  /** Line by line, because the table may be too large to hold. */
+  async countConnections(addresses: ReadonlySet<string>): Promise<number> {
+    let count = 0;
+    let rest = "";
+    for (const family of Object.keys(ipFlags))
+      for await (const piece of outputOf(["conntrack", "--dump", "--family", family])) {
+        const lines = (rest + piece).split("\n");
+        rest = lines.pop() ?? "";
+        count += lines.filter((line) => isConnectionTo(addresses, line)).length;
+      }
+    return count;
+  }
+
+  close(): void {
+    for (const watch of Object.values(this.#watches)) watch?.close();
+  }
+
+  #tablesChanged(bytes: Uint8Array | undefined): void {
+    if (!bytes) {
+      this.#watches.nftables = undefined;
+      for (const table of this.#tables) this.changed(table);
+      return;
+    }
+    for (const name of changedTables(bytes)) {
+      if (name !== undefined) this.#touched.add(name);
+      else {
+        for (const table of this.#tables.intersection(this.#touched))
+          if (table === this.#expected) this.#expected = undefined;
+          else this.changed(table);
+        this.#touched.clear();
+      }
+    }
+  }
+
+  /** It ends with the first change and begins again with the next reading, so a flood of routes costs nothing. */
+  #watchNetwork(): void {
+    this.#watches.network ??= watchNetlink("network", () => {
+      this.#watches.network?.close();
+      this.#watches.network = undefined;
+      for (const area of ["links", "routes"] as const) this.changed(area);
+    });
+  }
+}
+
+async function run(argv: readonly string[], input?: string): Promise<string> {
+  return (await Array.fromAsync(outputOf(argv, input))).join("");
+}

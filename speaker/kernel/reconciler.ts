@@ -1,0 +1,241 @@
+/*
+ * Makes the kernel what core wants, one transaction at a time. What changes meanwhile goes into the next round.
+ *
+ * It reads an area when it first needs it, when the kernel tells of a change, and after a failure. In between it knows
+ * the area from its own transactions. A failure never stops the speaker: it is reported, and tried again.
+ */
+import { type Clock, Deadline, sleep } from "#clock/mod.ts";
+import {
+  difference,
+  type KernelState,
+  type NextHop,
+  type NftTable,
+  noTable,
+  type TableName,
+  withoutCounts,
+  withoutFeatures,
+} from "#core/kernel/mod.ts";
+import type { FoundAreas, KernelArea, KernelOrder, KernelResult, SpeakerEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { Logger } from "#io/mod.ts";
+import type { Kernel } from "./linux.ts";
+
+const retryMs = 5_000;
+/** News of changes leads to a reading at most this often: another program may make them without end. */
+const readEveryMs = 1_000;
+const unusable: NftTable = { ...noTable, isUnusable: true };
+
+interface Options {
+  send(event: SpeakerEvent): void;
+  /** Something of ours had been changed there. */
+  repairing(area: KernelArea): void;
+  readonly log: Logger;
+  readonly clock: Clock;
+}
+
+export class Reconciler {
+  #order: KernelOrder = { wanted: {}, reads: [], revision: 0 };
+  readonly #tables = new Map<TableName, NftTable>();
+  #routing: KernelState = {};
+  /** The areas that need no reading now. Those that the kernel has told of, or that failed, need one soon. */
+  readonly #known = new Set<KernelArea>();
+  readonly #noticed = new Set<KernelArea>();
+  readonly #failed = new Set<KernelArea>();
+  #noticedAt: SteadyMs = -Infinity;
+  readonly #lacking: string[] = [];
+  readonly #stopped = new AbortController();
+  readonly #next: Deadline;
+  #running: Promise<void> | undefined;
+  #isOutdated = false;
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly options: Options,
+  ) {
+    const { clock } = options;
+    this.#next = new Deadline(clock, this.#stopped.signal, () => {
+      for (const area of this.#noticed.union(this.#failed)) this.#known.delete(area);
+      this.#noticedAt = clock.steady();
+      this.#run();
+    });
+    kernel.changed = (area) => {
+      if (!this.#areas().has(area)) return;
+      this.#noticed.add(area);
+      this.#next.within(Math.max(0, this.#noticedAt + readEveryMs - clock.steady()));
+    };
+  }
+
+  set(order: KernelOrder): void {
+    for (const area of order.reads) if (!this.#order.reads.includes(area)) this.#known.delete(area);
+    this.#order = order;
+    this.#run();
+  }
+
+  async resolveNeighbours(hops: readonly NextHop[]): Promise<void> {
+    const unresolved: NextHop[] = [];
+    for (const hop of hops) if (!(await this.kernel.isResolved(hop).catch(() => true))) unresolved.push(hop);
+    this.options.send({ type: "neighbours", unresolved });
+  }
+
+  /** The last order is still carried out. */
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    await this.#running;
+    this.kernel.close();
+  }
+
+  #run(): void {
+    this.#isOutdated = true;
+    this.#running ??= this.#rounds();
+  }
+
+  async #rounds(): Promise<void> {
+    const { send, clock } = this.options;
+    while (this.#isOutdated) {
+      const found = await this.#readUnknown();
+      if (Object.keys(found).length > 0) {
+        send({ type: "kernel-found", found });
+        // Core may want something else now.
+        await sleep(clock, 0, this.#stopped.signal);
+      }
+      if (this.#areas().difference(this.#known).size > 0) continue;
+      this.#isOutdated = false;
+      const { wanted, revision } = this.#order;
+      const parts: Record<string, KernelResult> = {};
+      for (const [part, state] of Object.entries(wanted)) parts[part] = await this.#install(state);
+      send({ type: "kernel", revision, parts, lacking: [...this.#lacking] });
+    }
+    this.#running = undefined;
+  }
+
+  #areas(): Set<KernelArea> {
+    const shares = Object.values(this.#order.wanted);
+    const tables = shares.flatMap(({ tables }) => [...(tables?.keys() ?? [])]);
+    const hasRoutes = shares.some(({ main, policy }) => main ?? policy);
+    return new Set([...this.#order.reads, ...tables, ...(hasRoutes ? (["routes"] as const) : [])]);
+  }
+
+  /** Returns those that core reads. */
+  async #readUnknown(): Promise<FoundAreas> {
+    const found: [KernelArea, FoundAreas[KernelArea]][] = [];
+    for (const area of this.#areas().difference(this.#known)) {
+      const content = await this.#read(area);
+      if (this.#order.reads.includes(area)) found.push([area, content]);
+    }
+    return Object.fromEntries(found) as FoundAreas;
+  }
+
+  async #read(area: KernelArea): Promise<FoundAreas[KernelArea]> {
+    // After a failure, a difference is no sign of another program.
+    const [isNoticed, hasFailed] = [this.#noticed.delete(area), this.#failed.delete(area)];
+    const wasNoticed = isNoticed && !hasFailed;
+    this.#known.add(area);
+    try {
+      if (area === "links") return await this.kernel.readLinks();
+      if (area === "routes") {
+        const { main, policy, foreign } = await this.kernel.readRoutes();
+        if (wasNoticed) this.#isChanged(area, { main, policy }, this.#routing);
+        this.#routing = { main, policy };
+        return { main, policy, foreign };
+      }
+      const [table, before] = [await this.kernel.readTable(area), this.#tables.get(area)];
+      const only = (each: NftTable): KernelState => ({ tables: new Map([[area, each]]) });
+      if (!before) this.#tables.set(area, withoutCounts(table));
+      else if (!wasNoticed || this.#isChanged(area, only(table), only(before))) this.#tables.set(area, table);
+      return table;
+    } catch (error) {
+      if (!hasFailed) this.options.log.warn("cannot read the kernel", { area, error: messageOf(error) });
+      this.#retry(area);
+      if (area === "links") return undefined;
+      if (area === "routes") return { error: messageOf(error) };
+      this.#tables.set(area, this.#tables.get(area) ?? unusable);
+      return noTable;
+    }
+  }
+
+  #isChanged(area: KernelArea, found: KernelState, before: KernelState): boolean {
+    if (difference(found, before, this.options.clock.steady()).length === 0) return false;
+    this.options.log.warn("something has changed our rules or routes; repairing them", { area });
+    this.options.repairing(area);
+    return true;
+  }
+
+  async #install(wanted: KernelState): Promise<KernelResult> {
+    const remedies = [
+      (area: KernelArea) => this.#read(area),
+      // Another release may have made the table.
+      (area: KernelArea) => isTable(area) && this.#tables.set(area, unusable),
+      (area: KernelArea) => isTable(area) && this.#findLacking(area, wanted.tables?.get(area) ?? noTable),
+    ];
+    let errors = await this.#apply(wanted);
+    for (const remedy of remedies) {
+      let mayHelp = false;
+      for (const area of errors.keys()) mayHelp = Boolean(await remedy(area)) || mayHelp;
+      if (mayHelp) errors = await this.#apply(wanted);
+    }
+    for (const area of errors.keys()) this.#retry(area);
+    const [error] = errors.values();
+    return error === undefined ? "done" : { error };
+  }
+
+  /** Returns the first error of each area. */
+  async #apply(share: KernelState): Promise<Map<KernelArea, string>> {
+    const tables = new Map(
+      share.tables?.entries().map(([name, table]) => [name, withoutFeatures(table, this.#lacking)]),
+    );
+    const errors = new Map<KernelArea, string>();
+    for (const transaction of difference({ ...this.#routing, tables: this.#tables }, { ...share, tables })) {
+      const area = "table" in transaction ? transaction.table : "routes";
+      // A table's steps build on each other, but one gateway must not stop the others.
+      if (errors.has(area) && isTable(area)) continue;
+      await this.kernel
+        .apply(transaction)
+        .catch((error) => errors.set(area, errors.get(area) ?? messageOf(error)));
+    }
+    for (const [name, table] of tables) if (!errors.has(name)) this.#tables.set(name, table);
+    const { main = this.#routing.main, policy = this.#routing.policy } = share;
+    if (!errors.has("routes")) this.#routing = { main, policy };
+    return errors;
+  }
+
+  /** Whether the kernel lacks a feature of the table, and has the rest. */
+  async #findLacking(name: TableName, table: NftTable): Promise<boolean> {
+    const all = [...new Set(table.chains.values().flatMap(({ feature }) => (feature ? [feature] : [])))];
+    const works = async (feature?: string): Promise<boolean> => {
+      const tried = withoutFeatures(
+        table,
+        all.filter((each) => each !== feature),
+      );
+      const [trial] = difference({ tables: this.#tables }, { tables: new Map([[name, tried]]) });
+      return (
+        trial !== undefined &&
+        this.kernel.apply(trial, true).then(
+          () => true,
+          () => false,
+        )
+      );
+    };
+    if (all.length === 0 || !(await works())) return false;
+    const { length } = this.#lacking;
+    for (const feature of all)
+      if (!this.#lacking.includes(feature) && !(await works(feature))) this.#lacking.push(feature);
+    if (this.#lacking.length === length) return false;
+    this.options.log.warn("the kernel lacks a part of nftables; going on without it", {
+      features: this.#lacking,
+    });
+    return true;
+  }
+
+  #retry(area: KernelArea): void {
+    this.#failed.add(area);
+    this.#next.within(retryMs);
+  }
+}
+
+function isTable(area: KernelArea): area is TableName {
+  return area !== "links" && area !== "routes";
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : `${error}`;
+}

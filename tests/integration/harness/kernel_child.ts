@@ -1,0 +1,39 @@
+/** A speaker's driver of the kernel in its network namespace, for `KernelDriver`. */
+import { deserialize, serialize } from "node:v8";
+import { systemClock } from "#clock/mod.ts";
+import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
+
+const log = { debug() {}, warn() {} };
+let [revision, result, found, repairs, calls] = [0, undefined, {}, [], []];
+let reconciler: Reconciler | undefined;
+
+for await (const line of console) {
+  if (!line) continue;
+  const { restart, order } = JSON.parse(line);
+  if (restart) await start(restart.protocol);
+  if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
+  while (order && result?.revision !== revision) await Bun.sleep(2);
+  const state = { ...result, found, repairs, calls, now: systemClock.steady() };
+  console.log(JSON.stringify(serialize(state).toString("base64")));
+}
+process.exit();
+
+async function start(protocol: number): Promise<void> {
+  await reconciler?.stop();
+  [found, repairs, calls] = [{}, [], []];
+  const kernel = new LinuxKernel(protocol, systemClock);
+  for (const name of ["readTable", "readRoutes", "apply"]) {
+    const method = kernel[name].bind(kernel);
+    kernel[name] = (...args) => calls.push(name) && method(...args);
+  }
+  const send = (event) => {
+    if (event.type === "kernel") result = event;
+    else Object.assign(found, event.found);
+  };
+  reconciler = new Reconciler(kernel, {
+    send,
+    repairing: (area) => repairs.push(area),
+    log,
+    clock: systemClock,
+  });
+}

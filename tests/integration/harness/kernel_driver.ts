@@ -1,0 +1,44 @@
+import { deserialize, serialize } from "node:v8";
+import type { KernelState } from "#core/kernel/mod.ts";
+import { LineProcess } from "./line_process.ts";
+
+/** The speaker's own driver, in a process in that namespace. */
+export class KernelDriver {
+  readonly #child: LineProcess;
+  #wanted: Record<string, KernelState> = {};
+  /** The child's steady clock when it started. */
+  startedAt = 0;
+
+  constructor(
+    namespace: string,
+    private readonly protocol = 109,
+  ) {
+    this.#child = new LineProcess(namespace, `${import.meta.dir}/kernel_child.ts`);
+  }
+
+  /** As a new speaker: it knows nothing and wants nothing. */
+  async start(): Promise<this> {
+    this.#wanted = {};
+    this.startedAt = (await this.state({ restart: { protocol: this.protocol } })).now;
+    return this;
+  }
+
+  /** Changes these parts, and returns when the kernel has been given them. */
+  want(parts: Record<string, KernelState>, reads: string[] = []) {
+    this.#wanted = { ...this.#wanted, ...parts };
+    return this.state({ order: serialize({ wanted: this.#wanted, reads }).toString("base64") });
+  }
+
+  /** The last result, what was found, the repairs, and the calls of `nft` and `ip`. */
+  async state(command: object = {}) {
+    return deserialize(Buffer.from(await this.#child.ask(command), "base64"));
+  }
+
+  get pid(): number {
+    return this.#child.pid;
+  }
+
+  end(): Promise<void> {
+    return this.#child.end();
+  }
+}
