@@ -7,6 +7,7 @@
  * ```
  */
 export { difference, type Transaction } from "./difference.ts";
+export * from "./lease.ts";
 export * from "./parse.ts";
 export * from "./render.ts";
 export * from "./state.ts";

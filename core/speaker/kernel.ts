@@ -1,11 +1,12 @@
 import { isEqual } from "#core/cluster/mod.ts";
-import { emptied, isEmpty, type KernelState } from "#core/kernel/mod.ts";
+import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { FoundAreas, KernelArea, Part, View } from "./part.ts";
 
 /** The changes of this time are decided together. */
 const pauseMs = 100;
+const renewEveryMs = 20_000;
 
 /** Collects what the parts want in the kernel into one action, and tells them what came of it. */
 export class WantedKernel {
@@ -17,12 +18,18 @@ export class WantedKernel {
   #reads: readonly KernelArea[] = [];
   #found: FoundAreas = {};
   #changedAt: SteadyMs = Infinity;
+  #renewAt: SteadyMs = -Infinity;
+  #hasLease = false;
   #phase: "running" | "stopping" | "stopped" = "running";
 
-  /** The kernel gets the shares in the order of the parts. `view` is undefined until there is a configuration. */
+  /**
+   * The kernel gets the shares in the order of the parts. `view` is undefined until there is a configuration. A lease
+   * outlasts the speaker by `restartMs`.
+   */
   constructor(
     private readonly parts: Readonly<Record<string, Part>>,
     private readonly view: () => Omit<View, "found" | "error" | "isPending"> | undefined,
+    private readonly restartMs: number,
     private readonly actions: SpeakerAction[],
   ) {}
 
@@ -35,6 +42,7 @@ export class WantedKernel {
     if (this.#phase !== "running") return Infinity;
     return Math.min(
       this.#changedAt + pauseMs,
+      this.#hasLease ? this.#renewAt : Infinity,
       ...Object.values(this.parts).map(({ decideAt = Infinity }) => decideAt),
     );
   }
@@ -47,7 +55,7 @@ export class WantedKernel {
       const isPending = (this.#shares.get(name)?.revision ?? 0) > this.#appliedRevision;
       part.decide?.({ ...view, found: this.#found, error: this.#errors.get(name), isPending }, now);
     }
-    this.update();
+    this.update(now);
   }
 
   /** Decides at once, so that the driver does not restore a route whose link has gone. */
@@ -73,9 +81,11 @@ export class WantedKernel {
   }
 
   /** Passes on what the parts want now. Returns the revision to wait for, or undefined if the kernel has been given all. */
-  update(): number | undefined {
+  update(now: SteadyMs): number | undefined {
     const reads = [...new Set(Object.values(this.parts).flatMap((part) => part.reads ?? []))];
-    if (this.#phase === "running") this.#want((part) => part.kernel(), reads);
+    const isDue = now >= this.#renewAt;
+    if (this.#phase === "running")
+      this.#want((part) => part.kernel(), reads, isDue ? now + renewEveryMs : this.#renewAt);
     return this.#revision > this.#appliedRevision ? this.#revision : undefined;
   }
 
@@ -90,29 +100,36 @@ export class WantedKernel {
 
   /** The last word, unless the product then turns out to be uninstalled. */
   leave(now: SteadyMs): void {
-    if (this.#phase !== "stopped") this.#want((part) => part.leftBehind(now), []);
+    if (this.#phase !== "stopped") this.#want((part) => part.leftBehind(now), [], now);
   }
 
   uninstall(): void {
     this.#phase = "stopped";
-    this.#want((part) => part.kernel() && emptied(part.kernel() ?? {}), []);
+    this.#want((part) => part.kernel() && emptied(part.kernel() ?? {}), [], this.#renewAt);
   }
 
-  #want(shareOf: (part: Part) => KernelState | undefined, reads: readonly KernelArea[]): void {
+  #want(
+    shareOf: (part: Part) => KernelState | undefined,
+    reads: readonly KernelArea[],
+    renewAt: SteadyMs,
+  ): void {
     const revision = this.#revision + 1;
     const changed = Object.entries(this.parts)
       .map(([name, part]) => [name, shareOf(part)] as const)
       .filter(([name, state]) => state !== this.#shares.get(name)?.state);
-    if (changed.length === 0 && isEqual(reads, this.#reads)) return;
+    const isRenewed = this.#hasLease && renewAt !== this.#renewAt;
+    if (changed.length === 0 && !isRenewed && isEqual(reads, this.#reads)) return;
     for (const [name, state] of changed) this.#shares.set(name, { state, revision });
     // What is no longer watched would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
     this.#reads = reads;
     this.#revision = revision;
+    this.#renewAt = renewAt;
     const wanted = Object.keys(this.parts).flatMap((name) => {
       const { state } = this.#shares.get(name) ?? {};
-      return state ? [[name, state] as const] : [];
+      return state ? [[name, withLease(state, renewAt + this.restartMs)] as const] : [];
     });
+    this.#hasLease = wanted.some(([, state]) => hasLease(state));
     this.actions.push({ do: "set-kernel", wanted: Object.fromEntries(wanted), reads, revision });
   }
 }

@@ -22,6 +22,7 @@ import { Members } from "./members/members.ts";
 import { type RingSettings, ringPeers } from "./members/ring_peers.ts";
 import type { BgpView, Part } from "./part.ts";
 import type { TrafficSettings } from "./traffic/bucket_tables.ts";
+import { restartLimitMs } from "./traffic/passing_nodes.ts";
 import { ReturnPaths } from "./traffic/return_paths.ts";
 import { Traffic } from "./traffic/traffic.ts";
 
@@ -136,8 +137,8 @@ export class Speaker {
     );
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
     this.bfd = new BfdPeers(tables.isConnected, actions);
-    this.traffic = new Traffic(settings, this.#announcements, this.members, actions, () =>
-      this.kernel.update(),
+    this.traffic = new Traffic(settings, this.#announcements, this.members, actions, (now) =>
+      this.kernel.update(now),
     );
     const checking = settings.hasDataPlane ? settings : {};
     this.#routers = new RouterPaths(this.bgp.records, tables.neighbourMacs, settings.memberlistPort);
@@ -171,7 +172,9 @@ export class Speaker {
         interfaces: this.node.interfaces ?? [],
         bgp: this.#bgpView,
       };
-    this.kernel = new WantedKernel(parts, view, actions);
+    // For so long other nodes may send packets here while this speaker restarts.
+    const restartMs = Math.max(restartLimitMs, settings.standInMs ?? 0);
+    this.kernel = new WantedKernel(parts, view, restartMs, actions);
   }
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {

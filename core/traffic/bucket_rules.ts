@@ -6,7 +6,9 @@
 import { sha256 } from "#core/bytes/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
+  isLeaseOver,
   type KernelState,
+  leaseSet,
   type NftChain,
   type NftElement,
   type NftSet,
@@ -35,8 +37,6 @@ export interface BucketRules {
   /** Packets on other interfaces are from this node's Pods, and stay. */
   readonly interfaces: readonly string[];
   readonly ports: readonly PortRule[];
-  /** The kernel ends the rules then, so that they do not outlive the speakers. */
-  readonly untilMs: SteadyMs;
 }
 
 /** The ports of one Service on one address. */
@@ -89,11 +89,7 @@ export function bucketTables(rules: BucketRules, previous?: KernelState): Kernel
   return { tables: new Map(tables) };
 }
 
-function tableOf(
-  family: Family,
-  { node, interfaces, ports, untilMs }: BucketRules,
-  previous = noTable,
-): NftTable {
+function tableOf(family: Family, { node, interfaces, ports }: BucketRules, previous = noTable): NftTable {
   const { type } = words[family];
   const byAddress = [...Map.groupBy(ports, ({ address }) => address)];
   const sets: Record<string, NftSet> = {
@@ -101,18 +97,16 @@ function tableOf(
       "type ifname;",
       interfaces.map((name) => `"${name}"`),
     ),
+    // Speakers of 0.3.0 put elements with a timeout into these two.
     ports: nftSet(
       `type ${type} . inet_proto . inet_service : verdict; flags timeout;`,
       ports.flatMap(({ address, ports, table }) =>
-        ports.map((port) => [`${address} . ${port}`, { value: `jump ${table.name}`, untilMs }] as const),
+        ports.map((port) => [`${address} . ${port}`, { value: `jump ${table.name}` }] as const),
       ),
     ),
     errors: nftSet(
       `type ${type} : verdict; flags timeout;`,
-      byAddress.map(([address, [first]]) => [
-        address,
-        { value: `goto ${first?.table.name}_errors`, untilMs },
-      ]),
+      byAddress.map(([address, [first]]) => [address, { value: `goto ${first?.table.name}_errors` }]),
     ),
     learning_udp: nftSet(
       `type ${type}; flags timeout;`,
@@ -121,6 +115,7 @@ function tableOf(
         { untilMs: Math.max(...all.map((rule) => rule.learnsUdpUntilMs)) },
       ]),
     ),
+    lease: leaseSet,
     udp_flows: udpFlows(family).set,
   };
   const chains = commonChains(family);
@@ -144,6 +139,7 @@ function commonChains(family: Family): Record<string, NftChain> {
     },
     unknown: {
       rules: [
+        `${isLeaseOver} accept`,
         // The delivery check is about this node.
         `${ttl} ${checkHopLimit} accept`,
         // A lookup during a change may find nothing. The second one finds the new chain.

@@ -6,7 +6,10 @@
 import type { AddressTraffic } from "#core/cluster/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
+  isLeased,
+  isLeaseOver,
   type KernelState,
+  leaseSet,
   type NftChain,
   type NftElement,
   type NftSet,
@@ -111,6 +114,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
     announcers: timed(`${type} : ${type}`, ({ announcer: value, receivesUntilMs: untilMs }) =>
       value ? { value, untilMs } : {},
     ),
+    lease: leaseSet,
     udp_flows: udpFlows(family).set,
     // The senders of the delivery check, whose packets and replies are not counted.
     checks: nftSet(`type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096;`),
@@ -143,6 +147,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
     unknown: {
       feature: "passing",
       rules: [
+        `${isLeaseOver} return`,
         // Also a segment that does not fit an entry with its ports, which may be of a closed connection.
         "ct state new,invalid tcp flags & syn == 0 goto pass_on",
         `ct state invalid ${isIcmpError(family)} goto pass_on`,
@@ -166,7 +171,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
     ping: {
       feature: "ping",
       hook: { type: "nat", name: "prerouting", priority: pingPriority },
-      rules: [`${icmp} type echo-request ${ip} daddr @addresses redirect`],
+      rules: [`${icmp} type echo-request ${ip} daddr @addresses ${isLeased} redirect`],
     },
     // No proxy has taken these packets, and they would go back to where they came from.
     forward: {
@@ -176,6 +181,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
         "ct state != new accept",
         `${ip} daddr != @addresses accept`,
         `${ip} daddr . meta l4proto . th dport @open accept`,
+        `${isLeaseOver} accept`,
         "meta l4proto tcp fib daddr . iif oif exists reject with tcp reset",
         "meta l4proto udp fib daddr . iif oif exists reject",
       ],

@@ -1,6 +1,6 @@
 /** What `nft` is given, as files that can be read and reviewed. `UPDATE=1 bun test ./core/traffic` writes them. */
 import { expect, test } from "bun:test";
-import { difference, nftScript, noRouting } from "#core/kernel/mod.ts";
+import { difference, nftScript, noRouting, withLease } from "#core/kernel/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { bucketTable, bucketTables } from "./bucket_rules.ts";
 import { returnRules } from "./return_rules.ts";
@@ -33,12 +33,12 @@ const numbers = { table: 10_900, priority: 30_900, markMask: 0x3f };
 
 const rulesets = {
   counters: trafficTables({ counted: [address], open: [`${address} . tcp . 80`], moved: [moved] }, true),
-  buckets: bucketTables({ node: "node1", interfaces: ["eth0"], ports: [port], untilMs: 600_000 }),
+  buckets: bucketTables({ node: "node1", interfaces: ["eth0"], ports: [port] }),
   return_paths: returnRules([path], [], noRouting, numbers),
 };
 
 test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (name, wanted) => {
-  const { table, changes } = difference({}, wanted).find((each) => "table" in each);
+  const { table, changes } = difference({}, withLease(wanted, 80_000)).find((each) => "table" in each);
   const text = nftScript(table, changes, 0).replace(/ comment ".*"/g, "");
   const file = Bun.file(`${import.meta.dir}/rulesets/${name}.nft`);
   // Four buckets of each map are enough to read.

@@ -1,6 +1,6 @@
 /** `metallb.io/serve-from: all-nodes`: what three nodes send beside one, what passing a packet costs, and loading the tables. */
 
-import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
+import { difference, nftScript, noTable, withLease } from "#core/kernel/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { bucketTable, bucketTables } from "#core/traffic/mod.ts";
 import { must } from "../e2e/support/run.ts";
@@ -33,7 +33,7 @@ function install(tables: ReturnType<typeof bucketTable>[]): Promise<string> {
     table: each,
     learnsUdpUntilMs: 0,
   }));
-  const wanted = bucketTables({ node: "A", interfaces: ["eth0"], ports, untilMs: 600_000 });
+  const wanted = withLease(bucketTables({ node: "A", interfaces: ["eth0"], ports }), 600_000);
   const found = { tables: new Map([["ip metallb_buckets", { ...noTable, isUnusable: true }]]) };
   const [{ table: name, changes }] = difference(found, wanted);
   return nft("A", nftScript(name, changes, 0));

@@ -48,7 +48,7 @@ function productState(now: number) {
   ].map((path) => ({ ...path, ranges: path.ranges.map((text) => prefixToRange(parsePrefix(text))) }));
   const route = { family: "ipv4", prefix: "203.0.113.0/24", table: 254, nextHops: via("10.77.0.1") };
   return {
-    buckets: bucketTables({ node: "a", interfaces: ["eth0"], ports, untilMs }),
+    buckets: bucketTables({ node: "a", interfaces: ["eth0"], ports }),
     counters: trafficTables({ counted: addresses, open, moved }, true),
     paths: returnRules(paths, ["eth0"], noRouting, { table: 500, priority: 70, markMask: 0x3f }),
     routes: { main: { routes: [route], rules: [] } },
@@ -92,6 +92,7 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
       ["nft flush map ip6 metallb_buckets ports", "ip6 metallb_buckets"],
       ["nft delete element ip metallb open { 192.0.2.1 . udp . 53 }", "ip metallb"],
       ["nft delete element ip metallb gateways { 192.0.2.1 }", "ip metallb"],
+      ["nft flush set ip metallb_buckets lease", "ip metallb_buckets"],
       ["nft insert rule ip metallb prerouting drop", "ip metallb"],
       ["nft add table ip metallb { flags dormant\\; }", "ip metallb"],
       ["nft flush set inet metallb_return ipv4_501", "inet metallb_return"],

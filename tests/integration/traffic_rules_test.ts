@@ -10,7 +10,7 @@ import {
   trafficTables,
 } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
-import { must } from "../e2e/support/run.ts";
+import { must, run } from "../e2e/support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
@@ -31,8 +31,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   const nft = (node: string, input: string) => must(lan.command(node, "nft", "-f", "-"), { input });
 
   const drivers = new Map<string, KernelDriver>();
-  const want = async (node: string, parts: object) =>
-    expect(new Set(Object.values((await drivers.get(node).want(parts)).parts))).toEqual(new Set(["done"]));
+  const want = async (node: string, parts: object, leaseEndsAt?: number) =>
+    expect(new Set(Object.values((await drivers.get(node).want(parts, [], leaseEndsAt)).parts))).toEqual(
+      new Set(["done"]),
+    );
   const setRules = (node: string, rules: object) =>
     want(node, { counters: trafficTables({ open: [], ...rules }, true) });
   /** As a speaker that starts. */
@@ -188,7 +190,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
             table: bucketTable(members, isSticky),
             learnsUdpUntilMs,
           };
-          const rules = { node: own, interfaces: ["eth0"], ports: [port], untilMs: inAnHour };
+          const rules = { node: own, interfaces: ["eth0"], ports: [port] };
           await want(own, { buckets: bucketTables(rules) });
         }
       }
@@ -262,6 +264,16 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         const count = await errors();
         await send("udp-and-close", `old ${before.indexOf("C")}`);
         await eventually("the error has arrived", async () => (await errors()) > count);
+      }, 30_000);
+
+      test("renewals of the lease let no packet of another node through, and after its end the node serves all", async () => {
+        await weights("011");
+        const renew = (untilMs) => want("A", drivers.get("A").wanted, untilMs);
+        expect(await keptDuring((turn) => renew(inAnHour + turn))).toBe(0);
+        await renew(Date.now() + 1_000);
+        let turn = 0;
+        await eventually("the lease has ended", async () => (await send("tcp", `probe ${turn++}`)) === "A");
+        expect(servers([...(await answers("tcp", "late")), ...(await answers("udp", "late"))])).toBe("A");
       }, 30_000);
 
       test("with session affinity a client has one node", async () => {
@@ -389,6 +401,24 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       await eventually("the rule has ended", async () => movesIn(await found("B")).length === 0);
       expect(await send("tcp", "old")).toBe("cut");
     });
+
+    test("after the lease, a node passes nothing on and answers no ping, and its next speaker still finds the move", async () => {
+      const pings = async () =>
+        (await run(lan.command("client", "ping", "-c1", "-W1", address))).stdout.includes(" 1 received");
+      await send("tcp", "old");
+      await announcers(["B", "A"]);
+      expect([await send("tcp", "old"), await pings()]).toEqual(["A", true]);
+      await want("B", drivers.get("B").wanted, Date.now() + 1_000);
+      await eventually(
+        "the lease has ended",
+        async () => (await found("B")).sets.get("lease").elements.size === 0,
+      );
+      // Otherwise the node routes the ping on.
+      lan.ip("B", "route", "add", "blackhole", address);
+      expect([await send("tcp", "old"), await pings()]).toEqual(["cut", false]);
+      lan.ip("B", "route", "delete", "blackhole", address);
+      expect(movesIn(await found("B"))).toHaveLength(1);
+    }, 30_000);
 
     test("the counters agree with a capture", async () => {
       const seen = { packetsReceived: 0, bytesReceived: 0, packetsSent: 0, bytesSent: 0 };

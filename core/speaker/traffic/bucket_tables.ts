@@ -26,8 +26,6 @@ import type { NetAdminSettings, Part } from "../part.ts";
 
 /** Only UDP flows that send within this time after a change are passed on, so that later ones depend on no other node. */
 export const udpLearningMs = 10_000;
-/** The kernel ends the rules after this time. They are renewed after half of it. */
-const lifeMs = 600_000;
 
 export interface TrafficSettings {
   readonly nodeName: string;
@@ -74,8 +72,20 @@ export class BucketTables implements Part {
     return this.#wanted;
   }
 
-  leftBehind(): KernelState | undefined {
-    return this.#wanted;
+  /**
+   * Without a speaker nothing follows the other nodes' Pods. So this node takes the new connections itself, as it does
+   * without the annotation, and only looks for the old ones elsewhere. Sticky clients would lose their Pod by that.
+   */
+  leftBehind(now: SteadyMs): KernelState | undefined {
+    if (!this.#rules || this.#lacksDup) return this.#wanted;
+    const { node: own } = this.#rules;
+    const ports = this.#rules.ports.map((rule): PortRule => {
+      const { members, isSticky } = rule.table;
+      if (isSticky || !members.some(({ node, weight }) => node === own && weight > 0)) return rule;
+      const alone = members.map((member) => ({ ...member, weight: Number(member.node === own) }));
+      return { ...rule, table: bucketTable(alone, false), learnsUdpUntilMs: now + udpLearningMs };
+    });
+    return bucketTables({ ...this.#rules, ports }, this.#wanted);
   }
 
   /** The kernel cannot pass packets on. */
@@ -112,12 +122,7 @@ export class BucketTables implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    if (this.#services.size === 0) return Infinity;
-    return Math.min(
-      (this.#rules?.untilMs ?? 0) - lifeMs / 2,
-      ...this.#ending.values(),
-      ...this.#young.values(),
-    );
+    return Math.min(...this.#ending.values(), ...this.#young.values());
   }
 
   /** {@link rules} stays the same object if nothing has changed. */
@@ -139,10 +144,9 @@ export class BucketTables implements Part {
     }
     this.#outdated.clear();
     const interfaces = this.#services.size > 0 ? this.#interfaces() : [];
-    const isDue = this.#services.size > 0 && (this.#rules?.untilMs ?? 0) - lifeMs / 2 <= now.steadyMs;
-    if (!isChanged && !isDue && isEqual(interfaces, this.#rules?.interfaces)) return;
+    if (!isChanged && isEqual(interfaces, this.#rules?.interfaces)) return;
     const ports = [...this.#services.values()].flat();
-    this.#rules = { node, interfaces, ports, untilMs: now.steadyMs + lifeMs };
+    this.#rules = { node, interfaces, ports };
     this.#wanted = bucketTables({ ...this.#rules, ports: this.#lacksDup ? [] : ports }, this.#wanted);
   }
 

@@ -65,6 +65,10 @@ class Node1 {
     );
   }
 
+  get table() {
+    return this.order.wanted.buckets.tables.get("ip metallb_buckets");
+  }
+
   get rules() {
     return this.speaker.traffic.buckets.rules;
   }
@@ -156,10 +160,31 @@ test("after the annotation is removed, connections are kept for as long as after
   expect([own.weights, own.wait(60_005).weights]).toEqual([["000"], []]);
 });
 
-test("the rules are renewed before the kernel ends them", () => {
-  const own = new Node1();
-  const { untilMs } = own.rules;
-  expect(own.wait(untilMs / 2 + 1_000).rules.untilMs).toBeGreaterThan(untilMs);
+test("the lease is renewed before it ends, and outlasts the speaker by a restart", () => {
+  const own = new Node1([], { standInMs: 45_000 });
+  const leftMs = () => own.table.sets.get("lease").elements.get("0").untilMs - own.nowMs;
+  for (let second = 0; second < 200; second++) {
+    own.wait(1_000);
+    expect([leftMs() >= 45_000, leftMs() <= 65_000]).toEqual([true, true]);
+  }
+  own.wait(1_000).play({ type: "stop" }, { type: "bgp-stopped" });
+  expect(leftMs()).toBe(45_000);
+});
+
+test.each([
+  ["takes the new connections itself", [], false],
+  [
+    "leaves them to others if it is drained",
+    [node("node1", { annotations: { "metallb.io/drain": "true" } })],
+    true,
+  ],
+  ["leaves sticky clients where they are", [service("web", { hasSessionAffinity: true })], true],
+])("a node whose speaker stops %s, and still looks for old ones", (_, events, hasOwners) => {
+  const own = new Node1(events).play({ type: "stop" }, { type: "bgp-stopped" });
+  const isFilled = (map) =>
+    own.table.sets.entries().some(([name, { elements }]) => name.endsWith(map) && elements.size > 0);
+  expect(["_owner", "_first", "_next"].map(isFilled)).toEqual([hasOwners, true, true]);
+  expect(own.play({ type: "uninstalled" }).table).toBe(noTable);
 });
 
 test("a speaker that starts announces only when its table is in place", () => {

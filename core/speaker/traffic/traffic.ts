@@ -77,7 +77,7 @@ export class Traffic implements Part {
     private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
     private readonly actions: SpeakerAction[],
     /** Passes the shares on, and returns the revision that has them, unless they are in place. */
-    private readonly updateKernel: () => number | undefined,
+    private readonly updateKernel: (now: SteadyMs) => number | undefined,
   ) {
     const { nodeName, netAdmin } = settings;
     this.buckets = new BucketTables(settings, announcements);
@@ -128,7 +128,7 @@ export class Traffic implements Part {
     if (!this.state) return true;
     this.#startAtMs ??= now.steadyMs + rulesLimitMs;
     this.#updateBuckets(nodes, now);
-    this.updateKernel();
+    this.updateKernel(now.steadyMs);
     return (this.#found && (this.#shared.size === 0 || this.#hadBuckets)) || now.steadyMs >= this.#startAtMs;
   }
 
@@ -214,7 +214,7 @@ export class Traffic implements Part {
   tick(now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
     this.#update(now, this.#rules.counted, this.#rules.open);
-    this.updateKernel();
+    this.updateKernel(now);
     const { size } = this.#held;
     this.#release(({ untilMs }) => untilMs <= now);
     const message = "nft takes too long; announcing without its rules may cut connections";
@@ -375,7 +375,7 @@ export class Traffic implements Part {
 
   /** An address that the data plane still answers for, because its handover has not ended, is not taken away. */
   #hold(arrivals: ReadonlyMap<string, string>, now: SteadyMs): void {
-    const revision = this.updateKernel();
+    const revision = this.updateKernel(now);
     if (arrivals.size === 0 || revision === undefined) return;
     const orders = new Map(this.#answer?.addresses.map((order) => [order.address, order]));
     for (const { address, passOn } of this.#rules.moved) {

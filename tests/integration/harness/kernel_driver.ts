@@ -1,11 +1,11 @@
 import { deserialize, serialize } from "node:v8";
-import type { KernelState } from "#core/kernel/mod.ts";
+import { type KernelState, withLease } from "#core/kernel/mod.ts";
 import { LineProcess } from "./line_process.ts";
 
 /** The speaker's own driver, in a process in that namespace. */
 export class KernelDriver {
   readonly #child: LineProcess;
-  #wanted: Record<string, KernelState> = {};
+  wanted: Record<string, KernelState> = {};
   /** The child's steady clock when it started. */
   startedAt = 0;
 
@@ -18,15 +18,15 @@ export class KernelDriver {
 
   /** As a new speaker: it knows nothing and wants nothing. */
   async start(): Promise<this> {
-    this.#wanted = {};
+    this.wanted = {};
     this.startedAt = (await this.state({ restart: { protocol: this.protocol } })).now;
     return this;
   }
 
   /** Changes these parts, and returns when the kernel has been given them. */
-  want(parts: Record<string, KernelState>, reads: string[] = []) {
-    this.#wanted = { ...this.#wanted, ...parts };
-    return this.state({ order: serialize({ wanted: this.#wanted, reads }).toString("base64") });
+  want(parts: Record<string, KernelState>, reads: string[] = [], leaseEndsAt = this.startedAt + 3_600_000) {
+    for (const [part, state] of Object.entries(parts)) this.wanted[part] = withLease(state, leaseEndsAt);
+    return this.state({ order: serialize({ wanted: this.wanted, reads }).toString("base64") });
   }
 
   /** The last result, what was found, the repairs, and the calls of `nft` and `ip`. */
