@@ -3,7 +3,7 @@
  * depends only on its name (rendezvous hashing). So all speakers get the same table, and a change moves only the buckets
  * that must move.
  */
-import { sha256 } from "#core/bytes/mod.ts";
+import { assert, sha256 } from "#core/bytes/mod.ts";
 
 /** With three nodes a share is typically 1.3 points off. */
 export const bucketCount = 512;
@@ -23,6 +23,10 @@ export function bucketOwners(members: readonly BucketMember[]): (string | undefi
       if (draw / weight >= (best[bucket] as number)) return;
       [owners[bucket], best[bucket]] = [node, draw / weight];
     });
+  assert(
+    owners.includes(undefined) !== members.some(({ weight }) => weight > 0),
+    "every bucket has an owner if a member has a weight",
+  );
   return owners;
 }
 
@@ -40,6 +44,7 @@ export function searchOrder(
   members: readonly BucketMember[],
   own: string,
 ): Record<"first" | "next", (string | undefined)[]> {
+  assert(new Set(members.map(({ node }) => node)).size === members.length, "a node is a member once");
   const others = members.filter(({ node }) => node !== own).map(({ node }) => [node, drawsOf(node)] as const);
   const lowestAbove = (bucket: number, floor: number, ceiling: number): string | undefined => {
     let [found, lowest]: [string | undefined, number] = [undefined, ceiling];
@@ -67,6 +72,10 @@ function drawsOf(node: string): Float64Array {
     .forEach(({ bucket, hash }, rank) => {
       draws[bucket] = -Math.log((rank + (mixed(hash) + 0.5) / 2 ** 32) / bucketCount);
     });
+  assert(
+    draws.every((draw) => draw > 0 && draw < Infinity),
+    "a draw lies between the ends of the order of search",
+  );
   if (known.size >= knownMax) known.clear();
   known.set(node, draws);
   return draws;

@@ -13,6 +13,7 @@
  * moves down, and the last node returns it to the first for good. So it cannot loop while the speakers agree. They differ
  * for a moment after a move, and then the packet's TTL ends a loop.
  */
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface EarlierAnnouncer {
@@ -52,6 +53,8 @@ export class RecentAnnouncers {
   }
 
   setEarlier(address: string, earlier: readonly EarlierAnnouncer[]): void {
+    const nodes = [this.#current.get(address), ...earlier.map(({ node }) => node)];
+    assert(new Set(nodes).size === nodes.length, "each node is in the list once, so a packet cannot loop");
     if (earlier.length > 0) this.#earlier.set(address, earlier);
     else this.#earlier.delete(address);
   }

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import {
   type AnnouncedService,
   isEqual,
@@ -181,6 +182,10 @@ export class BucketTables implements Part {
         : keepersOf(sharing, nodes);
       // Others may see this node's first Pod sooner. Then it must pass their packets on; one table does that for all.
       const members = found.some(({ node }) => node === settings.nodeName) ? found : keepersOf([], nodes);
+      assert(
+        members.every(({ node }) => node === settings.nodeName || gateways.get(node)),
+        "every other member has a gateway",
+      );
       const table = bucketTable(
         members.map((member) => ({ ...member, gateway: gateways.get(member.node) })),
         service.view.hasSessionAffinity === true,

@@ -310,7 +310,10 @@ export class Traffic implements Part {
   #continue({ address, receivesUntilMs, passOn }: AddressRule): void {
     if (!this.#counted.has(address)) return;
     const next =
-      passOn && this.#nodes.keys().find((node) => this.#gatewayTo(node, address) === passOn.gateway);
+      passOn &&
+      this.#nodes
+        .keys()
+        .find((node) => node !== this.#node && this.#gatewayTo(node, address) === passOn.gateway);
     const current = this.#announcers.current(address);
     // While this speaker was away, another node may have had the address.
     const later = current === this.#node ? this.#announcers.before(address) : [];
