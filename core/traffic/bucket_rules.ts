@@ -25,9 +25,9 @@ import {
   families,
   familyOf,
   isIcmpError,
-  passedTtl,
   passOnRules,
   returnedTtl,
+  takeNewChain,
   udpFlows,
   words,
 } from "./pass_on.ts";
@@ -66,7 +66,7 @@ export function portKey({ protocol, port }: { readonly protocol: string; readonl
   return `${protocol.toLowerCase()} . ${port}`;
 }
 
-/** Just before the counters, so that a packet counts on the node that serves it. */
+/** docs/kernel.md says why. */
 const priority = -121;
 const maps = ["owner", "first", "next"] as const;
 
@@ -116,7 +116,7 @@ function tableOf(family: Family, { node, interfaces, ports }: BucketRules, previ
       ]),
     ),
     lease: leaseSet,
-    udp_flows: udpFlows(family).set,
+    udp_flows: udpFlows(family),
   };
   const chains = commonChains(family);
   for (const table of new Map(ports.map(({ table }) => [table.name, table])).values()) {
@@ -131,7 +131,6 @@ function tableOf(family: Family, { node, interfaces, ports }: BucketRules, previ
 
 function commonChains(family: Family): Record<string, NftChain> {
   const { ip, ttl } = words[family];
-  const udp = udpFlows(family);
   return {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority },
@@ -147,14 +146,7 @@ function commonChains(family: Family): Record<string, NftChain> {
         `${isIcmpError(family)} ${ip} daddr vmap @errors`,
       ],
     },
-    take_new: {
-      rules: [
-        "tcp flags & (syn | ack) == syn accept",
-        `${ip} daddr @learning_udp ${udp.learn}`,
-        `${udp.isOld} return`,
-        "meta l4proto != tcp accept",
-      ],
-    },
+    take_new: takeNewChain(family, "accept"),
   };
 }
 
@@ -170,19 +162,9 @@ function mapOf(family: Family, { members }: BucketTable, map: (typeof maps)[numb
 }
 
 function rulesOf(family: Family, { name, isSticky }: BucketTable, isError: boolean): string[] {
-  const { ip, ttl } = words[family];
-  const toOwnerTtl = passedTtl - 1;
+  const { ip } = words[family];
   const client = isError ? quoted[family] : [`${ip} saddr`, "th sport"];
   const hash = `jhash ${client.slice(0, isSticky ? 1 : 2).join(" . ")} mod ${bucketCount} seed 0x1`;
   const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${name}_${map} drop`;
-  // A sender may take this node for the owner a moment before this one learns which UDP flows are old.
-  const atOwner = [
-    `meta l4proto udp ${ttl} ${toOwnerTtl} ${to("owner")}`,
-    `${ttl} >= ${toOwnerTtl} jump take_new`,
-  ];
-  return passOnRules(family, to("owner"), [
-    ...(isError ? [] : atOwner),
-    `${ttl} >= ${toOwnerTtl} ${ttl} set ${toOwnerTtl} ${to("first")}`,
-    `${ttl} > ${returnedTtl + 1} ${to("next")}`,
-  ]);
+  return passOnRules(family, { owner: to("owner"), first: to("first"), next: [to("next")] });
 }

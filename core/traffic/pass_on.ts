@@ -3,17 +3,18 @@
  * entry. So a packet that a node does not know goes to the owner of its bucket, which takes it if it begins a
  * connection. Otherwise it visits the other members in turn, until one knows it. The last returns it to the owner.
  *
- * An address that has moved has one bucket, whose owner is the announcer (rules.ts). With `metallb.io/serve-from` a port
- * has many (bucket_rules.ts).
+ * With `metallb.io/serve-from` a port has many buckets (bucket_rules.ts). An address that has moved is one bucket: its
+ * owner is the announcer, and its order of search is the list of earlier announcers (rules.ts).
+ *
+ * The TTL says where on this way a packet is. Each hop takes one; docs/kernel.md has the picture.
  */
-import { type NftSet, nftSet } from "#core/kernel/mod.ts";
+import { type NftChain, type NftSet, nftSet } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 
-/**
- * The TTL says where a packet comes from. A client's has more than `passedTtl`, unless it is 40 hops away. Each hop takes
- * one. A packet that no member knows returns with `returnedTtl`, which leaves enough hops for the way to a Pod.
- */
+/** A client's packet has more, unless the client is 40 hops away. */
 export const passedTtl = 24;
+const atOwnerTtl = passedTtl - 1;
+/** Of a packet that no member knows. It leaves enough hops for the way to a Pod. */
 export const returnedTtl = 8;
 
 export const families = ["ipv4", "ipv6"] as const;
@@ -28,15 +29,27 @@ export function familyOf(address: string): Family {
 }
 
 /**
- * `toOwner` and the rules of `search` are `dup to … drop`. The copy is not tracked, and the original is dropped before
- * conntrack stores it. If the lookup finds no node, neither happens.
+ * Where a packet's bucket leads, each as `dup to … drop`. The copy is not tracked, and the original is dropped before
+ * conntrack stores it. If the lookup finds no node, neither happens, and the next rule applies.
  */
-export function passOnRules(family: Family, toOwner: string, search: readonly string[]): string[] {
+export interface BucketLookups {
+  readonly owner: string;
+  /** The first node in the order of search, and the one after this node. */
+  readonly first: string;
+  readonly next: readonly string[];
+}
+
+/** For a packet that this node does not know. The table needs {@link takeNewChain} as `take_new`. */
+export function passOnRules(family: Family, { owner, first, next }: BucketLookups): string[] {
   const { ttl } = words[family];
   return [
-    `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${toOwner}`,
-    ...search,
-    `${ttl} set ${returnedTtl} ${toOwner}`,
+    `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${owner}`,
+    // A sender may take this node for the owner a moment before this one learns which UDP flows are old.
+    `meta l4proto udp ${ttl} ${atOwnerTtl} ${owner}`,
+    `${ttl} >= ${atOwnerTtl} jump take_new`,
+    `${ttl} >= ${atOwnerTtl} ${ttl} set ${atOwnerTtl} ${first}`,
+    ...next.map((lookup) => `${ttl} > ${returnedTtl + 1} ${lookup}`),
+    `${ttl} set ${returnedTtl} ${owner}`,
   ];
 }
 
@@ -46,16 +59,25 @@ export function isIcmpError(family: Family): string {
 }
 
 /**
- * UDP has no first packet, so a flow counts as old if it is seen while its address is in the set `learning_udp`. `isOld`
- * matches such a flow, for as long as conntrack would remember it. If the set is full, further flows count as new.
+ * A packet that begins a connection gets the verdict `take`, and any other returns. UDP has no first packet, so a flow
+ * counts as old if it is seen while its address is in the set `learning_udp`, and if `mayBeOld` matches it.
  */
-export function udpFlows(family: Family): { set: NftSet; learn: string; isOld: string } {
-  const { ip, type } = words[family];
+export function takeNewChain(family: Family, take: string, ...mayBeOld: string[]): NftChain {
+  const { ip } = words[family];
   const flow = `${ip} saddr . udp sport . ${ip} daddr . udp dport`;
-  const key = `${type} . inet_service . ${type} . inet_service`;
   return {
-    set: nftSet(`type ${key}; flags dynamic, timeout; timeout 2m; size 65535;`),
-    learn: `update @udp_flows { ${flow} }`,
-    isOld: `${flow} @udp_flows update @udp_flows { ${flow} }`,
+    rules: [
+      `tcp flags & (syn | ack) == syn ${take}`,
+      `${isIcmpError(family)} return`,
+      [`${ip} daddr @learning_udp`, ...mayBeOld, `update @udp_flows { ${flow} }`].join(" "),
+      `${flow} @udp_flows update @udp_flows { ${flow} } return`,
+      `meta l4proto != tcp ${take}`,
+    ],
   };
+}
+
+/** The old UDP flows, for as long as conntrack would remember them. If the set is full, further flows count as new. */
+export function udpFlows(family: Family): NftSet {
+  const end = `${words[family].type} . inet_service`;
+  return nftSet(`type ${end} . ${end}; flags dynamic, timeout; timeout 2m; size 65535;`);
 }

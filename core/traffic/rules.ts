@@ -24,10 +24,10 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import {
   families,
   familyOf,
-  isIcmpError,
   passedTtl,
   passOnRules,
   returnedTtl,
+  takeNewChain,
   udpFlows,
   words,
 } from "./pass_on.ts";
@@ -60,14 +60,8 @@ export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
 export const trafficTableNames: readonly TableName[] = families.map(tableOf);
 
-/** After conntrack (-200), which also joins fragments, and before kube-proxy's first chain (-110). */
-const preroutingPriority = -120;
-/** After a reply got the Service's address back (100). */
-const postroutingPriority = 120;
-/** Before kube-proxy's (-100), which may turn every packet for an address away. */
-const pingPriority = -105;
-/** After the node's firewall (0), which may prefer to be silent. */
-const forwardPriority = 10;
+/** docs/kernel.md says why. */
+const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120 } as const;
 
 function tableOf(family: Family): TableName {
   return `${words[family].ip} metallb`;
@@ -115,7 +109,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
       value ? { value, untilMs } : {},
     ),
     lease: leaseSet,
-    udp_flows: udpFlows(family).set,
+    udp_flows: udpFlows(family),
     // The senders of the delivery check, whose packets and replies are not counted.
     checks: nftSet(`type ${type} . inet_service; flags dynamic, timeout; timeout 2s; size 4096;`),
   };
@@ -125,12 +119,11 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
 /** A lookup in a set with counters counts the packet. */
 function chainsOf(family: Family): Record<string, NftChain> {
   const { ip, ttl, icmp } = words[family];
-  const udp = udpFlows(family);
   const sendBy = (map: "gateways" | "announcers"): string =>
     `dup to ${ip} daddr map @${map} ${ip} daddr @passed drop`;
   return {
     prerouting: {
-      hook: { type: "filter", name: "prerouting", priority: preroutingPriority },
+      hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
       rules: [
         `${ttl} ${checkHopLimit} update @checks { ${ip} saddr . tcp sport } accept`,
         `${ip} daddr @received goto to_service`,
@@ -140,43 +133,44 @@ function chainsOf(family: Family): Record<string, NftChain> {
       rules: [
         "ct status confirmed accept",
         `${ip} daddr @passing ${ttl} > ${returnedTtl} jump unknown`,
+        "goto count_new",
+      ],
+    },
+    count_new: {
+      rules: [
         `ct state new tcp flags & (syn | ack) == syn ${ip} daddr @opened`,
         `ct state new meta l4proto { udp, sctp } ${ip} daddr @opened`,
+        "accept",
       ],
     },
     unknown: {
       feature: "passing",
       rules: [
         `${isLeaseOver} return`,
-        // Also a segment that does not fit an entry with its ports, which may be of a closed connection.
-        "ct state new,invalid tcp flags & syn == 0 goto pass_on",
-        `ct state invalid ${isIcmpError(family)} goto pass_on`,
-        `meta l4proto udp ${ttl} <= ${passedTtl} goto pass_on`,
-        // The route lookup leaves out the node's own Pods, whose flows were never on another node.
-        `${ip} daddr @learning_udp fib daddr . iif oif exists ${udp.learn}`,
-        `${udp.isOld} goto pass_on`,
-      ],
-    },
-    pass_on: {
-      feature: "passing",
-      rules: [
+        // A new connection stays where it arrives, so that it never depends on these rules.
+        ...["meta l4proto != udp", `${ttl} > ${passedTtl}`].map((mayBeNew) => `${mayBeNew} jump take_new`),
         // It is in a loop, because the speakers disagree for a moment. A repeated one will find its node.
         `${ttl} ${returnedTtl + 1} drop`,
-        ...passOnRules(family, sendBy("announcers"), [
-          `meta l4proto != udp ${sendBy("gateways")}`,
-          `${ip} daddr @passing_udp ${sendBy("gateways")}`,
-        ]),
+        ...passOnRules(family, {
+          owner: sendBy("announcers"),
+          first: sendBy("announcers"),
+          next: ["meta l4proto != udp", `${ip} daddr @passing_udp`].map(
+            (isKept) => `${isKept} ${sendBy("gateways")}`,
+          ),
+        }),
       ],
     },
+    // The route lookup leaves out the node's own Pods, whose flows were never on another node.
+    take_new: { feature: "passing", ...takeNewChain(family, "goto count_new", "fib daddr . iif oif exists") },
     ping: {
       feature: "ping",
-      hook: { type: "nat", name: "prerouting", priority: pingPriority },
+      hook: { type: "nat", name: "prerouting", priority: priorities.ping },
       rules: [`${icmp} type echo-request ${ip} daddr @addresses ${isLeased} redirect`],
     },
     // No proxy has taken these packets, and they would go back to where they came from.
     forward: {
       feature: "refusal",
-      hook: { type: "filter", name: "forward", priority: forwardPriority },
+      hook: { type: "filter", name: "forward", priority: priorities.forward },
       rules: [
         "ct state != new accept",
         `${ip} daddr != @addresses accept`,
@@ -187,7 +181,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
       ],
     },
     postrouting: {
-      hook: { type: "filter", name: "postrouting", priority: postroutingPriority },
+      hook: { type: "filter", name: "postrouting", priority: priorities.postrouting },
       rules: [`tcp flags & (syn | rst) != 0 ${ip} daddr . tcp dport @checks accept`, `${ip} saddr @sent`],
     },
   };

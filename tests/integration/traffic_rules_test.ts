@@ -1,5 +1,6 @@
 /** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { rmSync } from "node:fs";
 import { isConnectionTo, parseTable, withoutFeatures } from "#core/kernel/mod.ts";
 import {
   type AddressRule,
@@ -11,6 +12,7 @@ import {
 } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must, run } from "../e2e/support/run.ts";
+import { checkOutRelease, missingHistory, releases } from "../released/release.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
@@ -18,7 +20,7 @@ import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 import type { TrafficCommand } from "./harness/traffic_child.ts";
 
-const lacking = cannotRun("nft", "conntrack", "tcpdump");
+const lacking = cannotRun("nft", "conntrack", "tcpdump") ?? missingHistory();
 const nodes = ["A", "B", "C"];
 const hourMs = 3_600_000;
 /** The drivers' steady clocks are near the wall clock. */
@@ -26,6 +28,9 @@ const inAnHour = Date.now() + hourMs;
 
 describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: L2Lan;
+  /** `core/traffic` of 0.3.0, and its checkout. */
+  let released: Record<string, (...args: unknown[]) => { text: string }[]>;
+  let tree: string;
   const children = new Map<string, LineProcess>();
   const on = (node: string, ...argv: string[]) => must(lan.command(node, ...argv));
   const nft = (node: string, input: string) => must(lan.command(node, "nft", "-f", "-"), { input });
@@ -44,6 +49,8 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   };
 
   beforeAll(async () => {
+    tree = await checkOutRelease(releases[3]);
+    released = await import(`${tree}/core/traffic/mod.ts`);
     lan = new L2Lan([...nodes, "client"]);
     for (const name of [...nodes, "client"])
       children.set(name, new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`));
@@ -64,6 +71,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
   afterAll(async () => {
     for (const child of [...children.values(), ...drivers.values()]) await child.end();
     lan?.remove();
+    if (tree) rmSync(tree, { recursive: true });
   });
 
   describe.each([
@@ -84,8 +92,12 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         .split("\n")
         .filter((line) => isConnectionTo(new Set([address]), line)).length;
 
-    /** The first node announces from now on, and each passes on to the next. The counters start anew. */
-    async function announcers(list: string[], passOn: Partial<AddressRule["passOn"]> = {}): Promise<void> {
+    /** The first node announces from now on, and each passes on to the next. The counters start anew. `old` nodes run 0.3.0. */
+    async function announcers(
+      list: string[],
+      passOn: Partial<AddressRule["passOn"]> = {},
+      old = "",
+    ): Promise<void> {
       for (const node of nodes) {
         const at = list.indexOf(node);
         const next = at < 0 ? undefined : list[at + 1];
@@ -97,7 +109,11 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
             ? { gateway: gatewayOf(next), untilMs: inAnHour, learnsUdpUntilMs: 0, ...passOn }
             : undefined,
         };
-        await startWith(node, { counted: [address], moved: [rule] });
+        const rules = { counted: [address], open: [], moved: [rule] };
+        await drivers.get(node).start();
+        if (!old.includes(node)) await setRules(node, rules);
+        else
+          for (const { text } of released.rulesScripts("unknown", rules, Date.now())) await nft(node, text);
       }
       const mac = lan.mac(list[0] ?? "");
       lan.ip(list[0] ?? "", "neighbour", "flush", "to", address, "nud", "all");
@@ -307,6 +323,29 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       }
     }, 30_000);
 
+    test.each(["A", "B", "C", "AB", "AC", "BC"])(
+      "nodes pass packets to each other while %s run 0.3.0",
+      async (old) => {
+        const opened = new Map<string, string>();
+        for (const list of ["A", "BA", "CBA"]) {
+          await announcers([...list], { learnsUdpUntilMs: inAnHour }, old);
+          opened.set(list, list[0]);
+          for (const [flow, node] of opened)
+            expect([await send("tcp", flow), await send("udp", flow)], `${flow} in ${list}`).toEqual([
+              node,
+              node,
+            ]);
+        }
+        // They take over each other's tables.
+        await announcers([..."CBA"], {}, nodes.filter((node) => !old.includes(node)).join(""));
+        for (const entry of nodes) {
+          lan.ip("client", "neighbour", "replace", address, "lladdr", lan.mac(entry), "dev", "eth0");
+          for (const [flow, node] of opened)
+            expect(await send("tcp", flow), `${flow} at ${entry}`).toBe(node);
+        }
+      },
+    );
+
     test.each(["BA", "BCA", "BAC"])(
       "in %s a client that still sends to the last node keeps its connections",
       async (list) => {
@@ -362,10 +401,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       await send("reset", "lost");
       await eventually(
         "the packet has gone round",
-        async () => (await trafficOn("C"))?.packetsReceived === 8,
+        async () => (await trafficOn("C"))?.packetsReceived === 7,
       );
       await Bun.sleep(100);
-      expect((await trafficOn("C"))?.packetsReceived).toBe(8);
+      expect((await trafficOn("C"))?.packetsReceived).toBe(7);
     });
 
     test("a UDP flow stays on its node with fragments and ICMP errors, and a later one is new", async () => {
