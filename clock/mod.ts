@@ -1,8 +1,10 @@
+import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
+
 export interface TimeSource {
   /** Epoch milliseconds by the wall clock, which may be set: for times that people read. */
-  now(): number;
+  now(): WallMs;
   /** Monotonic milliseconds: for every duration and deadline. */
-  steady(): number;
+  steady(): SteadyMs;
 }
 
 /** Time and randomness, so that tests control both. */
@@ -23,8 +25,7 @@ export const systemClock: Clock = {
   random: () => Math.random(),
 };
 
-/** Both clocks now, as core's `Moment`. */
-export function momentOf(clock: TimeSource): { wallMs: number; steadyMs: number } {
+export function momentOf(clock: TimeSource): Moment {
   return { wallMs: clock.now(), steadyMs: clock.steady() };
 }
 
@@ -55,7 +56,7 @@ const delayMaxMs = 2 ** 31 - 1;
 
 /** One timer that can be moved. It ends with the signal; without one, its owner cancels it. */
 export class Deadline {
-  #timer: { at: number; cancel(): void } | undefined;
+  #timer: { at: SteadyMs; cancel(): void } | undefined;
 
   constructor(
     private readonly clock: Pick<Clock, "steady" | "after">,
@@ -65,8 +66,8 @@ export class Deadline {
     signal?.addEventListener("abort", () => this.set(undefined), { once: true });
   }
 
-  /** `at` is by the steady clock; undefined or Infinity cancels the timer. */
-  set(at: number | undefined): void {
+  /** Undefined or Infinity cancels the timer. */
+  set(at: SteadyMs | undefined): void {
     if (at === this.#timer?.at) return;
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -1,4 +1,5 @@
 import type { ApiStatus } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { ApiContact, type ControllerCaches, sleep } from "#k8s/mod.ts";
 import type { Runtime } from "./context.ts";
 import type { EventLoop } from "./event_loop.ts";
@@ -20,7 +21,7 @@ export class ApiWatch {
   #isWatched = false;
   #isAsking = false;
   #api: ApiStatus["api"];
-  #hangsSince: number | undefined;
+  #hangsSince: WallMs | undefined;
 
   constructor(
     private readonly runtime: Runtime,
@@ -65,7 +66,7 @@ export class ApiWatch {
     this.#setHanging(undefined);
   }
 
-  #setHanging(since: number | undefined): void {
+  #setHanging(since: WallMs | undefined): void {
     if ((since === undefined) === (this.#hangsSince === undefined)) return;
     this.#hangsSince = since;
     this.#send();

@@ -1,4 +1,4 @@
-import type { Moment } from "#core/cluster/mod.ts";
+import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 
 interface Known<Value> {
   readonly value: Value;
@@ -9,13 +9,13 @@ interface Known<Value> {
 /** Result of {@link Lasting.set}. */
 export interface LastingChanges<Value> {
   /** Values that have lasted long enough, each with the time since when. */
-  readonly lasting: (Value & { since: number })[];
+  readonly lasting: (Value & { since: WallMs })[];
   /** Those of them that were not in the last result. */
   readonly started: Value[];
   /** Values of the last result that are gone. */
   readonly ended: Value[];
-  /** When the next of the others will have lasted long enough, by the steady clock. */
-  readonly nextAt: number | undefined;
+  /** When the next of the others will have lasted long enough. */
+  readonly nextAt: SteadyMs | undefined;
 }
 
 /** Filters out short-lived conditions: reports a value once when it has lasted, and once when it ends. */
@@ -30,9 +30,9 @@ export class Lasting<Value> {
   /** `values` are all current ones. */
   set(values: readonly Value[], now: Moment): LastingChanges<Value> {
     const known = new Map<string, Known<Value>>();
-    const lasting: (Value & { since: number })[] = [];
+    const lasting: (Value & { since: WallMs })[] = [];
     const started: Value[] = [];
-    let nextAt: number | undefined;
+    let nextAt: SteadyMs | undefined;
     for (const value of values) {
       const key = this.keyOf(value);
       const { since = now, hasLasted: wasReported = false } = this.#known.get(key) ?? {};

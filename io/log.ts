@@ -1,4 +1,5 @@
 import { systemClock, type TimeSource } from "#clock/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** MetalLB's `--log-level` values, from most to least. */
 export const logLevels = ["all", "debug", "info", "warn", "error", "none"] as const;
@@ -61,7 +62,7 @@ export function createLogger(options: LogOptions): Logger {
 let lastSecond = { startMs: Number.NaN, text: "" };
 
 /** RFC 3339 with milliseconds. */
-function timeText(epochMs: number): string {
+function timeText(epochMs: WallMs): string {
   const ms = Math.floor(epochMs) % 1_000;
   const startMs = Math.floor(epochMs) - ms;
   if (startMs !== lastSecond.startMs)

@@ -1,16 +1,18 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 /** Admits a number of events per window, for work and log lines that another host can cause at will. */
 export class RateLimit {
   readonly #countMax: number;
   readonly #windowMs: number;
   #count = 0;
-  #startedAt = -Infinity;
+  #startedAt: SteadyMs = -Infinity;
 
   constructor(countMax: number, windowMs: number) {
     this.#countMax = countMax;
     this.#windowMs = windowMs;
   }
 
-  admit(now: number): boolean {
+  admit(now: SteadyMs): boolean {
     // A wall clock may go back.
     if (Math.abs(now - this.#startedAt) >= this.#windowMs) {
       this.#startedAt = now;

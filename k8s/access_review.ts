@@ -1,5 +1,6 @@
 import type { V1SubjectAccessReviewSpec } from "@kubernetes/client-node";
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type KubeClient, type KubeObject, resources } from "./types.ts";
 
@@ -62,7 +63,7 @@ export interface TokenReviewerOptions {
   rememberMs: number;
   /** Tokens of this namespace's ServiceAccounts, such as the controller's, are cached until they expire, an hour at most. */
   ownNamespace?: string;
-  now?: () => number;
+  now?: () => WallMs;
 }
 
 const rememberedMax = 1_000;
@@ -76,9 +77,9 @@ export class TokenReviewer {
   readonly #client: Pick<KubeClient, "review">;
   readonly #rememberMs: number;
   readonly #ownNamespace: string | undefined;
-  readonly #now: () => number;
+  readonly #now: () => WallMs;
   /** By the token's hash, so that no token is kept. */
-  readonly #remembered = new Map<string, { identity: ReviewedIdentity; until: number }>();
+  readonly #remembered = new Map<string, { identity: ReviewedIdentity; until: WallMs }>();
 
   constructor(client: Pick<KubeClient, "review">, options: TokenReviewerOptions = { rememberMs: 0 }) {
     this.#client = client;
@@ -104,7 +105,7 @@ export class TokenReviewer {
     return answer.identity;
   }
 
-  #remember(key: string, identity: ReviewedIdentity, expiresAt: number): void {
+  #remember(key: string, identity: ReviewedIdentity, expiresAt: WallMs): void {
     for (const oldest of this.#remembered.keys()) {
       if (this.#remembered.size < rememberedMax) break;
       this.#remembered.delete(oldest);

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Clock } from "#clock/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { TlsOptions } from "./http.ts";
 
 /** The credentials of one request. */
@@ -25,7 +26,7 @@ export interface Credentials {
  */
 export function remembered<T>(clock: Clock, read: () => Promise<T>): () => Promise<T> {
   const keepMs = 60_000;
-  let last: { value: Promise<T>; at: number } | undefined;
+  let last: { value: Promise<T>; at: SteadyMs } | undefined;
   const readAgain = async (): Promise<T> => {
     try {
       last = { value: Promise.resolve(await read()), at: clock.steady() };

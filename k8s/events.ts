@@ -1,5 +1,6 @@
 import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
-import { type Clock, systemClock } from "#clock/mod.ts";
+import { type Clock, momentOf, systemClock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
 import { TokenBucket } from "./token_bucket.ts";
@@ -36,8 +37,10 @@ interface Queued {
 /** What is remembered of an event. Equal events later only increase its count. */
 interface Series {
   count: number;
-  firstAt: number;
-  lastAt: number;
+  firstAt: WallMs;
+  lastAt: WallMs;
+  /** The same instant as `lastAt`. */
+  seenAt: SteadyMs;
   /** Its name in the cluster, once created. */
   name: string | undefined;
   /** Queued or being sent. Two writes at a time could store the counts in the wrong order. */
@@ -68,7 +71,7 @@ export class EventRecorder {
   readonly #recorded = new Map<string, Series>();
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #queue: Queued[] = [];
-  #forgotAt = -Infinity;
+  #forgotAt: SteadyMs = -Infinity;
   #senders = 0;
   #dropped = 0;
   #idle = Promise.withResolvers<void>();
@@ -80,18 +83,26 @@ export class EventRecorder {
   }
 
   record(subject: EventSubject, type: EventType, reason: string, message: string): void {
-    const now = this.#clock.now();
+    const { wallMs, steadyMs } = momentOf(this.#clock);
     const about = `${subject.kind}/${subject.namespace ?? ""}/${subject.name}/${subject.uid ?? ""}`;
-    if (!this.#bucket(about, now).take(now)) return;
+    if (!this.#bucket(about, steadyMs).take(steadyMs)) return;
     const key = `${about}/${type}/${reason}/${message}`;
     let series = this.#recorded.get(key);
-    if (series && now - series.lastAt > forgetAfterMs) series = undefined;
-    series ??= { name: undefined, count: 0, firstAt: now, lastAt: now, isQueued: false };
+    if (series && steadyMs - series.seenAt > forgetAfterMs) series = undefined;
+    series ??= {
+      name: undefined,
+      count: 0,
+      firstAt: wallMs,
+      lastAt: wallMs,
+      seenAt: steadyMs,
+      isQueued: false,
+    };
     series.count++;
-    series.lastAt = now;
+    series.lastAt = wallMs;
+    series.seenAt = steadyMs;
     this.#recorded.delete(key);
     this.#recorded.set(key, series);
-    this.#forget(now);
+    this.#forget(steadyMs);
     this.#enqueue({ subject, type, reason, message, series });
   }
 
@@ -105,7 +116,7 @@ export class EventRecorder {
     return this.#senders === 0 ? Promise.resolve() : this.#idle.promise;
   }
 
-  #bucket(about: string, now: number): TokenBucket {
+  #bucket(about: string, now: SteadyMs): TokenBucket {
     const bucket = this.#buckets.get(about) ?? new TokenBucket(burstPerObject, refillPerObjectMs, now);
     this.#buckets.delete(about);
     this.#buckets.set(about, bucket);
@@ -114,12 +125,12 @@ export class EventRecorder {
   }
 
   /** Ordered by last use: the search ends at the first one that is recent enough. */
-  #forget(now: number): void {
+  #forget(now: SteadyMs): void {
     trim(this.#recorded, rememberedMax);
-    if (Math.abs(now - this.#forgotAt) < forgetEveryMs) return;
+    if (now - this.#forgotAt < forgetEveryMs) return;
     this.#forgotAt = now;
-    for (const [key, { lastAt, isQueued }] of this.#recorded) {
-      if (isQueued || now - lastAt <= forgetAfterMs) break;
+    for (const [key, { seenAt, isQueued }] of this.#recorded) {
+      if (isQueued || now - seenAt <= forgetAfterMs) break;
       this.#recorded.delete(key);
     }
     for (const [about, bucket] of this.#buckets) {
@@ -219,7 +230,7 @@ function namespaceOf(event: Queued): string {
 }
 
 /** metav1.Time has whole seconds. */
-function iso(epochMs: number): string {
+function iso(epochMs: WallMs): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
 

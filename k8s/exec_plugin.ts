@@ -1,8 +1,10 @@
 /** Credential plugins of a kubeconfig (kubernetes.io, "client-go credential plugins"). */
+
 import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import * as v from "valibot";
 import type { Clock } from "#clock/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Access } from "./credentials.ts";
 
 export const execSchema = v.looseObject({
@@ -87,7 +89,7 @@ async function run(
   plugin: Plugin,
   program: string,
   interactive: boolean,
-): Promise<{ access: Access; expiresAt: number }> {
+): Promise<{ access: Access; expiresAt: WallMs }> {
   const { args, env, apiVersion, provideClusterInfo } = plugin.exec;
   const spec = { interactive, cluster: provideClusterInfo ? await plugin.cluster() : undefined };
   const child = Bun.spawn([program, ...args], {

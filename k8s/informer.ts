@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type ReflectorSink, reflect } from "./reflector.ts";
 import type {
@@ -58,10 +59,10 @@ class Store<T> implements Informer<T>, ReflectorSink {
   readonly #firstList = Promise.withResolvers<void>();
   readonly #firstAnswer = Promise.withResolvers<void>();
   #listedKeys: Set<string> | undefined;
-  #listBeganAt = Number.NEGATIVE_INFINITY;
+  #listBeganAt: SteadyMs = Number.NEGATIVE_INFINITY;
   /** When the last complete list started. */
-  #freshSince = Number.NEGATIVE_INFINITY;
-  #waiting: { since: number; resolve: () => void }[] = [];
+  #freshSince: SteadyMs = Number.NEGATIVE_INFINITY;
+  #waiting: { since: SteadyMs; resolve: () => void }[] = [];
   #relist = new AbortController();
   #isSynced = false;
   #isConnected = false;
@@ -104,7 +105,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     return this.#firstAnswer.promise;
   }
 
-  freshSince(steadyMs: number): Promise<void> {
+  freshSince(steadyMs: SteadyMs): Promise<void> {
     if (this.#freshSince >= steadyMs) return Promise.resolve();
     return new Promise((resolve) => {
       this.#waiting.push({ since: steadyMs, resolve });
@@ -153,7 +154,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     this.#firstList.resolve();
     this.#firstAnswer.resolve();
     this.#freshSince = this.#listBeganAt;
-    const isFresh = ({ since }: { since: number }) => since <= this.#freshSince;
+    const isFresh = ({ since }: { since: SteadyMs }) => since <= this.#freshSince;
     for (const { resolve } of this.#waiting.filter(isFresh)) resolve();
     this.#waiting = this.#waiting.filter((one) => !isFresh(one));
   }

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clock, TokenBucket } from "#k8s/mod.ts";
 
 interface Limits {
@@ -19,12 +20,12 @@ export class KeyedQueue {
   readonly #limits: Limits;
   readonly #work: (key: string) => Promise<void>;
   /** In order of arrival, each with its earliest time. */
-  readonly #due = new Map<string, number>();
+  readonly #due = new Map<string, SteadyMs>();
   readonly #running = new Set<string>();
   readonly #bucket: TokenBucket;
-  #wakesAt = Infinity;
+  #wakesAt: SteadyMs = Infinity;
   #cancelWake = () => {};
-  #pausedUntil = 0;
+  #pausedUntil: SteadyMs = 0;
   #isStopped = false;
 
   /** `work` never rejects. */
@@ -66,7 +67,7 @@ export class KeyedQueue {
     this.#cancelWake();
   }
 
-  #wakeAt(at: number): void {
+  #wakeAt(at: SteadyMs): void {
     if (at >= this.#wakesAt) return;
     this.#cancelWake();
     this.#wakesAt = at;

@@ -1,5 +1,6 @@
 import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { createInformer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
@@ -154,9 +155,9 @@ export class ObjectReconciler {
   readonly #refused = new Map<Verb, { count: number; isPaused: boolean }>();
   readonly #failures = new Map<string, number>();
   /** How often the same content was written in a row, ordered by the last write. */
-  readonly #writes = new Map<string, { wanted: WantedObject; count: number; at: number }>();
+  readonly #writes = new Map<string, { wanted: WantedObject; count: number; at: SteadyMs }>();
   /** By name: answers to own writes that no event of the watch has followed, oldest first. */
-  readonly #unconfirmed = new Map<string, { answer: StoredObject; dueAt: number }>();
+  readonly #unconfirmed = new Map<string, { answer: StoredObject; dueAt: SteadyMs }>();
   /** Keys whose steps are being carried out. */
   readonly #working = new Set<string>();
   #isConfirming = false;
@@ -648,6 +649,6 @@ function isOlder({ metadata: a }: StoredObject, { metadata: b }: StoredObject): 
 }
 
 /** metav1.Time has whole seconds. */
-function seconds(epochMs: number): string {
+function seconds(epochMs: WallMs): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }

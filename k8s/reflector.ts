@@ -1,4 +1,5 @@
 import { backoffMs, type Clock, sleep } from "#clock/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type KubeClient, KubeError, type KubeObject, type ListOptions, type ResourceType } from "./types.ts";
 import { BrokenWatchError } from "./watch_stream.ts";
@@ -103,9 +104,9 @@ export async function reflect(options: ReflectorOptions): Promise<void> {
 interface Cursor {
   /** Absent: a new list is needed. */
   resourceVersion?: string;
-  listedAt?: number;
+  listedAt?: SteadyMs;
   /** When the current watch opened. */
-  aliveAt?: number;
+  aliveAt?: SteadyMs;
   /** The current watch delivered an object, not only bookmarks. */
   hasEvents?: boolean;
   /** The last watch ended with an error. */
@@ -163,7 +164,7 @@ function isExpiredVersion(error: unknown): boolean {
 }
 
 /** After an unreadable stream, or without the right to watch, only a new list shows the current objects. */
-function isListDue(problem: unknown, { listedAt = 0, aliveAt }: Cursor, now: number): boolean {
+function isListDue(problem: unknown, { listedAt = 0, aliveAt }: Cursor, now: SteadyMs): boolean {
   if (problem instanceof BrokenWatchError) return true;
   // The server was away. If etcd was restored meanwhile, our version may already name a point of another history.
   if (aliveAt === undefined && !(problem instanceof KubeError)) return true;

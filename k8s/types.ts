@@ -1,4 +1,5 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
 export type Json<Model> = Model extends Date
@@ -303,7 +304,7 @@ export interface Informer<T> {
    * Resolves when the copy is based on a complete list that started at that time of the steady clock or later; requests
    * a new list if needed. Handlers are called only for objects that have changed.
    */
-  freshSince(steadyMs: number): Promise<void>;
+  freshSince(steadyMs: SteadyMs): Promise<void>;
   /** Calls back when {@link connected} changes. */
   onConnection(listener: (connected: boolean) => void): void;
 }

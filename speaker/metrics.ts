@@ -2,6 +2,7 @@ import type { AddressChange, BfdSessionRow, NetAdminState } from "#core/cluster/
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Members, Speaker } from "#core/speaker/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
 import type { Counters } from "./traffic/mod.ts";
@@ -156,8 +157,8 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** The ring's series exist while this node takes part in it. */
-  #ring(state: () => RingState | undefined): void {
-    const read = (name: string, help: string, value: (ring: RingState) => number) =>
+  #ring(state: () => RingState<WallMs> | undefined): void {
+    const read = (name: string, help: string, value: (ring: RingState<WallMs>) => number) =>
       this.live(name, help, [], (gauge) => {
         const ring = state();
         if (ring) gauge.set(value(ring));

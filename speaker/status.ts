@@ -1,4 +1,5 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 
@@ -12,7 +13,7 @@ export class Version {
   #number = 1;
   #isWaking = false;
   #isWatched = false;
-  #bumpedAt = 0;
+  #bumpedAt: SteadyMs = 0;
   readonly #waiting = new Set<() => void>();
 
   constructor(private readonly clock: Pick<Clock, "steady"> = systemClock) {}

@@ -188,7 +188,7 @@ describe("architecture", () => {
       { by: /^sandbox\/api_server\/(testing\/)?[^/]+$/, target: /^k8s\/(certificates\/)?mod\.ts$/ },
       {
         by: /^sandbox\/api_server\//,
-        target: /^sandbox\/api_server\/|^(k8s\/built_in|core\/(schema|net|bytes|input)|yaml)\/mod\.ts$/,
+        target: /^sandbox\/api_server\/|^(k8s\/built_in|core\/(schema|net|bytes|input|time)|yaml)\/mod\.ts$/,
       },
     ];
     const broken = sources

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   createInformer,
   type EventView,
@@ -13,7 +14,7 @@ interface Watched {
   readonly events: Informer<EventView>;
   readonly loaded: Promise<unknown>;
   readonly ended: AbortController;
-  usedAt: number;
+  usedAt: SteadyMs;
 }
 
 const watchedMax = 32;

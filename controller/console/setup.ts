@@ -11,6 +11,7 @@ import {
   type SetupPlan,
   type SetupRequest,
 } from "#core/setup/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type {
   ActionPort,
   AddressTest,
@@ -36,7 +37,7 @@ export class Setup implements SetupPort {
   readonly #probes: SpeakerProbes;
   readonly #tester: AddressTester;
   readonly #tests = new Map<string, AddressTest>();
-  #scan: { at: number; key: string; result: Promise<Scan> } | undefined;
+  #scan: { at: SteadyMs; key: string; result: Promise<Scan> } | undefined;
 
   constructor(
     private readonly context: ServerContext,

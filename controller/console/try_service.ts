@@ -4,6 +4,7 @@ import { parseAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { ServiceTrial } from "#core/report/mod.ts";
 import { tryService } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { resources, serviceView, type VersionedService } from "#k8s/mod.ts";
 import { faulty, invalid, readObject } from "./read_object.ts";
 
@@ -15,7 +16,7 @@ export function tryWrittenService(
   state: ClusterState,
   text: string,
   podNodes: readonly string[],
-  now: number,
+  now: WallMs,
 ): ServiceTrial {
   const unknown = podNodes.find((node) => !state.nodes.has(node));
   if (unknown !== undefined) throw faulty("", reason("predict.no-node", { node: unknown }));
@@ -27,7 +28,7 @@ export function tryWrittenService(
 }
 
 /** Adds the API server's defaults, as far as they matter here. */
-function writtenService(state: ClusterState, text: string, now: number): VersionedService {
+function writtenService(state: ClusterState, text: string, now: WallMs): VersionedService {
   const { metadata, spec, ...rest } = readObject(text, resources.services);
   const given = (typeof spec === "object" && spec !== null ? spec : {}) as Record<string, unknown>;
   try {

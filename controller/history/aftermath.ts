@@ -1,6 +1,7 @@
 import type { Database } from "bun:sqlite";
 import { type Edit, isOverlapping } from "#core/history/mod.ts";
 import { type HistoryRow, kindsIn } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** Longer than the usual hold time of BGP, 90 s. */
 const followMs = 120_000;
@@ -14,7 +15,7 @@ const subjectsMax = 4;
 const editKinds = [...kindsIn("configuration"), ...kindsIn("actions")].map((kind) => `'${kind}'`).join();
 
 /** The outages between a change and the next one, within two minutes. A deleted Service is no outage. */
-export function outagesAfter(database: Database, at: number): HistoryRow["outages"] {
+export function outagesAfter(database: Database, at: WallMs): HistoryRow["outages"] {
   const { next } = database
     .query(`SELECT min(at) AS next FROM entry WHERE at > ? AND at < ? AND kind IN (${editKinds})`)
     .get(at + togetherMs, at + followMs) as { next: number | null };

@@ -1,5 +1,6 @@
 import { type Edit, editKind, editOf, type Written } from "#core/history/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { type ConfigObject, configKinds, type Informer } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { managersOf } from "./field_manager.ts";
@@ -14,7 +15,7 @@ export type SeenBy = "console" | "webhook";
 /** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
 export class EditRecorder {
   /** By `Kind/name`. */
-  readonly #writers = new Map<string, { username: string; at: number; seenBy: SeenBy }>();
+  readonly #writers = new Map<string, { username: string; at: WallMs; seenBy: SeenBy }>();
   #count = 0;
 
   constructor(

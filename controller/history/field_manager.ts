@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { Edit } from "#core/history/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 const entrySchema = v.object({
   manager: v.string(),
@@ -18,7 +19,7 @@ const justNowMs = 2_000;
 export function managersOf(
   managedFields: unknown,
   { fields }: Edit,
-  now: number,
+  now: WallMs,
 ): { owner?: string; latest?: string } {
   if (!Array.isArray(managedFields)) return {};
   const entries = managedFields

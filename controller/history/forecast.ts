@@ -1,6 +1,8 @@
+import type { WallMs } from "#core/time/mod.ts";
+
 /** How many addresses of a pool were held at that time. */
 export interface UseSample {
-  at: number;
+  at: WallMs;
   used: number;
 }
 
@@ -14,7 +16,7 @@ const aheadMaxMs = 365 * 24 * hourMs;
  * When a pool of this size will be full if its use continues as in the samples (a straight line by least squares).
  * Undefined: it does not grow, or there is too little data.
  */
-export function fullAt(samples: readonly UseSample[], total: number, now: number): number | undefined {
+export function fullAt(samples: readonly UseSample[], total: number, now: WallMs): WallMs | undefined {
   const [first] = samples;
   const last = samples.at(-1);
   if (!first || !last || last.at - first.at < spanMinMs || last.used >= total) return undefined;

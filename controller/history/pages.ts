@@ -1,6 +1,8 @@
 /** One page of the entries that match a condition, newest first. */
+
 import type { Database } from "bun:sqlite";
 import type { HistoryQuery, HistoryRow } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 interface Condition {
   readonly where: string;
@@ -14,7 +16,7 @@ interface Entry {
 
 interface Group {
   readonly count: number;
-  readonly startedAt: number;
+  readonly startedAt: WallMs;
 }
 
 interface Found {
@@ -57,10 +59,10 @@ export function groupedPage(
     )
     .get(...values) as { total: number };
   // Reading stops at the end of the page.
-  using newest = database.prepare<{ id: number; at: number; key: number | null }, (string | number)[]>(
+  using newest = database.prepare<{ id: number; at: WallMs; key: number | null }, (string | number)[]>(
     `SELECT id, at, iif(${isAllocation}, ${groupOf}, NULL) AS key FROM entry WHERE ${where} ORDER BY at DESC, id DESC`,
   );
-  const rows = new Map<number | string, { ids: number[]; count: number; startedAt: number }>();
+  const rows = new Map<number | string, { ids: number[]; count: number; startedAt: WallMs }>();
   let endsAt = Number.NEGATIVE_INFINITY;
   for (const { id, at, key } of newest.iterate(...values)) {
     if (at < endsAt) break;

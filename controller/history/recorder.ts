@@ -3,6 +3,7 @@ import type { ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod
 import type { Decision } from "#core/ipam/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
 import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Context, Runtime } from "../context.ts";
 import { EditRecorder, type SeenBy } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
@@ -23,7 +24,7 @@ const togetherMs = 5_000;
 /** Smaller than its entry, because thousands may wait to be written. */
 interface AllocationChange {
   readonly kind: "allocated" | "released";
-  readonly at: number;
+  readonly at: WallMs;
   readonly service: string;
   /** Separated by ", ". */
   readonly addresses: string;
@@ -34,7 +35,7 @@ interface AllocationChange {
 interface SeenSession {
   isUp: boolean;
   /** Since when the session is up, or since when there is none, across all attempts. */
-  since: number;
+  since: WallMs;
 }
 
 /**
@@ -100,7 +101,7 @@ export class HistoryRecorder {
   }
 
   /** When the pool will be full if its recent trend continues; undefined: not in the foreseeable future. */
-  fullAt(pool: string): number | undefined {
+  fullAt(pool: string): WallMs | undefined {
     return this.#fullAt.get(pool);
   }
 

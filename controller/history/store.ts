@@ -7,6 +7,7 @@ import {
   type HistorySubject,
   kindsIn,
 } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 import { isChangedAgain, outagesAfter } from "./aftermath.ts";
 import type { UseSample } from "./forecast.ts";
@@ -204,7 +205,7 @@ export class HistoryStore {
   }
 
   /** The latest entry of a kind since then, to merge reports of several nodes about one cause. */
-  recent(kind: HistoryKind, since: number): Recorded[] {
+  recent(kind: HistoryKind, since: WallMs): Recorded[] {
     const found = this.#database
       .query("SELECT key, body FROM entry WHERE at >= ? AND kind = ? ORDER BY at DESC LIMIT 20")
       .all(since, kind) as { key: string; body: string }[];
@@ -212,7 +213,7 @@ export class HistoryStore {
   }
 
   /** How many addresses of each pool are held now. */
-  addUse(at: number, uses: Iterable<{ pool: string; used: number }>): void {
+  addUse(at: WallMs, uses: Iterable<{ pool: string; used: number }>): void {
     this.#database.transaction(() => {
       const insert = this.#database.query(
         "INSERT OR REPLACE INTO pool_use (pool, at, used) VALUES (?, ?, ?)",
@@ -229,7 +230,7 @@ export class HistoryStore {
       .all(pool) as UseSample[];
   }
 
-  #prune(now: number): void {
+  #prune(now: WallMs): void {
     const { entriesMax, ageMaxMs } = this.#limits;
     this.#untilPrune = pruneEvery;
     this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);

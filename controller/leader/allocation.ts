@@ -2,6 +2,7 @@ import { Deadline } from "#clock/mod.ts";
 import type { StateChanges } from "#core/cluster/mod.ts";
 import type { Decision, ServiceEvent } from "#core/ipam/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { EventRecorder } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import type { ControllerMetrics } from "../metrics.ts";
@@ -15,7 +16,7 @@ const failureSettleMs = 1_000;
 /** Carries out the decisions about Services: their status, their events, and the log. */
 export class Allocation {
   /** Failed allocations by Service, oldest first. Most of them are resolved before they are due. */
-  readonly #failures = new Map<string, { dueAt: number; decision: Decision }>();
+  readonly #failures = new Map<string, { dueAt: SteadyMs; decision: Decision }>();
   readonly #failuresDue: Deadline;
   #wasHolding = false;
 

@@ -1,4 +1,5 @@
 import type { LeadershipView } from "#core/report/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type KubeClient,
   KubeError,
@@ -48,9 +49,9 @@ export class Leadership {
   readonly #elector: LeaseElector | undefined;
   readonly #sole = new AbortController();
   readonly #changes: (() => void)[] = [];
-  #begin: (term: AbortSignal, since: number) => void = () => {};
+  #begin: (term: AbortSignal, since: SteadyMs) => void = () => {};
   #term: AbortSignal | undefined;
-  #since = 0;
+  #since: SteadyMs = 0;
   /** Whether the Deployment has one replica; read when this one starts to wait. */
   #isOnly = false;
   #isWaiting = false;
@@ -81,7 +82,7 @@ export class Leadership {
    * Calls back when this replica starts to lead, at once if it leads already, with the term's signal and its start by
    * the steady clock.
    */
-  onTerm(begin: (term: AbortSignal, since: number) => void): void {
+  onTerm(begin: (term: AbortSignal, since: SteadyMs) => void): void {
     this.#begin = begin;
     const term = this.#currentTerm();
     if (term && term === this.#term) begin(term, this.#since);

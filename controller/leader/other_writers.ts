@@ -2,14 +2,14 @@ import * as v from "valibot";
 import { isEqual } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type KubeObject, resources, sleep } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { statusFieldManager } from "./status_writer.ts";
 
 interface Contest {
   overwrites: number;
-  /** On the steady clock. */
-  lookedUpAt?: number | undefined;
+  lookedUpAt?: SteadyMs | undefined;
   lookUp?: Promise<void> | undefined;
   cancel?: () => void;
   /** Set while our annotation is not written again. */

@@ -1,4 +1,5 @@
 import type { Decision } from "#core/ipam/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { VersionedService } from "#k8s/mod.ts";
 import type { ServiceSources } from "./status_writer.ts";
 
@@ -6,7 +7,7 @@ import type { ServiceSources } from "./status_writer.ts";
 interface Claim {
   readonly service: string;
   readonly resourceVersion: string;
-  readonly untilMs: number;
+  readonly untilMs: SteadyMs;
 }
 
 /** A write that the watch has not shown after this time counts as failed. */
@@ -21,7 +22,7 @@ const sweepEvery = 256;
 export class Releases {
   /** By address. */
   readonly #claims = new Map<string, Claim[]>();
-  #sweepAtMs = 0;
+  #sweepAtMs: SteadyMs = 0;
   #sweepAtSize = sweepEvery;
 
   constructor(private readonly context: ServiceSources) {}
@@ -60,7 +61,7 @@ export class Releases {
     return services.get(service)?.resourceVersion === resourceVersion && clock.steady() < untilMs;
   }
 
-  #sweep(now: number): void {
+  #sweep(now: SteadyMs): void {
     this.#sweepAtMs = now + unconfirmedMaxMs;
     for (const [address, claims] of this.#claims) {
       const kept = claims.filter((claim) => this.#isUnconfirmed(claim) || this.#isDue(address, claim));

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type ControllerCaches, type EventRecorder, whenAllocatable } from "#k8s/mod.ts";
 import { Configuration } from "../configuration.ts";
 import type { Context } from "../context.ts";
@@ -48,7 +49,7 @@ export class LeaderRole {
     await this.#recorder?.flush();
   }
 
-  async #becomeLeader(signal: AbortSignal, since: number): Promise<void> {
+  async #becomeLeader(signal: AbortSignal, since: SteadyMs): Promise<void> {
     const { options, leadership, metrics } = this;
     const context = { ...this.context, client: leadership.client, signal };
     const { caches, loop, log, clock } = context;
@@ -89,7 +90,7 @@ export class LeaderRole {
  * Services with their addresses, pools, and the namespaces that pools select. If namespaces may not be listed,
  * allocation still works.
  */
-async function fresh({ services, pools, namespaces }: ControllerCaches, since: number): Promise<void> {
+async function fresh({ services, pools, namespaces }: ControllerCaches, since: SteadyMs): Promise<void> {
   await Promise.all([
     services.freshSince(since),
     pools.freshSince(since),

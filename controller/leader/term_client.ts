@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type CallLimits, type Clock, type KubeClient, KubeError, sleep } from "#k8s/mod.ts";
 
 interface Options {
@@ -20,7 +21,7 @@ export class LeaderClient implements KubeClient {
   readonly #options: Options;
   readonly #underWay = new Set<Promise<unknown>>();
   /** Until then a write without an answer may still be carried out. */
-  #doubtUntil = Number.NEGATIVE_INFINITY;
+  #doubtUntil: SteadyMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   readonly get: KubeClient["get"];

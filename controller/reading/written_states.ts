@@ -8,6 +8,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { announcedService, clusterOf, issuesOf, offeredRoutes } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
@@ -193,6 +194,6 @@ function fields(object: KubeObject): Record<string, unknown> {
   return (object.status ?? {}) as Record<string, unknown>;
 }
 
-function createdAt({ metadata }: KubeObject): number {
+function createdAt({ metadata }: KubeObject): WallMs {
   return Date.parse(String(metadata.creationTimestamp ?? "")) || 0;
 }

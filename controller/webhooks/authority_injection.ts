@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { backoffMs, type Clock, createInformer, type Informer, type KubeObject, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { type TrustingObject, trustingObjects } from "./trusting_objects.ts";
@@ -131,7 +132,7 @@ class Pause {
   readonly #clock: Clock;
   #failures = 0;
   #writesInRow = 0;
-  #lastWriteAt = Number.NEGATIVE_INFINITY;
+  #lastWriteAt: SteadyMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -140,7 +141,7 @@ class Pause {
   next(outcome: "written" | "failed"): number {
     if (outcome === "failed") return backoffMs(++this.#failures, this.#clock.random());
     this.#failures = 0;
-    const now = this.#clock.now();
+    const now = this.#clock.steady();
     this.#writesInRow = now - this.#lastWriteAt > peaceMs ? 0 : this.#writesInRow + 1;
     this.#lastWriteAt = now;
     return Math.min(pauseMinMs * 2 ** this.#writesInRow, pauseMaxMs);

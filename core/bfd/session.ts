@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { ControlPacket, SessionState } from "./packet.ts";
 
 /** Configuration of one session. */
@@ -61,9 +62,9 @@ export interface EchoState {
   /** True after one came back: the peer does loop them back, so missing ones are a failure. */
   readonly isProven: boolean;
   /** When to send the next one; absent while none may be sent. */
-  readonly sendAt?: number;
+  readonly sendAt?: SteadyMs;
   /** Deadline for the next one to come back; absent while missing ones do not count. */
-  readonly detectAt?: number;
+  readonly detectAt?: SteadyMs;
 }
 
 /** One BFD session, an immutable value. Times are milliseconds of the caller's clock. */
@@ -71,7 +72,7 @@ export interface BfdSession {
   readonly parameters: BfdParameters;
   readonly bfd: SessionVariables;
   /** When the current state began. */
-  readonly since: number;
+  readonly since: SteadyMs;
   /** Absent until the peer's first packet, and after silence for the Detection Time. */
   readonly remote?: RemoteFacts;
   readonly poll: PollSequence;
@@ -79,11 +80,11 @@ export interface BfdSession {
   readonly inUse: { readonly DesiredMinTxInterval: number; readonly RequiredMinRxInterval: number };
   readonly echo: EchoState;
   /** When the last accepted packet arrived. */
-  readonly receivedAt?: number;
-  readonly sentAt?: number;
+  readonly receivedAt?: SteadyMs;
+  readonly sentAt?: SteadyMs;
   readonly lastSent?: ControlPacket;
   /** When the next periodic packet is due, and the interval used for it, in microseconds. */
-  readonly transmitAt?: number;
+  readonly transmitAt?: SteadyMs;
   readonly transmitInterval?: number;
 }
 
@@ -109,7 +110,7 @@ export type SessionAction =
 /** Time and randomness are arguments. */
 export interface BfdContext {
   /** Milliseconds of a clock that never goes back. */
-  readonly now: number;
+  readonly now: SteadyMs;
   /** Uniform, 0 included, 1 excluded. */
   readonly random: () => number;
   /** Periodic packets are due at multiples of this where the jitter allows, so that many sessions share a wake-up. */

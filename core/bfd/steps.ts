@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   bfdVersion,
   type ControlPacket,
@@ -19,7 +20,7 @@ import {
 } from "./timing.ts";
 
 /** Changes the state. The diagnostic of a failure is kept for both sides to read, until the session is up again. */
-export function enter(session: BfdSession, to: SessionState, now: number, why?: Diagnostic): BfdSession {
+export function enter(session: BfdSession, to: SessionState, now: SteadyMs, why?: Diagnostic): BfdSession {
   const LocalDiag = why ? diagnosticCode(why) : to === "Up" ? 0 : session.bfd.LocalDiag;
   return { ...session, since: now, bfd: { ...session.bfd, SessionState: to, LocalDiag } };
 }

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { BfdContext, BfdParameters, BfdSession, PollSequence, SessionVariables } from "./session.ts";
 
 /** RFC 5880 §6.8.3: the shortest interval while a session is not up, and while the Echo function is active. */
@@ -42,7 +43,7 @@ export function nextPeriodicAt(
   interval: number,
   detectMult: number,
   { now, random, tickMs }: BfdContext,
-): number {
+): SteadyMs {
   const due = now + toMs(withJitter(interval, detectMult, random));
   if (tickMs === undefined) return due;
   const tick = Math.floor(due / tickMs) * tickMs;
@@ -63,7 +64,7 @@ export function detectionTime({ inUse, remote }: BfdSession): number | undefined
 }
 
 /** When the peer's silence ends the session. */
-export function detectAt(session: BfdSession): number | undefined {
+export function detectAt(session: BfdSession): SteadyMs | undefined {
   const time = detectionTime(session);
   if (time === undefined || session.receivedAt === undefined) return undefined;
   return session.receivedAt + toMs(time);

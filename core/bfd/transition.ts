@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { ControlPacket, Diagnostic, SessionState } from "./packet.ts";
 import type {
   BfdContext,
@@ -130,7 +131,7 @@ export function receiveEcho(session: BfdSession, sequence: number, context: BfdC
 }
 
 /** When to call {@link tick} at the latest; Infinity for never. */
-export function nextDeadline(session: BfdSession): number {
+export function nextDeadline(session: BfdSession): SteadyMs {
   return Math.min(
     session.transmitAt ?? Infinity,
     detectAt(session) ?? Infinity,

@@ -1,15 +1,16 @@
 import type { Config } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { servingNodes } from "./services.ts";
 
-/** Since when a node has had an endpoint of a Service, epoch ms. */
-export type EndpointAge = [service: string, node: string, sinceMs: number];
+/** Since when a node has had an endpoint of a Service. */
+export type EndpointAge = [service: string, node: string, sinceMs: WallMs];
 
 interface Arrival {
   readonly service: string;
   readonly node: string;
   /** NaN until the next decision. */
-  sinceMs: number;
+  sinceMs: WallMs;
   /** The Service's next arrival, on another node. */
   next: Arrival | undefined;
 }
@@ -37,7 +38,7 @@ export class EndpointHistory {
   /** Oldest first. */
   #arrivals: Arrival[] = [];
   #delays: readonly number[] = [];
-  #nowMs = Number.NEGATIVE_INFINITY;
+  #nowMs: WallMs = Number.NEGATIVE_INFINITY;
 
   /** `nodesOf` picks the nodes whose endpoints count. */
   constructor(
@@ -56,7 +57,7 @@ export class EndpointHistory {
     for (const node of had) if (!has.has(node)) this.#forget(service, node);
   }
 
-  /** By node, epoch ms; without old endpoints. */
+  /** By node; without old endpoints. */
   of(service: string): ReadonlyMap<string, number> | undefined {
     const since = new Map<string, number>();
     for (let each = this.#since.get(service); each; each = each.next) since.set(each.node, each.sinceMs);
@@ -67,7 +68,7 @@ export class EndpointHistory {
    * Advances to `nowMs`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
    * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
    */
-  tick(nowMs: number, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
+  tick(nowMs: WallMs, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
     const due = new Set<string>();
     const isFirst = this.#nowMs === Number.NEGATIVE_INFINITY;
     if (nowMs < this.#nowMs) {
@@ -107,7 +108,7 @@ export class EndpointHistory {
       this.#remember({ service, node, sinceMs, next: undefined }, sinceMs);
   }
 
-  /** When the next endpoint passes a delay, or many have become old, epoch ms. */
+  /** When the next endpoint passes a delay, or many have become old. */
   get next(): number | undefined {
     const moments = this.#delays.flatMap((delay) => {
       const next = this.#arrivals[this.#after(this.#nowMs - delay)];
@@ -118,7 +119,7 @@ export class EndpointHistory {
     return moments.length > 0 ? Math.min(...moments) : undefined;
   }
 
-  #remember(arrival: Arrival, sinceMs: number): void {
+  #remember(arrival: Arrival, sinceMs: WallMs): void {
     const { service, node } = arrival;
     this.#unlink(this.#find(service, node));
     arrival.sinceMs = sinceMs;
@@ -150,7 +151,7 @@ export class EndpointHistory {
   }
 
   /** Index of the first arrival after the moment. */
-  #after(moment: number): number {
+  #after(moment: WallMs): number {
     let [low, high] = [0, this.#arrivals.length];
     while (low < high) {
       const middle = (low + high) >> 1;

@@ -63,11 +63,3 @@ export interface StateChanges {
   /** The event's Service was as decided, and somebody has changed its status or removed our annotation. */
   readonly isOverwritten: boolean;
 }
-
-/** One instant by the two clocks of a machine. */
-export interface Moment {
-  /** For times that people and other nodes read. It can be set, and goes on while the machine sleeps. */
-  readonly wallMs: Instant;
-  /** For durations and deadlines. It cannot be set, but may stop while the machine sleeps. */
-  readonly steadyMs: number;
-}

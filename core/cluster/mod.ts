@@ -1,5 +1,6 @@
 /** What is known about the cluster: its objects, what each speaker reports, and the facts about nodes. */
 
+export type { Moment } from "#core/time/mod.ts";
 export { AllocatedAddresses } from "./allocated_addresses.ts";
 export { whyDown } from "./announcers.ts";
 export { cachedByRecord, cachedByRevision, cachedByService } from "./cache.ts";
@@ -7,7 +8,7 @@ export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export { compareNames, compareText, isEqual } from "./equal.ts";
-export type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
+export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { KnownServices } from "./known_services.ts";

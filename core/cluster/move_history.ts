@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Move } from "./shapes/mod.ts";
 
 const movesMax = 500;
@@ -37,7 +38,7 @@ export class MoveHistory {
   }
 
   /** Index of the first move that is not newer. */
-  #placeFor(at: number): number {
+  #placeFor(at: WallMs): number {
     let [low, high] = [0, this.#moves.length];
     while (low < high) {
       const middle = (low + high) >> 1;

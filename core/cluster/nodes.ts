@@ -2,6 +2,7 @@ import { type BgpPeer, matchesAnySelector, nodeAnnotations, overridePeers } from
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { AddressOwner, NodeFacts, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -176,16 +177,16 @@ const dampingFirstMs = 60_000;
 const dampingMaxMs = 3_600_000;
 
 /**
- * Until when a node that failed several times comes after others, epoch ms; undefined if it does not. It must have been
+ * Until when a node that failed several times comes after others; undefined if it does not. It must have been
  * stable for a minute after the third failure, and twice as long after each further one, an hour at most.
  */
-export function dampedUntilMs({ flaps, stableSince }: SpeakerFacts): number | undefined {
+export function dampedUntilMs({ flaps, stableSince }: SpeakerFacts): WallMs | undefined {
   if (flaps < flapsMin) return undefined;
   return stableSince * 1000 + Math.min(dampingMaxMs, dampingFirstMs * 2 ** Math.min(flaps - flapsMin, 32));
 }
 
-/** When a node has been stable for as long as a failback policy requires, epoch ms. */
-export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: number): number {
+/** When a node has been stable for as long as a failback policy requires. */
+export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: number): WallMs {
   return stableSince * 1000 + failbackAfterMs;
 }
 

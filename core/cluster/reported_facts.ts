@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { isEqual } from "./equal.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
@@ -8,7 +9,7 @@ export const factsGraceMs = 3_000;
 interface Reported {
   facts?: SpeakerFacts;
   /** Since when it is alive without having sent its facts; undefined while the last facts are valid. */
-  awaitedSince?: number;
+  awaitedSince?: WallMs;
   /** Its failures including the last one, which it learns of only when it is back. */
   flaps?: number;
   /** As it reported before its last failure. */
@@ -55,7 +56,7 @@ export class ReportedFacts {
   of(
     node: string,
     { isAlive, hasFailed = false, isCapable }: SpeakerStanding,
-    nowMs: number,
+    nowMs: WallMs,
   ): SpeakerFacts | undefined {
     const known = this.#reported.get(node) ?? {};
     this.#reported.set(node, known);
@@ -92,8 +93,8 @@ export class ReportedFacts {
     return this.#reported.get(node)?.facts;
   }
 
-  /** When the time of the next awaited speaker is over, epoch ms. */
-  nextDeadline(nowMs: number): number {
+  /** When the time of the next awaited speaker is over. */
+  nextDeadline(nowMs: WallMs): WallMs {
     let next = Infinity;
     for (const { awaitedSince = Number.NEGATIVE_INFINITY } of this.#reported.values()) {
       const at = awaitedSince + factsGraceMs;

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
 import { isEqual } from "./equal.ts";
 import { MoveHistory } from "./move_history.ts";
@@ -44,7 +45,7 @@ export class SpeakerReports {
   readonly moves = new MoveHistory();
   readonly traffic = new TrafficHistory();
   readonly #speakers = new Map<string, ReportingSpeaker>();
-  #deletedAt = Number.NEGATIVE_INFINITY;
+  #deletedAt: WallMs = Number.NEGATIVE_INFINITY;
 
   all(): ReportingSpeaker[] {
     return [...this.#speakers.values()];

@@ -5,6 +5,7 @@
  * state (core/report) is a pure function of it, and may be cached by one of the revisions: nothing is invalidated by hand.
  * `after` applies events to a copy, which is how changes are predicted.
  */
+
 import type { Config, ConfigFinding } from "#core/config/mod.ts";
 import {
   type Decision,
@@ -15,10 +16,11 @@ import {
   type ServiceView,
 } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import { isEqual } from "./equal.ts";
-import type { ApiStatus, ClusterEvent, Moment, StateChanges } from "./events.ts";
+import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
@@ -117,9 +119,9 @@ export class ClusterState {
   contact: ApiStatus;
   /** The time of the last event. */
   now: Moment;
-  /** When grace periods end, by the steady clock. */
-  readonly #ticks = new Set<number>();
-  #settleAt = Infinity;
+  /** When grace periods end. */
+  readonly #ticks = new Set<SteadyMs>();
+  #settleAt: SteadyMs = Infinity;
 
   constructor(options: StateOptions, now: Moment, basis?: ClusterState) {
     this.options = options;
@@ -143,8 +145,8 @@ export class ClusterState {
     return this.options.isSnapshot === true || this.now.wallMs - since >= durationMs;
   }
 
-  /** When to apply a `tick`, by the steady clock. */
-  nextDeadline(): number {
+  /** When to apply a `tick`. */
+  nextDeadline(): SteadyMs {
     const { wallMs, steadyMs } = this.now;
     // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
     const agedAt = steadyMs + (this.endpointHistory.next ?? Infinity) - wallMs + 1;

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 
 export const trafficStepMs = 10_000;
@@ -24,7 +25,7 @@ export class TrafficHistory {
   readonly #series = new Map<string, Series>();
   readonly #readings = new Map<string, Reading>();
   /** Nothing is known of the time before. */
-  #since = Number.POSITIVE_INFINITY;
+  #since: WallMs = Number.POSITIVE_INFINITY;
 
   /** `before` is the same speaker's previous report. */
   add(

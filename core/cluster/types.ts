@@ -1,5 +1,6 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
@@ -7,8 +8,8 @@ export interface AnnouncedService {
   /** Pool of its addresses. */
   readonly pool: string;
   readonly endpoints: readonly EndpointView[];
-  /** Since when a node has had one of them, epoch ms; without nodes that have had theirs for more than a minute. */
-  readonly endpointsSince: ReadonlyMap<string, number> | undefined;
+  /** Since when a node has had one of them; without nodes that have had theirs for more than a minute. */
+  readonly endpointsSince: ReadonlyMap<string, WallMs> | undefined;
   /** Those of its addresses that are a node's own. No other node announces the Service. */
   readonly owners: readonly AddressOwner[] | undefined;
 }

@@ -1,5 +1,6 @@
 import { formatAddress, type Mac, parseAddress, parseMac } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { limits } from "./limits.ts";
 import { fieldsOf, readStored, textsOf } from "./stored_json.ts";
 
@@ -34,8 +35,7 @@ export interface DhcpRecord {
 export interface DhcpLease {
   readonly address: string;
   readonly server: string;
-  /** Epoch milliseconds. */
-  readonly expiresAt: number;
+  readonly expiresAt: WallMs;
 }
 
 export const dhcpProblems = [

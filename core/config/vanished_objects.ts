@@ -1,3 +1,5 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 interface Named {
   readonly metadata: { readonly name: string };
 }
@@ -24,13 +26,13 @@ interface Vanished<Item> {
 export class VanishedObjects<Item extends Named> {
   #present = new Map<string, Item>();
   readonly #vanished = new Map<string, Vanished<Item>>();
-  #restoringSince: number | undefined;
+  #restoringSince: SteadyMs | undefined;
 
   /**
    * Takes the current objects, with the time of the monotonic clock, and returns the missing ones that stay in force.
    * `isRestoring`: the objects that belong to these are back.
    */
-  take(present: readonly Item[], now: number, isRestoring = present.length > 0): Item[] {
+  take(present: readonly Item[], now: SteadyMs, isRestoring = present.length > 0): Item[] {
     const before = this.#present;
     this.#present = new Map(present.map((item) => [item.metadata.name, item]));
     for (const [name, item] of before) {
@@ -69,7 +71,7 @@ export class VanishedObjects<Item extends Named> {
   }
 
   /** When lost objects are given up; undefined if that does not depend on time alone. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return (this.#restoringSince ?? Infinity) + restoreMs;
   }
 

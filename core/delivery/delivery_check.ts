@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { Hold } from "./hold.ts";
 import { triesMax } from "./messages.ts";
 import { type Passing, RouterCheck } from "./router_check.ts";
@@ -36,9 +37,9 @@ export interface CheckRequest {
 interface Entry extends Evidence {
   check: ServiceCheck;
   status: Evidence["status"];
-  since: number;
-  triedAt: number;
-  changedAt: number;
+  since: SteadyMs;
+  triedAt: SteadyMs;
+  changedAt: SteadyMs;
   hasPassed: boolean;
   /** It has passed since the Service last changed. */
   isProven: boolean;
@@ -57,7 +58,7 @@ interface Entry extends Evidence {
 /**
  * Decides for which Services of a sample this node fails, and whether it fails as a whole. At intervals it tries one
  * address of each family that passed before, and one more in turn. When one of them stops answering, it tries all at
- * once. Times are monotonic ms.
+ * once.
  */
 export class DeliveryCheck {
   #entries: readonly Entry[] = [];
@@ -65,21 +66,21 @@ export class DeliveryCheck {
   #tried: Entry[] = [];
   #state: DeliveryState | undefined;
   /** At rest nothing is judged, which is most of the work. */
-  #judgeAt = -Infinity;
+  #judgeAt: SteadyMs = -Infinity;
   /** The requests of the current round. */
   readonly #awaited = new Map<number, readonly RoundPart[]>();
-  #roundEndsAt = Infinity;
-  #routineAt = Infinity;
+  #roundEndsAt: SteadyMs = Infinity;
+  #routineAt: SteadyMs = Infinity;
   #turn = 0;
   #nextId = 0;
   #phase: "waiting" | "first-check" | "running" = "waiting";
-  #firstCheckEndsAt = Infinity;
+  #firstCheckEndsAt: SteadyMs = Infinity;
   readonly #hold = new Hold();
   /** Undefined while no Service of the sample has a router. */
   #routers: RouterCheck | undefined;
 
   /** Replaces the sample. The first one is checked at once, and its Services do not count as new. */
-  set(checks: readonly ServiceCheck[], now: number): void {
+  set(checks: readonly ServiceCheck[], now: SteadyMs): void {
     const before = new Map(this.#entries.map((entry) => [keyOf(entry.check), entry]));
     const since = this.#phase === "waiting" ? -Infinity : now;
     this.#entries = checks.map((check) => {
@@ -112,11 +113,11 @@ export class DeliveryCheck {
     return this.#roundEndsAt === Infinity;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.isIdle ? this.#routineAt : this.#roundEndsAt;
   }
 
-  result(id: number, tallies: readonly Tally[], now: number): void {
+  result(id: number, tallies: readonly Tally[], now: SteadyMs): void {
     const parts = this.#awaited.get(id);
     if (!parts) return;
     for (const [index, part] of parts.entries()) part.record(tallies[index]);
@@ -125,7 +126,7 @@ export class DeliveryCheck {
   }
 
   /** Ends the current round and begins the next. Call it at {@link nextDeadline}. */
-  tick(now: number): CheckRequest[] {
+  tick(now: SteadyMs): CheckRequest[] {
     const all = this.#entries;
     for (const entry of this.#tried.splice(0)) this.#endRound(entry, all, now);
     this.#routers?.end(now);
@@ -143,7 +144,7 @@ export class DeliveryCheck {
     return requests;
   }
 
-  #beginRoutine(all: readonly Entry[], now: number): void {
+  #beginRoutine(all: readonly Entry[], now: SteadyMs): void {
     this.#routineAt = all.length > 0 || this.#hold.failure ? now + checkIntervalMs : Infinity;
     this.#turn++;
     const begin = (entry: Entry | undefined): void => {
@@ -167,7 +168,7 @@ export class DeliveryCheck {
     return own.reduce((a, b) => (b.triedAt < a.triedAt ? b : a));
   }
 
-  #beginTrial(entry: Entry, depth: Depth, now: number): void {
+  #beginTrial(entry: Entry, depth: Depth, now: SteadyMs): void {
     if (entry.trial) return;
     entry.trial = new Trial(entry.check, depth, entry.approach, this.#turn);
     entry.triedAt = now;
@@ -190,7 +191,7 @@ export class DeliveryCheck {
   }
 
   /** What happened to one address may have happened to all: it began to fail, or it is mended. */
-  #endRound(entry: Entry, all: readonly Entry[], now: number): void {
+  #endRound(entry: Entry, all: readonly Entry[], now: SteadyMs): void {
     const { status: before, trial } = entry;
     const outcome = trial?.end();
     const isAlarm = !outcome && entry.raisesAlarm && trial?.isSuspicious;
@@ -204,7 +205,7 @@ export class DeliveryCheck {
       if (other.status === before) this.#beginTrial(other, isAlarm ? "urgent" : "one-try", now);
   }
 
-  #judge(all: readonly Entry[], now: number): void {
+  #judge(all: readonly Entry[], now: SteadyMs): void {
     for (const entry of all) {
       entry.hold.update(entry.failure, now);
       if (!this.#hold.failure && now - entry.since > sameCauseMs) entry.hasStopped = false;
@@ -234,7 +235,7 @@ function passing({ check, status, approach: { portIndex, usesNodePort } }: Entry
   return check.routers && status === "passed" && !usesNodePort && port !== undefined ? { check, port } : [];
 }
 
-function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, now: number): DeliveryState {
+function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, now: SteadyMs): DeliveryState {
   const failed = all.filter(({ hold, check }) => hold.failure && !check.isClusterIp);
   const silent = all.filter(({ status, since }) => status === "unanswered" && now - since >= unansweredMs);
   const isKnown = ({ hasPassed, nodePort }: Entry): boolean => hasPassed || nodePort !== undefined;
@@ -252,7 +253,7 @@ function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, no
   };
 }
 
-function newEntry(check: ServiceCheck, since: number): Entry {
+function newEntry(check: ServiceCheck, since: SteadyMs): Entry {
   return {
     check,
     status: "new",
@@ -271,7 +272,7 @@ function newEntry(check: ServiceCheck, since: number): Entry {
   };
 }
 
-function conclude(entry: Entry, result: Outcome, now: number): void {
+function conclude(entry: Entry, result: Outcome, now: SteadyMs): void {
   const { isAskedByPodsNode, hasAllPods } = entry.check;
   const isDoubtful = result.outcome === "failed" && (isAskedByPodsNode || hasAllPods) && !entry.isProven;
   const status = isDoubtful ? "unanswered" : result.outcome;
@@ -297,12 +298,12 @@ function mostTelling(all: readonly Entry[], wantsIpv6: boolean): Entry | undefin
   return all.find((entry) => !entry.check.hasOwnPods && isAble(entry)) ?? all.find(isAble);
 }
 
-function isDue({ status, hasPassed, since, triedAt }: Entry, now: number): boolean {
+function isDue({ status, hasPassed, since, triedAt }: Entry, now: SteadyMs): boolean {
   if (status !== "unanswered" || hasPassed) return true;
   return now - triedAt >= Math.min(uncheckedGapMaxMs, (now - since) / 4);
 }
 
-function depthOf({ status, since }: Entry, now: number): Depth {
+function depthOf({ status, since }: Entry, now: SteadyMs): Depth {
   if (status === "failed") return "unless-reference-passes";
   if (status === "new" && now - since < newServiceMs) return "one-try";
   return status === "unanswered" ? "if-reference-passes" : "full";

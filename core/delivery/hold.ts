@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { DeliveryFailure } from "./types.ts";
 
 /** What failed must pass for this long before it gets addresses again; twice as long after each relapse. */
@@ -9,9 +10,9 @@ const relapseMs = 600_000;
 export class Hold {
   failure: DeliveryFailure | undefined;
   #holdMs = holdMs.first;
-  #failingAt = -Infinity;
+  #failingAt: SteadyMs = -Infinity;
 
-  update(current: DeliveryFailure | undefined, now: number): void {
+  update(current: DeliveryFailure | undefined, now: SteadyMs): void {
     if (!current) {
       if (now - this.#failingAt >= this.#holdMs) this.failure = undefined;
       return;

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { RoundPart } from "./trial.ts";
 import type { NotForwarded, RouterPath, ServiceCheck, Target } from "./types.ts";
 
@@ -27,14 +28,13 @@ export interface Passing {
 
 /** One router, for the addresses of one pool and family. */
 interface Router {
-  dueAt: number;
+  dueAt: SteadyMs;
   misses: number;
   tried?: NotForwarded;
   /** Which SYNs of the current round got a reply. */
   replies?: Set<"service" | "router" | "direct">;
 }
 
-/** Times are monotonic ms. */
 export class RouterCheck {
   readonly #routers = new Map<string, Router>();
 
@@ -45,7 +45,7 @@ export class RouterCheck {
   }
 
   /** The tries for the routers that are due. */
-  begin(passing: readonly Passing[], now: number): RoundPart[] {
+  begin(passing: readonly Passing[], now: SteadyMs): RoundPart[] {
     const paths = passing.flatMap((each) => (each.check.routers ?? []).map((path) => ({ ...each, path })));
     const byKey = Map.groupBy(paths, ({ path }) => path.key);
     for (const key of this.#routers.keys()) if (!byKey.has(key)) this.#routers.delete(key);
@@ -60,7 +60,7 @@ export class RouterCheck {
   }
 
   /** Evaluates the round. */
-  end(now: number): void {
+  end(now: SteadyMs): void {
     for (const router of this.#routers.values()) {
       const { replies } = router;
       if (!replies) continue;

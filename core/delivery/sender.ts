@@ -1,4 +1,5 @@
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { noMac, type Segment, tcpFlag } from "./segment.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
@@ -28,7 +29,7 @@ export interface SenderLinks {
 
 interface Batch {
   readonly tallies: Tally[];
-  readonly done: (tallies: Tally[], now: number) => void;
+  readonly done: (tallies: Tally[], now: SteadyMs) => void;
   open: number;
 }
 
@@ -38,7 +39,7 @@ interface Try {
   readonly target: Target;
   readonly tally: Tally;
   readonly batch: Batch;
-  readonly endsAt: number;
+  readonly endsAt: SteadyMs;
 }
 
 /**
@@ -49,7 +50,7 @@ export class Sender {
   /** By the number that a reply repeats; the oldest first. */
   readonly #open = new Map<number, Try>();
   #portTurn = 0;
-  #renewedAt = -Infinity;
+  #renewedAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly links: SenderLinks,
@@ -57,7 +58,7 @@ export class Sender {
   ) {}
 
   /** Calls back with a tally for each of `all`, once every try has its reply or its time is over. */
-  run(all: readonly Tries[], now: number, done: Batch["done"]): void {
+  run(all: readonly Tries[], now: SteadyMs, done: Batch["done"]): void {
     // IPVS remembers the Pod of each port in spite of a reset, and may send it there although the Pod is gone.
     if (now - this.#renewedAt >= replyWithinMs && all.some(({ syns, acks }) => syns + acks >= burstMin)) {
       this.links.renewPorts();
@@ -68,7 +69,7 @@ export class Sender {
     if (batch.open === 0) done(batch.tallies, now);
   }
 
-  receive(reply: Segment, now: number): void {
+  receive(reply: Segment, now: SteadyMs): void {
     const { flags, sequence, acknowledgment, destinationPort } = reply;
     // RFC 9293 §3.10.7.1: a reset for an ACK has that ACK's number as its sequence number.
     const key = flags & tcpFlag.ack ? acknowledgment : sequence + (flags & tcpFlag.syn ? 1 : 0);
@@ -83,19 +84,19 @@ export class Sender {
     this.#end(key, found, now);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     for (const { endsAt } of this.#open.values()) return endsAt;
     return Infinity;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const [key, open] of this.#open) {
       if (open.endsAt > now) return;
       this.#end(key, open, now);
     }
   }
 
-  #start({ target, syns, acks }: Tries, batch: Batch, now: number): Tally {
+  #start({ target, syns, acks }: Tries, batch: Batch, now: SteadyMs): Tally {
     const tally = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
     const address = parseAddress(target.address);
     const source = address && this.links.sourceFor(target, address);
@@ -123,7 +124,7 @@ export class Sender {
     return tally;
   }
 
-  #end(key: number, { segment, source, batch }: Try, now: number): void {
+  #end(key: number, { segment, source, batch }: Try, now: SteadyMs): void {
     this.#open.delete(key);
     this.links.send({ ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset }, source);
     if (--batch.open === 0) batch.done(batch.tallies, now);

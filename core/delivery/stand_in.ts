@@ -1,4 +1,5 @@
 import type { Mac } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Tally, Target } from "./types.ts";
 
 /*
@@ -12,7 +13,7 @@ import type { Tally, Target } from "./types.ts";
  * 3. Every election counts the node as if it had a speaker, for as long as these facts say so. The speaker says goodbye.
  * 4. The facts change again when the speaker is back, when the node no longer replies, or when the time is over.
  *
- * One speaker owns the decision, so all others agree, and it ends with that speaker. Times are monotonic ms.
+ * One speaker owns the decision, so all others agree, and it ends with that speaker.
  */
 
 /** An answer as the stand-in would send it, but to the witness. */
@@ -55,10 +56,10 @@ const sendsMax = 2;
 
 /** This speaker's standing in for another. */
 export class StandIn {
-  #heardAt: number;
-  #checkAt: number;
-  #limitAt: number;
-  #endsAt: number;
+  #heardAt: SteadyMs;
+  #checkAt: SteadyMs;
+  #limitAt: SteadyMs;
+  #endsAt: SteadyMs;
   #hasReplied = false;
   /** How often each test answer that has not arrived was sent, by its index. */
   readonly #unheard: Map<number, number>;
@@ -66,7 +67,7 @@ export class StandIn {
   constructor(
     readonly request: StandInRequest,
     private readonly intervalMs: number,
-    now: number,
+    now: SteadyMs,
     cause: "asked" | "silent" = "asked",
   ) {
     this.#heardAt = this.#checkAt = now;
@@ -110,14 +111,14 @@ export class StandIn {
   }
 
   /** Any reply counts. A refusal comes from the application, and a move would not help. */
-  result({ answered, refused, elsewhere }: Tally, now: number): void {
+  result({ answered, refused, elsewhere }: Tally, now: SteadyMs): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
     this.#hasReplied = true;
   }
 
   /** The request is repeated, or a speaker that has just returned stops again. */
-  askedAgain(now: number): void {
+  askedAgain(now: SteadyMs): void {
     this.#endsAt = this.#limitAt = now + this.request.limitMs;
   }
 
@@ -126,16 +127,16 @@ export class StandIn {
     this.#endsAt = this.#limitAt;
   }
 
-  speakerBack(now: number): void {
+  speakerBack(now: SteadyMs): void {
     this.#endsAt = now + overlapMs;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(this.#checkAt, this.#endsAt, this.#silentAt());
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: number): "check" | "over" {
+  tick(now: SteadyMs): "check" | "over" {
     // If this thread had no CPU, the node had no SYN to reply to.
     if (now - this.#checkAt >= this.intervalMs) this.#heardAt += now - this.#checkAt;
     if (now >= Math.min(this.#endsAt, this.#silentAt())) return "over";
@@ -143,7 +144,7 @@ export class StandIn {
     return "check";
   }
 
-  #silentAt(): number {
+  #silentAt(): SteadyMs {
     return this.#heardAt + silentIntervals * this.intervalMs;
   }
 }
@@ -156,29 +157,29 @@ const spreadMs = 400;
 /** A stopping speaker's search for a stand-in. It puts the goodbye off by a second at most. */
 export class StandInSearch {
   static readonly limitMs: number = askMs + spreadMs;
-  #askAt: number;
-  #endsAt: number;
+  #askAt: SteadyMs;
+  #endsAt: SteadyMs;
 
   constructor(
     readonly request: StandInRequest,
-    now: number,
+    now: SteadyMs,
   ) {
     this.#askAt = now;
     this.#endsAt = now + askMs;
   }
 
-  accepted(now: number): void {
+  accepted(now: SteadyMs): void {
     if (this.#askAt === Infinity) return;
     this.#askAt = Infinity;
     this.#endsAt = now + spreadMs;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(this.#askAt, this.#endsAt);
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: number): "ask" | "over" {
+  tick(now: SteadyMs): "ask" | "over" {
     if (now >= this.#endsAt) return "over";
     this.#askAt = now + askEveryMs;
     return "ask";

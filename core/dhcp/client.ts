@@ -1,4 +1,5 @@
 import type { Mac } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { DhcpReply, DhcpRequest } from "./message.ts";
 
 /*
@@ -19,7 +20,7 @@ export interface ClientLease {
   /** `0.0.0.0` if it is not known. */
   readonly server: string;
   readonly serverMac?: Mac;
-  readonly expiresAt: number;
+  readonly expiresAt: SteadyMs;
 }
 
 export type DhcpFailure =
@@ -62,12 +63,12 @@ export class DhcpClient {
   #xid = 0;
   #tries = 0;
   #refusals = 0;
-  #startedAt = 0;
-  #sentAt = 0;
-  #sendAt = 0;
-  #rebindAt: number;
+  #startedAt: SteadyMs = 0;
+  #sentAt: SteadyMs = 0;
+  #sendAt: SteadyMs = 0;
+  #rebindAt: SteadyMs;
 
-  constructor(options: DhcpClientOptions, now: number) {
+  constructor(options: DhcpClientOptions, now: SteadyMs) {
     const { lease } = options;
     this.#options = options;
     this.#hostName = options.hostName;
@@ -86,7 +87,7 @@ export class DhcpClient {
     return this.#failure;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(this.#sendAt, this.#lease?.expiresAt ?? Number.POSITIVE_INFINITY);
   }
 
@@ -95,7 +96,7 @@ export class DhcpClient {
   }
 
   /** The message to send now, if any. */
-  tick(now: number): DhcpRequest | undefined {
+  tick(now: SteadyMs): DhcpRequest | undefined {
     if (this.#lease && now >= this.#lease.expiresAt) {
       const { address, server } = this.#lease;
       this.#lose({ type: "expired", address, server }, now);
@@ -111,7 +112,7 @@ export class DhcpClient {
     return request;
   }
 
-  receive(reply: DhcpReply, now: number): void {
+  receive(reply: DhcpReply, now: SteadyMs): void {
     if (!this.awaitsReply || reply.xid !== this.#xid || reply.mac !== this.#options.mac) return;
     const asked = this.#state === "requesting" ? this.#offer : this.#lease;
     if (reply.type === "offer") {
@@ -135,14 +136,14 @@ export class DhcpClient {
   }
 
   /** The lease is renewed at once, so that the server learns another name. */
-  setHostName(hostName: string, now: number): void {
+  setHostName(hostName: string, now: SteadyMs): void {
     if (hostName === this.#hostName) return;
     this.#hostName = hostName;
     if (this.#state !== "selecting") this.#begin(now);
   }
 
   /** The leased address is in use. Returns the message that says so, and asks for another after a pause. */
-  decline(now: number): DhcpRequest | undefined {
+  decline(now: SteadyMs): DhcpRequest | undefined {
     const request = this.#giveBack("decline");
     this.#preferred = undefined;
     this.#lose(undefined, now + afterDeclineMs);
@@ -167,7 +168,7 @@ export class DhcpClient {
     };
   }
 
-  #nextRequest(now: number): DhcpRequest {
+  #nextRequest(now: SteadyMs): DhcpRequest {
     const common = this.#common(now);
     if (this.#offer)
       return { ...common, type: "request", address: this.#offer.address, server: this.#offer.server };
@@ -179,7 +180,7 @@ export class DhcpClient {
     };
   }
 
-  #common(now: number): Pick<DhcpRequest, "mac" | "clientId" | "hostName" | "xid" | "seconds"> {
+  #common(now: SteadyMs): Pick<DhcpRequest, "mac" | "clientId" | "hostName" | "xid" | "seconds"> {
     const { mac, clientId } = this.#options;
     const seconds = Math.floor((now - this.#startedAt) / 1000);
     return { mac, clientId, hostName: this.#hostName, xid: this.#xid, seconds };
@@ -207,14 +208,14 @@ export class DhcpClient {
     this.#refusals = 0;
   }
 
-  #lose(failure: DhcpFailure | undefined, retryAt: number): void {
+  #lose(failure: DhcpFailure | undefined, retryAt: SteadyMs): void {
     this.#lease = undefined;
     this.#failure = failure;
     this.#begin(retryAt);
   }
 
   /** Starts a new transaction. */
-  #begin(at: number): void {
+  #begin(at: SteadyMs): void {
     this.#state = this.#lease ? "renewing" : "selecting";
     this.#offer = undefined;
     this.#xid = Math.floor(this.#options.random() * 2 ** 32);

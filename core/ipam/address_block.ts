@@ -1,4 +1,5 @@
 import { type AddressRange, type IpAddress, rangeSize } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { countBuggy, endsBuggy } from "./buggy.ts";
 import { MinHeap } from "./min_heap.ts";
 import { SharedAddresses } from "./shared_addresses.ts";
@@ -36,8 +37,7 @@ export interface AddressUse {
 
 export interface Cooling {
   readonly service: string;
-  /** Epoch milliseconds. */
-  readonly freedAtMs: number;
+  readonly freedAtMs: SteadyMs;
 }
 
 /**

@@ -8,10 +8,12 @@
  * The allocator keeps no list of waiting Services. A refusal says what the Service waits for, and whatever makes an
  * address available returns it as an {@link Opening}; service/waiting.ts brings the two together.
  */
+
 import { assert } from "#core/bytes/mod.ts";
 import { inPrefix, isHostPart, type Pool, type Reservation } from "#core/config/mod.ts";
 import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { addressMap } from "./address_map.ts";
 import { CoolDown } from "./cool_down.ts";
 import { Ledger } from "./ledger.ts";
@@ -157,11 +159,11 @@ export class Allocator {
   }
 
   /** Sets the current time, in epoch milliseconds, and ends the cool-downs that are over. */
-  tick(now: number): Opening[] {
+  tick(now: SteadyMs): Opening[] {
     return this.#coolDown.tick(now).map(({ address, pool }) => ({ address, pool }));
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#coolDown.nextDeadline();
   }
 

@@ -1,5 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressUse } from "./address_block.ts";
 import type { PoolPlace, PoolState } from "./pool_state.ts";
 
@@ -9,7 +10,7 @@ import type { PoolPlace, PoolState } from "./pool_state.ts";
  */
 export class CoolDown {
   /** Epoch milliseconds; never decreases. */
-  #now = 0;
+  #now: SteadyMs = 0;
   readonly #pools = new Map<AddressUse, PoolState>();
   readonly #byPool = new Map<PoolState, Set<AddressUse>>();
   readonly #byService = new Map<string, Set<AddressUse>>();
@@ -38,7 +39,7 @@ export class CoolDown {
   }
 
   /** Ends the cool-downs that are over. */
-  tick(now: number): AddressUse[] {
+  tick(now: SteadyMs): AddressUse[] {
     this.#now = Math.max(now, this.#now);
     const over: AddressUse[] = [];
     for (const [pool, all] of this.#byPool) {
@@ -51,7 +52,7 @@ export class CoolDown {
     return over;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let least = Infinity;
     for (const [pool, all] of this.#byPool) {
       const [first] = all;

@@ -1,5 +1,6 @@
 import { type PrefixState, prefixOf } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 const seenMax = 16;
 const formerMax = 4;
@@ -15,7 +16,7 @@ export function choosePrefix(
   state: PrefixState | undefined,
   reports: readonly (readonly string[])[],
   graceMs: number,
-  nowMs: number,
+  nowMs: WallMs,
 ): PrefixState | undefined {
   const common = commonPrefixes(reports);
   const isGlobalKnown = [...common, ...(state ? [state.current] : [])].some(isGlobal);
@@ -46,7 +47,7 @@ export function restorePrefix(
   statuses: readonly (readonly string[])[],
   reports: readonly (readonly string[])[],
   graceMs: number,
-  nowMs: number,
+  nowMs: WallMs,
 ): PrefixState | undefined {
   const common = commonPrefixes(reports);
   const lists = statuses.map((texts) => {

@@ -1,6 +1,7 @@
 import type { Pool } from "#core/config/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /** The conditions under which a Service shares an address (annotation allow-shared-ip). */
 export interface Sharing {
@@ -153,6 +154,6 @@ export interface AddressCell {
   readonly holder?: string;
   /** The Services for which a single address is reserved, whether or not it is held. */
   readonly reservedFor?: readonly string[];
-  /** When the cool-down of a single address ends, epoch milliseconds. */
-  readonly coolsUntilMs?: number;
+  /** When the cool-down of a single address ends. */
+  readonly coolsUntilMs?: SteadyMs;
 }

@@ -1,4 +1,5 @@
 import type { Mac } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Owned } from "./owned.ts";
 
 /** Another host that uses an address, or probes for it. */
@@ -17,7 +18,7 @@ const takeoverMs = 2_000;
 interface Dispute<Port> {
   rival: Rival;
   port: Port;
-  dueAt: number;
+  dueAt: SteadyMs;
 }
 
 /**
@@ -28,7 +29,7 @@ export class Disputes<Port> {
   /** Ordered by time, because all wait equally long. */
   readonly #open = new Map<Owned, Dispute<Port>>();
 
-  add(rival: Rival, port: Port, now: number): void {
+  add(rival: Rival, port: Port, now: SteadyMs): void {
     const { entry } = rival;
     if (rival.isAnswer && now - entry.takenAt < takeoverMs) return;
     if (!this.#open.has(entry)) this.#open.set(entry, { rival, port, dueAt: now + patienceMs });
@@ -39,12 +40,12 @@ export class Disputes<Port> {
     return this.#open.has(entry);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#open.size > 0) for (const { dueAt } of this.#open.values()) return dueAt;
     return Infinity;
   }
 
-  takeDue(now: number): { rival: Rival; port: Port }[] {
+  takeDue(now: SteadyMs): { rival: Rival; port: Port }[] {
     const due: Dispute<Port>[] = [];
     for (const dispute of this.#open.values()) {
       if (dispute.dueAt > now) break;

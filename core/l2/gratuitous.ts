@@ -1,5 +1,6 @@
 import { broadcastMac } from "#core/net/mod.ts";
 import { Queue, type Queued } from "#core/queue/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { arpOffsets, arpOperation, encodeArp } from "./arp.ts";
 
 /** An announcement is a request and a reply, as MetalLB sends them: hosts differ in which they accept. */
@@ -64,8 +65,8 @@ const fullBurstsMax = 100;
 
 interface Entry<Address> extends Queued<Entry<Address>> {
   readonly address: Address;
-  dueAt: number;
-  burstEndsAt: number;
+  dueAt: SteadyMs;
+  burstEndsAt: SteadyMs;
   readonly isUnused: boolean;
   singleFrames: number;
 }
@@ -81,8 +82,8 @@ export class GratuitousSchedule<Address> {
   readonly #burst = new Queue<Entry<Address>>();
   readonly #refresh = new Queue<Entry<Address>>();
   /** Cached, because it is read after each answered frame. */
-  #nextDeadline = Infinity;
-  #pausedUntil = -Infinity;
+  #nextDeadline: SteadyMs = Infinity;
+  #pausedUntil: SteadyMs = -Infinity;
   /** The last round of refreshes: when it began, and the latest due time that it covers. */
   #round = { at: -Infinity, until: -Infinity };
 
@@ -91,7 +92,7 @@ export class GratuitousSchedule<Address> {
   }
 
   /** Starts a burst, or restarts the current one. `isUnused`: the address had no announcer before. */
-  start(address: Address, now: number, isUnused = false): void {
+  start(address: Address, now: SteadyMs, isUnused = false): void {
     this.#remove(address);
     const burstEndsAt = now + this.#timing.burstMs;
     const entry = {
@@ -126,12 +127,12 @@ export class GratuitousSchedule<Address> {
   }
 
   /** Infinity when nothing is to be announced. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#nextDeadline;
   }
 
   /** Takes at most `max` due addresses, takeovers first, and schedules the next frames of each. */
-  takeDue(now: number, max: number): Address[] {
+  takeDue(now: SteadyMs, max: number): Address[] {
     const due: Address[] = [];
     const take = (queue: Queue<Entry<Address>>, upTo: number, dueBy = now) => {
       for (let entry = queue.first; entry && entry.dueAt <= dueBy && due.length < upTo; entry = queue.first) {
@@ -152,7 +153,7 @@ export class GratuitousSchedule<Address> {
     return due;
   }
 
-  #again(entry: Entry<Address>, now: number): void {
+  #again(entry: Entry<Address>, now: SteadyMs): void {
     const { burstIntervalMs, refreshIntervalMs } = this.#timing;
     const isCrowded = entry.isUnused && entry.queue === this.#burst && this.#burst.size > fullBurstsMax;
     if (isCrowded || entry.singleFrames > 0 || entry.queue === this.#refresh) entry.singleFrames++;

@@ -1,10 +1,11 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { decodeHandover, encodeHandover, handoverKind } from "./handover_messages.ts";
 import type { Owned, OwnedTable } from "./owned.ts";
 import { Yielding } from "./yielding.ts";
 
 /** Sends an authenticated message to another speaker; it may be lost. */
 export interface Messenger {
-  send(node: string, kind: number, payload: Uint8Array, now: number): void;
+  send(node: string, kind: number, payload: Uint8Array, now: SteadyMs): void;
 }
 
 /** A handover ends after this, confirmed or not. */
@@ -17,7 +18,7 @@ export interface HandoverUser {
   /** True if the address is answered and its first gratuitous frame was sent. */
   isHeld(entry: Owned): boolean;
   /** Another node hands the address to this one, and answers for it until it is claimed. */
-  offered(entry: Owned, now: number): void;
+  offered(entry: Owned, now: SteadyMs): void;
   /** Stop answering for the address: another node answers, or should. */
   release(entry: Owned, to: string, why: "claimed" | "limit"): void;
 }
@@ -31,7 +32,7 @@ export class Handover {
   /** The nodes that offer addresses which this node has not announced yet. */
   readonly #offered = new Map<Owned, string>();
   readonly #claims = new Map<string, Owned[]>();
-  readonly #leftUntil = new Map<string, number>();
+  readonly #leftUntil = new Map<string, SteadyMs>();
   #backups: readonly string[] = [];
   #isLeaving = false;
 
@@ -46,7 +47,7 @@ export class Handover {
     this.#backups = nodes;
   }
 
-  yieldTo(entry: Owned, node: string, now: number): void {
+  yieldTo(entry: Owned, node: string, now: SteadyMs): void {
     this.#yielding.start(entry, node, now);
   }
 
@@ -66,7 +67,7 @@ export class Handover {
   }
 
   /** From now on any node can claim any address. */
-  leave(now: number): void {
+  leave(now: SteadyMs): void {
     this.#isLeaving = true;
     // Every backup gets an offer for every address; the first one represents all.
     const [backup] = this.#backups;
@@ -76,7 +77,7 @@ export class Handover {
   }
 
   /** The node sent its goodbye, and answers until its addresses are claimed. */
-  left(node: string, now: number): void {
+  left(node: string, now: SteadyMs): void {
     this.#leftUntil.set(node, now + leftMs);
   }
 
@@ -86,7 +87,7 @@ export class Handover {
   }
 
   /** The first gratuitous frame of an address was sent: claims it from the node that still answers. */
-  announced(entry: Owned, now: number): void {
+  announced(entry: Owned, now: SteadyMs): void {
     const from = this.#offered.get(entry);
     this.#offered.delete(entry);
     if (from !== undefined) this.#claim(from, entry);
@@ -96,7 +97,7 @@ export class Handover {
     }
   }
 
-  receive(from: string, kind: number, payload: Uint8Array, now: number): void {
+  receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     if (kind !== handoverKind.offer && kind !== handoverKind.claim) return;
     for (const bytes of decodeHandover(payload) ?? []) {
       const entry = this.#owned.findBytes(bytes);
@@ -112,11 +113,11 @@ export class Handover {
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#claims.size > 0 ? -Infinity : this.#yielding.nextDeadline();
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const [node, entries] of this.#claims) this.#send(node, handoverKind.claim, entries, now);
     this.#claims.clear();
     const { offers, overdue } = this.#yielding.takeDue(now);
@@ -140,7 +141,7 @@ export class Handover {
     this.#user.release(entry, by, "claimed");
   }
 
-  #send(node: string, kind: number, entries: readonly Owned[], now: number): void {
+  #send(node: string, kind: number, entries: readonly Owned[], now: SteadyMs): void {
     for (const message of encodeHandover(entries.map(({ bytes }) => bytes)))
       this.#messenger.send(node, kind, message, now);
   }

@@ -8,6 +8,7 @@ import {
   matchesInterface,
   parseAddress,
 } from "#core/net/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Ipv4Number } from "./arp.ts";
 import { readU32 } from "./ethernet.ts";
 import { ipv6Bytes } from "./ipv6_groups.ts";
@@ -29,14 +30,13 @@ export interface Owned {
   macs: ReadonlyMap<string, Uint8Array> | undefined;
   /** False while it is probed for, and after another node took it over. */
   isAnswered: boolean;
-  /** When it was taken over from another node, monotonic ms; -Infinity if it was not. */
-  takenAt: number;
+  /** When it was taken over from another node; -Infinity if it was not. */
+  takenAt: SteadyMs;
   /** Requests for it on a matching interface, while it is answered. */
   requests: number;
   responses: number;
   gratuitous: number;
-  /** Epoch ms. */
-  gratuitousAt: number | undefined;
+  gratuitousAt: WallMs | undefined;
 }
 
 /** The addresses that this node answers for. */

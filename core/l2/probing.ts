@@ -1,3 +1,5 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 /** How an address is probed for before it is used (docs/decisions/007). */
 export interface ProbeTiming {
   /** RFC 5227's PROBE_NUM, and RFC 4862's DupAddrDetectTransmits. */
@@ -33,7 +35,7 @@ export const defaultProbeTiming: ProbeTiming = {
 interface Entry {
   sent: number;
   conflicts: number;
-  dueAt: number;
+  dueAt: SteadyMs;
 }
 
 export interface ProbesDue<Address> {
@@ -56,7 +58,7 @@ export class Probing<Address> {
   readonly #waiting = new Map<Address, Entry>();
   readonly #conflicted = new Map<Address, Entry>();
   readonly #held = new Set<Address>();
-  #nextDeadline = Infinity;
+  #nextDeadline: SteadyMs = Infinity;
 
   constructor(timing: ProbeTiming = defaultProbeTiming) {
     this.#timing = timing;
@@ -85,7 +87,7 @@ export class Probing<Address> {
     return this.#held.has(address);
   }
 
-  start(address: Address, now: number): void {
+  start(address: Address, now: SteadyMs): void {
     this.#remove(address);
     this.#fresh.set(address, { sent: 0, conflicts: 0, dueAt: now });
     this.#nextDeadline = this.#earliest();
@@ -99,7 +101,7 @@ export class Probing<Address> {
    * Another host uses the address, or probes for it too. Returns the number of conflicts in a row. `random` in [0, 1)
    * keeps two probing hosts from colliding again.
    */
-  conflict(address: Address, now: number, random: number): number {
+  conflict(address: Address, now: SteadyMs, random: number): number {
     const entry = this.#fresh.get(address) ?? this.#waiting.get(address);
     if (!entry) return this.#conflicted.get(address)?.conflicts ?? 0;
     this.#remove(address);
@@ -111,17 +113,17 @@ export class Probing<Address> {
   }
 
   /** The last probe may not have reached the network. If another host answered before, its silence proves nothing. */
-  unheard(address: Address, now: number, random: number): void {
+  unheard(address: Address, now: SteadyMs, random: number): void {
     if (this.#waiting.get(address)?.conflicts) this.conflict(address, now, random);
   }
 
   /** Infinity when no probe is due. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#nextDeadline;
   }
 
   /** Takes at most `max` due addresses. */
-  takeDue(now: number, max: number): ProbesDue<Address> {
+  takeDue(now: SteadyMs, max: number): ProbesDue<Address> {
     const due: ProbesDue<Address> = { probe: [], passed: [] };
     for (const [address, entry] of this.#conflicted) {
       if (entry.dueAt > now) continue;

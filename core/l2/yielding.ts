@@ -1,3 +1,5 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 export interface YieldTiming {
   /** Time between two offers of an address. */
   offerIntervalMs: number;
@@ -20,10 +22,10 @@ export interface YieldsDue<Address> {
  */
 export class Yielding<Address> {
   readonly #timing: YieldTiming;
-  readonly #entries = new Map<Address, { to: string; endsAt: number }>();
+  readonly #entries = new Map<Address, { to: string; endsAt: SteadyMs }>();
   /** The least recently offered address comes first. */
   readonly #turns = new Set<Address>();
-  #offerAt = Infinity;
+  #offerAt: SteadyMs = Infinity;
 
   constructor(timing: YieldTiming) {
     this.#timing = timing;
@@ -39,7 +41,7 @@ export class Yielding<Address> {
   }
 
   /** Another target restarts the offers; the same one changes nothing. */
-  start(address: Address, to: string, now: number): void {
+  start(address: Address, to: string, now: SteadyMs): void {
     if (this.target(address) === to) return;
     this.stop(address);
     this.#entries.set(address, { to, endsAt: now + this.#timing.limitMs });
@@ -62,13 +64,13 @@ export class Yielding<Address> {
     return kept;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#entries.size > 0)
       for (const { endsAt } of this.#entries.values()) return Math.min(endsAt, this.#offerAt);
     return Infinity;
   }
 
-  takeDue(now: number): YieldsDue<Address> {
+  takeDue(now: SteadyMs): YieldsDue<Address> {
     const due: YieldsDue<Address> = { offers: new Map(), overdue: [] };
     for (const [address, { to, endsAt }] of this.#entries) {
       if (endsAt > now) break;

@@ -12,6 +12,7 @@ import {
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
@@ -87,7 +88,7 @@ function membersBy({ members }: SpeakerState): SpeakerRow["membersBy"] {
 }
 
 /** Speakers that do not answer, and are not just starting or restarting with a stand-in. */
-export function silentSpeakers(state: ClusterState): { node: string; problem: string; at: number }[] {
+export function silentSpeakers(state: ClusterState): { node: string; problem: string; at: WallMs }[] {
   return state.speakers
     .all()
     .filter(({ node }) => !clusterOf(state).electorate.node(node)?.standIn)

@@ -22,6 +22,7 @@ import type { BgpAdvertisement, Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { type ServingCheckResult, ServingProofs } from "./delivery/serving_proofs.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
@@ -63,7 +64,7 @@ export interface ServingCheck {
 interface Succession {
   readonly successors: ReadonlySet<string>;
   /** When another node will have had its endpoint for long enough, epoch ms, or Infinity. */
-  readonly nextAtMs: number;
+  readonly nextAtMs: WallMs;
   /** This node withdrew its routes, though its Pods still serve. */
   readonly hasLeft?: boolean;
 }
@@ -276,8 +277,8 @@ export class Announcements {
     return isProven;
   }
 
-  /** When to decide again without another change, epoch ms. */
-  nextDeadline(): number {
+  /** When to decide again without another change. */
+  nextDeadline(): WallMs {
     const moments = [
       this.#layer2.nextDeadline(),
       this.#history.next,
@@ -289,7 +290,7 @@ export class Announcements {
   }
 
   /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
-  decide(nowMs: number): AnnouncementChanges {
+  decide(nowMs: WallMs): AnnouncementChanges {
     for (const service of this.#history.tick(nowMs, this.#mayBeLocal)) this.#markGroup(service);
     for (const service of this.#readyAgain.tick(nowMs)) this.#marked.add(service);
     for (const service of this.#proofs.tick(nowMs)) this.#markGroup(service);
@@ -313,7 +314,7 @@ export class Announcements {
     return { ...layer2, routes };
   }
 
-  #bgp(key: string, node: NodeFacts | undefined, nowMs: number): BgpAnnouncement {
+  #bgp(key: string, node: NodeFacts | undefined, nowMs: WallMs): BgpAnnouncement {
     const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
     const service = this.announced(key);
@@ -339,7 +340,7 @@ export class Announcements {
     key: string,
     { endpoints, endpointsSince }: AnnouncedService,
     previous: Succession | undefined,
-    nowMs: number,
+    nowMs: WallMs,
   ): Succession {
     const ready = readyNodes(endpoints);
     if (previous?.hasLeft)

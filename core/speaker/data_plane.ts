@@ -6,6 +6,7 @@ import type { DeliveryState, ServiceCheck, StandInRequest } from "#core/delivery
 import type { UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** An IPv4 or IPv6 address as text; reports repeat the text. */
 export interface OwnedAddress {
@@ -60,8 +61,8 @@ export interface AddressCounters {
   requests: number;
   responses: number;
   gratuitous: number;
-  /** Epoch ms of the last gratuitous frame. */
-  gratuitousAt?: number;
+  /** Time of the last gratuitous frame. */
+  gratuitousAt?: WallMs;
 }
 
 /** Requests on the interface are not answered, and a new socket did not help. */
@@ -103,27 +104,27 @@ export type DataPlaneEvent =
    * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a
    * node that just started may seem to be alone, and must own nothing.
    */
-  | { type: "settled"; at: number }
+  | { type: "settled"; at: WallMs }
   /** All interfaces that are not excluded by name, after each change. */
   | { type: "interfaces"; interfaces: InterfaceState[] }
   /**
    * The first gratuitous frame of an address was sent; repeated for each further interface or MAC. No interfaces: the
    * address is probed for again, and not answered meanwhile.
    */
-  | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: number }
-  /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat, epoch ms. */
-  | { type: "member"; node: string; state: "alive" | "dead" | "left"; lastHeardAt: number; at: number }
-  /** The ring as this node sees it, after changes, at most twice a second; times are epoch ms. A refresh has only new measurements. */
-  | { type: "ring"; ring: RingState; isRefresh?: boolean }
+  | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: WallMs }
+  /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat. */
+  | { type: "member"; node: string; state: "alive" | "dead" | "left"; lastHeardAt: WallMs; at: WallMs }
+  /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */
+  | { type: "ring"; ring: RingState<WallMs>; isRefresh?: boolean }
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
   | { type: "facts"; node: string; facts: Uint8Array }
   /**
    * A standby address was taken over because `from` failed. `loss` counts like `losses` of "answer": the next one with
    * as many losses should contain the address.
    */
-  | { type: "taken"; address: string; from: string; loss: number; at: number }
+  | { type: "taken"; address: string; from: string; loss: number; at: WallMs }
   /** An address that was handed over is no longer answered. */
-  | { type: "released"; address: string; to: string; why: "claimed" | "limit"; at: number }
+  | { type: "released"; address: string; to: string; why: "claimed" | "limit"; at: WallMs }
   /**
    * Another host uses an owned address; at most once a second for each address and host. "probe": it answered before
    * the address was announced.
@@ -136,10 +137,10 @@ export type DataPlaneEvent =
       ownMac: Mac;
       interface: string;
       phase: "probe" | "owned";
-      at: number;
+      at: WallMs;
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
-  | { type: "self-check"; faults: SelfCheckFault[]; at: number }
+  | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
   /** After the first sample was checked, and after each change. */
   | { type: "delivery"; state: DeliveryState }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
@@ -193,8 +194,8 @@ export interface BfdSessionStatus {
   key: string;
   state: SessionState;
   remoteState: SessionState;
-  /** Start of the current state, epoch ms. */
-  since: number;
+  /** Start of the current state. */
+  since: WallMs;
   localDiscr: number;
   /** 0: unknown. */
   remoteDiscr: number;
@@ -208,8 +209,8 @@ export interface BfdSessionStatus {
   /** Of Echo packets; absent while none come back. */
   echoIntervalMs?: number;
   /** When and why the session last left the state Up. */
-  lastDown?: { at: number; why: string };
-  lastDiscard?: { at: number; why: DiscardReason };
+  lastDown?: { at: WallMs; why: string };
+  lastDiscard?: { at: WallMs; why: DiscardReason };
   /** Why packets cannot be sent. */
   problem?: string;
   counters: BfdCounters;

@@ -1,4 +1,5 @@
 import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { SpeakerAction } from "./events.ts";
 
 /** Changes within this time after the last one join its entry. */
@@ -11,7 +12,7 @@ const addressesMax = 16_384;
 
 interface Entry {
   readonly id: number;
-  readonly startedAt: number;
+  readonly startedAt: WallMs;
   last: AddressChange;
   /** By address, the newest last. */
   readonly changes: Map<string, AddressChange>;

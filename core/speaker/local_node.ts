@@ -2,6 +2,7 @@ import type { SpeakerFacts, SpeakerFactsState, SpeakerState } from "#core/cluste
 import type { NodeInterface } from "#core/l2/announcement/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { InterfaceState, SelfCheckFault } from "./data_plane.ts";
 import type { Members } from "./members/members.ts";
 import { membersView, ringView } from "./members/ring_view.ts";
@@ -19,7 +20,7 @@ export class LocalNode {
   gateways: string[] = [];
   /** As sent to the other speakers. */
   facts: SpeakerFacts | undefined;
-  ring: RingState | undefined;
+  ring: RingState<WallMs> | undefined;
 
   constructor(
     private readonly members: Members,
@@ -42,7 +43,7 @@ export class LocalNode {
   }
 
   /** Returns the number of new verdicts. */
-  setRing(ring: RingState): number {
+  setRing(ring: RingState<WallMs>): number {
     const known = this.ring?.verdicts ?? [];
     // Each event converts its times by the wall clock, which may have been set in between.
     const isKnown = ({ node, at }: (typeof known)[number]) =>

@@ -1,11 +1,12 @@
 import { assert } from "#core/bytes/mod.ts";
-import type { Moment, NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
+import type { NodeFacts, SpeakerState } from "#core/cluster/mod.ts";
 import { decodeSpeakerFacts, isDraining, nodeFacts, peersOf, ReportedFacts } from "#core/cluster/mod.ts";
 import { type Config, serviceAnnotations } from "#core/config/mod.ts";
 import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
+import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 import { Announcements } from "./announcements.ts";
 import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { BgpAnnouncer } from "./bgp/announcer.ts";
@@ -113,9 +114,9 @@ export class Speaker {
   readonly #earlyStatuses: EventOf<"l2-status">[] = [];
   readonly #outdated = new Set<Outdated>(["config", "nodes", "peers"]);
   #areServicesChanged = false;
-  /** Steady ms: until when changes of Services wait, and when a result changes by time alone. */
-  #pausedUntil = 0;
-  #decideAgainAt = Infinity;
+  /** Until when changes of Services wait, and when a result changes by time alone. */
+  #pausedUntil: SteadyMs = 0;
+  #decideAgainAt: SteadyMs = Infinity;
   #backups = "";
 
   constructor(settings: SpeakerSettings, tables: KernelTables) {
@@ -183,8 +184,8 @@ export class Speaker {
     return this.#actions.splice(0).map((action) => this.traffic.withoutHeld(action));
   }
 
-  /** When to send "tick", steady ms. */
-  nextDeadline({ wallMs, steadyMs }: Moment): number {
+  /** When to send "tick". */
+  nextDeadline({ wallMs, steadyMs }: Moment): SteadyMs {
     if (this.#phase === "waiting" || this.#phase === "stopped")
       return Math.max(this.kernel.nextDeadline(), steadyMs);
     if (this.#phase === "starting") return steadyMs;
@@ -431,8 +432,7 @@ export class Speaker {
     } else if (this.#advance.nextDeadline() <= now.steadyMs) this.#advance.tick(now.steadyMs);
   }
 
-  /** Steady ms. */
-  #nextDecision(): number {
+  #nextDecision(): SteadyMs {
     if (this.#outdated.size > 0) return -Infinity;
     return Math.min(this.#decideAgainAt, this.#areServicesChanged ? this.#pausedUntil : Infinity);
   }
@@ -459,7 +459,7 @@ export class Speaker {
   }
 
   /** Stores what changed about the configuration and the nodes, for elections and routes. */
-  #updateFacts(wallMs: number): void {
+  #updateFacts(wallMs: WallMs): void {
     assert(this.#config, "the configuration comes before the first decision");
     if (this.#config !== this.#configInForce)
       for (const each of [this.#announcements, this.traffic]) each.setConfig(this.#config);
@@ -477,7 +477,7 @@ export class Speaker {
   }
 
   /** Passes on what changed about the configuration and the nodes. */
-  #refresh(wallMs: number): void {
+  #refresh(wallMs: WallMs): void {
     this.#updateFacts(wallMs);
     const [config, outdated] = [this.#config as Config, this.#outdated];
     const { nodeName: name, recordOnly } = this.#settings;
@@ -495,7 +495,7 @@ export class Speaker {
     outdated.clear();
   }
 
-  #speakerOn(name: string, wallMs: number): Pick<NodeFacts, "hasSpeaker" | "facts"> {
+  #speakerOn(name: string, wallMs: WallMs): Pick<NodeFacts, "hasSpeaker" | "facts"> {
     const isAlive = this.members.isAlive(name);
     const { state, by } = this.members.get(name) ?? {};
     const standing = {
@@ -545,7 +545,7 @@ export class Speaker {
 
   // Other speakers
 
-  #setPods({ pods }: EventOf<"pods">, wallMs: number): void {
+  #setPods({ pods }: EventOf<"pods">, wallMs: WallMs): void {
     const { members } = this;
     members.setPods(pods, wallMs);
     this.#outdated.add("nodes");
@@ -556,7 +556,7 @@ export class Speaker {
     );
   }
 
-  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, steadyMs: number): void {
+  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, steadyMs: SteadyMs): void {
     this.#log("info", memberMessages[state], { member: node, state });
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (this.members.updateFromRing(node, state, lastHeardAt, at)) this.#outdated.add("announcements");
@@ -568,7 +568,7 @@ export class Speaker {
     this.#reviewMembers(steadyMs);
   }
 
-  #setGossipMember({ member }: EventOf<"gossip">, steadyMs: number): void {
+  #setGossipMember({ member }: EventOf<"gossip">, steadyMs: SteadyMs): void {
     const { node } = member;
     const previous = this.members.get(node)?.state;
     if (this.members.updateFromMemberlist(member)) this.#outdated.add("announcements");
@@ -580,7 +580,7 @@ export class Speaker {
       this.#do({ do: "confirm-alive", node });
   }
 
-  #reviewMembers(steadyMs: number): void {
+  #reviewMembers(steadyMs: SteadyMs): void {
     for (const node of this.members.review(steadyMs)) {
       this.#log("warn", "speaker is alive, but its heartbeats do not arrive", { member: node });
       this.layer2.speakerBack(node);
@@ -594,7 +594,7 @@ export class Speaker {
     return { do: "probe-rarely", isRare: this.members.areAllInRing && !this.node.ring?.hasSilentTarget };
   }
 
-  #setFacts({ node, facts: bytes }: EventOf<"facts">, wallMs: number): void {
+  #setFacts({ node, facts: bytes }: EventOf<"facts">, wallMs: WallMs): void {
     const facts = decodeSpeakerFacts(bytes);
     if (typeof facts === "string") {
       this.#log("warn", "cannot read the facts of a speaker", { member: node, fault: facts });

@@ -12,3 +12,9 @@ export type WallMs = number & { readonly clock?: "wall" };
 
 /** For durations and deadlines. The clock cannot be set, but may stop while the machine sleeps. */
 export type SteadyMs = number & { readonly clock?: "steady" };
+
+/** One instant by the two clocks of a machine. */
+export interface Moment {
+  readonly wallMs: WallMs;
+  readonly steadyMs: SteadyMs;
+}

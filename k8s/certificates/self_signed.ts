@@ -1,6 +1,7 @@
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KeyedCertificate, Validity } from "./authority.ts";
 import {
   bits,
@@ -80,7 +81,7 @@ function addressBytes(address: string): Uint8Array {
 /** Creates a certificate for this machine under that name, and returns the same one until a month before it expires. */
 export function selfSignedSource(
   commonName: string,
-  clock: { now(): number },
+  clock: { now(): WallMs },
 ): () => Promise<KeyedCertificate> {
   const names = [...new Set(["localhost", hostname()])];
   let made: KeyedCertificate | undefined;

@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Informer } from "../types.ts";
 
 export type WatchedCopy = Pick<Informer<unknown>, "connected" | "isRefused" | "lastError" | "onConnection">;
@@ -22,12 +23,12 @@ const graceMs = 5_000;
 export class CachedState {
   readonly #options: Options;
   readonly #copies: WatchedCopy[] = [];
-  /** Since when each copy is not live, by the steady clock. */
-  readonly #lostAt = new Map<WatchedCopy, number>();
-  #answeredAt: number;
-  #unansweredSince: number | undefined;
+  /** Since when each copy is not live. */
+  readonly #lostAt = new Map<WatchedCopy, SteadyMs>();
+  #answeredAt: SteadyMs;
+  #unansweredSince: SteadyMs | undefined;
   #silence = "";
-  #since: number | undefined;
+  #since: SteadyMs | undefined;
   #cancelUpdate: () => void = () => {};
 
   constructor(options: Options) {
@@ -36,8 +37,8 @@ export class CachedState {
     options.signal.addEventListener("abort", () => this.#cancelUpdate(), { once: true });
   }
 
-  /** Since when the copies may be out of date, epoch milliseconds; undefined while they are live. */
-  get since(): number | undefined {
+  /** Since when the copies may be out of date; undefined while they are live. */
+  get since(): WallMs | undefined {
     const { clock } = this.#options;
     return this.#since === undefined
       ? undefined

@@ -1,5 +1,6 @@
 import type { Clock } from "#clock/mod.ts";
 import { type ComponentName, effectOfMissingRight, otherConfigResources } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "../logger.ts";
 import type { KubeError } from "../types.ts";
 
@@ -9,7 +10,7 @@ export interface Denial {
   readonly verb: string;
   /** Plural, with the subresource: `services/status`. */
   readonly resource: string;
-  readonly since: number;
+  readonly since: WallMs;
   /** The API server's message, which names the account and the scope. */
   readonly message: string;
 }

@@ -8,8 +8,10 @@
  * contact.cachedSince; // undefined, or since when the local copies may be out of date
  * ```
  */
+
 import type { Clock } from "#clock/mod.ts";
 import type { ComponentName } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "../logger.ts";
 import type { ContactListener } from "../transport.ts";
 import type { KubeError } from "../types.ts";
@@ -52,8 +54,8 @@ export class ApiContact implements ContactListener {
     });
   }
 
-  /** Since when the local copies may be out of date, epoch milliseconds; undefined while they are live. */
-  get cachedSince(): number | undefined {
+  /** Since when the local copies may be out of date; undefined while they are live. */
+  get cachedSince(): WallMs | undefined {
     return this.#cached.since;
   }
 

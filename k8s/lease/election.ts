@@ -1,4 +1,4 @@
-import type { Moment } from "#core/cluster/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import { type LeaseRecord, microTime } from "./record.ts";
 import type { LeaseTiming } from "./timing.ts";
 
@@ -30,8 +30,8 @@ export interface Seen {
   /** A Lease that was deleted while we watched it: its holder may not know yet. */
   readonly deleted?: LeaseRecord;
   readonly resourceVersion: string;
-  /** When we first saw this version, by our steady clock. */
-  readonly atMs: number;
+  /** When we first saw this version. */
+  readonly atMs: SteadyMs;
   /** The Lease can be taken at once, because its last holder can no longer lead. */
   readonly isFree: boolean;
 }

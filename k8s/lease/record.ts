@@ -1,4 +1,5 @@
 import type { V1LeaseSpec } from "@kubernetes/client-node";
+import type { WallMs } from "#core/time/mod.ts";
 import { type Json, type KubeObject, type OwnerReference, resources } from "../types.ts";
 
 /** The content of a Lease (coordination.k8s.io/v1). Its times stay texts, because they are only shown. */
@@ -64,7 +65,7 @@ export function leaseSpec(record: LeaseRecord): Json<V1LeaseSpec> {
 }
 
 /** `2026-01-02T03:04:05.678000Z`: a MicroTime has six digits. */
-export function microTime(epochMs: number): string {
+export function microTime(epochMs: WallMs): string {
   return new Date(epochMs).toISOString().replace("Z", "000Z");
 }
 

@@ -1,22 +1,23 @@
 import type { Clock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 
 /** A clock for tests: time passes only by {@link advance}, and random() returns a fixed number. */
 export class ManualClock implements Clock {
-  #now: number;
+  #now: SteadyMs;
   /** How far the wall clock was set away from the steady clock. */
   #setByMs = 0;
-  #timers: { at: number; callback: () => void }[] = [];
+  #timers: { at: SteadyMs; callback: () => void }[] = [];
   #random = 0;
 
   constructor(nowMs = 1_000_000) {
     this.#now = nowMs;
   }
 
-  now(): number {
+  now(): WallMs {
     return this.#now + this.#setByMs;
   }
 
-  steady(): number {
+  steady(): SteadyMs {
     return this.#now;
   }
 

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import {
   type KubeClient,
   KubeError,
@@ -20,7 +21,7 @@ export class MemoryApi implements KubeClient {
   /** An error that it throws is the answer to the write. */
   refuse: (write: string, object: unknown) => void = () => {};
   /** The creation time of new objects. */
-  now: () => number = () => 0;
+  now: () => WallMs = () => 0;
   readonly #objects = new Map<string, KubeObject>();
   readonly #watches = new Set<Listener>();
   #version = 0;

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
 import { type EndpointView, type NodeView, onRemovalAnnotation, type ServiceView } from "#core/ipam/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, none, readShape, text, textMap, texts } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
@@ -284,8 +285,8 @@ export interface EventView {
   readonly message: string;
   readonly source: string;
   readonly count: number;
-  /** Time of the last occurrence, epoch milliseconds. */
-  readonly at: number;
+  /** Time of the last occurrence. */
+  readonly at: WallMs;
 }
 
 const eventSchema = v.object({

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
@@ -35,8 +36,7 @@ export interface ServiceL2StatusView {
   readonly isStuck: boolean;
   /** Sorted; empty means every interface. */
   readonly interfaces: readonly string[];
-  /** Epoch milliseconds. */
-  readonly createdAt: number;
+  readonly createdAt: WallMs;
 }
 
 const statusSchema = v.object({

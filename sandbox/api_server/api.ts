@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeClient } from "#k8s/mod.ts";
 import { Admission, type ServiceResolver } from "./admission/mod.ts";
 import { Rbac } from "./authorization/mod.ts";
@@ -27,7 +28,7 @@ import { type Scheduler, systemScheduler, WatchHub } from "./watch/mod.ts";
 
 export interface ApiServerOptions {
   /** Milliseconds since the epoch. */
-  readonly now: () => number;
+  readonly now: () => WallMs;
   /** Range of clusterIPs, `10.96.0.0/12` by default. For two families: two prefixes with a comma. */
   readonly serviceCidr?: string;
   /** Stores all objects beyond this process; without it they are in memory. The caller closes it. */

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { release } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
+import type { WallMs } from "#core/time/mod.ts";
 import { type KubeClient, KubeError, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { kubeTime } from "../agent/kubelet/mod.ts";
 import type { Station } from "../lab/mod.ts";
@@ -24,7 +25,7 @@ const manifestDirectory = join(import.meta.dir, "..", "..", "k8s", "manifests", 
 export function baseObjects(
   nodes: readonly Pick<Station, "name" | "address" | "podCidr">[],
   secretKey: string,
-  nowMs: number,
+  nowMs: WallMs,
   podCidr: string,
 ): BaseObject[] {
   // MetalLB's manifests set the label: the speaker needs the host's network (Pod Security Admission).
@@ -116,7 +117,7 @@ function documents(file: string): KubeObject[] {
 
 function nodeObject(
   { name, address, podCidr }: Pick<Station, "name" | "address" | "podCidr">,
-  nowMs: number,
+  nowMs: WallMs,
 ): KubeObject {
   const now = kubeTime(nowMs);
   const architecture = process.arch === "x64" ? "amd64" : process.arch;

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { createInformer, type KubeClient, type KubeObject, type Logger, resources } from "#k8s/mod.ts";
 import { kubeTime } from "../agent/kubelet/mod.ts";
 import type { Child, Output } from "../lab/mod.ts";
@@ -251,7 +252,7 @@ export interface ProcessState {
   startedMs: number;
   restarts: number;
   /** Such as `SIGKILL`; undefined while it runs. */
-  ended?: { how: string; atMs: number };
+  ended?: { how: string; atMs: WallMs };
   isReady: boolean;
 }
 

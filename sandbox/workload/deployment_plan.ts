@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import {
   type DeploymentCondition,
@@ -20,7 +21,7 @@ export interface DeploymentPlan {
   /** Revision for the Deployment's own annotation; undefined while there is no current set. */
   readonly revision?: number | undefined;
   readonly status: DeploymentStatus;
-  readonly againAtMs?: number | undefined;
+  readonly againAtMs?: WallMs | undefined;
 }
 
 /**
@@ -31,7 +32,7 @@ export interface DeploymentPlan {
 export function planDeployment(
   deployment: DeploymentView,
   owned: readonly OwnedSet[],
-  nowMs: number,
+  nowMs: WallMs,
 ): DeploymentPlan {
   const byAge = [...owned].sort(
     (a, b) => a.set.createdMs - b.set.createdMs || (a.set.name < b.set.name ? -1 : 1),
@@ -180,8 +181,8 @@ export function deploymentStatus(
   deployment: DeploymentView,
   sets: readonly OwnedSet[],
   current: OwnedSet | undefined,
-  nowMs: number,
-): { status: DeploymentStatus; againAtMs: number | undefined } {
+  nowMs: WallMs,
+): { status: DeploymentStatus; againAtMs: WallMs | undefined } {
   const sum = (pick: (owned: OwnedSet) => number) => sets.reduce((total, owned) => total + pick(owned), 0);
   const counts = {
     observedGeneration: deployment.generation,
@@ -221,7 +222,7 @@ function progressing(
   counts: Omit<DeploymentStatus, "conditions">,
   current: OwnedSet | undefined,
   known: DeploymentCondition | undefined,
-  nowMs: number,
+  nowMs: WallMs,
 ): { claim: Claim; moved: boolean; deadlineMs?: number } {
   const { replicas, status: before } = deployment;
   const name = current ? `ReplicaSet "${current.set.name}"` : `Deployment "${deployment.name}"`;

@@ -12,6 +12,7 @@
  * Limits: no DaemonSets, StatefulSets and Jobs; placement looks at readiness, taints, nodeSelector and counts only;
  * IPv4 endpoints only. Nothing is polled: a step follows a watch event or a deadline.
  */
+import type { WallMs } from "#core/time/mod.ts";
 import { type KubeClient, type Logger, systemClock } from "#k8s/mod.ts";
 import { Cluster } from "./cluster.ts";
 import { runDeploymentController } from "./deployment.ts";
@@ -41,7 +42,7 @@ export interface WorkloadOptions {
   /** Ends every controller. */
   signal: AbortSignal;
   /** Milliseconds since the epoch. */
-  now: () => number;
+  now: () => WallMs;
 }
 
 /** Starts the controllers; `ready` resolves when they have seen the whole cluster and begin to act. */

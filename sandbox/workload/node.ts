@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { list, type ObjectView, objectView, read, scalars } from "./objects.ts";
@@ -83,7 +84,7 @@ export function leaseView(object: KubeObject): LeaseView {
 }
 
 /** The condition Ready of a node whose agent has been silent for too long. */
-export function silentCondition(nowMs: number, type = "Ready") {
+export function silentCondition(nowMs: WallMs, type = "Ready") {
   return {
     type,
     status: "Unknown",

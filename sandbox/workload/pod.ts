@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { list, type ObjectView, objectView, read, scalars, stringMap } from "./objects.ts";
 
@@ -12,7 +13,7 @@ export interface PodView extends ObjectView {
   readonly phase: string;
   readonly ready: boolean;
   /** When the Ready condition turned true; meaningless while not ready. */
-  readonly readySinceMs: number;
+  readonly readySinceMs: WallMs;
   readonly podIP: string;
   readonly ports: readonly { readonly name: string; readonly port: number; readonly protocol: string }[];
   /** Message of a PodScheduled condition that is false. */
@@ -80,15 +81,15 @@ export interface PodCounts {
   /** Ready for at least `minReadySeconds`. */
   readonly available: number;
   /** When the next ready pod becomes available, if nothing else happens. */
-  readonly availableAtMs?: number | undefined;
+  readonly availableAtMs?: WallMs | undefined;
 }
 
-export function countPods(pods: Iterable<PodView>, minReadySeconds: number, nowMs: number): PodCounts {
+export function countPods(pods: Iterable<PodView>, minReadySeconds: number, nowMs: WallMs): PodCounts {
   let total = 0;
   let terminating = 0;
   let ready = 0;
   let available = 0;
-  let availableAtMs: number | undefined;
+  let availableAtMs: WallMs | undefined;
   for (const pod of pods) {
     if (pod.deleting) terminating++;
     if (!isActive(pod)) continue;

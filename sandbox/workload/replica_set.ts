@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { nameSuffix } from "./deployment.ts";
@@ -127,7 +128,7 @@ export interface ReplicaSetPlan {
     readonly availableReplicas: number;
     readonly observedGeneration: number;
   };
-  readonly againAtMs?: number | undefined;
+  readonly againAtMs?: WallMs | undefined;
 }
 
 /** Limit of pods created or deleted at a time (kube-controller-manager: BurstReplicas). */
@@ -139,7 +140,7 @@ const burst = 500;
 export function planReplicaSet(
   set: ReplicaSetView,
   owned: readonly PodView[],
-  nowMs: number,
+  nowMs: WallMs,
 ): ReplicaSetPlan {
   const active = owned.filter(isActive);
   const surplus = active.length - set.replicas;

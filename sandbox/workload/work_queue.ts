@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { type Clock, KubeError, type Logger } from "#k8s/mod.ts";
 
 export interface WorkQueueOptions {
@@ -29,7 +30,7 @@ export class WorkQueue {
   readonly #waiting = new Set<string>();
   readonly #running = new Set<string>();
   /** Failures of a key in a row, and the time of the first. */
-  readonly #failures = new Map<string, { count: number; sinceMs: number }>();
+  readonly #failures = new Map<string, { count: number; sinceMs: WallMs }>();
   readonly #timers = new Map<string, () => void>();
   #isOpen = false;
   #isScheduled = false;

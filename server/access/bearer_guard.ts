@@ -1,4 +1,5 @@
 import type { Context } from "hono";
+import type { WallMs } from "#core/time/mod.ts";
 import { clientOf } from "./client.ts";
 import { bearerToken, type TokenCheck, type TokenResult } from "./token_check.ts";
 
@@ -6,7 +7,7 @@ import { bearerToken, type TokenCheck, type TokenResult } from "./token_check.ts
 export async function checkBearer(
   c: Context,
   tokens: TokenCheck,
-  now: number,
+  now: WallMs,
 ): Promise<TokenResult | undefined> {
   const token = bearerToken(c.req.header("Authorization"));
   return token === undefined ? undefined : await tokens.check(token, clientOf(c), now);

@@ -1,5 +1,6 @@
 import type { Context } from "hono";
 import { deleteCookie, getCookie, setCookie } from "hono/cookie";
+import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import { clientOf } from "./client.ts";
 import { type Session, Sessions, tokenPartsMax } from "./sessions.ts";
@@ -16,7 +17,7 @@ const recheckMs = 5 * 60_000;
 export interface LoginOptions {
   auth: AuthPort;
   tokens: TokenCheck;
-  now(): number;
+  now(): WallMs;
   sessionKey: Promise<Uint8Array> | undefined;
   /** The console's configured address has TLS. */
   isBehindTls: boolean;
@@ -101,7 +102,7 @@ export class Logins {
     await withTimeout(this.#sessions.ready, keyWaitMs).catch(() => {});
   }
 
-  async #isStillGood(session: Session, now: number): Promise<boolean> {
+  async #isStillGood(session: Session, now: WallMs): Promise<boolean> {
     if (session.isOneTime || now - session.checkedAt < recheckMs) return true;
     session.checkedAt = now;
     // Users stay logged in while the API server is away, because this is when they need the console.

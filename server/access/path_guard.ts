@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { PathAccess, PathAccessPort } from "../ports/access.ts";
 import { RateLimit } from "./rate_limit.ts";
 import { isPlausible, tokenDigest } from "./token_check.ts";
@@ -20,9 +21,9 @@ const rememberedMax = 1_000;
 /** Asks the API server who may read a path, and caches the answers because scrapers come every few seconds. */
 export class PathGuard {
   readonly #access: PathAccessPort;
-  readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
+  readonly #failures = new RateLimit<SteadyMs>({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
   /** By path and digest of the token, oldest first. */
-  readonly #remembered = new Map<string, { result: PathAccess; until: number }>();
+  readonly #remembered = new Map<string, { result: PathAccess; until: SteadyMs }>();
   /** Requests under way: simultaneous requests with the same token share one. */
   readonly #asking = new Map<string, Promise<GuardResult>>();
 
@@ -30,8 +31,8 @@ export class PathGuard {
     this.#access = access;
   }
 
-  /** `from` is the client, for the limit on failures; `now` is monotonic, in ms. */
-  async check(token: string, path: string, from: string, now: number): Promise<GuardResult> {
+  /** `from` is the client, for the limit on failures. */
+  async check(token: string, path: string, from: string, now: SteadyMs): Promise<GuardResult> {
     if (!isPlausible(token)) return { code: "unauthenticated" };
     const key = `${path} ${tokenDigest(token)}`;
     const known = this.#remembered.get(key);
@@ -44,7 +45,7 @@ export class PathGuard {
     return result;
   }
 
-  async #ask(token: string, path: string, from: string, now: number): Promise<GuardResult> {
+  async #ask(token: string, path: string, from: string, now: SteadyMs): Promise<GuardResult> {
     const retryAfterMs = this.#failures.take(from, now);
     if (retryAfterMs > 0) return { code: "limited", retryAfterMs };
     const result = await this.#access.review(token, path).catch(() => ({ code: "away" }) as const);
@@ -53,7 +54,7 @@ export class PathGuard {
     return result;
   }
 
-  #remember(key: string, entry: { result: PathAccess; until: number }): void {
+  #remember(key: string, entry: { result: PathAccess; until: SteadyMs }): void {
     this.#remembered.delete(key);
     this.#remembered.set(key, entry);
     if (this.#remembered.size <= rememberedMax) return;

@@ -1,10 +1,12 @@
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+
 /** Token buckets, one per key: `capacity` attempts at once, then one more every `refillMs`. */
-export class RateLimit {
+export class RateLimit<Time extends WallMs | SteadyMs = WallMs> {
   readonly #capacity: number;
   readonly #refillMs: number;
   readonly #keysMax: number;
   /** Least recently used first: the first key is the one to remove. */
-  readonly #buckets = new Map<string, { left: number; at: number }>();
+  readonly #buckets = new Map<string, { left: number; at: Time }>();
 
   constructor(options: { capacity: number; refillMs: number; keysMax: number }) {
     this.#capacity = options.capacity;
@@ -13,7 +15,7 @@ export class RateLimit {
   }
 
   /** Takes one attempt; returns 0, or the milliseconds until the next one is allowed. */
-  take(key: string, now: number): number {
+  take(key: string, now: Time): number {
     const bucket = this.#buckets.get(key) ?? { left: this.#capacity, at: now };
     const elapsed = Math.max(0, now - bucket.at);
     const left = Math.min(this.#capacity, bucket.left + elapsed / this.#refillMs);
@@ -28,7 +30,7 @@ export class RateLimit {
     if (bucket) bucket.left = Math.min(this.#capacity, bucket.left + 1);
   }
 
-  #remember(key: string, bucket: { left: number; at: number }): void {
+  #remember(key: string, bucket: { left: number; at: Time }): void {
     this.#buckets.delete(key);
     this.#buckets.set(key, bucket);
     if (this.#buckets.size <= this.#keysMax) return;

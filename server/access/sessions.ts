@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import * as v from "valibot";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Identity } from "../ports.ts";
 import { seal, sealingKeyBytes, unseal } from "./sealed.ts";
 import { tokenDigest } from "./token_check.ts";
@@ -9,8 +10,8 @@ export interface Session {
   readonly id: string;
   identity: Identity;
   readonly token: string;
-  readonly createdAt: number;
-  usedAt: number;
+  readonly createdAt: WallMs;
+  usedAt: WallMs;
   /** The token was valid once only (the sandbox's link), so it cannot be checked again. */
   readonly isOneTime: boolean;
   /** The page that the login came from, as the browser names it. */
@@ -18,9 +19,9 @@ export interface Session {
   /** A proxy sends the token with every request, and there is no cookie. */
   readonly isProxied?: true;
   /** When the token was last found valid. */
-  checkedAt: number;
+  checkedAt: WallMs;
   /** When the browser last got a cookie with this state. */
-  sealedAt: number;
+  sealedAt: WallMs;
 }
 
 export interface SessionLimits {
@@ -82,7 +83,7 @@ export class Sessions {
   /** Least recently used first. */
   readonly #byId = new Map<string, Session>();
   /** Sessions that ended early, each with the time after which its cookie is expired anyway. */
-  readonly #ended = new Map<string, number>();
+  readonly #ended = new Map<string, WallMs>();
 
   /** Settles when the shared key is known. */
   readonly ready: Promise<void>;
@@ -97,7 +98,7 @@ export class Sessions {
     );
   }
 
-  start(identity: Identity, token: string, now: number, more: Partial<Session> = {}): Session {
+  start(identity: Identity, token: string, now: WallMs, more: Partial<Session> = {}): Session {
     const id = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64url");
     const times = { createdAt: now, usedAt: now, checkedAt: now, sealedAt: now };
     const session = { id, identity, token, isOneTime: false, ...times, ...more };
@@ -106,7 +107,7 @@ export class Sessions {
   }
 
   /** The value of the session's cookie. */
-  seal(session: Session, now: number): string {
+  seal(session: Session, now: WallMs): string {
     session.sealedAt = now;
     const { id, createdAt, usedAt, token, isOneTime, checkedAt, origin, identity } = session;
     const { username, namespaces } = identity;
@@ -124,7 +125,7 @@ export class Sessions {
   }
 
   /** The session of a cookie, marked as used; undefined if there is none or it has ended. */
-  open(sealed: string, now: number, tokenParts: readonly string[] = []): Session | undefined {
+  open(sealed: string, now: WallMs, tokenParts: readonly string[] = []): Session | undefined {
     const read = v.safeParse(carried, this.#unseal(sealed));
     if (!read.success) return undefined;
     const { id, digest, isOneTime = false, username = "", namespaces, checkedAt = 0, ...rest } = read.output;
@@ -146,7 +147,7 @@ export class Sessions {
   }
 
   /** The same by the session's id, for a stream that stays open. */
-  use(id: string, now: number): Session | undefined {
+  use(id: string, now: WallMs): Session | undefined {
     const session = this.#byId.get(id);
     if (!session) return undefined;
     this.#byId.delete(id);
@@ -157,11 +158,11 @@ export class Sessions {
   }
 
   /** The cookie is too old to show when the session was last used. */
-  isStale(session: Session, now: number): boolean {
+  isStale(session: Session, now: WallMs): boolean {
     return now - session.sealedAt > resealMs;
   }
 
-  end(id: string, now: number): void {
+  end(id: string, now: WallMs): void {
     this.#byId.delete(id);
     for (const [ended, until] of this.#ended) if (until < now) this.#ended.delete(ended);
     this.#ended.set(id, now + this.#limits.lifetimeMs);
@@ -176,7 +177,7 @@ export class Sessions {
     return this.#keys.map((key) => unseal(sealed, key)).find((value) => value !== undefined);
   }
 
-  #remember(session: Session, now: number): void {
+  #remember(session: Session, now: WallMs): void {
     this.#byId.set(session.id, session);
     for (const [id, oldest] of this.#byId) {
       if (this.#byId.size <= this.#limits.sessionsMax && !this.#isExpired(oldest, now)) break;
@@ -184,7 +185,7 @@ export class Sessions {
     }
   }
 
-  #isExpired(session: Session, now: number): boolean {
+  #isExpired(session: Session, now: WallMs): boolean {
     return now - session.usedAt > this.#limits.idleMs || now - session.createdAt > this.#limits.lifetimeMs;
   }
 }

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import type { Client } from "./client.ts";
 import { RateLimit } from "./rate_limit.ts";
@@ -36,7 +37,7 @@ export class TokenCheck {
     [new RateLimit({ capacity: 100, refillMs: 600, keysMax }), (one) => `${one.peer} ${one.forwardedFor}`],
     [new RateLimit({ capacity: 200, refillMs: 300, keysMax }), (one) => one.peer],
   ];
-  readonly #accepted = new Map<string, { identity: Identity; at: number }>();
+  readonly #accepted = new Map<string, { identity: Identity; at: WallMs }>();
   /** Requests under way: simultaneous requests with the same token share one. */
   readonly #asking = new Map<string, Promise<TokenResult>>();
 
@@ -45,13 +46,13 @@ export class TokenCheck {
   }
 
   /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
-  async checkOnce(token: string, from: Client, now: number): Promise<TokenResult> {
+  async checkOnce(token: string, from: Client, now: WallMs): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     return await this.#ask(token, from, now);
   }
 
   /** For a request to the API, which can come many times a second. */
-  async check(token: string, from: Client, now: number): Promise<TokenResult> {
+  async check(token: string, from: Client, now: WallMs): Promise<TokenResult> {
     if (!isPlausible(token)) return { ok: false, why: "refused" };
     const digest = tokenDigest(token);
     const known = this.#accepted.get(digest);
@@ -64,7 +65,7 @@ export class TokenCheck {
     return result;
   }
 
-  async #ask(token: string, from: Client, now: number): Promise<TokenResult> {
+  async #ask(token: string, from: Client, now: WallMs): Promise<TokenResult> {
     for (const [limit, keyOf] of this.#failures) {
       const retryAfterMs = limit.take(keyOf(from), now);
       if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };
@@ -77,7 +78,7 @@ export class TokenCheck {
     return { ok: true, identity };
   }
 
-  #remember(digest: string, identity: Identity, now: number): void {
+  #remember(digest: string, identity: Identity, now: WallMs): void {
     this.#accepted.set(digest, { identity, at: now });
     if (this.#accepted.size <= cacheMax) return;
     const oldest = this.#accepted.keys().next();

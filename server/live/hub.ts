@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { type Topic, topics } from "../topics.ts";
 import { PokeThrottle } from "./poke_throttle.ts";
 
@@ -20,9 +21,9 @@ const listenersMax = 1_000;
 export class Hub {
   readonly #throttle = new PokeThrottle(pokeIntervalMs);
   readonly #listeners = new Set<(poke: Poke) => void>();
-  readonly #last = new Map<Topic, { number: number; at: number }>();
+  readonly #last = new Map<Topic, { number: number; at: WallMs }>();
   readonly #run = crypto.randomUUID().slice(0, 8);
-  readonly #now: () => number;
+  readonly #now: () => WallMs;
   readonly #watched: (isWatched: boolean) => void;
   #number = 0;
   #ticking: ReturnType<typeof setInterval> | undefined;
@@ -30,7 +31,7 @@ export class Hub {
   /** Calls `watched` when the first stream opens and when the last one closes. */
   constructor(
     subscribe: (listener: (topic: Topic) => void) => unknown,
-    now: () => number = Date.now,
+    now: () => WallMs = Date.now,
     watched: (isWatched: boolean) => void = () => {},
   ) {
     this.#now = now;

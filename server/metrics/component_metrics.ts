@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import type { WallMs } from "#core/time/mod.ts";
 import { watchEventLoop } from "./event_loop.ts";
 import { processGauges } from "./process_metrics.ts";
 
@@ -58,7 +59,7 @@ export class ComponentMetrics {
 
   /** Metrics about the connection to the API server. */
   watchContact(contact: {
-    readonly cachedSince: number | undefined;
+    readonly cachedSince: WallMs | undefined;
     denials(): readonly { verb: string; resource: string }[];
   }): void {
     this.live(

@@ -1,3 +1,5 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 /** The longest delay within this time is reported. */
 const windowMs = 10_000;
 /** Each probe wakes the process, so they are frequent only while one in the window was late. */
@@ -7,7 +9,7 @@ const lateMs = 100;
 
 /** Measures how late a timer fires, which is how long other code blocked the event loop. Returns a stop function. */
 export function watchEventLoop(report: (longestSeconds: number) => void): () => void {
-  let lags: { at: number; ms: number }[] = [];
+  let lags: { at: SteadyMs; ms: number }[] = [];
   let timer = probeAfter(busyProbeMs);
   return () => clearTimeout(timer);
 

@@ -1,4 +1,5 @@
 /** Parses the query strings of the console and the API; an error lists the allowed values. */
+
 import * as v from "valibot";
 import {
   type HistoryGroup,
@@ -9,6 +10,7 @@ import {
   type Page,
   type ServiceQuery,
 } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import {
   type ListQuery,
   type PoolQuery,
@@ -157,7 +159,7 @@ export interface HistoryRequest extends HistoryQuery {
 }
 
 /** `hours` counts back from now, or from the end of the day `until` in UTC. */
-export function parseHistoryQuery(query: Record<string, string>, now: number): HistoryRequest {
+export function parseHistoryQuery(query: Record<string, string>, now: WallMs): HistoryRequest {
   const { size, hours, node, until: day, ...rest } = parse(historySchema, query);
   const until = day === "" ? undefined : Date.parse(day) + 24 * hourMs;
   if (Number.isNaN(until)) throw new InvalidQuery("until", day, "YYYY-MM-DD");

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { tokenDigest } from "../access/token_check.ts";
 import type { ActionPort, Grant, RightsScope, Subject, WriteVerb } from "../ports.ts";
 
@@ -10,7 +11,7 @@ const answersMax = 5_000;
 const askedAtOnceMax = 20;
 
 interface Answer {
-  at: number;
+  at: WallMs;
   /** Undefined: the API server cannot say. Controls are shown then, and their previews tell. */
   grants: Grant[] | undefined;
 }
@@ -29,7 +30,7 @@ export class RightsCache {
 
   constructor(
     private readonly actions: Pick<ActionPort, "grants">,
-    private readonly now: () => number,
+    private readonly now: () => WallMs,
   ) {}
 
   of(token: string): Rights {

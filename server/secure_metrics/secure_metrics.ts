@@ -1,4 +1,5 @@
 import { type Context, Hono } from "hono";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type GuardResult, PathGuard } from "../access/path_guard.ts";
 import { bearerToken } from "../access/token_check.ts";
 import type { MetricsPort, PathAccessPort } from "../ports/access.ts";
@@ -8,8 +9,7 @@ import { remoteAddress } from "../serve.ts";
 export interface SecureMetricsOptions {
   metrics: MetricsPort;
   access: PathAccessPort;
-  /** Monotonic, in ms. */
-  now?: () => number;
+  now?: () => SteadyMs;
 }
 
 const path = "/metrics";

@@ -1,5 +1,7 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
+import type { WallMs } from "#core/time/mod.ts";
 import { asset } from "../assets.ts";
 import type { Words } from "../i18n/mod.ts";
 import { CachedBanner } from "./cached_banner.tsx";
@@ -12,7 +14,7 @@ interface FrameProps {
   words: Words;
   theme: Theme;
   version: string;
-  now: number;
+  now: WallMs;
   /** Absent on the login page. */
   user?: string;
   strip?: StripProps;

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
@@ -11,7 +13,7 @@ import { Age } from "./parts/time.tsx";
 
 interface ShadowProps {
   report: ShadowReport;
-  now: number;
+  now: WallMs;
   words: Words;
 }
 
@@ -92,7 +94,7 @@ interface ChangesProps {
   caption: string;
   /** Choices have no kind of change. */
   changes: readonly (ShadowChoice & { kind?: ShadowChange["kind"] })[];
-  now: number;
+  now: WallMs;
   words: Words;
 }
 
@@ -129,7 +131,7 @@ function Elections({
   words,
 }: {
   elections: readonly ShadowElection[];
-  now: number;
+  now: WallMs;
   words: Words;
 }) {
   const { t } = words;

@@ -1,9 +1,10 @@
 import type { TimeSource } from "#clock/mod.ts";
 import { messageLengthMax } from "#core/bgp/mod.ts";
 import { formatPrefix, type Prefix } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface Problem {
-  readonly at: number;
+  readonly at: SteadyMs;
   readonly text: string;
 }
 

@@ -4,6 +4,7 @@ import type { Route } from "#core/bgp/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { RateLimit } from "#io/mod.ts";
 import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
@@ -40,7 +41,7 @@ const bgpPort = 179;
 export class BgpSpeaker {
   readonly #options: BgpSpeakerOptions;
   readonly #dependencies: Required<BgpDependencies>;
-  readonly #startedAt: number;
+  readonly #startedAt: SteadyMs;
   /** By BGPPeer name, in the order of setPeers(). */
   #sessions = new Map<string, PeerSession>();
   readonly #listeners: Listeners;

@@ -8,6 +8,7 @@ import {
   routerSolicitation,
 } from "#core/bgp/mod.ts";
 import { type IpAddress, macToBytes, sameAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { interfaceIndex, MemoryBlock, PacketSocket, routerFilter } from "#io/mod.ts";
 import { interfaceAddresses, isLinkLocal } from "./next_hops.ts";
 
@@ -33,7 +34,7 @@ export class UnnumberedLink {
   readonly #timer: Timer;
   #link: RouterLink | undefined;
   #discovery: RouterDiscovery;
-  #reopenAt = 0;
+  #reopenAt: SteadyMs = 0;
   #problem = "";
 
   constructor(options: Options) {
@@ -69,7 +70,7 @@ export class UnnumberedLink {
     }
   }
 
-  #exchange(link: RouterLink, now: number): void {
+  #exchange(link: RouterLink, now: SteadyMs): void {
     for (let count = 0; count < framesMax; count++) {
       const frame = link.receive();
       if (!frame) break;

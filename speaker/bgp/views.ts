@@ -13,12 +13,13 @@ import {
 import type { BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { type Family, formatAddress, formatPrefix, type IpAddress, type Prefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { isLinkLocal } from "./next_hops.ts";
 import type { PeerSession } from "./peer_session.ts";
 import type { MessageCounters, PeerMetrics, PeerSettings, RouteDelivery } from "./types.ts";
 
 /** Sessions use a monotonic clock; users read wall-clock time. */
-function toInstant(clock: TimeSource, at: number): Instant {
+function toInstant(clock: TimeSource, at: SteadyMs): Instant {
   return Math.round(clock.now() - (clock.steady() - at));
 }
 
@@ -86,9 +87,11 @@ export function sessionRow({
   };
 }
 
+type FoldedEntry = Pick<JournalEntry, "at" | "direction" | "text"> & { count?: number };
+
 /** Merges repeated messages into one with the last time: a router that is not ready gets an OPEN with each attempt. */
-function folded(entries: readonly JournalEntry[]): NonNullable<BgpSessionRow["log"]> {
-  const rows: NonNullable<BgpSessionRow["log"]> = [];
+function folded(entries: readonly JournalEntry[]): FoldedEntry[] {
+  const rows: FoldedEntry[] = [];
   for (const { at, direction, text } of entries) {
     const last = rows.at(-1);
     if (last?.direction === direction && last.text === text)

@@ -1,4 +1,5 @@
 import { VanishedObjects } from "#core/config/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 interface Named {
   readonly metadata: { readonly name: string };
@@ -33,7 +34,7 @@ export class HeldConfiguration<Kind extends string, Item extends Named> {
   }
 
   /** Takes the current objects, with the time of the monotonic clock, and returns those in force. */
-  take(live: Readonly<Record<Kind, readonly Item[]>>, now: number): Record<Kind, Item[]> {
+  take(live: Readonly<Record<Kind, readonly Item[]>>, now: SteadyMs): Record<Kind, Item[]> {
     const arePoolsThere = live[this.#pools].length > 0;
     this.#arePoolsThere = arePoolsThere;
     const inForce = Object.entries(live).map(([name, objects]) => {
@@ -55,7 +56,7 @@ export class HeldConfiguration<Kind extends string, Item extends Named> {
   }
 
   /** When the result may change without a new object; undefined if only objects can change it. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(...this.#kinds.values().map((vanished) => vanished.nextDeadline()));
   }
 

@@ -1,6 +1,7 @@
 import type { AddressConflict } from "#core/cluster/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clock, type EventRecorder, TokenBucket } from "#k8s/mod.ts";
 
 interface Options {
@@ -34,12 +35,12 @@ export interface Takeover {
  */
 export class ServiceEvents {
   readonly #options: Options;
-  readonly #reportedAt = new Map<string, number>();
+  readonly #reportedAt = new Map<string, SteadyMs>();
   readonly #losses: TokenBucket;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#losses = new TokenBucket(lossesBurst, lossRefillMs, options.clock.now());
+    this.#losses = new TokenBucket(lossesBurst, lossRefillMs, options.clock.steady());
   }
 
   /** This node began to announce a Service. */
@@ -69,7 +70,7 @@ export class ServiceEvents {
     const { node, clock } = this.#options;
     const seconds = (tookMs / 1000).toFixed(2);
     for (const service of services) {
-      if (!this.#losses.take(clock.now())) return;
+      if (!this.#losses.take(clock.steady())) return;
       this.#record(
         service,
         "Warning",
@@ -81,7 +82,7 @@ export class ServiceEvents {
 
   /** Another host uses an address of these Services. */
   addressConflict(services: readonly string[], conflict: AddressConflict): void {
-    const now = this.#options.clock.now();
+    const now = this.#options.clock.steady();
     const key = `${conflict.address} ${conflict.mac}`;
     const reportedAt = this.#reportedAt.get(key);
     if (reportedAt !== undefined && now - reportedAt < conflictRepeatMs) return;

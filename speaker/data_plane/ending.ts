@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Timed } from "./loop.ts";
 
 /** How often to check whether all addresses were taken over; each claim also wakes the loop. */
@@ -7,24 +8,24 @@ const lookIntervalMs = 20;
 export class Ending implements Timed {
   readonly #isDone: () => boolean;
   readonly #end: () => void;
-  #endsAt = Infinity;
-  #lookAt = Infinity;
+  #endsAt: SteadyMs = Infinity;
+  #lookAt: SteadyMs = Infinity;
 
   constructor(isDone: () => boolean, end: () => void) {
     this.#isDone = isDone;
     this.#end = end;
   }
 
-  begin(now: number, graceMs: number): void {
+  begin(now: SteadyMs, graceMs: number): void {
     this.#endsAt = now + graceMs;
     this.#lookAt = now;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(this.#lookAt, this.#endsAt);
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#lookAt = now + lookIntervalMs;
     if (now >= this.#endsAt || this.#isDone()) this.#end();
   }

@@ -1,6 +1,7 @@
 import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import { isLinkLocalPrefix } from "#core/l2/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface ServingInterface {
   readonly name: string;
@@ -13,11 +14,11 @@ export interface ServingInterface {
  * pulled loses its addresses even if the ring still reaches it over another interface.
  */
 export class Facts {
-  readonly #send: (facts: Uint8Array, now: number) => void;
+  readonly #send: (facts: Uint8Array, now: SteadyMs) => void;
   #facts: SpeakerFacts;
 
   /** `stableSince` is in epoch seconds. Nothing is sent before the interfaces are known. */
-  constructor(stableSince: number, send: (facts: Uint8Array, now: number) => void) {
+  constructor(stableSince: number, send: (facts: Uint8Array, now: SteadyMs) => void) {
     this.#send = send;
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
@@ -27,7 +28,7 @@ export class Facts {
     };
   }
 
-  setInterfaces(interfaces: readonly ServingInterface[], now: number): void {
+  setInterfaces(interfaces: readonly ServingInterface[], now: SteadyMs): void {
     const useful = interfaces.map(({ name, connected }) => ({
       name,
       connected: connected.filter((prefix) => !isLinkLocalPrefix(prefix)),
@@ -36,12 +37,12 @@ export class Facts {
   }
 
   /** How often the ring recently lost this node. A new loss restarts the time for which it has been stable. */
-  setFlaps(flaps: number, epochSeconds: number, now: number): void {
+  setFlaps(flaps: number, epochSeconds: number, now: SteadyMs): void {
     const stableSince = flaps > this.#facts.flaps ? epochSeconds : this.#facts.stableSince;
     this.set({ flaps, stableSince }, now);
   }
 
-  set(changes: Partial<SpeakerFacts>, now: number): void {
+  set(changes: Partial<SpeakerFacts>, now: SteadyMs): void {
     this.#facts = { ...this.#facts, ...changes };
     if (this.#facts.macs) this.#send(encodeSpeakerFacts(this.#facts), now);
   }

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { SystemError, udpSampleRate } from "#io/mod.ts";
 import type { Timed } from "./loop.ts";
 import type { Problems } from "./problems.ts";
@@ -18,8 +19,8 @@ export class FloodGuard implements Timed {
   readonly #problems: Problems;
   readonly #attach: (isStrict: boolean) => void;
   #rejected = 0;
-  #countedSince = -Infinity;
-  #reviewAt = Infinity;
+  #countedSince: SteadyMs = -Infinity;
+  #reviewAt: SteadyMs = Infinity;
 
   /** `what` names the socket in messages. `attach` replaces its filter. */
   constructor(what: string, problems: Problems, attach: (isStrict: boolean) => void) {
@@ -32,32 +33,32 @@ export class FloodGuard implements Timed {
     return this.#reviewAt !== Infinity;
   }
 
-  rejected(now: number): void {
+  rejected(now: SteadyMs): void {
     if (!this.#isFlooded && now - this.#countedSince > windowMs) this.#restartCount(now);
     if (++this.#rejected >= floodDatagrams && !this.#isFlooded) this.#set(true, now);
   }
 
   /** Call it when the strict filter has to pass other numbers. */
-  renew(now: number): void {
+  renew(now: SteadyMs): void {
     if (this.#isFlooded) this.#set(true, now);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#reviewAt;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.#reviewAt > now) return;
     const perWindow = (this.#rejected * udpSampleRate * windowMs) / (now - this.#countedSince);
     this.#set(perWindow >= floodDatagrams / 2, now);
   }
 
-  #restartCount(now: number): void {
+  #restartCount(now: SteadyMs): void {
     this.#rejected = 0;
     this.#countedSince = now;
   }
 
-  #set(isFlooded: boolean, now: number): void {
+  #set(isFlooded: boolean, now: SteadyMs): void {
     this.#restartCount(now);
     this.#reviewAt = isFlooded ? now + reviewMs : Infinity;
     try {

@@ -1,5 +1,6 @@
 import type { TimeSource } from "#clock/mod.ts";
 import { ConflictLimiter, defendIntervalMs, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
 import type { Layer2Reports } from "./layer2_reports.ts";
 import type { Port } from "./port.ts";
@@ -10,7 +11,7 @@ const frameBytesMax = 2_048;
 
 export interface FramesUser {
   /** Another host uses an address, or probes for it. */
-  conflict(rival: Rival, port: Port, now: number): void;
+  conflict(rival: Rival, port: Port, now: SteadyMs): void;
   /** The port's socket no longer works. */
   broken(port: Port): void;
 }
@@ -47,7 +48,7 @@ export class Frames {
     framesMax: number,
     ownMacs: readonly Uint8Array[],
     isProbing: boolean,
-    now: number,
+    now: SteadyMs,
   ): void {
     const { protocol } = port;
     for (let count = 0; count < framesMax; count++) {
@@ -74,7 +75,7 @@ export class Frames {
    * Returns true for the first announcement since the address was taken. With `singleFrames` above 0 it sends only one of
    * the protocol's frames, each in turn: a switch learns from any, and every host on the network has to receive them.
    */
-  announce(port: Port, entry: Owned, now: number, singleFrames = 0): boolean {
+  announce(port: Port, entry: Owned, now: SteadyMs, singleFrames = 0): boolean {
     this.#reports.counted(entry, "gratuitous");
     const { announcement } = port.protocol;
     for (const write of announcement) {
@@ -88,22 +89,22 @@ export class Frames {
   }
 
   /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). */
-  defend(port: Port, entry: Owned, now: number): void {
+  defend(port: Port, entry: Owned, now: SteadyMs): void {
     if (this.#defences.admit(entry.address, "", port.name, now)) this.announce(port, entry, now);
   }
 
-  send(port: Port, frame: Uint8Array, what: string, now: number): boolean {
+  send(port: Port, frame: Uint8Array, what: string, now: SteadyMs): boolean {
     this.#sent.bytes.set(frame);
     return this.#sendWritten(port, frame.length, what, now);
   }
 
-  #sendWritten(port: Port, length: number, what: string, now: number): boolean {
+  #sendWritten(port: Port, length: number, what: string, now: SteadyMs): boolean {
     const errno = port.socket.send(this.#sent, length);
     if (errno !== 0) this.#problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
     return errno === 0;
   }
 
-  #answer(port: Port, entry: Owned, now: number): void {
+  #answer(port: Port, entry: Owned, now: SteadyMs): void {
     const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
     entry.requests++;
     this.#reports.counted(entry);

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { checkSlackMs, type Timed } from "./loop.ts";
 
 const intervalMs = 20_000;
@@ -19,22 +20,22 @@ const ownHeap: Heap = { bytes: () => process.memoryUsage().heapUsed, collect: (i
  */
 export class GarbageTimer implements Timed {
   readonly slackMs = checkSlackMs;
-  #dueAt: number;
+  #dueAt: SteadyMs;
   #liveBytes = 0;
 
   constructor(
-    now: number,
+    now: SteadyMs,
     private readonly mayStop: () => boolean,
     private readonly heap: Heap = ownHeap,
   ) {
     this.#dueAt = now + intervalMs;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#dueAt;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#dueAt = now + intervalMs;
     if (this.heap.bytes() - this.#liveBytes >= growthMaxBytes && this.mayStop()) this.collectAll();
     else this.heap.collect(false);

@@ -1,5 +1,6 @@
 import { compileExclusions, type Link, type LinkEvent, LinkTable, unusableReason } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { LinkMonitor, linkRoutes } from "#io/mod.ts";
 import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { ServingLink } from "./port_protocol.ts";
@@ -17,14 +18,14 @@ export class InterfaceWatch implements Source, Timed {
   readonly #changed: (usable: ServingLink[], all: Link[]) => void;
   #monitor: LinkMonitor;
   #table = new LinkTable();
-  #nextRescanAt: number;
+  #nextRescanAt: SteadyMs;
   #reported = "";
   /** No event reports them, so they are read at each rescan. */
   #routes: ReturnType<typeof linkRoutes> = new Map();
 
   constructor(
     excluded: readonly string[],
-    now: number,
+    now: SteadyMs,
     report: (report: DataPlaneEvent) => void,
     changed: (usable: ServingLink[], all: Link[]) => void,
   ) {
@@ -39,7 +40,7 @@ export class InterfaceWatch implements Source, Timed {
     return this.#monitor.fd;
   }
 
-  serve(now: number): void {
+  serve(now: SteadyMs): void {
     const events = this.#monitor.read();
     if (events === "overrun") {
       // Any interface may have been deleted and created again, even with the same name and index.
@@ -58,12 +59,12 @@ export class InterfaceWatch implements Source, Timed {
     if (isChanged) this.#reportChange();
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#nextRescanAt;
   }
 
   /** Keeps its socket: while connections use up the descriptors of the process, it would get no other. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#rebuild(this.#monitor.list() ?? this.#reopen(), now);
   }
 
@@ -75,7 +76,7 @@ export class InterfaceWatch implements Source, Timed {
     return events;
   }
 
-  #rebuild(events: readonly LinkEvent[], now: number): void {
+  #rebuild(events: readonly LinkEvent[], now: SteadyMs): void {
     this.#nextRescanAt = now + rescanMs;
     this.#routes = linkRoutes();
     this.#table = new LinkTable();

@@ -13,6 +13,7 @@ import {
 } from "#core/l2/mod.ts";
 import { macFromBytes } from "#core/net/mod.ts";
 import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { Frames } from "./frames.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
 import type { Timed } from "./loop.ts";
@@ -41,7 +42,7 @@ export interface Layer2Options {
   timing: GratuitousTiming;
   messenger: Messenger;
   /** Others may count this node as failed and announce its addresses. */
-  mayCountAsFailed(now: number): boolean;
+  mayCountAsFailed(now: SteadyMs): boolean;
   /** The set of sockets changed. */
   portsChanged: () => void;
   /** In [0, 1). */
@@ -55,7 +56,7 @@ export interface Layer2Options {
 export class Layer2 implements Timed {
   readonly #problems: Problems;
   readonly #random: () => number;
-  readonly #mayCountAsFailed: (now: number) => boolean;
+  readonly #mayCountAsFailed: (now: SteadyMs) => boolean;
   readonly #reports: Layer2Reports;
   readonly #frames: Frames;
   readonly #owned = new OwnedTable();
@@ -70,7 +71,7 @@ export class Layer2 implements Timed {
   /** Being probed for, and never announced by any node. */
   readonly #unused = new Set<Owned>();
   #losses = 0;
-  #doubtUntil = -Infinity;
+  #doubtUntil: SteadyMs = -Infinity;
   #isLeaving = false;
 
   constructor({
@@ -118,7 +119,7 @@ export class Layer2 implements Timed {
    * drops addresses that were taken over after one of the first `losses` failures and are not wanted. Those of later
    * losses stay, because the main thread did not know of these losses yet.
    */
-  answer({ wanted, unwanted, isLast, losses }: AnswerPiece, now: number): void {
+  answer({ wanted, unwanted, isLast, losses }: AnswerPiece, now: SteadyMs): void {
     for (const address of unwanted) this.#drop(this.#owned.find(address));
     for (const each of wanted) this.#want(each, now);
     if (isLast) for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
@@ -126,7 +127,7 @@ export class Layer2 implements Timed {
   }
 
   /** Repeats the gratuitous burst of these addresses. */
-  announceAgain(addresses: readonly string[], now: number): void {
+  announceAgain(addresses: readonly string[], now: SteadyMs): void {
     for (const address of addresses) {
       const entry = this.#owned.find(address);
       if (entry?.isAnswered) this.#announce(entry, now);
@@ -144,7 +145,7 @@ export class Layer2 implements Timed {
   }
 
   /** A speaker failed or left: takes over the addresses for which this node is the backup, unless they stay on its node. */
-  lost(node: string, why: "dead" | "left", now: number, { hasStandIn = false } = {}): void {
+  lost(node: string, why: "dead" | "left", now: SteadyMs, { hasStandIn = false } = {}): void {
     this.#losses++;
     if (this.#isLeaving) return;
     if (why === "left") this.#handover.left(node, now);
@@ -167,19 +168,19 @@ export class Layer2 implements Timed {
    * Other nodes may have declared this node dead and announce its addresses. It stops answering, even for requests that
    * arrived before, until a probe gets no reply or the node that took over hands the address back.
    */
-  probeAgain(now: number): void {
+  probeAgain(now: SteadyMs): void {
     this.#doubtUntil = now + catchUpMs;
     for (const entry of this.#owned.values()) this.#probeAgain(entry, now);
   }
 
   /** Handles a handover message. Requests that arrived before it are answered first. */
-  receive(from: string, kind: number, payload: Uint8Array, now: number): void {
+  receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     for (const port of this.#ports.all) port.serve(now);
     this.#handover.receive(from, kind, payload, now);
   }
 
   /** Keeps answering until other nodes do, and takes over nothing. */
-  leave(now: number): void {
+  leave(now: SteadyMs): void {
     this.#isLeaving = true;
     for (const port of this.#ports.all) for (const entry of this.#owned.values()) port.schedule.stop(entry);
     for (const entry of this.#owned.values()) this.#probing.stop(entry);
@@ -187,12 +188,12 @@ export class Layer2 implements Timed {
   }
 
   /** Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. */
-  setLinks(usable: readonly ServingLink[], all: readonly Link[], now: number): void {
+  setLinks(usable: readonly ServingLink[], all: readonly Link[], now: SteadyMs): void {
     for (const entry of this.#ports.setLinks(usable, all, now)) this.#move(entry, now);
     this.#ports.listen(now);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(
       this.#ports.nextDeadline(),
       this.#probing.nextDeadline(),
@@ -202,7 +203,7 @@ export class Layer2 implements Timed {
     );
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#ports.tick(now);
     for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
@@ -218,7 +219,7 @@ export class Layer2 implements Timed {
   }
 
   /** Looks for a request after each address: that costs a fraction of sending its frames. */
-  #announceDue(port: Port, now: number): void {
+  #announceDue(port: Port, now: SteadyMs): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
       const singleFrames = port.schedule.singleFramesOf(entry);
       if (this.#frames.announce(port, entry, now, singleFrames)) this.#handover.announced(entry, now);
@@ -227,11 +228,11 @@ export class Layer2 implements Timed {
     }
   }
 
-  #serve(port: Port, framesMax: number, now: number): void {
+  #serve(port: Port, framesMax: number, now: SteadyMs): void {
     this.#frames.serve(port, framesMax, this.#ports.ownMacs, this.#probing.size > 0, now);
   }
 
-  #want(wanted: OwnedAddress, now: number): void {
+  #want(wanted: OwnedAddress, now: SteadyMs): void {
     const found = this.#owned.set(wanted.address, wanted.interfaces, wanted.macs);
     if (!found) {
       this.#problems.report(`Cannot announce "${wanted.address}": it is not an IP address`, now);
@@ -267,7 +268,7 @@ export class Layer2 implements Timed {
   }
 
   /** The address moves to other interfaces. */
-  #move(entry: Owned, now: number): void {
+  #move(entry: Owned, now: SteadyMs): void {
     this.#ports.exclude(entry);
     this.#ports.include(entry);
     this.#reports.forget(entry);
@@ -275,7 +276,7 @@ export class Layer2 implements Timed {
     if (entry.isAnswered && !this.#handover.isShared(entry)) this.#announce(entry, now);
   }
 
-  #yield(entry: Owned, to: string, now: number): void {
+  #yield(entry: Owned, to: string, now: SteadyMs): void {
     if (!entry.isAnswered) {
       // The address was never answered here, so there is nothing to hand over. An earlier release was reported already.
       if (this.#probing.has(entry)) this.#release(entry, to, "limit");
@@ -285,7 +286,7 @@ export class Layer2 implements Timed {
     this.#handover.yieldTo(entry, to, now);
   }
 
-  #offered(entry: Owned, now: number): void {
+  #offered(entry: Owned, now: SteadyMs): void {
     if (this.#probing.has(entry)) {
       // The host that answered the probe is the node that hands the address over.
       this.#probing.stop(entry);
@@ -300,7 +301,7 @@ export class Layer2 implements Timed {
   }
 
   /** Without an interface that carries it, the address waits for one. */
-  #probe(entry: Owned, now: number): void {
+  #probe(entry: Owned, now: SteadyMs): void {
     let isCarried = false;
     for (const port of this.#ports.all) {
       if (!port.carries(entry)) continue;
@@ -312,35 +313,35 @@ export class Layer2 implements Timed {
       this.#probing.unheard(entry, now, this.#random());
   }
 
-  #begin(entry: Owned, now: number): void {
+  #begin(entry: Owned, now: SteadyMs): void {
     entry.isAnswered = true;
     this.#announce(entry, now, this.#unused.delete(entry));
   }
 
-  #startProbing(entry: Owned, now: number): void {
+  #startProbing(entry: Owned, now: SteadyMs): void {
     entry.isAnswered = false;
     this.#probing.start(entry, now);
   }
 
-  #probeFirst(entry: Owned, now: number): void {
+  #probeFirst(entry: Owned, now: SteadyMs): void {
     this.#unused.add(entry);
     this.#startProbing(entry, now);
   }
 
-  #probeAgain(entry: Owned, now: number): void {
+  #probeAgain(entry: Owned, now: SteadyMs): void {
     if (!entry.isAnswered || this.#handover.isShared(entry)) return;
     for (const port of this.#ports.all) port.schedule.stop(entry);
     this.#reports.silenced(entry);
     this.#startProbing(entry, now);
   }
 
-  #takeOver(entry: Owned, now: number): void {
+  #takeOver(entry: Owned, now: SteadyMs): void {
     entry.takenAt = now;
     this.#unused.delete(entry);
     this.#begin(entry, now);
   }
 
-  #announce(entry: Owned, now: number, isUnused = false): void {
+  #announce(entry: Owned, now: SteadyMs, isUnused = false): void {
     for (const port of this.#ports.all) if (port.carries(entry)) port.schedule.start(entry, now, isUnused);
   }
 
@@ -352,7 +353,7 @@ export class Layer2 implements Timed {
     this.#reports.released(entry, to, why);
   }
 
-  #opened(port: Port, now: number): void {
+  #opened(port: Port, now: SteadyMs): void {
     const mayBeTaken = this.#mayCountAsFailed(now);
     for (const entry of this.#owned.values()) {
       if (!port.carries(entry)) continue;
@@ -362,7 +363,7 @@ export class Layer2 implements Timed {
     }
   }
 
-  #conflict(rival: Rival, port: Port, now: number): void {
+  #conflict(rival: Rival, port: Port, now: SteadyMs): void {
     const { entry, mac } = rival;
     // The absent node's old or new speaker.
     if (entry.macs && mac === macFromBytes(announcedMac(entry, port))) return;
@@ -381,7 +382,7 @@ export class Layer2 implements Timed {
     );
   }
 
-  #settleDisputes(now: number): void {
+  #settleDisputes(now: SteadyMs): void {
     for (const { rival, port } of this.#disputes.takeDue(now)) {
       const { entry, mac } = rival;
       if (!this.#isDisputed(entry) || !this.#ports.has(port)) continue;

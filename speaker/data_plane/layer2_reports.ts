@@ -2,6 +2,7 @@ import type { TimeSource } from "#clock/mod.ts";
 import { ConflictLimiter, conflictIntervalMs, type Owned, type OwnedTable } from "#core/l2/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
 import type { AddressCounters, DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { RateLimit } from "#io/mod.ts";
 
 /** For each address. */
@@ -33,8 +34,8 @@ export class Layer2Reports {
   readonly #counted = new Set<Owned>();
   #hasRequests = false;
   #round: Owned[] = [];
-  #roundAt = -Infinity;
-  #pieceAt = -Infinity;
+  #roundAt: SteadyMs = -Infinity;
+  #pieceAt: SteadyMs = -Infinity;
 
   constructor(clock: TimeSource, report: (report: DataPlaneEvent) => void) {
     this.#clock = clock;
@@ -75,7 +76,7 @@ export class Layer2Reports {
     mac: Mac,
     on: { name: string; macText: Mac },
     phase: "probe" | "owned",
-    now: number,
+    now: SteadyMs,
   ): void {
     if (!this.#conflicts.admit(entry.address, mac, on.name, now)) return;
     const rivals = this.#rivals.get(entry) ?? new RateLimit(rivalsMax, conflictIntervalMs);
@@ -121,14 +122,14 @@ export class Layer2Reports {
         );
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#round.length > 0) return this.#pieceAt;
     if (this.#counted.size === 0) return Infinity;
     const waitMs = this.#hasRequests ? 0 : this.#announcedOn.size * gratuitousIntervalPerAddressMs;
     return this.#roundAt + Math.max(countersIntervalMs, Math.min(gratuitousIntervalMaxMs, waitMs));
   }
 
-  tick(owned: OwnedTable, now: number): void {
+  tick(owned: OwnedTable, now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
     if (this.#round.length === 0) {
       this.#round = [...this.#counted];

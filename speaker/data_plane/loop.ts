@@ -1,20 +1,21 @@
 import type { TimeSource } from "#clock/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { PollSet } from "#io/mod.ts";
 
 /** A file descriptor that is read when it is readable, with its own budget per turn. */
 export interface Source {
   readonly fd: number;
-  serve(now: number): void;
+  serve(now: SteadyMs): void;
 }
 
 /** The slack of periodic checks: the longest interval of the heartbeats. */
 export const checkSlackMs = 300;
 
-/** State with deadlines, in monotonic milliseconds. */
+/** State with deadlines. */
 export interface Timed {
   /** Infinity for none. */
-  nextDeadline(): number;
-  tick(now: number): void;
+  nextDeadline(): SteadyMs;
+  tick(now: SteadyMs): void;
   /** How long a deadline may wait for a turn that happens anyway, which saves a wake-up. Default 0. */
   readonly slackMs?: number;
 }
@@ -26,16 +27,16 @@ export interface Timed {
 export class Loop {
   readonly #clock: TimeSource;
   readonly #timed: readonly Timed[];
-  readonly #woken: (now: number) => void;
+  readonly #woken: (now: SteadyMs) => void;
   readonly #poll = new PollSet();
   #sources: readonly Source[] = [];
   #isStale = true;
   #isRunning = true;
   /** Known after a turn in which nothing expired. */
-  #wakeAt: number | undefined;
+  #wakeAt: SteadyMs | undefined;
 
   /** `woken` is called at the start of each turn, before anything is read. */
-  constructor(clock: TimeSource, timed: readonly Timed[], woken: (now: number) => void = () => {}) {
+  constructor(clock: TimeSource, timed: readonly Timed[], woken: (now: SteadyMs) => void = () => {}) {
     this.#clock = clock;
     this.#timed = timed;
     this.#woken = woken;
@@ -89,7 +90,7 @@ export class Loop {
 
   #tick(): void {
     const now = this.#clock.steady();
-    let wakeAt: number | undefined = Infinity;
+    let wakeAt: SteadyMs | undefined = Infinity;
     for (const timed of this.#timed) {
       const deadline = timed.nextDeadline();
       if (deadline <= now) {

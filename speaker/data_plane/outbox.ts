@@ -1,4 +1,5 @@
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Timed } from "./loop.ts";
 
 /** No request is answered while a message is copied. */
@@ -15,7 +16,7 @@ export class Outbox implements Timed {
     if (report.type !== "announced" || this.#waiting.length >= reportsMax) this.tick();
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#waiting.length > 0 ? -Infinity : Infinity;
   }
 

@@ -7,6 +7,7 @@ import {
   type OwnedTable,
 } from "#core/l2/mod.ts";
 import { addressToBytes, type Mac, macToBytes, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { Ipv6Groups, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Source } from "./loop.ts";
 import type { PortLink, PortProtocol, ServingLink } from "./port_protocol.ts";
@@ -24,7 +25,7 @@ export class Port implements Source, PortLink {
   readonly socket: PacketSocket;
   readonly schedule: GratuitousSchedule<Owned>;
   readonly groups: Ipv6Groups;
-  readonly #serve: (port: Port, now: number) => void;
+  readonly #serve: (port: Port, now: SteadyMs) => void;
   #link: ServingLink;
   #mac: Uint8Array;
   #linkLocal: Uint8Array;
@@ -33,19 +34,19 @@ export class Port implements Source, PortLink {
   #isFilterStale = false;
   #isFilterShort = false;
   #isWidened = false;
-  #filterAt = Infinity;
-  #filterLatestAt = Infinity;
+  #filterAt: SteadyMs = Infinity;
+  #filterLatestAt: SteadyMs = Infinity;
   /** Since the last call of {@link refilter}. */
   #hasChanged = false;
   /** Sees every valid frame; set by {@link listenToAll}. */
-  listener: ((frame: Uint8Array, now: number) => void) | undefined;
+  listener: ((frame: Uint8Array, now: SteadyMs) => void) | undefined;
 
   /** Opens the socket; it receives nothing before {@link refilter}. Throws a SystemError. */
   constructor(
     protocol: PortProtocol,
     link: ServingLink,
     timing: GratuitousTiming,
-    serve: (port: Port, now: number) => void,
+    serve: (port: Port, now: SteadyMs) => void,
   ) {
     this.schedule = new GratuitousSchedule(timing);
     this.protocol = protocol;
@@ -86,7 +87,7 @@ export class Port implements Source, PortLink {
     return true;
   }
 
-  serve(now: number): void {
+  serve(now: SteadyMs): void {
     this.#serve(this, now);
   }
 
@@ -112,7 +113,7 @@ export class Port implements Source, PortLink {
   }
 
   /** Passes the frames about all addresses to the listener, until that time. Throws a SystemError. */
-  listenToAll(listener: (frame: Uint8Array, now: number) => void, until: number): void {
+  listenToAll(listener: (frame: Uint8Array, now: SteadyMs) => void, until: SteadyMs): void {
     this.#attach(this.protocol.filter(this.index, "all"));
     this.listener = listener;
     this.#isFilterStale = true;
@@ -123,7 +124,7 @@ export class Port implements Source, PortLink {
    * Builds a filter that accepts only requests for this interface's addresses. With thousands of addresses this takes
    * milliseconds, so it waits for a pause between changes; until then all requests are accepted.
    */
-  refilter(owned: OwnedTable, now: number): void {
+  refilter(owned: OwnedTable, now: SteadyMs): void {
     if (!this.#isFilterStale || (this.listener && now < this.#filterAt)) return;
     this.listener = undefined;
     if (owned.size > promptFilterMax && now < this.#filterAt) {
@@ -143,7 +144,7 @@ export class Port implements Source, PortLink {
     this.#filterAt = Infinity;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.groups.isPending ? -Infinity : Math.min(this.schedule.nextDeadline(), this.#filterAt);
   }
 

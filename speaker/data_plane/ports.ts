@@ -6,6 +6,7 @@ import {
   SpareInterfaces,
 } from "#core/l2/mod.ts";
 import { macToBytes } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { SystemError } from "#io/mod.ts";
 import { arp } from "./arp.ts";
 import { ndp } from "./ndp.ts";
@@ -18,9 +19,9 @@ export const protocols: readonly PortProtocol[] = [arp, ndp];
 const groupsAtOnce = 8;
 
 export interface PortsUser {
-  serve(port: Port, now: number): void;
+  serve(port: Port, now: SteadyMs): void;
   /** A port opened, or its MAC or link-local address changed. */
-  opened(port: Port, now: number): void;
+  opened(port: Port, now: SteadyMs): void;
   closed(port: Port): void;
   /** The set of file descriptors changed. */
   changed(): void;
@@ -76,7 +77,7 @@ export class Ports {
    * Updates the usable interfaces, and the MACs of all interfaces. Returns the addresses that an open port starts or stops
    * to carry.
    */
-  setLinks(usable: readonly ServingLink[], all: readonly Link[], now: number): Owned[] {
+  setLinks(usable: readonly ServingLink[], all: readonly Link[], now: SteadyMs): Owned[] {
     const moved = this.#findSpare(new SpareInterfaces(usable));
     this.#links = usable;
     this.#ownMacs = all.filter((link) => link.mac !== "").map((link) => macToBytes(link.mac));
@@ -94,12 +95,12 @@ export class Ports {
     return moved;
   }
 
-  openMissing(now: number): void {
+  openMissing(now: SteadyMs): void {
     for (const { link, protocol } of this.missing()) this.#open(link, protocol, now);
   }
 
   /** Replaces a port that does not work. */
-  reopen(port: Port, now: number): void {
+  reopen(port: Port, now: SteadyMs): void {
     this.close(port);
     this.openMissing(now);
   }
@@ -114,19 +115,19 @@ export class Ports {
   }
 
   /** After addresses were added or removed: renews filters and joins the first groups. */
-  listen(now: number): void {
+  listen(now: SteadyMs): void {
     for (const port of this.#all) this.#listen(port, now);
   }
 
   /** Joins groups, and renews filters that are due. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const port of this.#all) {
       this.#attempt(now, () => port.refilter(this.#owned, now));
       if (port.groups.isPending) this.#attempt(now, () => port.groups.advance(groupsAtOnce));
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let nearest = Infinity;
     for (const port of this.#all) nearest = Math.min(nearest, port.nextDeadline());
     return nearest;
@@ -162,7 +163,7 @@ export class Ports {
     return false;
   }
 
-  #open(link: ServingLink, protocol: PortProtocol, now: number): void {
+  #open(link: ServingLink, protocol: PortProtocol, now: SteadyMs): void {
     this.#attempt(now, () => {
       const port = new Port(protocol, link, this.#timing, (each, at) => this.#user.serve(each, at));
       this.#all = [...this.#all, port];
@@ -173,7 +174,7 @@ export class Ports {
     });
   }
 
-  #listen(port: Port, now: number): void {
+  #listen(port: Port, now: SteadyMs): void {
     this.#attempt(now, () => {
       port.refilter(this.#owned, now);
       port.groups.advance(groupsAtOnce);
@@ -181,7 +182,7 @@ export class Ports {
   }
 
   /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
-  #attempt(now: number, act: () => void): void {
+  #attempt(now: SteadyMs, act: () => void): void {
     try {
       act();
     } catch (error) {

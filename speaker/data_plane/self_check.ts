@@ -1,5 +1,6 @@
 import { type Owned, type OwnedTable, sameMacBytes } from "#core/l2/mod.ts";
 import type { SelfCheckFault } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { bpfInstructionBytes, groupsOf, MemoryBlock, runBpf, SystemError } from "#io/mod.ts";
 import { checkSlackMs, type Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
@@ -21,9 +22,9 @@ const broadcastTo = (index: number) => ({ 4: 1, 8: index });
 
 export interface SelfCheckUser {
   /** Persistent faults changed; an empty list means that there are none. */
-  changed(faults: SelfCheckFault[], now: number): void;
+  changed(faults: SelfCheckFault[], now: SteadyMs): void;
   /** No interface carries the address, so it is not the socket's fault. */
-  uncarried(entry: Owned, now: number): void;
+  uncarried(entry: Owned, now: SteadyMs): void;
 }
 
 /**
@@ -42,13 +43,13 @@ export class SelfCheck implements Timed {
   readonly #reply = new MemoryBlock(frameBytesMax).carve(frameBytesMax).bytes;
   /** By interface and protocol, with the number of failures in a row. */
   #failures = new Map<string, SelfCheckFault & { count: number }>();
-  #dueAt: number;
-  #groupsAt: number;
+  #dueAt: SteadyMs;
+  #groupsAt: SteadyMs;
   /** Continues where the last run stopped. */
   #cursor: Iterator<Owned> | undefined;
   #reported: SelfCheckFault[] = [];
 
-  constructor(owned: OwnedTable, ports: Ports, user: SelfCheckUser, now: number) {
+  constructor(owned: OwnedTable, ports: Ports, user: SelfCheckUser, now: SteadyMs) {
     this.#owned = owned;
     this.#ports = ports;
     this.#user = user;
@@ -56,11 +57,11 @@ export class SelfCheck implements Timed {
     this.#groupsAt = now + groupsIntervalMs;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#dueAt;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#dueAt = Math.max(this.#dueAt, now - checkSlackMs) + intervalMs;
     const sample = this.#sample();
     for (const entry of sample) if (!this.#ports.carries(entry)) this.#user.uncarried(entry, now);
@@ -82,7 +83,7 @@ export class SelfCheck implements Timed {
     this.#evaluate(now);
   }
 
-  #evaluate(now: number): void {
+  #evaluate(now: SteadyMs): void {
     const lasting = [...this.#failures.values()].filter(({ count }) => count >= failuresMax);
     const faults = this.#owned.size === 0 ? [] : lasting.map(({ count: _, ...fault }) => fault);
     if (Bun.deepEquals(faults, this.#reported)) return;

@@ -8,6 +8,7 @@ import { systemClock } from "#clock/mod.ts";
 import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
@@ -120,7 +121,7 @@ const loop = new Loop(
 );
 
 const handlers: {
-  readonly [Name in Command["do"]]: (command: Extract<Command, { do: Name }>, now: number) => void;
+  readonly [Name in Command["do"]]: (command: Extract<Command, { do: Name }>, now: SteadyMs) => void;
 } = {
   answer: (piece, now) => layer2.answer(piece, now),
   "stand-by": ({ addresses, unwanted }) => layer2.standBy(addresses, unwanted),
@@ -177,7 +178,7 @@ function reportOfRing(event: DataPlaneEvent): void {
 }
 
 /** One command per turn, so that requests are answered between the pieces of a large change. */
-function readCommands(now: number): void {
+function readCommands(now: SteadyMs): void {
   bell.silence();
   const received: { message: Command } | undefined = receiveMessageOnPort(port);
   if (!received) return;

@@ -1,9 +1,10 @@
 import { type Clock, Deadline } from "#clock/mod.ts";
 import type { DhcpLease, DhcpRecord, DhcpRecords } from "#core/config/mod.ts";
-import { DhcpClient, type DhcpRequest } from "#core/dhcp/mod.ts";
+import { type ClientLease, DhcpClient, type DhcpRequest } from "#core/dhcp/mod.ts";
 import { type DhcpReport, hostNameOf } from "#core/ipam/mod.ts";
 import { type Mac, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type Logger, SystemError } from "#io/mod.ts";
 import { type DhcpInterface, DhcpLink } from "./link.ts";
 
@@ -73,7 +74,7 @@ export class PoolClients {
     this.#closeLink();
   }
 
-  #newClient(service: string, record: DhcpRecord, now: number): DhcpClient {
+  #newClient(service: string, record: DhcpRecord, now: SteadyMs): DhcpClient {
     const { mac, clientId, lease } = record;
     const hostName = hostNameOf(service, record);
     const stored = lease && { lease: { ...lease, expiresAt: lease.expiresAt - this.#offsetMs } };
@@ -135,7 +136,7 @@ export class PoolClients {
     this.#options.changed();
   }
 
-  #stored({ address, server, expiresAt }: DhcpLease): DhcpLease {
+  #stored({ address, server, expiresAt }: ClientLease): DhcpLease {
     return { address, server, expiresAt: Math.round(expiresAt + this.#offsetMs) };
   }
 
@@ -150,7 +151,7 @@ export class PoolClients {
     return reason("dhcp.refused", { address, server, message: failure.message || "DHCPNAK" });
   }
 
-  #now(): number {
+  #now(): SteadyMs {
     const { clock } = this.#options;
     const now = clock.steady();
     if (Math.abs(clock.now() - now - this.#offsetMs) > clockStepMs) this.#offsetMs = clock.now() - now;

@@ -1,4 +1,5 @@
 import type { Endpoint, FaultCode, MemberlistAction, WireFault } from "#core/membership/memberlist/mod.ts";
+import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 import { RateLimit } from "#io/mod.ts";
 
 /** A problem that keeps a peer, or this node, out of the ring. */
@@ -16,8 +17,8 @@ export interface Complaint {
   readonly code: ComplaintCode;
   /** A message for users, with what to check. */
   readonly text: string;
-  /** Last occurrence, epoch ms. */
-  readonly at: number;
+  /** Last occurrence. */
+  readonly at: WallMs;
   readonly count: number;
 }
 
@@ -45,7 +46,7 @@ const meanings: Partial<Record<FaultCode, string>> = {
 
 /** A bounded list of current problems, each logged once a minute. */
 export class Complaints {
-  readonly #byKey = new Map<string, Complaint & { loggedAt: number | undefined }>();
+  readonly #byKey = new Map<string, Complaint & { seenAt: SteadyMs; loggedAt: SteadyMs | undefined }>();
   /** With more senders than the list holds, each complaint looks new. */
   readonly #lines = new RateLimit(complaintsMax, logEveryMs);
   readonly #log: (complaint: Complaint) => void;
@@ -54,41 +55,42 @@ export class Complaints {
     this.#log = log;
   }
 
-  fault({ code, detail }: WireFault, { address }: Endpoint, at: number): void {
-    this.add(address, code, meanings[code] ?? `it sends what is no message of memberlist: ${detail}`, at);
+  fault({ code, detail }: WireFault, { address }: Endpoint, now: Moment): void {
+    this.add(address, code, meanings[code] ?? `it sends what is no message of memberlist: ${detail}`, now);
   }
 
   /** Records a problem that the memberlist logic found with a peer. */
-  about(action: Blame, at: number): void {
-    if (action.type === "fault") this.fault(action.fault, action.from, at);
+  about(action: Blame, now: Moment): void {
+    if (action.type === "fault") this.fault(action.fault, action.from, now);
     else if (action.type === "conflict") {
       const { node, held, claimed } = action;
       const text = `it calls itself "${node}", which is the name of ${held.address}:${held.port}; the first one counts until it leaves or is forgotten`;
-      this.add(`${claimed.address}:${claimed.port}`, "conflict", text, at);
+      this.add(`${claimed.address}:${claimed.port}`, "conflict", text, now);
     } else if (action.type === "incompatible")
-      this.add(action.node, "incompatible", `it speaks ${action.reason}`, at);
+      this.add(action.node, "incompatible", `it speaks ${action.reason}`, now);
     else if (action.type === "refused")
-      this.add(action.by.address, "refused", `it refuses this node: ${action.error}`, at);
+      this.add(action.by.address, "refused", `it refuses this node: ${action.error}`, now);
     else
       this.add(
         action.node,
         "tcp-only",
         "it answers over TCP and not over UDP, which is blocked on the way",
-        at,
+        now,
       );
   }
 
-  add(peer: string, code: ComplaintCode, text: string, at: number): void {
+  add(peer: string, code: ComplaintCode, text: string, now: Moment): void {
     const key = `${peer} ${code}`;
+    const at = now.steadyMs;
     const before = this.#byKey.get(key);
-    const complaint = { peer, code, text, at, count: (before?.count ?? 0) + 1 };
+    const complaint = { peer, code, text, at: now.wallMs, count: (before?.count ?? 0) + 1 };
     // A member that is not up yet is no problem until the next try fails too.
     const isNews = code !== "unreachable" || complaint.count > 1;
     const isDue =
       isNews && at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs && this.#lines.admit(at);
     // Inserted again at the end, so that the first entry of the map is the oldest.
     this.#byKey.delete(key);
-    this.#byKey.set(key, { ...complaint, loggedAt: isDue ? at : before?.loggedAt });
+    this.#byKey.set(key, { ...complaint, seenAt: at, loggedAt: isDue ? at : before?.loggedAt });
     const [oldest] = this.#byKey.keys();
     if (this.#byKey.size > complaintsMax && oldest !== undefined) this.#byKey.delete(oldest);
     if (isDue) this.#log(complaint);
@@ -99,9 +101,9 @@ export class Complaints {
     for (const [key, complaint] of this.#byKey) if (complaint.peer === peer) this.#byKey.delete(key);
   }
 
-  list(now: number): Complaint[] {
+  list(now: SteadyMs): Complaint[] {
     return [...this.#byKey.values()]
-      .filter(({ at }) => now - at < forgetAfterMs)
-      .map(({ loggedAt: _, ...complaint }) => complaint);
+      .filter(({ seenAt }) => now - seenAt < forgetAfterMs)
+      .map(({ seenAt: _, loggedAt: __, ...complaint }) => complaint);
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, Deadline, systemClock } from "#clock/mod.ts";
+import { type Clock, Deadline, momentOf, systemClock } from "#clock/mod.ts";
 import {
   capabilityVersion,
   type Endpoint,
@@ -9,6 +9,7 @@ import {
   Wire,
 } from "#core/membership/memberlist/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { canonicalAddress } from "./address.ts";
 import { AesGcm } from "./aes_gcm.ts";
 import { type Complaint, Complaints } from "./complaints.ts";
@@ -47,7 +48,7 @@ export class Gossip {
   #proveAlive: (() => Promise<void>) | undefined;
   /** Set during a pause: the datagrams that have arrived since it began. */
   #unread: { bytes: Uint8Array; from: Endpoint }[] | undefined;
-  #joinsAt = Infinity;
+  #joinsAt: SteadyMs = Infinity;
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
   constructor(options: GossipOptions) {
@@ -85,7 +86,7 @@ export class Gossip {
         this.#do(actions);
         return answer;
       },
-      fault: (fault, from) => this.#complaints.fault(fault, from, this.#clock.now()),
+      fault: (fault, from) => this.#complaints.fault(fault, from, momentOf(this.#clock)),
     });
     this.#seeds = new Seeds(random);
     this.#complaints = new Complaints(({ peer, code, text }) =>
@@ -155,7 +156,7 @@ export class Gossip {
       isEncrypted: this.#wire.options.cipher !== undefined,
       health: this.#machine.health,
       members: this.members(),
-      complaints: this.#complaints.list(this.#clock.now()),
+      complaints: this.#complaints.list(this.#now()),
       ...this.#counters,
     };
   }
@@ -188,7 +189,7 @@ export class Gossip {
       this.#datagrams?.close();
       this.#datagrams = undefined;
       const text = `cannot listen on port ${port}, UDP and TCP; trying again every 5 s: ${messageOf(error)}`;
-      this.#complaints.add(address, "cannot-listen", text, this.#clock.now());
+      this.#complaints.add(address, "cannot-listen", text, momentOf(this.#clock));
       if (this.#phase === "binding") this.#rebind = setTimeout(() => void this.#bind(), rebindAfterMs);
       return;
     }
@@ -259,7 +260,7 @@ export class Gossip {
   }
 
   #carryOut(action: MemberlistAction): void {
-    const at = this.#clock.now();
+    const at = momentOf(this.#clock);
     switch (action.type) {
       case "datagram": {
         const problem = this.#datagrams?.send(action.bytes, action.to);
@@ -305,7 +306,7 @@ export class Gossip {
       this.#do(actions);
     } catch (error) {
       this.#machine.streamFailed(id);
-      const at = this.#clock.now();
+      const at = momentOf(this.#clock);
       if (error instanceof StreamFaultError) this.#complaints.fault(error.fault, to, at);
       else if (purpose === "join" && this.#phase === "listening")
         this.#complaints.add(
@@ -334,7 +335,7 @@ export class Gossip {
     return gossipMember(view, this.#clock.now() - this.#now());
   }
 
-  #now(): number {
+  #now(): SteadyMs {
     return this.#clock.steady();
   }
 }

@@ -1,3 +1,5 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+
 /** MetalLB tries once a minute. Here the first tries come sooner; the pauses grow to a minute. */
 const firstWaitMs = 5000;
 const longestWaitMs = 60_000;
@@ -8,7 +10,7 @@ const promptMax = 8;
 
 interface Seed {
   failures: number;
-  nextAt: number;
+  nextAt: SteadyMs;
   isBeingTried: boolean;
 }
 
@@ -22,14 +24,14 @@ export class Seeds {
   }
 
   /** A new address is tried at once at the start, and in a small cluster. */
-  set(addresses: Iterable<string>, now: number): void {
+  set(addresses: Iterable<string>, now: SteadyMs): void {
     const waitMs = this.#seeds.size > promptMax ? firstWaitMs * (1 + this.#random()) : 0;
     const fresh = (): Seed => ({ failures: 0, nextAt: now + waitMs, isBeingTried: false });
     this.#seeds = new Map([...addresses].map((address) => [address, this.#seeds.get(address) ?? fresh()]));
   }
 
   /** Infinity if there is nothing to try. */
-  nextDeadline(isMember: (address: string) => boolean): number {
+  nextDeadline(isMember: (address: string) => boolean): SteadyMs {
     let deadline = Infinity;
     for (const [address, { isBeingTried, nextAt }] of this.#seeds)
       if (!isBeingTried && !isMember(address)) deadline = Math.min(deadline, nextAt);
@@ -37,7 +39,7 @@ export class Seeds {
   }
 
   /** Addresses to try now; call {@link tried} for each. */
-  due(now: number, isMember: (address: string) => boolean): string[] {
+  due(now: SteadyMs, isMember: (address: string) => boolean): string[] {
     const due = [...this.#seeds].filter(
       ([address, { isBeingTried, nextAt }]) => !isBeingTried && nextAt <= now && !isMember(address),
     );
@@ -52,7 +54,7 @@ export class Seeds {
   }
 
   /** Waits 5 to 10 s before the next try, then 10 to 20 s, …, 60 to 120 s. */
-  tried(address: string, hasJoined: boolean, now: number): void {
+  tried(address: string, hasJoined: boolean, now: SteadyMs): void {
     const seed = this.#seeds.get(address);
     if (!seed) return;
     seed.isBeingTried = false;

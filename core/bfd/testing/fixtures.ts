@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type ControlPacket, controlPacketBytes } from "../packet.ts";
 import type { BfdContext, BfdParameters, BfdSession, SessionAction, SessionEvent } from "../session.ts";
 import { newSession, tick, transition } from "../transition.ts";
@@ -37,7 +38,7 @@ export function packet(change: Partial<ControlPacket> = {}): ControlPacket {
 
 /** One session on a clock that the test controls; without jitter. */
 export class Bench {
-  now = 0;
+  now: SteadyMs = 0;
   session: BfdSession;
   /** Actions since the last {@link take}. */
   #actions: SessionAction[] = [];
@@ -77,7 +78,7 @@ export class Bench {
   }
 
   /** Moves the clock and runs what is due. */
-  at(now: number): void {
+  at(now: SteadyMs): void {
     this.now = now;
     const [session, actions] = tick(this.session, this.#context);
     this.session = session;

@@ -1,6 +1,7 @@
 import { matchesFilter, type RouteImport } from "#core/config/mod.ts";
 import type { Family, IpAddress, Prefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   endOfRibFamily,
   familyOf,
@@ -46,10 +47,10 @@ export class ReceivedRoutes {
   isOverLimit = false;
   #import: RouteImport | undefined;
   #session: { localAS: number; negotiated: Negotiated } | undefined;
-  #restart: { by: Restart; untilMs: number } | undefined;
+  #restart: { by: Restart; untilMs: SteadyMs } | undefined;
   /** The families whose End-of-RIB is still to come; undefined before the first session. */
   #awaited: Set<Family> | undefined;
-  #refreshedAtMs = Number.NEGATIVE_INFINITY;
+  #refreshedAtMs: SteadyMs = Number.NEGATIVE_INFINITY;
 
   get import(): RouteImport | undefined {
     return this.#import;
@@ -79,7 +80,7 @@ export class ReceivedRoutes {
   }
 
   /** `ownRestartMs` is for how long routes stay if this side restarts the session. */
-  sessionDown(by: Restart | undefined, nowMs: number, ownRestartMs: number): void {
+  sessionDown(by: Restart | undefined, nowMs: SteadyMs, ownRestartMs: number): void {
     const { families = [], timeMs = 0 } = this.#session?.negotiated.peerRestart ?? {};
     this.#session = undefined;
     if (!by) this.#awaited?.clear();
@@ -95,7 +96,7 @@ export class ReceivedRoutes {
   }
 
   /** Ends a restart that takes too long. A router that is back has the same time again to send its routes. */
-  tick(nowMs: number): void {
+  tick(nowMs: SteadyMs): void {
     const extraMs = this.#session?.negotiated.peerRestart?.timeMs ?? 0;
     if (!this.#restart || nowMs < this.#restart.untilMs + extraMs) return;
     this.#restart = undefined;
@@ -117,7 +118,7 @@ export class ReceivedRoutes {
   }
 
   /** True if routes were dropped and there is room for them now; the caller then asks the router for all its routes. */
-  takeRefresh(nowMs: number): boolean {
+  takeRefresh(nowMs: SteadyMs): boolean {
     const hasRoom = this.isOverLimit && this.routes.size < (this.#import?.limit ?? 0);
     if (!hasRoom || nowMs - this.#refreshedAtMs < refreshEveryMs) return false;
     this.#refreshedAtMs = nowMs;

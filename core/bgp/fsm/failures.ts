@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type BgpError,
   bgpError,
@@ -59,7 +60,7 @@ export function retryPauseMs({ parameters }: Session, failures: number, { random
 }
 
 /** Damping is for unstable sessions: one that lasted longer than the longest pause was stable. */
-function wasStable({ state, since, parameters }: Session, now: number): boolean {
+function wasStable({ state, since, parameters }: Session, now: SteadyMs): boolean {
   return state === "Established" && now - since >= parameters.idleHoldTimeMaxMs;
 }
 

@@ -1,10 +1,11 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type BgpMessage, type BgpMessageType, describeMessage } from "../codec/mod.ts";
 
 export type Direction = "sent" | "received";
 export type MessageCounts = Readonly<Record<BgpMessageType, number>>;
 
 export interface JournalEntry {
-  readonly at: number;
+  readonly at: SteadyMs;
   readonly direction: Direction;
   /** The message in one line. */
   readonly text: string;
@@ -20,13 +21,13 @@ export class Journal {
   #next = 0;
 
   /** KEEPALIVEs are only counted, otherwise they would displace everything important. */
-  record(at: number, direction: Direction, message: BgpMessage): void {
+  record(at: SteadyMs, direction: Direction, message: BgpMessage): void {
     this.#count(direction, message.type);
     if (message.type !== "KEEPALIVE") this.#append({ at, direction, text: describeMessage(message) });
   }
 
   /** Records a message that was sent as encoded bytes, with its text. */
-  recordSent(at: number, type: BgpMessageType, text: string): void {
+  recordSent(at: SteadyMs, type: BgpMessageType, text: string): void {
     this.#count("sent", type);
     this.#append({ at, direction: "sent", text });
   }

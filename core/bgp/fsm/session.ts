@@ -1,4 +1,5 @@
 import type { Family } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressFamily, BgpMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
 import { expired, nextTimer, type Timers } from "./timers.ts";
@@ -77,11 +78,11 @@ export interface Session {
   readonly parameters: SessionParameters;
   readonly state: StateName;
   /** When the current state began. */
-  readonly since: number;
+  readonly since: SteadyMs;
   /**
    * When Established ended, or the session was created; further attempts do not change it. Absent while Established.
    */
-  readonly downSince?: number;
+  readonly downSince?: SteadyMs;
   readonly timers: Timers;
   readonly ConnectRetryCounter: number;
   /** Sessions in a row that were lost soon after they came up; DampPeerOscillations uses it. */
@@ -95,7 +96,7 @@ export interface Session {
   /** The peer's AS number, if that NOTIFICATION refused it. */
   readonly refusedAS?: number;
   /** The last error, kept until the next one. */
-  readonly lastError?: { readonly at: number; readonly text: string };
+  readonly lastError?: { readonly at: SteadyMs; readonly text: string };
   /** Capabilities, by code, that the peer has refused since it was last Established (RFC 5492 §3). */
   readonly withheld?: "all" | readonly number[];
   /** How often Established was lost, without an administrator's stop. */
@@ -119,14 +120,14 @@ export type FsmAction =
 /** Time and randomness are arguments. */
 export interface Context {
   /** Milliseconds of a clock that never goes back. */
-  readonly now: number;
+  readonly now: SteadyMs;
   /** Uniform, 0 included, 1 excluded. */
   readonly random: () => number;
 }
 
 export type Step = readonly [Session, readonly FsmAction[]];
 
-export function newSession(parameters: SessionParameters, now: number): Session {
+export function newSession(parameters: SessionParameters, now: SteadyMs): Session {
   return {
     parameters,
     state: "Idle",
@@ -143,18 +144,18 @@ export function newSession(parameters: SessionParameters, now: number): Session 
  * The session for a connection that the peer opened while our own attempt is in progress (RFC 4271 §8.2.1). It starts
  * with what the session knows.
  */
-export function acceptedSession(session: Session, now: number): Session {
+export function acceptedSession(session: Session, now: SteadyMs): Session {
   const { negotiated: _, ...rest } = session;
   return { ...rest, state: "Active", since: now, timers: {}, bgpIdentifier: 0 };
 }
 
 /** When to call {@link expiredTimers} at the latest. */
-export function nextDeadline(session: Session): number {
+export function nextDeadline(session: Session): SteadyMs {
   return nextTimer(session.timers);
 }
 
 /** The events of expired timers; pass them to `transition` one by one, and call this again after each. */
-export function expiredTimers(session: Session, now: number): Event[] {
+export function expiredTimers(session: Session, now: SteadyMs): Event[] {
   return expired(session.timers, now).map((name) => ({ type: `${name}_Expires` as const }));
 }
 

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { openMessage } from "./open_check.ts";
 import type { Context, FsmAction, Session, StateName, Step } from "./session.ts";
 import { withJitter } from "./timers.ts";
@@ -11,7 +12,7 @@ const sendHoldTimeMinMs = 480_000;
 export function enter(
   session: Session,
   state: StateName,
-  now: number,
+  now: SteadyMs,
   change: Partial<Session> = {},
 ): Session {
   return { ...session, ...change, state, since: state === session.state ? session.since : now };

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { active } from "./active.ts";
 import { connect } from "./connect.ts";
 import { established } from "./established.ts";
@@ -27,7 +28,7 @@ export function transition(session: Session, event: Event, context: Context): St
 }
 
 /** Sets `downSince` when Established ends; failed attempts do not change it. */
-function withDownSince(before: StateName, session: Session, now: number): Session {
+function withDownSince(before: StateName, session: Session, now: SteadyMs): Session {
   if ((before === "Established") === (session.state === "Established")) return session;
   const { downSince: _, ...rest } = session;
   return session.state === "Established" ? rest : { ...rest, downSince: now };

@@ -1,4 +1,5 @@
 import { sameEach } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
 
 /** Changes of weights are collected for this long, so that a rollout sends the router few UPDATEs. */
@@ -9,19 +10,19 @@ export class NodeRoutes {
   readonly #routes = new Map<string, readonly BgpRoute[]>();
   /** Services whose weight has changed, and nothing else. */
   readonly #batch = new Map<string, readonly BgpRoute[]>();
-  #batchAtMs = 0;
+  #batchAtMs: WallMs = 0;
 
   get isEmpty(): boolean {
     return this.#routes.size === 0;
   }
 
   /** When {@link takeBatch} has something. */
-  get nextBatchAtMs(): number | undefined {
+  get nextBatchAtMs(): WallMs | undefined {
     return this.#batch.size > 0 ? this.#batchAtMs : undefined;
   }
 
   /** Stores the result and returns the change, if there is one that cannot wait. */
-  set(service: string, { routes: after, blocked }: BgpAnnouncement, nowMs: number): RouteChange | undefined {
+  set(service: string, { routes: after, blocked }: BgpAnnouncement, nowMs: WallMs): RouteChange | undefined {
     const before = this.#routes.get(service) ?? [];
     if (this.#batch.size === 0) this.#batchAtMs = nowMs + weightBatchMs;
     this.#batch.delete(service);
@@ -31,7 +32,7 @@ export class NodeRoutes {
     return undefined;
   }
 
-  takeBatch(nowMs: number): RouteChange[] {
+  takeBatch(nowMs: WallMs): RouteChange[] {
     if (nowMs < this.#batchAtMs) return [];
     const changes = Array.from(this.#batch, ([service, after]) =>
       this.#store({ service, before: this.#routes.get(service) ?? [], after }),

@@ -1,6 +1,7 @@
 import type { AddressArrival } from "#core/cluster/mod.ts";
 import { type AddressChange, type AddressState, withdrawnMs } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** The delivery of a route to one of its peers. */
 export interface PeerDelivery {
@@ -16,8 +17,8 @@ export interface BgpRouteRecord {
   readonly prefix: string;
   readonly state: AddressState;
   readonly why: Reason;
-  /** Start of this state, epoch ms. */
-  readonly since: number;
+  /** Start of this state. */
+  readonly since: WallMs;
   readonly peers: readonly PeerDelivery[];
   /** Added to the history when the first peer is sent the route. */
   readonly arrival?: Omit<AddressArrival, "from">;
@@ -38,7 +39,7 @@ export type BgpRouteEvent =
 
 export interface BgpSituation {
   readonly node: string;
-  readonly now: number;
+  readonly now: WallMs;
   /** Nothing is sent, so a decision counts as an announcement. */
   readonly isRecordOnly: boolean;
 }

@@ -1,4 +1,5 @@
 import { type AddressChange, type AddressRecord, withdrawnMs } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import {
   type BgpRouteEvent,
   type BgpRouteRecord,
@@ -15,7 +16,7 @@ export class BgpRecords {
   readonly #prefixes = new Map<string, readonly string[]>();
   /** Services by prefix. Thousands may share an aggregate. */
   readonly #services = new Map<string, Set<string>>();
-  readonly #withdrawnAt = new Map<string, number>();
+  readonly #withdrawnAt = new Map<string, WallMs>();
 
   constructor(node: string, { isRecordOnly = false }: { isRecordOnly?: boolean } = {}) {
     this.#node = node;
@@ -26,7 +27,7 @@ export class BgpRecords {
   setService(
     service: string,
     routes: readonly { readonly prefix: string; readonly peers: readonly PeerDelivery[] }[],
-    { now, isStarting = false }: { now: number; isStarting?: boolean },
+    { now, isStarting = false }: { now: WallMs; isStarting?: boolean },
   ): AddressChange[] {
     const changes: AddressChange[] = [];
     const before = this.#prefixes.get(service) ?? [];
@@ -50,13 +51,13 @@ export class BgpRecords {
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: number): void {
+  tick(now: WallMs): void {
     for (const [prefix, at] of this.#withdrawnAt)
       if (at + withdrawnMs <= now) this.#apply(prefix, { type: "recheck" }, now);
   }
 
-  /** Epoch ms; Infinity if no change depends on time alone. */
-  nextDeadline(): number {
+  /** Infinity if no change depends on time alone. */
+  nextDeadline(): WallMs {
     // The entries are in order of time.
     for (const at of this.#withdrawnAt.values()) return at + withdrawnMs;
     return Infinity;
@@ -95,7 +96,7 @@ export class BgpRecords {
     });
   }
 
-  #apply(prefix: string, event: BgpRouteEvent, now: number): readonly AddressChange[] {
+  #apply(prefix: string, event: BgpRouteEvent, now: WallMs): readonly AddressChange[] {
     const situation = { node: this.#node, now, isRecordOnly: this.#isRecordOnly };
     const [after, changes] = routeTransition(prefix, this.#records.get(prefix), event, situation);
     if (after) this.#records.set(prefix, after);

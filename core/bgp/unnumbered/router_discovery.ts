@@ -1,4 +1,5 @@
 import { type IpAddress, sameAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { RouterMessage } from "./router_message.ts";
 
 /** RFC 4861 §10: RTR_SOLICITATION_INTERVAL, MAX_RTR_SOLICITATIONS, MIN_DELAY_BETWEEN_RAS, initial advertisements. */
@@ -16,15 +17,15 @@ const silenceMs = 25_000;
  * The link should connect two routers: of several the first one is used, until it is silent.
  */
 export class RouterDiscovery {
-  #neighbour: { readonly address: IpAddress; heardAt: number } | undefined;
+  #neighbour: { readonly address: IpAddress; heardAt: SteadyMs } | undefined;
   #others = 0;
   #solicited = 0;
   #advertised = 0;
-  #solicitAt: number;
-  #advertiseAt: number;
-  #advertisedAt = Number.NEGATIVE_INFINITY;
+  #solicitAt: SteadyMs;
+  #advertiseAt: SteadyMs;
+  #advertisedAt: SteadyMs = Number.NEGATIVE_INFINITY;
 
-  constructor(now: number) {
+  constructor(now: SteadyMs) {
     this.#solicitAt = now;
     this.#advertiseAt = now;
   }
@@ -39,7 +40,7 @@ export class RouterDiscovery {
   }
 
   /** The messages to send now. */
-  tick(now: number): RouterMessage["type"][] {
+  tick(now: SteadyMs): RouterMessage["type"][] {
     const messages: RouterMessage["type"][] = [];
     if (!this.#neighbour && now >= this.#solicitAt) {
       messages.push("solicitation");
@@ -56,7 +57,7 @@ export class RouterDiscovery {
   }
 
   /** Handles a message; returns the neighbour if it changed. */
-  receive({ type, source }: RouterMessage, now: number): IpAddress | undefined {
+  receive({ type, source }: RouterMessage, now: SteadyMs): IpAddress | undefined {
     if (type === "solicitation") {
       this.#advertiseAt = Math.min(this.#advertiseAt, Math.max(now, this.#advertisedAt + advertiseGapMs));
       return undefined;

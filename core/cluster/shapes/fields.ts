@@ -1,13 +1,15 @@
 /** The fields that shapes are made of. Their limits keep a broken speaker from filling the controller's memory. */
+
 import * as v from "valibot";
 import { isReasonCode, type Reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 export const addressesMax = 65_536;
 export const servicesMax = 10_000;
 export const nodesMax = 4_096;
 
-/** Milliseconds since the epoch. */
-export type Instant = number;
+/** A time in the API. */
+export type Instant = WallMs;
 
 /** A schema with its description in the OpenAPI document. */
 export function about<Schema extends v.GenericSchema>(description: string, schema: Schema): Schema {
@@ -42,7 +44,7 @@ export const texts = v.array(text);
 export const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 export const flag = v.boolean();
 export const durationMs = v.pipe(v.number(), v.finite(), v.description("Milliseconds"));
-export const instant = v.pipe(
+export const instant: v.GenericSchema<number, Instant> = v.pipe(
   v.number(),
   v.check((at) => Math.abs(at) <= 1e15, "Invalid time: it is too far from 1970 to be shown"),
   v.description("Milliseconds since 1970"),

@@ -1,6 +1,7 @@
 import { type DhcpLease, type DhcpRecord, type DhcpRecords, limits, type Pool } from "#core/config/mod.ts";
 import { formatAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import { type DhcpIdentity, macOf, nameClients, readIdentity, seedOf } from "./dhcp_identity.ts";
 import type { ServiceBook } from "./service_book.ts";
@@ -16,8 +17,7 @@ export interface DhcpFacts {
   readonly reports: readonly DhcpReport[];
   /** The MAC of a host that answered when the address was probed before its first use. */
   strangerAt(address: string): Mac | undefined;
-  /** Epoch milliseconds. */
-  readonly nowMs: number;
+  readonly nowMs: WallMs;
 }
 
 /** Time for the DHCP server to confirm an address that a Service holds, if the record of its lease was removed. */

@@ -5,7 +5,9 @@
  * long as there is no pool at all, its Services keep their addresses: an upgrade may have deleted the pools, and they have
  * yet to be restored. Once there are pools again, they keep them for `restoreMs` more.
  */
+
 import { isUnresolved, type Pool } from "#core/config/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { PoolChange } from "../types.ts";
 import { onRemovalAnnotation, poolAnnotation } from "./service_key.ts";
@@ -37,7 +39,7 @@ export class PoolsInForce {
     return isEmpty && this.#lost.size + this.#missing.size > 0;
   }
 
-  set(pools: readonly Pool[], held: ReadonlySet<string>, lost: ReadonlySet<string>, now: number): void {
+  set(pools: readonly Pool[], held: ReadonlySet<string>, lost: ReadonlySet<string>, now: SteadyMs): void {
     this.#declared = pools;
     this.#held = held.union(lost);
     this.#lost = lost;
@@ -59,7 +61,7 @@ export class PoolsInForce {
   }
 
   /** Reads what the annotations of a new Service say about a deleted pool. Returns true if `apply` must run again. */
-  learnFrom({ type, ingress, annotations }: ServiceView, now: number): boolean {
+  learnFrom({ type, ingress, annotations }: ServiceView, now: SteadyMs): boolean {
     const pool = annotations[poolAnnotation];
     if (pool === undefined || type !== "LoadBalancer" || ingress.length === 0) return false;
     if (annotations[onRemovalAnnotation] === "keep") {
@@ -73,17 +75,17 @@ export class PoolsInForce {
   }
 
   /** Gives up missing pools whose time is over. Returns true if `apply` must run again. */
-  tick(now: number): boolean {
+  tick(now: SteadyMs): boolean {
     const before = this.#missing.size;
     for (const [name, deadline] of this.#missing) if (deadline <= now) this.#missing.delete(name);
     return this.#missing.size < before;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(...this.#missing.values());
   }
 
-  #deadline(now: number): number {
+  #deadline(now: SteadyMs): SteadyMs {
     return this.#present.size === 0 ? Number.POSITIVE_INFINITY : now + this.#restoreMs;
   }
 }

@@ -40,9 +40,11 @@
  * that it concerns are decided (converge.ts); Services that request each other's addresses swap them; and those whose
  * shared or external address changed hands are decided again.
  */
+
 import { assert } from "#core/bytes/mod.ts";
 import { type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
 import type { Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
@@ -94,8 +96,8 @@ export class ServiceBook {
   readonly #sharingGrace: SharingGrace;
   /** Services to decide again, because the holders of their external IP or shared address have just changed. */
   readonly #outdated = new Set<string>();
-  #now = 0;
-  #predictAt = Infinity;
+  #now: SteadyMs = 0;
+  #predictAt: SteadyMs = Infinity;
   readonly #namespaceLabels = (namespace: string) => this.#namespaces.get(namespace);
   readonly #wantedSharing = (service: string) => sharingOf(this.#view(service));
   #selectsNamespaces = false;
@@ -124,7 +126,7 @@ export class ServiceBook {
   }
 
   /** Sets the current time, epoch milliseconds: ends cool-downs, grace periods, and the wait for missing pools. */
-  tick(now: number): Decision[] {
+  tick(now: SteadyMs): Decision[] {
     this.#now = Math.max(now, this.#now);
     const opened = this.allocator.tick(this.#now);
     if (this.#pools.tick(this.#now)) return this.#applyPools(opened);
@@ -138,7 +140,7 @@ export class ServiceBook {
   }
 
   /** When `tick` has something to do; Infinity if nothing depends on time. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(
       this.allocator.nextDeadline(),
       this.#pools.nextDeadline(),

@@ -1,5 +1,6 @@
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { sameSharing } from "../sharing.ts";
 import type { Draft } from "./draft.ts";
 
@@ -43,7 +44,7 @@ export function noteFormerSharing(draft: Draft): boolean {
 export class SharingGrace {
   readonly #graceMs: number;
   /** The nearest end comes first. */
-  readonly #endsAt = new Map<string, number>();
+  readonly #endsAt = new Map<string, SteadyMs>();
 
   constructor(graceMs: number) {
     this.#graceMs = graceMs;
@@ -57,12 +58,12 @@ export class SharingGrace {
     return this.#endsAt.has(service);
   }
 
-  allows(service: string, now: number): boolean {
+  allows(service: string, now: SteadyMs): boolean {
     return (this.#endsAt.get(service) ?? now + this.#graceMs) > now;
   }
 
   /** A period that has begun is not extended. */
-  begin(service: string, now: number): void {
+  begin(service: string, now: SteadyMs): void {
     if (!this.has(service)) this.#endsAt.set(service, now + this.#graceMs);
   }
 
@@ -71,7 +72,7 @@ export class SharingGrace {
   }
 
   /** The Services whose period is over; deciding them ends it. */
-  dueAt(now: number): string[] {
+  dueAt(now: SteadyMs): string[] {
     const services: string[] = [];
     for (const [service, endsAt] of this.#endsAt) {
       if (endsAt > now) break;
@@ -80,7 +81,7 @@ export class SharingGrace {
     return services;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#endsAt.values().next().value ?? Infinity;
   }
 }

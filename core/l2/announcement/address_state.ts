@@ -11,6 +11,7 @@ import {
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { StandingIn } from "../election/types.ts";
 import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
 
@@ -44,16 +45,16 @@ export interface Layer2Address {
   readonly services: readonly string[];
   readonly state: AddressState;
   readonly why: Reason;
-  /** Start of this state, epoch ms. */
-  readonly since: number;
+  /** Start of this state. */
+  readonly since: WallMs;
   /** Names that the advertisements allow; empty means every interface. */
   readonly allowed: readonly string[];
   /** The address had no announcer before, so the data plane probes for it first. */
   readonly isProbed: boolean;
   /** Interfaces on which gratuitous frames were sent. */
   readonly sentOn: readonly SentOn[];
-  /** Time of the last `sent`, epoch ms; undefined if this node never announced it. */
-  readonly sentAt: number | undefined;
+  /** Time of the last `sent`; undefined if this node never announced it. */
+  readonly sentAt: WallMs | undefined;
   readonly conflicts: readonly Conflict[];
   /** The next announcer. */
   readonly to: string | undefined;
@@ -104,14 +105,14 @@ export type Layer2Event =
   /** The election has taken losses up to this one into account. */
   | { readonly type: "decided"; readonly loss: number }
   /** Gratuitous frames were sent on these interfaces; an empty list means that the address is probed for again. */
-  | { readonly type: "sent"; readonly on: readonly SentOn[]; readonly at: number }
+  | { readonly type: "sent"; readonly on: readonly SentOn[]; readonly at: WallMs }
   /** The next announcer answers, or failed to in time, or cannot. */
   | { readonly type: "released"; readonly to: string }
   /** A host that is no speaker sent a frame with the address. */
   | {
       readonly type: "conflict";
       readonly conflict: Omit<Conflict, "since" | "lastAt" | "address">;
-      readonly at: number;
+      readonly at: WallMs;
     }
   /** Interfaces or their self-check changed, or a deadline passed. */
   | { readonly type: "recheck" };
@@ -135,7 +136,7 @@ export interface NodeInterface {
 /** The state of the whole node. */
 export interface NodeSituation {
   readonly node: string;
-  readonly now: number;
+  readonly now: WallMs;
   /** Undefined until the data plane has listed them. */
   readonly interfaces: readonly NodeInterface[] | undefined;
   /** MACs of all speakers: two may answer for a moment while an address moves, which is no conflict. */
@@ -218,8 +219,8 @@ function phaseOf(record: Layer2Address | undefined): Phase {
   return record.state === "handing-over" || record.state === "withdrawn" ? record.state : "elected";
 }
 
-/** When {@link transition} needs a "recheck" without another event, epoch ms. */
-export function nextDeadline(record: Layer2Address): number {
+/** When {@link transition} needs a "recheck" without another event. */
+export function nextDeadline(record: Layer2Address): WallMs {
   if (record.state === "withdrawn") return record.since + withdrawnMs;
   const lostAt = isUnreplaced(record) ? record.since + replacedWithinMs : Infinity;
   return Math.min(lostAt, conflictsOverAt(record.conflicts));

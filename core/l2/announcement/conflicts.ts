@@ -1,4 +1,5 @@
 import type { Conflict } from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /**
  * A conflict is over when the other host was silent for this long. A host that uses the address only sends when it is
@@ -25,17 +26,17 @@ export function addConflict(
 export function openConflicts(
   conflicts: readonly Conflict[],
   speakerMacs: ReadonlySet<string>,
-  now: number,
+  now: WallMs,
 ): readonly Conflict[] {
   const open = conflicts.filter((conflict) => overAt(conflict) > now && !speakerMacs.has(conflict.mac));
   return open.length === conflicts.length ? conflicts : open;
 }
 
 /** When the next of them is over; Infinity if there is none. */
-export function conflictsOverAt(conflicts: readonly Conflict[]): number {
+export function conflictsOverAt(conflicts: readonly Conflict[]): WallMs {
   return conflicts.reduce((first, each) => Math.min(first, overAt(each)), Infinity);
 }
 
-function overAt({ lastAt, phase }: Conflict): number {
+function overAt({ lastAt, phase }: Conflict): WallMs {
   return lastAt + silenceMs[phase];
 }

@@ -1,24 +1,25 @@
 import type { AddressArrival } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Layer2Change, Layer2Entry } from "../election/types.ts";
 import type { Layer2Address, Layer2Event } from "./address_state.ts";
 
 /** Facts of this node besides the election. */
 export interface ElectionContext {
   readonly node: string;
-  readonly now: number;
+  readonly now: WallMs;
   /** These are the first decisions of this speaker, about addresses that were most likely announced before. */
   readonly isStarting: boolean;
   /** The address's current record on this node. */
   readonly record: Layer2Address | undefined;
   /** Since when the address has no announcer, and the last one. */
-  readonly lost: { readonly from?: string; readonly at: number } | undefined;
+  readonly lost: { readonly from?: string; readonly at: WallMs } | undefined;
   /** The last announcer of a Service, from its ServiceL2Status. */
   incumbentOf(service: string): string | undefined;
-  /** The state of the node's speaker, and its last heartbeat, epoch ms. */
+  /** The state of the node's speaker, and its last heartbeat. */
   member(
     node: string,
-  ): { readonly state: "alive" | "dead" | "left"; readonly lastHeardAt?: number } | undefined;
+  ): { readonly state: "alive" | "dead" | "left"; readonly lastHeardAt?: WallMs } | undefined;
   /** The node is alive and takes part in handovers. */
   canTake(node: string): boolean;
 }

@@ -1,5 +1,6 @@
 import { sha256 } from "#core/bytes/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { penaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
@@ -22,12 +23,12 @@ import type { Place, RankedNode, SpreadPlace } from "./types.ts";
 
 /**
  * The elections of a group: one, or one for each part of a Service with `metallb.io/addresses`. `spread` is the group's
- * place from `planSpread`; `nowMs` is epoch ms.
+ * place from `planSpread`.
  */
 export function elect(
   group: ElectionGroup,
   electorate: Electorate,
-  nowMs: number,
+  nowMs: WallMs,
   spread?: SpreadPlace,
 ): [Layer2Election, ...Layer2Election[]] {
   const whole = new Layer2Election(group, electorate, nowMs, { addresses: group.addresses, spread });
@@ -92,7 +93,7 @@ export class Layer2Election {
   constructor(
     readonly group: ElectionGroup,
     readonly electorate: Electorate,
-    readonly nowMs: number,
+    readonly nowMs: WallMs,
     { addresses, spread }: GroupPart,
   ) {
     this.addresses = addresses;

@@ -9,6 +9,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
 
 /** A node that may announce under a set of advertisements, with the values that do not depend on the address. */
@@ -18,8 +19,8 @@ export interface Candidate {
   readonly weight: number;
   /** It has no usable interface, or its self-check fails. */
   readonly isUnable: boolean;
-  /** Epoch ms; -Infinity if it is not damped. */
-  readonly dampedUntilMs: number;
+  /** -Infinity if it is not damped. */
+  readonly dampedUntilMs: WallMs;
 }
 
 export interface Candidates {

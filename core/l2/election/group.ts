@@ -16,6 +16,7 @@ import {
 } from "#core/config/mod.ts";
 import { exactInterface, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 
 /** An `AddressGroup` with its Services. */
 export interface GroupMembers {
@@ -106,8 +107,8 @@ export class ElectionGroup {
     return this.#local.some(({ serving, ready }) => serving.has(node) && !ready.has(node));
   }
 
-  /** When the node has had its endpoints for `metallb.io/endpoint-delay`, epoch ms. */
-  endpointReadyAtMs(node: string): number {
+  /** When the node has had its endpoints for `metallb.io/endpoint-delay`. */
+  endpointReadyAtMs(node: string): WallMs {
     const since = this.#local.map((each) => each.since?.get(node) ?? Number.NEGATIVE_INFINITY);
     return Math.max(Number.NEGATIVE_INFINITY, ...since) + this.policy.endpointDelayMs;
   }
@@ -181,7 +182,7 @@ function policyOf(ads: readonly L2Advertisement[], isSplit: boolean): GroupPolic
 interface LocalEndpoints {
   readonly serving: ReadonlySet<string>;
   readonly ready: ReadonlySet<string>;
-  readonly since?: ReadonlyMap<string, number>;
+  readonly since?: ReadonlyMap<string, WallMs>;
 }
 
 function localEndpoints({ endpoints, endpointsSince }: AnnouncedService): LocalEndpoints {

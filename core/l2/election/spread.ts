@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { withoutFailedAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
@@ -32,7 +33,7 @@ interface Seeker {
 export function planSpread(
   groups: Iterable<ElectionGroup>,
   electorate: Electorate,
-  nowMs: number,
+  nowMs: WallMs,
 ): Map<string, SpreadPlace> {
   const places = new Map<string, SpreadPlace>();
   if (!electorate.areExtrasInForce) return places;
@@ -155,7 +156,7 @@ class BestCandidates {
 
   constructor(
     private readonly electorate: Electorate,
-    private readonly nowMs: number,
+    private readonly nowMs: WallMs,
   ) {}
 
   /** The number of nodes over which the groups so far are spread. */

@@ -1,9 +1,11 @@
+import type { WallMs } from "#core/time/mod.ts";
+
 const dayMs = 86_400_000;
 
 /**
  * `2026-01-31T12:00:00Z`, for messages: core does not use the platform's clock or calendar. Whole seconds, from 1970.
  */
-export function utcText(epochMs: number): string {
+export function utcText(epochMs: WallMs): string {
   const day = Math.floor(epochMs / dayMs);
   const seconds = Math.floor((epochMs - day * dayMs) / 1000);
   const { year, month, date } = civil(day);

@@ -1,7 +1,8 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { WireFault } from "./fault.ts";
 import type { Endpoint, NodeState, Versions } from "./messages.ts";
 
-/** A member as callers see it; times are monotonic ms. */
+/** A member as callers see it. */
 export interface MemberView {
   readonly name: string;
   readonly addr: string;
@@ -10,7 +11,7 @@ export interface MemberView {
   readonly vsn: Versions;
   readonly incarnation: number;
   readonly state: NodeState;
-  readonly since: number;
+  readonly since: SteadyMs;
   readonly rttMs?: number;
   /** The members that suspect it, while it is suspected. */
   readonly accusers?: readonly string[];

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { MemberlistAction, MemberView } from "./actions.ts";
 import { pushPullIntervalMs } from "./formulas.ts";
 import { ackOf, encodeMessage } from "./message.ts";
@@ -33,8 +34,8 @@ export class Memberlist {
   readonly #prober: Prober;
   readonly #outbox: MemberlistOutbox;
   #actions: MemberlistAction[] = [];
-  #nextGossipAt = Infinity;
-  #nextSyncAt = Infinity;
+  #nextGossipAt: SteadyMs = Infinity;
+  #nextSyncAt: SteadyMs = Infinity;
   #isLeaving = false;
 
   constructor(options: MemberlistOptions) {
@@ -82,7 +83,7 @@ export class Memberlist {
     return this.#others(() => true).map((node) => this.#roster.view(node));
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(
       this.#prober.nextDeadline(),
       this.#roster.nextDeadline(),
@@ -92,11 +93,11 @@ export class Memberlist {
   }
 
   /** Adds members without any exchange of messages, for a simulation that starts with a running ring. */
-  restore(states: readonly PushNodeState[], now: number): void {
+  restore(states: readonly PushNodeState[], now: SteadyMs): void {
     this.#roster.restore(states, now);
   }
 
-  start(now: number): MemberlistAction[] {
+  start(now: SteadyMs): MemberlistAction[] {
     const { settings, random } = this.#options;
     this.#announceSelf(this.#options.metadata, now);
     this.#prober.start(now, random());
@@ -107,12 +108,12 @@ export class Memberlist {
   }
 
   /** While the ring of watchers watches every member, probes find nothing new, and nine of ten are left out. */
-  probeRarely(isRare: boolean, now: number): void {
+  probeRarely(isRare: boolean, now: SteadyMs): void {
     this.#prober.setRare(isRare, now);
   }
 
   /** Call it at {@link nextDeadline}, after passing in the datagrams that wait in the socket. */
-  tick(now: number): MemberlistAction[] {
+  tick(now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     this.#postponeVerdicts(now);
     this.#prober.tick(now);
@@ -129,7 +130,7 @@ export class Memberlist {
     return this.#drain();
   }
 
-  packetReceived(datagram: Uint8Array, from: Endpoint, now: number): MemberlistAction[] {
+  packetReceived(datagram: Uint8Array, from: Endpoint, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const { messages, faults } = this.#options.wire.openPacket(datagram);
     for (const fault of faults) this.#actions.push({ type: "fault", fault, from });
@@ -138,7 +139,10 @@ export class Memberlist {
   }
 
   /** A message arrived on a stream that another member opened. Send `answer`, already encrypted, back on it. */
-  streamReceived(message: StreamMessage, now: number): { answer?: Uint8Array; actions: MemberlistAction[] } {
+  streamReceived(
+    message: StreamMessage,
+    now: SteadyMs,
+  ): { answer?: Uint8Array; actions: MemberlistAction[] } {
     this.#skipIdleGossip(now);
     const { name, wire } = this.#options;
     let answer: Uint8Array | undefined;
@@ -153,7 +157,7 @@ export class Memberlist {
   }
 
   /** An answer arrived on a stream that this side opened. */
-  streamAnswered(id: number, message: StreamMessage, now: number): MemberlistAction[] {
+  streamAnswered(id: number, message: StreamMessage, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const stream = this.#outbox.close(id);
     if (stream && message.type === "error")
@@ -177,14 +181,14 @@ export class Memberlist {
     return this.#drain();
   }
 
-  update(metadata: Uint8Array, now: number): MemberlistAction[] {
+  update(metadata: Uint8Array, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     this.#announceSelf(metadata, now);
     return this.#drain();
   }
 
   /** Sends a goodbye at once and repeats it until {@link MemberlistAction} `left`, or until the driver's time limit. */
-  leave(now: number): MemberlistAction[] {
+  leave(now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const goodbye = this.#roster.leave(now, () => this.#leftNow());
     if (!goodbye) return [];
@@ -200,7 +204,7 @@ export class Memberlist {
    * The ring of watchers found the member dead. This is sent as memberlist's *dead*, directly to members outside the
    * ring of watchers, and to the accused, so that it can refute a wrong verdict within a round trip.
    */
-  declareDead(name: string, now: number): MemberlistAction[] {
+  declareDead(name: string, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
     if (!node || isGone(node) || name === this.#options.name) return [];
@@ -222,7 +226,7 @@ export class Memberlist {
    * A suspect is alive in the ring of watchers: it gets the accusation at once, so that it can refute it, and more time
    * for that.
    */
-  confirmAlive(name: string, now: number): MemberlistAction[] {
+  confirmAlive(name: string, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
     const suspicion = this.#roster.suspicionOf(name);
@@ -232,9 +236,9 @@ export class Memberlist {
     return this.#drain();
   }
 
-  #take(message: PacketMessage, from: Endpoint, now: number): void {
+  #take(message: PacketMessage, from: Endpoint, now: SteadyMs): void {
     const { name } = this.#options;
-    const answerTo = (addr: string, at: number) =>
+    const answerTo = (addr: string, at: SteadyMs) =>
       addr !== "" && at > 0 ? { address: addr, port: at } : from;
     switch (message.type) {
       case "ping":
@@ -263,7 +267,7 @@ export class Memberlist {
     }
   }
 
-  #merge(nodes: Extract<StreamMessage, { type: "push-pull" }>["nodes"], now: number): void {
+  #merge(nodes: Extract<StreamMessage, { type: "push-pull" }>["nodes"], now: SteadyMs): void {
     const misfit = incompatible(nodes, this.#roster.nodes);
     if (misfit) this.#actions.push({ type: "incompatible", ...misfit });
     else this.#roster.merge(nodes, now);
@@ -279,7 +283,7 @@ export class Memberlist {
     return { type: "suspect", incarnation, node: name, from: this.#options.name };
   }
 
-  #announceSelf(meta: Uint8Array, now: number): void {
+  #announceSelf(meta: Uint8Array, now: SteadyMs): void {
     if (meta.length > metadataBytesMax)
       throw new RangeError(`Metadata has at most ${metadataBytesMax} bytes, not ${meta.length}`);
     const { name, address: addr, port } = this.#options;
@@ -301,7 +305,7 @@ export class Memberlist {
   }
 
   /** Ticks that passed without a need do not count as missed. */
-  #skipIdleGossip(now: number): void {
+  #skipIdleGossip(now: SteadyMs): void {
     if (this.#nextGossipAt >= now || !this.#isIdle()) return;
     const { gossipIntervalMs } = this.#options.settings;
     this.#nextGossipAt += Math.ceil((now - this.#nextGossipAt) / gossipIntervalMs) * gossipIntervalMs;
@@ -311,7 +315,7 @@ export class Memberlist {
    * If this node wakes late, it was not listening, and missing answers mean nothing: verdicts are postponed by the
    * delay.
    */
-  #postponeVerdicts(now: number): void {
+  #postponeVerdicts(now: SteadyMs): void {
     const lateMs =
       now - Math.min(this.#prober.nextDeadline(), this.#roster.nextDeadline(), this.#nextGossipAt);
     if (lateMs <= this.#options.settings.probeTimeoutMs / 2) return;

@@ -1,6 +1,7 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Endpoint, NodeState, PushNodeState, Versions } from "./messages.ts";
 
-/** A member; `since` is monotonic ms. Only the owner of the {@link NodeTable} changes it. */
+/** A member. Only the owner of the {@link NodeTable} changes it. */
 export interface Node {
   readonly name: string;
   addr: string;
@@ -9,7 +10,7 @@ export interface Node {
   vsn: Versions;
   incarnation: number;
   state: NodeState;
-  since: number;
+  since: SteadyMs;
   /** Round trip of the last direct answer to a probe. */
   rttMs?: number;
 }
@@ -68,7 +69,7 @@ export class NodeTable {
    * The next member to probe. After a round, members dead for longer than `forgetMs` are removed and the rest is
    * shuffled.
    */
-  next(isCandidate: (node: Node) => boolean, now: number, forgetMs: number): Node | undefined {
+  next(isCandidate: (node: Node) => boolean, now: SteadyMs, forgetMs: number): Node | undefined {
     for (let looked = 0; looked <= this.#order.length; looked++) {
       if (this.#at >= this.#order.length) {
         this.#forget(now, forgetMs);
@@ -94,7 +95,7 @@ export class NodeTable {
     return [...picked];
   }
 
-  #forget(now: number, forgetMs: number): void {
+  #forget(now: SteadyMs, forgetMs: number): void {
     const isOver = (node: Node) => isGone(node) && now - node.since > forgetMs;
     for (const node of this.#order) if (isOver(node)) this.#byName.delete(node.name);
     this.#order = this.#order.filter((node) => !isOver(node));

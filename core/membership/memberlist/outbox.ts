@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { MemberlistAction, StreamPurpose } from "./actions.ts";
 import { Broadcasts } from "./broadcasts.ts";
 import { compoundHeaderBytes, compoundOverheadBytes, compoundPartsMax, encodeCompound } from "./compound.ts";
@@ -65,7 +66,7 @@ export class MemberlistOutbox {
   /**
    * Sends to random members, including recently dead ones: a member wrongly considered dead learns of it and refutes.
    */
-  gossip(now: number): void {
+  gossip(now: SteadyMs): void {
     const { name, settings, wire } = this.#options;
     if (this.#broadcasts.length === 0) return;
     const isCandidate = (node: Node) =>

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { ackOf } from "./message.ts";
 import type { Endpoint, IndirectPing, PacketMessage, Ping } from "./messages.ts";
 import { canDo, endpointOf, isGone, type Node, type NodeTable } from "./node_table.ts";
@@ -14,7 +15,7 @@ export interface ProberHost {
   pingSuspect(node: Node, ping: Ping): void;
   pingByTcp(node: Node, ping: Ping, timeoutMs: number): void;
   /** No answer in any way; `incarnation` is from the start of the probe. */
-  failed(node: Node, incarnation: number, now: number): void;
+  failed(node: Node, incarnation: number, now: SteadyMs): void;
   answeredOverTcpOnly(node: Node): void;
 }
 
@@ -22,11 +23,11 @@ interface Probe {
   readonly node: Node;
   readonly incarnation: number;
   readonly seqNo: number;
-  readonly sentAt: number;
+  readonly sentAt: SteadyMs;
   /** When other members are asked to ping; Infinity once they are. */
-  askOthersAt: number;
+  askOthersAt: SteadyMs;
   /** When the member counts as failed. */
-  deadline: number;
+  deadline: SteadyMs;
   nacksExpected: number;
   nacks: number;
   tcpAnswered: boolean;
@@ -36,7 +37,7 @@ interface Probe {
 interface Relay {
   readonly request: IndirectPing;
   readonly answerTo: Endpoint;
-  readonly deadline: number;
+  readonly deadline: SteadyMs;
 }
 
 const relaysMax = 1024;
@@ -51,7 +52,7 @@ export class Prober {
   readonly #host: ProberHost;
   readonly #relays = new Map<number, Relay>();
   #probe: Probe | undefined;
-  #nextAt = Infinity;
+  #nextAt: SteadyMs = Infinity;
   #seqNo = 0;
   #isRare = false;
   /** 0 is healthy; below AwarenessMaxMultiplier. */
@@ -62,7 +63,7 @@ export class Prober {
   }
 
   /** The first probe is randomly delayed, so that members that start together do not probe in step. */
-  start(now: number, random: number): void {
+  start(now: SteadyMs, random: number): void {
     const { probeIntervalMs } = this.#host.settings;
     if (probeIntervalMs > 0) this.#nextAt = now + (1 + random) * probeIntervalMs;
   }
@@ -72,7 +73,7 @@ export class Prober {
     this.#probe = undefined;
   }
 
-  setRare(isRare: boolean, now: number): void {
+  setRare(isRare: boolean, now: SteadyMs): void {
     if (this.#isRare && !isRare && this.#nextAt !== Infinity)
       this.#nextAt = Math.min(this.#nextAt, now + this.#host.settings.probeIntervalMs);
     this.#isRare = isRare;
@@ -82,7 +83,7 @@ export class Prober {
     return this.#probe !== undefined;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     const probe = this.#probe;
     // The next probe starts only after the current one ends.
     let deadline = probe ? Math.min(probe.askOthersAt, probe.deadline) : this.#nextAt;
@@ -92,7 +93,7 @@ export class Prober {
     return deadline;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const [seqNo, relay] of this.#relays) {
       if (relay.deadline > now) break;
       this.#relays.delete(seqNo);
@@ -115,7 +116,7 @@ export class Prober {
     this.health = Math.min(most, Math.max(0, this.health + delta));
   }
 
-  acked(seqNo: number, now: number): void {
+  acked(seqNo: number, now: SteadyMs): void {
     const probe = this.#probe;
     if (probe?.seqNo === seqNo) {
       if (probe.askOthersAt !== Infinity) probe.node.rttMs = now - probe.sentAt;
@@ -138,7 +139,7 @@ export class Prober {
   }
 
   /** Pings a member for another one that got no answer. */
-  relay(request: IndirectPing, answerTo: Endpoint, now: number): void {
+  relay(request: IndirectPing, answerTo: Endpoint, now: SteadyMs): void {
     const { settings, self } = this.#host;
     if (this.#relays.size >= relaysMax) return;
     const seqNo = this.#nextSeqNo();
@@ -147,7 +148,7 @@ export class Prober {
     this.#host.send(to, this.#ping(seqNo, request.node));
   }
 
-  #begin(now: number): void {
+  #begin(now: SteadyMs): void {
     const { settings, self, nodes } = this.#host;
     // Dead members are forgotten at the end of a round, which must not take longer.
     const isRare = this.#isRare && this.health === 0 && [...nodes].every(({ state }) => state === "alive");
@@ -174,7 +175,7 @@ export class Prober {
     else this.#host.pingSuspect(node, ping);
   }
 
-  #askOthers(probe: Probe, now: number): void {
+  #askOthers(probe: Probe, now: SteadyMs): void {
     const { settings, self, nodes } = this.#host;
     const { node, seqNo } = probe;
     probe.askOthersAt = Infinity;
@@ -191,7 +192,7 @@ export class Prober {
       this.#host.pingByTcp(node, this.#ping(seqNo, node.name), probe.deadline - now);
   }
 
-  #conclude(probe: Probe, now: number): void {
+  #conclude(probe: Probe, now: SteadyMs): void {
     if (probe.tcpAnswered) {
       this.#succeed(now);
       this.#host.answeredOverTcpOnly(probe.node);
@@ -204,13 +205,13 @@ export class Prober {
     this.#host.failed(probe.node, probe.incarnation, now);
   }
 
-  #succeed(now: number): void {
+  #succeed(now: SteadyMs): void {
     this.#end(now);
     this.adjustHealth(-1);
   }
 
   /** Starts the probe that became due in the meantime. It does not count as late, because it had to wait. */
-  #end(now: number): void {
+  #end(now: SteadyMs): void {
     this.#probe = undefined;
     this.#nextAt = Math.max(this.#nextAt, now);
   }

@@ -1,4 +1,5 @@
 import { assert } from "#core/bytes/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { MemberlistAction, MemberView } from "./actions.ts";
 import { confirmationsWanted, suspicionTimeoutMs } from "./formulas.ts";
 import type { Alive, Dead, PacketMessage, PushNodeState, Suspect } from "./messages.ts";
@@ -41,14 +42,14 @@ export class MemberlistRoster {
     this.nodes = new NodeTable(host.random);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let deadline = Infinity;
     for (const suspicion of this.#suspicions.values()) deadline = Math.min(deadline, suspicion.deadline);
     return deadline;
   }
 
   /** Declares suspects dead whose time is over. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const [name, suspicion] of this.#suspicions) {
       if (suspicion.deadline > now) continue;
       const node = this.nodes.get(name);
@@ -66,7 +67,7 @@ export class MemberlistRoster {
   }
 
   /** Announces this node at the start, or with new metadata. */
-  announceSelf(node: Omit<Alive, "type" | "incarnation">, now: number): void {
+  announceSelf(node: Omit<Alive, "type" | "incarnation">, now: SteadyMs): void {
     this.#incarnation = (this.#incarnation + 1) >>> 0;
     const known = this.nodes.get(node.node);
     const message: Alive = { type: "alive", ...node, incarnation: this.#incarnation };
@@ -76,7 +77,7 @@ export class MemberlistRoster {
   }
 
   /** Announces that this node leaves. After that it refutes nothing. Undefined if it left already. */
-  leave(now: number, finished: () => void): Dead | undefined {
+  leave(now: SteadyMs, finished: () => void): Dead | undefined {
     this.#hasLeft = true;
     const { name } = this.#host;
     const node = this.nodes.get(name);
@@ -87,7 +88,7 @@ export class MemberlistRoster {
     return goodbye;
   }
 
-  alive(received: Alive, now: number): void {
+  alive(received: Alive, now: SteadyMs): void {
     const { name } = this.#host;
     const message = received.port === 0 ? { ...received, port: this.#host.port } : received;
     const isSelf = message.node === name;
@@ -115,7 +116,7 @@ export class MemberlistRoster {
     else if (message.incarnation > known.incarnation || hasMoved) this.#revive(known, message, now);
   }
 
-  suspect(message: Suspect, now: number): void {
+  suspect(message: Suspect, now: SteadyMs): void {
     const node = this.nodes.get(message.node);
     if (!node || this.#isOutdated(node, message)) return;
     const suspicion = this.#suspicions.get(node.name);
@@ -135,7 +136,7 @@ export class MemberlistRoster {
     this.#turn(node, "suspect", now);
   }
 
-  dead(message: Dead, now: number): void {
+  dead(message: Dead, now: SteadyMs): void {
     const node = this.nodes.get(message.node);
     if (!node || this.#isOutdated(node, message)) return;
     const isSelf = node.name === this.#host.name;
@@ -151,7 +152,7 @@ export class MemberlistRoster {
   }
 
   /** Merges another member's list. Members that are dead there are only suspected here, so that they can refute it. */
-  merge(states: readonly PushNodeState[], now: number): void {
+  merge(states: readonly PushNodeState[], now: SteadyMs): void {
     for (const { name: node, addr, port, meta, incarnation, state, vsn } of states) {
       if (state === "alive") this.alive({ type: "alive", incarnation, node, addr, port, meta, vsn }, now);
       else if (state === "left") this.dead({ type: "dead", incarnation, node, from: node }, now);
@@ -159,7 +160,7 @@ export class MemberlistRoster {
     }
   }
 
-  restore(states: readonly PushNodeState[], now: number): void {
+  restore(states: readonly PushNodeState[], now: SteadyMs): void {
     for (const { name, ...known } of states)
       if (name !== this.#host.name && !this.nodes.get(name)) this.nodes.add({ name, ...known, since: now });
   }
@@ -181,7 +182,7 @@ export class MemberlistRoster {
     if (!isTheSame) this.#refute(node, message.incarnation, message.node);
   }
 
-  #revive(node: Node, message: Alive, now: number): void {
+  #revive(node: Node, message: Alive, now: SteadyMs): void {
     this.#suspicions.delete(node.name);
     this.#host.broadcast(message);
     const { state: previous } = node;
@@ -215,7 +216,7 @@ export class MemberlistRoster {
     this.#host.accused(accuser);
   }
 
-  #turn(node: Node, state: Node["state"], now: number): void {
+  #turn(node: Node, state: Node["state"], now: SteadyMs): void {
     const { state: previous } = node;
     Object.assign(node, { state, since: now });
     this.#host.emit({ type: "member", member: this.view(node), previous });

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { suspicionLastsMs } from "./formulas.ts";
 
 export interface SuspicionLimits {
@@ -10,13 +11,13 @@ export interface SuspicionLimits {
 /** The time that a suspect has to refute: long at first, shorter with each independent accuser (Lifeguard). */
 export class Suspicion {
   readonly #limits: SuspicionLimits;
-  readonly #startedAt: number;
+  readonly #startedAt: SteadyMs;
   /** The accusers; the first one does not count as a confirmation. */
   readonly #accusers: Set<string>;
   #confirmations = 0;
-  #putOffUntil = 0;
+  #putOffUntil: SteadyMs = 0;
 
-  constructor(from: string, limits: SuspicionLimits, now: number) {
+  constructor(from: string, limits: SuspicionLimits, now: SteadyMs) {
     this.#limits = limits;
     this.#startedAt = now;
     this.#accusers = new Set([from]);
@@ -27,7 +28,7 @@ export class Suspicion {
   }
 
   /** When the suspect is declared dead. */
-  get deadline(): number {
+  get deadline(): SteadyMs {
     const { wanted, minMs, maxMs } = this.#limits;
     const lasts = suspicionLastsMs(this.#confirmations, wanted, minMs, maxMs);
     return Math.max(this.#startedAt + lasts, this.#putOffUntil);
@@ -42,12 +43,12 @@ export class Suspicion {
   }
 
   /** Gives more time: the suspect is alive in the ring of watchers, or this node was not listening. */
-  putOff(until: number): void {
+  putOff(until: SteadyMs): void {
     this.#putOffUntil = Math.max(this.#putOffUntil, until);
   }
 
   /** Gives the minimum time again. */
-  putOffFrom(now: number): void {
+  putOffFrom(now: SteadyMs): void {
     this.putOff(now + this.#limits.minMs);
   }
 }

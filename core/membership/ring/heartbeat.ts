@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import type { RingContext } from "./ring.ts";
 import { watchersPerNode } from "./timing.ts";
@@ -10,7 +11,7 @@ const roundTripWeight = 1 / 8;
 
 interface OpenProbe {
   readonly member: Member;
-  readonly askedAt: number;
+  readonly askedAt: SteadyMs;
   /** Set when another member asked for this probe with `probe-for`; `token` is from its request. */
   readonly errand?: { readonly by: Member; readonly token: number };
 }
@@ -31,7 +32,7 @@ export class Probes {
     this.#random = random;
   }
 
-  ask(member: Member, now: number): void {
+  ask(member: Member, now: SteadyMs): void {
     const token = this.#note({ member, askedAt: now });
     this.#post.send(member, { kind: "probe", token, digest: this.#roster.digest });
   }
@@ -40,7 +41,7 @@ export class Probes {
    * The last probes before a verdict: one direct, the others through `helpers` other members, or direct if there are
    * too few.
    */
-  verify(target: Member, helpers: number, now: number): void {
+  verify(target: Member, helpers: number, now: SteadyMs): void {
     const others = this.#roster.living().filter((each) => each !== target && !each.watch.suspicion);
     this.ask(target, now);
     for (let count = 0; count < helpers; count++) {
@@ -60,7 +61,7 @@ export class Probes {
     this.#post.send(by, { kind: "ack", token, target, boot, digest: this.#roster.digest });
   }
 
-  askFor(by: Member, { token, target, boot }: MessageOf<"probe-for">, now: number): void {
+  askFor(by: Member, { token, target, boot }: MessageOf<"probe-for">, now: SteadyMs): void {
     const member = this.#roster.byId(target);
     if (member?.standing?.boot !== boot) return;
     const own = this.#note({ member, askedAt: now, errand: { by, token } });
@@ -68,7 +69,7 @@ export class Probes {
   }
 
   /** The member for which another member answered, if the answer is for an open probe. */
-  answered(from: Member, { token, target, boot }: MessageOf<"ack">, now: number): Member | undefined {
+  answered(from: Member, { token, target, boot }: MessageOf<"ack">, now: SteadyMs): Member | undefined {
     const question = this.#open.get(token);
     if (question?.member.id !== target || question.member.standing?.boot !== boot) return undefined;
     this.#open.delete(token);
@@ -116,8 +117,8 @@ class Outside {
   readonly #roster: Roster;
   readonly #probes: Probes;
   #turn = 0;
-  #changedAt = -Infinity;
-  #nextAt = -Infinity;
+  #changedAt: SteadyMs = -Infinity;
+  #nextAt: SteadyMs = -Infinity;
   #version = -1;
   #list: Member[] = [];
 
@@ -126,7 +127,7 @@ class Outside {
     this.#probes = probes;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.#roster.areUnknownPresumed) {
       this.#ask(this.#unknown(), askedAtStart, now);
       return;
@@ -159,7 +160,7 @@ class Outside {
     return own;
   }
 
-  #ask(list: readonly Member[], count: number, now: number): void {
+  #ask(list: readonly Member[], count: number, now: SteadyMs): void {
     for (let asked = 0; asked < Math.min(count, list.length); asked++) {
       const member = list[this.#turn++ % list.length];
       if (member) this.#probes.ask(member, now);
@@ -183,11 +184,11 @@ export class Heartbeat {
   /** Computed once for each version of the roster. */
   #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
   #beatNumber = 0;
-  #nextBeatAt = Infinity;
-  #nextRandomProbeAt = -Infinity;
+  #nextBeatAt: SteadyMs = Infinity;
+  #nextRandomProbeAt: SteadyMs = -Infinity;
   #backups: readonly string[] = [];
   #hadBackups = false;
-  #backupsSentAt = new Map<Member, number>();
+  #backupsSentAt = new Map<Member, SteadyMs>();
 
   constructor(context: RingContext) {
     this.#context = context;
@@ -202,12 +203,12 @@ export class Heartbeat {
     return this.#backups;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#nextBeatAt;
   }
 
   /** Sends heartbeats only while there are peers. */
-  peersChanged(now: number): void {
+  peersChanged(now: SteadyMs): void {
     this.#backupsSentAt.clear();
     if (this.#context.roster.size === 0) this.stop();
     else if (!this.isBeating) this.#nextBeatAt = now;
@@ -224,7 +225,7 @@ export class Heartbeat {
     this.#hadBackups ||= backups.length > 0;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     const { timing, awareness, watch, sync } = this.#context;
     const lateMs = now - this.#nextBeatAt;
     const isLate = lateMs > timing.lateMs;
@@ -243,7 +244,7 @@ export class Heartbeat {
     if (now >= this.#nextRandomProbeAt) this.#probeRandomMember(now);
   }
 
-  #beat(lateMs: number, now: number): void {
+  #beat(lateMs: number, now: SteadyMs): void {
     const { roster, self, post, awareness } = this.#context;
     const { incarnation } = self;
     const { digest } = roster;
@@ -262,7 +263,7 @@ export class Heartbeat {
   }
 
   /** Members that join get heartbeats too: otherwise two new ones would wait for each other forever. */
-  #watchers(now: number): readonly Member[] {
+  #watchers(now: SteadyMs): readonly Member[] {
     const { roster, self } = this.#context;
     if (this.#ring?.version !== roster.version)
       this.#ring = {
@@ -282,7 +283,7 @@ export class Heartbeat {
     return [...new Set([...watchers, ...withJoining])].filter((each) => each !== undefined);
   }
 
-  #sendBackups(watcher: Member, now: number): void {
+  #sendBackups(watcher: Member, now: SteadyMs): void {
     const { roster, post } = this.#context;
     const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
     // A watcher that never received a list of backups needs no empty one.
@@ -295,7 +296,7 @@ export class Heartbeat {
   }
 
   /** Comparing digests with neighbours alone would take long to repair the whole ring. */
-  #probeRandomMember(now: number): void {
+  #probeRandomMember(now: SteadyMs): void {
     const { roster, watch, probes, random } = this.#context;
     const isRare =
       roster.size <= watchersPerNode &&

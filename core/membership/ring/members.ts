@@ -1,3 +1,4 @@
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { ReplayWindow } from "./proof.ts";
 import {
   type Arc,
@@ -43,16 +44,16 @@ function mix(hash: number, word: number): number {
 
 /** A target that has been silent for too long. */
 interface Suspicion {
-  readonly since: number;
-  nextAccusationAt: number;
+  readonly since: SteadyMs;
+  nextAccusationAt: SteadyMs;
   /** When the verdict is due, once the last probes are sent; Infinity before. */
-  verdictAt: number;
+  verdictAt: SteadyMs;
 }
 
 interface Watched {
   isTarget: boolean;
   /** When this node took it over from dead watchers without a recent sign of life from it. */
-  adoptedAt: number;
+  adoptedAt: SteadyMs;
   suspicion: Suspicion | undefined;
   /** Other watchers that receive nothing from it, and when they reported that. */
   accusers: Map<string, number> | undefined;
@@ -64,10 +65,10 @@ export interface UnprovenRun {
   readonly window: ReplayWindow;
   lastNumber: number;
   inARow: number;
-  heardAt: number;
+  heardAt: SteadyMs;
 }
 
-/** What this node knows about another. Times are monotonic ms of this node; -Infinity means never. */
+/** What this node knows about another. A time of -Infinity means never. */
 export class Member {
   readonly id: NodeId;
   zone: string | undefined;
@@ -85,20 +86,20 @@ export class Member {
   /** Sequence number of the last datagram sent to it. */
   sequence = 0;
 
-  heardAt = -Infinity;
+  heardAt: SteadyMs = -Infinity;
   /** memberlist reports it dead or left. */
   isGoneForMemberlist = false;
   /** When another watcher last vouched for it. */
-  vouchedAt = -Infinity;
+  vouchedAt: SteadyMs = -Infinity;
   /** The members to notify first when it is found dead. */
   backups: readonly NodeId[] = [];
   lostAt: readonly number[] = [];
   /** A death that another member reported, not confirmed yet. */
   unconfirmedDeath:
-    | { readonly standing: Standing; readonly silentMs: number; readonly until: number }
+    | { readonly standing: Standing; readonly silentMs: number; readonly until: SteadyMs }
     | undefined;
   /** When it was last sent its own standing or a greeting; limits how often. */
-  remindedAt = -Infinity;
+  remindedAt: SteadyMs = -Infinity;
 
   /** For {@link Watch}. */
   readonly watch: Watched = {
@@ -131,7 +132,7 @@ export class Member {
     return this.freshBoot || this.standing?.boot || this.newRun?.boot || 0;
   }
 
-  get lastSignAt(): number {
+  get lastSignAt(): SteadyMs {
     return Math.max(this.heardAt, this.vouchedAt);
   }
 }
@@ -407,7 +408,7 @@ export class Self {
     readonly node: string,
     readonly boot: Boot,
     /** Epoch ms of the start: higher than the last run's incarnation, unless the clock went back. */
-    startedAt: number,
+    startedAt: WallMs,
     roster: Roster,
   ) {
     this.id = roster.ownId;

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
 import type { Timing } from "./timing.ts";
 import {
@@ -31,7 +32,7 @@ export class News {
   /** Keys of the news already relayed, so that none circulates forever. */
   readonly #relayed = new Set<string>();
   #queue: { arc: Arc; standings: StandingReport[]; from: Member }[] = [];
-  #relayFreeAt = -Infinity;
+  #relayFreeAt: SteadyMs = -Infinity;
 
   constructor(roster: Roster, self: Self, post: Post, random: () => number) {
     this.#roster = roster;
@@ -40,13 +41,13 @@ export class News {
     this.#random = random;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let next = this.#queue.length > 0 ? this.#relayFreeAt : Infinity;
     for (const dueAt of this.#outbox.values()) next = Math.min(next, dueAt);
     return next;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     const due = [...this.#outbox].filter(([, dueAt]) => dueAt <= now).map(([id]) => id);
     for (const id of due) this.#outbox.delete(id);
     this.spread(due.flatMap((id) => this.reportsOf(id)));
@@ -60,7 +61,7 @@ export class News {
   }
 
   /** Spreads at `dueAt`, unless the news arrives from another member before. */
-  spreadAt(id: NodeId, dueAt: number): void {
+  spreadAt(id: NodeId, dueAt: SteadyMs): void {
     this.#outbox.set(id, Math.min(this.#outbox.get(id) ?? Infinity, dueAt));
   }
 
@@ -83,7 +84,7 @@ export class News {
   }
 
   /** Relays to the members of the arc: at once, or together with news that follows closely. */
-  relay(arc: Arc, standings: readonly StandingReport[], from: Member, now: number): void {
+  relay(arc: Arc, standings: readonly StandingReport[], from: Member, now: SteadyMs): void {
     const isNew = (each: StandingReport) => this.#isFirst(`${each.id} ${each.incarnation} ${each.state}`);
     const first = standings.filter(isNew);
     if (first.length === 0) return;
@@ -102,7 +103,7 @@ export class News {
     return member ? this.#roster.reportsOf(member) : [];
   }
 
-  #relayQueued(now: number): void {
+  #relayQueued(now: SteadyMs): void {
     const queue = this.#queue;
     this.#queue = [];
     this.#relayFreeAt = now + relayGapMs;
@@ -158,7 +159,7 @@ export class Sync {
   /** Facts of which another member has a newer version, and which member. */
   readonly #wanted = new Map<NodeId, { version: number; from: Member }>();
   #asked = new Set<NodeId>();
-  #askedAt = -Infinity;
+  #askedAt: SteadyMs = -Infinity;
 
   constructor(roster: Roster, self: Self, post: Post, news: News, timing: Timing) {
     this.#roster = roster;
@@ -172,7 +173,7 @@ export class Sync {
    * Compares a member's digest with our own. `isUrgent`: this node has just started and cannot wait for a second
    * mismatch.
    */
-  compare(member: Member, digest: number, isUrgent: boolean, now: number): void {
+  compare(member: Member, digest: number, isUrgent: boolean, now: SteadyMs): void {
     if (digest === this.#roster.digest) {
       member.sync.mismatches = 0;
       member.sync.waitMs = 0;
@@ -226,7 +227,7 @@ export class Sync {
   }
 
   /** Requests the next facts once the last requests are answered or timed out. */
-  pump(now: number): void {
+  pump(now: SteadyMs): void {
     if (this.#wanted.size === 0 || (this.#asked.size > 0 && now < this.#askedAt + factsAnswerMs)) return;
     const perMember = new Map<Member, NodeId[]>();
     this.#asked = new Set();

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, UnprovenRun } from "./members.ts";
 import { beatsToBelieve } from "./timing.ts";
 import type { Boot, Datagram, RingMessage } from "./wire.ts";
@@ -41,7 +42,7 @@ export class ReplayWindow {
 export type Trust = "nothing" | "misdirected" | "unproven" | "proven" | "known";
 
 /** Decides how far an authenticated datagram is trusted, and updates when the member was last heard from. */
-export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: number): Trust {
+export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: SteadyMs): Trust {
   if (member.retiredBoots.includes(datagram.boot)) return "nothing";
   if (datagram.receiverBoot !== ownBoot) return "misdirected";
   return datagram.boot === member.standing?.boot
@@ -49,7 +50,7 @@ export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: n
     : assessNewRun(member, datagram, now);
 }
 
-function assessKnown(member: Member, { boot, sequence, message }: Datagram, now: number): Trust {
+function assessKnown(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {
   if (!member.window.accept(sequence)) return "nothing";
   // After its goodbye a process only hands over addresses; everything else is late.
   if (member.standing?.state === "left") return message.kind === "data" ? "known" : "nothing";
@@ -69,7 +70,7 @@ function isSignOfLife({ kind }: RingMessage, member: Member): boolean {
   return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe";
 }
 
-function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now: number): Trust {
+function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {
   if (member.newRun?.boot !== boot)
     member.newRun = { boot, window: new ReplayWindow(), lastNumber: 0, inARow: 0, heardAt: now };
   const { newRun } = member;

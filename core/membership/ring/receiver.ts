@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { backupsMax } from "./heartbeat.ts";
 import { type Member, supersedes } from "./members.ts";
 import { assess, type Trust } from "./proof.ts";
@@ -21,7 +22,7 @@ export class Receiver {
     this.#losses = losses;
   }
 
-  take(datagram: Datagram, now: number): void {
+  take(datagram: Datagram, now: SteadyMs): void {
     this.count++;
     const { roster, self, post, standings, watch } = this.#context;
     const from = roster.get(datagram.node);
@@ -47,7 +48,7 @@ export class Receiver {
    * The sender does not know this run, or the datagram is a replay. The greeting names our run; only a live sender can
    * use it.
    */
-  #greet(from: Member, { boot, message }: Datagram, now: number): void {
+  #greet(from: Member, { boot, message }: Datagram, now: SteadyMs): void {
     const { self, timing, post, roster } = this.#context;
     if (!greeted.has(message.kind) || self.state === "left") return;
     if (now - from.remindedAt < timing.intervalMs / 4) return;
@@ -55,7 +56,7 @@ export class Receiver {
     post.send(from, { kind: "probe", token: 0, digest: roster.digest }, boot);
   }
 
-  #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: number): void {
+  #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: SteadyMs): void {
     const { standings } = this.#context;
     from.stats.awareness = beat.awareness;
     from.stats.lateMs = beat.lateMs;
@@ -69,7 +70,7 @@ export class Receiver {
   }
 
   /** All watchers notice the same change. The first one in the ring spreads it; the next one only if that fails. */
-  #spreadInTurn(member: Member, now: number): void {
+  #spreadInTurn(member: Member, now: SteadyMs): void {
     const { roster, self, news, timing } = this.#context;
     const watchers = watchersOf(roster, member, self.zone);
     const place = watchers.indexOf(undefined);
@@ -77,13 +78,13 @@ export class Receiver {
     news.spreadAt(member.id, now + (turn * timing.intervalMs) / 5);
   }
 
-  #compare(from: Member, digest: number, now: number): void {
+  #compare(from: Member, digest: number, now: SteadyMs): void {
     const { sync, roster } = this.#context;
     sync.compare(from, digest, roster.areUnknownPresumed, now);
   }
 
   readonly #handlers: {
-    readonly [Kind in RingMessage["kind"]]?: (from: Member, message: MessageOf<Kind>, now: number) => void;
+    readonly [Kind in RingMessage["kind"]]?: (from: Member, message: MessageOf<Kind>, now: SteadyMs) => void;
   } = {
     leave: (from, { incarnation, arc }, now) => {
       const { standings, news, roster } = this.#context;
@@ -151,7 +152,7 @@ export class Receiver {
   };
 
   /** Each return has its own incarnation, and counts even if the watchers restarted and forgot the earlier ones. */
-  #welcomed(flaps: number, now: number): void {
+  #welcomed(flaps: number, now: SteadyMs): void {
     const { incarnation } = this.#context.self;
     const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;
     this.#welcomedIncarnation = incarnation;

@@ -1,3 +1,4 @@
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { Heartbeat, Probes } from "./heartbeat.ts";
 import { type RingPeer, Roster, Self } from "./members.ts";
 import { News, Sync } from "./news.ts";
@@ -13,8 +14,7 @@ export interface RingOptions {
   readonly boot: Boot;
   /** 50, 100, 150 or 300: the profile. */
   readonly intervalMs: number;
-  /** Epoch ms. */
-  readonly startedAt: number;
+  readonly startedAt: WallMs;
   /** In [0, 1). */
   readonly random: () => number;
 }
@@ -71,9 +71,9 @@ export class Ring {
   readonly #receiver: Receiver;
   readonly #verdicts: Verdicts;
   /** When the first peers were listed. */
-  #listedAt: number | undefined;
+  #listedAt: SteadyMs | undefined;
   /** Undefined before the first peers, Infinity once it has settled. */
-  #settlesAt: number | undefined;
+  #settlesAt: SteadyMs | undefined;
   #goodbyesAt: number[] = [];
 
   constructor(options: RingOptions) {
@@ -85,7 +85,7 @@ export class Ring {
   }
 
   /** Infinity when there are no peers. */
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     const { watch, news, standings } = this.#context;
     return Math.min(
       this.#heartbeat.nextDeadline(),
@@ -101,7 +101,7 @@ export class Ring {
    * True if this node got no CPU for so long that others may have found it dead. Call it before passing in any
    * datagram.
    */
-  isOverdue(now: number): boolean {
+  isOverdue(now: SteadyMs): boolean {
     const { intervalMs } = this.#context.timing;
     return now - this.#heartbeat.nextDeadline() >= (silentIntervals - 1) * intervalMs;
   }
@@ -110,7 +110,7 @@ export class Ring {
    * Others may count this node as failed and announce its addresses: it has just started and no member has confirmed
    * this run, or it receives nothing from all members that it considers alive.
    */
-  mayCountAsFailed(now: number): boolean {
+  mayCountAsFailed(now: SteadyMs): boolean {
     const { roster, self, timing } = this.#context;
     if (roster.size === 0) return false;
     if (!self.isIntroduced && now - (this.#listedAt ?? now) < introductionMs) return true;
@@ -119,13 +119,13 @@ export class Ring {
   }
 
   /** The last sign of life of a member that this node watches; Infinity for any other. */
-  heardAt(node: string): number {
+  heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);
     return member?.watch.isTarget ? Math.max(member.lastSignAt, member.watch.adoptedAt) : Infinity;
   }
 
   /** All other speakers that the cluster lists. One that is missing from the list is forgotten, without a verdict. */
-  setPeers(peers: readonly RingPeer[], now: number): RingAction[] {
+  setPeers(peers: readonly RingPeer[], now: SteadyMs): RingAction[] {
     const { roster, self, timing } = this.#context;
     if (roster.setPeers(peers) && self.state === "alive") this.#heartbeat.peersChanged(now);
     this.#settlesAt ??= now + timing.settleMs;
@@ -143,13 +143,13 @@ export class Ring {
    * The nodes that take over from this one, most addresses first. A watcher that finds this node dead notifies them
    * first.
    */
-  setBackups(nodes: readonly string[], now: number): RingAction[] {
+  setBackups(nodes: readonly string[], now: SteadyMs): RingAction[] {
     this.#heartbeat.setBackups(nodes);
     return this.#done(now);
   }
 
   /** Facts about this node, at most {@link payloadBytesMax} bytes; every member gets them. */
-  setFacts(facts: Uint8Array, now: number): RingAction[] {
+  setFacts(facts: Uint8Array, now: SteadyMs): RingAction[] {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
     const { self, standings } = this.#context;
@@ -159,7 +159,7 @@ export class Ring {
   }
 
   /** Sends a message to one member once; it may be lost. Does nothing if the member's run is not known yet. */
-  send(node: string, topic: number, payload: Uint8Array, now: number): RingAction[] {
+  send(node: string, topic: number, payload: Uint8Array, now: SteadyMs): RingAction[] {
     if (payload.length > payloadBytesMax)
       throw new RangeError(`Cannot send ${payload.length} bytes: ${payloadBytesMax} fit`);
     const { roster, post } = this.#context;
@@ -169,7 +169,7 @@ export class Ring {
   }
 
   /** Whether this node's link has a carrier. Without one it accuses no other member. */
-  setCarrier(hasCarrier: boolean, now: number): RingAction[] {
+  setCarrier(hasCarrier: boolean, now: SteadyMs): RingAction[] {
     const { watch } = this.#context;
     watch.hasCarrier = hasCarrier;
     watch.reconsider();
@@ -177,7 +177,7 @@ export class Ring {
   }
 
   /** The nodes that memberlist reports dead or left. They stay alive here only while they answer probes. */
-  setGone(nodes: readonly string[], now: number): RingAction[] {
+  setGone(nodes: readonly string[], now: SteadyMs): RingAction[] {
     const { roster, watch } = this.#context;
     roster.setGone(nodes);
     watch.reconsider();
@@ -185,7 +185,7 @@ export class Ring {
   }
 
   /** The answer to `ask-witness`. */
-  witness(answer: WitnessAnswer, now: number): RingAction[] {
+  witness(answer: WitnessAnswer, now: SteadyMs): RingAction[] {
     const { witness, watch } = this.#context;
     witness.answered(answer, now);
     watch.reconsider();
@@ -193,12 +193,12 @@ export class Ring {
   }
 
   /** Handles an authenticated datagram. One from a node that is not listed is ignored. */
-  receive(datagram: Datagram, now: number): RingAction[] {
+  receive(datagram: Datagram, now: SteadyMs): RingAction[] {
     this.#receiver.take(datagram, now);
     return this.#done(now);
   }
 
-  tick(now: number): RingAction[] {
+  tick(now: SteadyMs): RingAction[] {
     const { watch, news, standings } = this.#context;
     if (this.#heartbeat.nextDeadline() <= now) {
       this.#heartbeat.tick(now);
@@ -219,7 +219,7 @@ export class Ring {
    * Sends the goodbyes of a node that stops: to the backups first, then to all members, repeatedly. After that only
    * `tell()` sends.
    */
-  leave(now: number): RingAction[] {
+  leave(now: SteadyMs): RingAction[] {
     const { self, roster, post } = this.#context;
     if (self.state === "left") return [];
     self.leave();
@@ -244,7 +244,7 @@ export class Ring {
     return this.#losses.count;
   }
 
-  state(now: number): RingState {
+  state(now: SteadyMs): RingState {
     const { roster, self, watch, awareness, standings, post, log } = this.#context;
     return ringState({
       roster,
@@ -269,12 +269,12 @@ export class Ring {
     news.fanOut((arc) => ({ kind: "leave", incarnation, arc }));
   }
 
-  #done(now: number): RingAction[] {
+  #done(now: SteadyMs): RingAction[] {
     this.#settle(now);
     return this.#context.post.take();
   }
 
-  #settle(now: number): void {
+  #settle(now: SteadyMs): void {
     const { roster, post, self } = this.#context;
     if (this.#settlesAt === undefined || this.#settlesAt === Infinity) return;
     // A member that does not know this node yet announces its addresses: two nodes would answer.

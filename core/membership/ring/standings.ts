@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { News } from "./news.ts";
 import type { RingContext } from "./ring.ts";
@@ -21,20 +22,20 @@ export class Losses {
   }
 
   /** Takes the count of one watcher. All watchers count the same losses, so the highest count is used, not the sum. */
-  reported(count: number, now: number): void {
+  reported(count: number, now: SteadyMs): void {
     this.#forget(now);
     while (this.#at.length < count) this.#at.push(now);
     this.tick(now);
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#forget(now);
     if (this.#at.length === this.#count) return;
     this.#count = this.#at.length;
     this.#post.put({ type: "flaps", count: this.#count });
   }
 
-  #forget(now: number): void {
+  #forget(now: SteadyMs): void {
     this.#at = this.#at.filter((at) => now - at < flapWindowMs);
   }
 }
@@ -76,7 +77,7 @@ export class Standings {
     this.#timing = timing;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let next = Infinity;
     for (const { unconfirmedDeath } of this.#unconfirmedDeaths)
       next = Math.min(next, unconfirmedDeath?.until ?? -Infinity);
@@ -84,7 +85,7 @@ export class Standings {
   }
 
   /** Accepts reported deaths that were not refuted in time. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const member of this.#unconfirmedDeaths) {
       const { unconfirmedDeath } = member;
       if (unconfirmedDeath && unconfirmedDeath.until > now) continue;
@@ -99,7 +100,7 @@ export class Standings {
   }
 
   /** Stores a standing without further checks, and publishes the change. */
-  set(member: Member, standing: Standing, now: number, silentMs = 0): void {
+  set(member: Member, standing: Standing, now: SteadyMs, silentMs = 0): void {
     const { state: before, boot } = member.standing ?? {};
     this.#roster.setStanding(member, standing);
     const { state } = standing;
@@ -116,7 +117,7 @@ export class Standings {
   }
 
   /** Handles a report about a member. True if it was new and accepted. */
-  learn(report: StandingReport, from: Member, channel: Channel, now: number): boolean {
+  learn(report: StandingReport, from: Member, channel: Channel, now: SteadyMs): boolean {
     if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
     if (report.id === this.#self.id) {
       this.#learnAboutSelf(report, from);
@@ -141,7 +142,7 @@ export class Standings {
   }
 
   /** Sends a member its own standing, so that it can refute a false death. */
-  remind(member: Member, now: number): void {
+  remind(member: Member, now: SteadyMs): void {
     if (!member.standing || now - member.remindedAt < this.#timing.intervalMs / 4) return;
     member.remindedAt = now;
     this.#post.send(
@@ -151,7 +152,7 @@ export class Standings {
     );
   }
 
-  flaps(member: Member, now: number): number {
+  flaps(member: Member, now: SteadyMs): number {
     return member.lostAt.filter((at) => now - at < flapWindowMs).length;
   }
 
@@ -160,7 +161,7 @@ export class Standings {
   }
 
   /** Gives a member that was reported dead the time to refute it. */
-  #ask(member: Member, standing: Standing, silentMs: number, now: number): void {
+  #ask(member: Member, standing: Standing, silentMs: number, now: SteadyMs): void {
     member.unconfirmedDeath = { standing, silentMs, until: now + this.#waitMs() };
     this.#unconfirmedDeaths.add(member);
     const { id } = member;
@@ -194,7 +195,7 @@ export class Standings {
   }
 
   /** Only the watchers count how often a member was lost; they report it when the member is back. */
-  #welcome(member: Member, now: number): void {
+  #welcome(member: Member, now: SteadyMs): void {
     if (!watchersOf(this.#roster, member, this.#self.zone).includes(undefined)) return;
     this.#post.send(member, { kind: "welcome", flaps: this.flaps(member, now) });
   }
@@ -210,7 +211,7 @@ export class Verdicts {
     this.#context = context;
   }
 
-  publish(findings: readonly Finding[], now: number): void {
+  publish(findings: readonly Finding[], now: SteadyMs): void {
     if (findings.length === 0) return;
     const { standings, news, log, self } = this.#context;
     const reports = findings.flatMap((finding) => this.#deathReports(finding));

@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Roster } from "./members.ts";
 import { watchersOf } from "./watch.ts";
 import type { MemberState } from "./wire.ts";
@@ -5,9 +6,8 @@ import type { MemberState } from "./wire.ts";
 const verdictsMax = 32;
 
 /** A death that this node found, or that was reported while this node considered the member alive. */
-export interface Verdict {
-  /** Monotonic ms. */
-  readonly at: number;
+export interface Verdict<Time = SteadyMs> {
+  readonly at: Time;
   readonly node: string;
   /** The node that found it or reported it. */
   readonly by: string;
@@ -27,7 +27,7 @@ export class VerdictLog {
     this.last.splice(verdictsMax);
   }
 
-  noteReported(node: string, by: string, silentMs: number, now: number): void {
+  noteReported(node: string, by: string, silentMs: number, now: SteadyMs): void {
     this.note({ at: now, node, by, accusers: [], hasWitness: false, silentMs });
   }
 }
@@ -48,7 +48,7 @@ export interface RingMemberState {
 }
 
 /** The ring as this node sees it, for the console and the metrics. */
-export interface RingState {
+export interface RingState<Time = SteadyMs> {
   readonly isSettled: boolean;
   readonly hasCarrier: boolean;
   /** A member that this node watches counts as alive, but its heartbeats are missing. */
@@ -65,7 +65,7 @@ export interface RingState {
    */
   readonly neverHeard: readonly string[];
   /** Newest first. */
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly Verdict<Time>[];
   readonly sent: number;
   readonly received: number;
 }

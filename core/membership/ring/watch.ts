@@ -1,3 +1,4 @@
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import { type Timing, watchersPerNode } from "./timing.ts";
@@ -69,18 +70,18 @@ function spread(places: readonly Place[], zoneOf: (place: Place) => string | und
  */
 export class Awareness {
   #level = 0;
-  #betterAt = Infinity;
+  #betterAt: SteadyMs = Infinity;
 
   get level(): number {
     return this.#level;
   }
 
-  worse(now: number): void {
+  worse(now: SteadyMs): void {
     this.#level = Math.min(this.#level + 1, levelMax);
     this.#betterAt = now + recoveryMs;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (now < this.#betterAt) return;
     this.#level--;
     this.#betterAt = this.#level > 0 ? now + recoveryMs : Infinity;
@@ -107,8 +108,8 @@ export class Witness {
   readonly #post: Post;
   readonly #timing: Timing;
   #answer: WitnessAnswer | undefined;
-  #answeredAt = -Infinity;
-  #askedAt = -Infinity;
+  #answeredAt: SteadyMs = -Infinity;
+  #askedAt: SteadyMs = -Infinity;
 
   constructor(post: Post, timing: Timing) {
     this.#post = post;
@@ -116,23 +117,23 @@ export class Witness {
   }
 
   /** The last answer, while it is fresh. */
-  answer(now: number): WitnessAnswer | undefined {
+  answer(now: SteadyMs): WitnessAnswer | undefined {
     return now - this.#answeredAt < this.#timing.witnessValidMs ? this.#answer : undefined;
   }
 
-  confirms(now: number): boolean {
+  confirms(now: SteadyMs): boolean {
     const answer = this.answer(now);
     return answer === "confirms" || answer === "absent";
   }
 
-  ask(now: number): void {
+  ask(now: SteadyMs): void {
     const isFresh = this.confirms(now) && now - this.#answeredAt < this.#timing.witnessValidMs / 2;
     if (isFresh || now - this.#askedAt < 2 * this.#timing.intervalMs) return;
     this.#askedAt = now;
     this.#post.put({ type: "ask-witness" });
   }
 
-  answered(answer: WitnessAnswer, now: number): void {
+  answered(answer: WitnessAnswer, now: SteadyMs): void {
     this.#answer = answer;
     this.#answeredAt = now;
   }
@@ -171,7 +172,7 @@ export class Watch {
   readonly #timing: Timing;
   #targets: Member[] = [];
   #targetsOf = -1;
-  #nextAt = -Infinity;
+  #nextAt: SteadyMs = -Infinity;
   /** False while this node's own link is down: then the silence is not the others' fault. */
   hasCarrier = true;
 
@@ -195,11 +196,11 @@ export class Watch {
   }
 
   /** The targets that have missed more than two heartbeats. */
-  silentTargets(now: number): Member[] {
+  silentTargets(now: SteadyMs): Member[] {
     return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.#timing.doubtMs);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#targetsOf === this.#roster.version ? this.#nextAt : -Infinity;
   }
 
@@ -209,8 +210,8 @@ export class Watch {
   }
 
   /** Discounts time in which this node was not listening: the others were not silent. */
-  shift(byMs: number, now: number): void {
-    const later = (at: number) => Math.min(at + byMs, now);
+  shift(byMs: number, now: SteadyMs): void {
+    const later = (at: SteadyMs) => Math.min(at + byMs, now);
     for (const target of this.#targets) {
       target.heardAt = later(target.heardAt);
       target.vouchedAt = later(target.vouchedAt);
@@ -220,13 +221,13 @@ export class Watch {
   }
 
   /** Probes the targets without a recent sign of life. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const target of this.#targets)
       if (now - target.lastSignAt >= this.#timing.probeMs) this.#probes.ask(target, now);
     this.reconsider();
   }
 
-  accuse(by: Member, { target: id, boot }: MessageOf<"accuse">, now: number): void {
+  accuse(by: Member, { target: id, boot }: MessageOf<"accuse">, now: SteadyMs): void {
     const target = this.#roster.byId(id);
     if (target?.standing?.boot !== boot) return;
     // The target is dead or left already, and the accuser missed the news.
@@ -246,7 +247,7 @@ export class Watch {
     }
   }
 
-  veto({ target: id, boot, ageMs }: MessageOf<"veto">, now: number): void {
+  veto({ target: id, boot, ageMs }: MessageOf<"veto">, now: SteadyMs): void {
     const target = this.#roster.byId(id);
     if (target?.standing?.boot !== boot) return;
     target.stats.vetoes++;
@@ -259,7 +260,7 @@ export class Watch {
   }
 
   /** Accuses and verifies silent targets, and returns those found dead. The caller publishes them. */
-  findFailures(now: number): Finding[] {
+  findFailures(now: SteadyMs): Finding[] {
     this.#adopt(now);
     // This node and the targets that it hears are no majority: more likely they are the ones that are cut off.
     const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
@@ -278,7 +279,7 @@ export class Watch {
   }
 
   /** Takes the next step against a target past its deadline; true when it is found dead. */
-  #press(target: Member, now: number): boolean {
+  #press(target: Member, now: SteadyMs): boolean {
     const { intervalMs, aloneMs, verifyMs } = this.#timing;
     const otherWatchers = this.#otherWatchers(target);
     if (!target.watch.suspicion) {
@@ -306,7 +307,7 @@ export class Watch {
     return false;
   }
 
-  #isWitnessed(target: Member, now: number): boolean {
+  #isWitnessed(target: Member, now: SteadyMs): boolean {
     return target.isGoneForMemberlist || this.#witness.confirms(now);
   }
 
@@ -317,7 +318,7 @@ export class Watch {
     this.#targetsOf = -1;
   }
 
-  #nextStep(target: Member): number {
+  #nextStep(target: Member): SteadyMs {
     const { suspicion } = target.watch;
     if (!suspicion) return this.#deadline(target);
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt;
@@ -325,14 +326,14 @@ export class Watch {
     return suspicion.nextAccusationAt;
   }
 
-  #finding(member: Member, isInDoubt: boolean, now: number): Finding {
+  #finding(member: Member, isInDoubt: boolean, now: SteadyMs): Finding {
     const accusers = this.#accusers(member, now);
     const hasWitness = (isInDoubt || accusers.length === 0) && this.#witness.answer(now) === "confirms";
     return { member, accusers, hasWitness, silentMs: now - this.#silenceBegan(member) };
   }
 
   /** Takes over targets whose watchers are dead or suspected, and probes each at once. */
-  #adopt(now: number): void {
+  #adopt(now: SteadyMs): void {
     if (this.#targetsOf === this.#roster.version) return;
     this.#targetsOf = this.#roster.version;
     const { zone } = this.#self;
@@ -364,7 +365,7 @@ export class Watch {
   }
 
   /** Accusers since the last sign of life that this node had, within `silenceMs`. */
-  #accusers(target: Member, now: number): string[] {
+  #accusers(target: Member, now: SteadyMs): string[] {
     const since = Math.max(target.lastSignAt, now - this.#timing.silenceMs);
     return [...(target.watch.accusers ?? [])].filter(([, at]) => at >= since).map(([node]) => node);
   }
@@ -373,7 +374,7 @@ export class Watch {
     return Math.max(target.lastSignAt, target.watch.adoptedAt);
   }
 
-  #deadline(target: Member): number {
+  #deadline(target: Member): SteadyMs {
     const { intervalMs, silenceMs, adoptionMs } = this.#timing;
     const isHeard = target.lastSignAt >= target.watch.adoptedAt;
     const waitMs = isHeard ? silenceMs : adoptionMs;

@@ -1,4 +1,5 @@
 import { Reader, ShortReadError, sha256, Writer } from "#core/bytes/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";
 
 /** One run of a speaker's process: 48 random bits, never 0. */
@@ -463,12 +464,12 @@ function decode(reader: Reader): Datagram | DatagramFault {
 export type RingAction =
   /** Encode it, add the proof, and send it to the node's endpoint. */
   | { readonly type: "send"; readonly to: string; readonly datagram: Datagram }
-  /** A member's state changed. `lastHeardAt` is the last sign of life, in monotonic ms. */
+  /** A member's state changed. `lastHeardAt` is the last sign of life. */
   | {
       readonly type: "member";
       readonly node: string;
       readonly state: MemberState;
-      readonly lastHeardAt: number;
+      readonly lastHeardAt: SteadyMs;
     }
   /** A member published new facts. */
   | { readonly type: "facts"; readonly node: string; readonly facts: Uint8Array }

@@ -1,17 +1,18 @@
 import { isEqual } from "#core/cluster/mod.ts";
 import type { StandInRequest } from "#core/delivery/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction } from "../events.ts";
 
 /** A choice reads every address that this node announces. */
 const choiceGapMs = 1_000;
 
-/** Keeps the data plane's request for a stand-in up to date, for the case that this speaker is killed. Times are steady ms. */
+/** Keeps the data plane's request for a stand-in up to date, for the case that this speaker is killed. */
 export class AdvanceRequest {
   /** Only they notice in time that the heartbeats have stopped. */
   #watchers: readonly string[] = [];
   #sent: StandInRequest | undefined;
   #isOutdated = false;
-  #chosenAt = -Infinity;
+  #chosenAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly choose: (watchers: readonly string[]) => StandInRequest | undefined,
@@ -28,11 +29,11 @@ export class AdvanceRequest {
     this.#isOutdated ||= this.#watchers.length > 0;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#isOutdated ? this.#chosenAt + choiceGapMs : Infinity;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#isOutdated = false;
     this.#chosenAt = now;
     const [before, standIn] = [this.#sent, this.choose(this.#watchers)];

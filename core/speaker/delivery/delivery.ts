@@ -12,6 +12,7 @@ import {
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import { type Mac, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Announcements } from "../announcements.ts";
 import type { SpeakerAction } from "../events.ts";
 import { type CheckingNodes, checksOf, isCheckable } from "./check_paths.ts";
@@ -35,13 +36,13 @@ export interface DeliverySettings {
 
 /**
  * The main thread's part of the delivery check: it says what to check and how, reports the results, and chooses a
- * stand-in. The data plane runs the check. Times are steady ms.
+ * stand-in. The data plane runs the check.
  */
 export class Delivery {
   /** Undefined until the first sample was checked. */
   state: DeliveryState | undefined;
-  /** When the node began to fail, epoch ms. */
-  #failingSince = 0;
+  /** When the node began to fail. */
+  #failingSince: WallMs = 0;
   readonly #sample: DeliverySample;
   /** The revision of each Service whose cluster IPs are checked. */
   readonly #clusterIps: Map<string, number>;
@@ -52,7 +53,7 @@ export class Delivery {
   #sent: readonly ServiceCheck[] | undefined;
   /** The next update is due this long after the last one; Infinity if nothing has changed. */
   #gapMs = updateGapMs;
-  #updatedAt = -Infinity;
+  #updatedAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly node: string,
@@ -109,7 +110,7 @@ export class Delivery {
     this.#gapMs = updateGapMs;
   }
 
-  setState(state: DeliveryState, wallMs: number): void {
+  setState(state: DeliveryState, wallMs: WallMs): void {
     const { failure: before, failedServices = [] } = this.state ?? {};
     const after = state.failure;
     this.state = state;
@@ -152,7 +153,7 @@ export class Delivery {
     return { failure: failure && { why: this.#why(failure), since: this.#failingSince }, ...lists };
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (!this.settings.checksDelivery && !this.settings.standInMs) return Infinity;
     return this.isOutdated ? this.#updatedAt + this.#gapMs : this.#sample.rotateAt;
   }
@@ -163,7 +164,7 @@ export class Delivery {
   }
 
   /** Brings the sample up to date, and sends it if it changed. */
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     const { failedServices = [], unanswered = [] } = this.state ?? {};
     const kept = [...failedServices, ...unanswered.slice(0, keptUnansweredMax)];
     this.#sample.update(new Set(kept.map(({ service }) => service)), now);

@@ -1,4 +1,5 @@
 import { inTurns } from "#core/delivery/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 const sampleMax = 16;
 /** Changed Services of one namespace that one update takes into the sample. */
@@ -17,14 +18,14 @@ export interface SampledServices {
 
 /**
  * The few Services that a node is checked for. Namespaces take turns to get in, and the one with the most makes room,
- * so a tenant with thousands of Services takes nothing from another. Times are steady ms.
+ * so a tenant with thousands of Services takes nothing from another.
  */
 export class DeliverySample {
   /** With the revision of each, the oldest first. */
   readonly revisions = new Map<string, number>();
   /** Whether some Service has an address of the family, by whether it is IPv6. */
   families: ReadonlySet<boolean> = new Set();
-  rotateAt = Infinity;
+  rotateAt: SteadyMs = Infinity;
   /** By namespace, the latest first. */
   readonly #changed = new Map<string, string[]>();
   /** The Services of each namespace. In a large cluster it is made anew only for a rotation. */
@@ -62,7 +63,7 @@ export class DeliverySample {
   }
 
   /** The `kept` stay, and take no room from others. */
-  update(kept: ReadonlySet<string>, now: number): void {
+  update(kept: ReadonlySet<string>, now: SteadyMs): void {
     const { revisions, source } = this;
     const isRotating = now >= this.rotateAt;
     if (isRotating || this.rotateAt === Infinity || source.serviceCount <= searchedMax) this.#list();

@@ -1,3 +1,5 @@
+import type { WallMs } from "#core/time/mod.ts";
+
 /** The state of a Service in this node's kube-proxy. */
 export type ServingCheckResult =
   /** It sends traffic to an endpoint on this node. */
@@ -13,7 +15,7 @@ const unknownMaxMs = 2_000;
 
 interface Proof {
   /** Epoch ms; undefined until the next decision, which knows the time. */
-  sinceMs?: number;
+  sinceMs?: WallMs;
   result: ServingCheckResult;
 }
 
@@ -51,7 +53,7 @@ export class ServingProofs {
   }
 
   /** Advances to `nowMs`, epoch ms, and returns the Services whose limit has passed. */
-  tick(nowMs: number): string[] {
+  tick(nowMs: WallMs): string[] {
     const due: string[] = [];
     for (const [service, proof] of this.#pending) {
       // A clock that was set back must not extend the wait.
@@ -62,7 +64,7 @@ export class ServingProofs {
     return due;
   }
 
-  /** When the next limit passes, epoch ms. */
+  /** When the next limit passes. */
   get next(): number | undefined {
     let next: number | undefined;
     for (const proof of this.#pending.values())

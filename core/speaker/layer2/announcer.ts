@@ -2,6 +2,7 @@ import { type AddressChange, sameEach } from "#core/cluster/mod.ts";
 import { electionEvent, type Layer2Event, type NodeInterface } from "#core/l2/announcement/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Announcements } from "../announcements.ts";
 import type { DataPlaneEvent, StandbyAddress } from "../data_plane.ts";
 import type { SpeakerAction } from "../events.ts";
@@ -13,14 +14,14 @@ type EventOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { ty
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
 interface Decision {
-  readonly now: number;
+  readonly now: WallMs;
   /** The first decision of this speaker, about addresses that were most likely announced before. */
   readonly isStarting: boolean;
 }
 
 /**
  * Feeds the results of elections and the events of the data plane to the records of this node's addresses, and turns
- * their changes into actions. Times are epoch ms.
+ * their changes into actions.
  */
 export class Layer2Announcer {
   readonly records: Layer2Records;
@@ -48,11 +49,11 @@ export class Layer2Announcer {
     this.records = new Layer2Records(node, { isRecordOnly, addresses: announcements.addresses });
   }
 
-  nextDeadline(): number {
+  nextDeadline(): WallMs {
     return this.#areOrdersChanged || this.#areLossesDecided() ? -Infinity : this.records.nextDeadline();
   }
 
-  tick(now: number): void {
+  tick(now: WallMs): void {
     if (this.records.nextDeadline() <= now) this.#report(this.records.tick(now));
     if (this.#areOrdersChanged) this.#order();
     // The search takes an election for each address of the failed node, so it comes after the takeover.
@@ -81,11 +82,11 @@ export class Layer2Announcer {
   }
 
   /** The data plane took an address over, announced it, or stopped answering for it. */
-  confirm(event: EventOf<"taken" | "announced" | "released">, now: number): void {
+  confirm(event: EventOf<"taken" | "announced" | "released">, now: WallMs): void {
     this.#apply([[event.address, this.#confirmation(event)]], now);
   }
 
-  conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, now: number): void {
+  conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, now: WallMs): void {
     this.#apply([[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]], now);
     const record = this.records.get(address);
     const conflict = record?.conflicts.find((each) => each.mac === mac);
@@ -93,12 +94,12 @@ export class Layer2Announcer {
   }
 
   /** Undefined until the data plane has listed them. */
-  setInterfaces(interfaces: readonly NodeInterface[] | undefined, now: number): void {
+  setInterfaces(interfaces: readonly NodeInterface[] | undefined, now: WallMs): void {
     if (interfaces) this.#report(this.records.setInterfaces(interfaces, now));
   }
 
   /** Sets the MACs of a speaker, which may be this one. */
-  setMacs(node: string, macs: readonly string[], now: number): void {
+  setMacs(node: string, macs: readonly string[], now: WallMs): void {
     if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return;
     this.#macs.set(node, macs);
     this.#report(this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), now));
@@ -200,7 +201,7 @@ export class Layer2Announcer {
   }
 
   /** Addresses that only the failed node could announce: no other node takes them over, or would report the loss. */
-  #findOrphans(from: string, now: number): void {
+  #findOrphans(from: string, now: WallMs): void {
     this.#lostNodes.delete(from);
     const at = this.members.get(from)?.lastHeardAt ?? now;
     const why = reason("move.no-successor", { from });
@@ -223,7 +224,7 @@ export class Layer2Announcer {
     return this.members.isAlive(node) && this.members.isCapable(node);
   }
 
-  #apply(events: readonly AddressEvent[], now: number): void {
+  #apply(events: readonly AddressEvent[], now: WallMs): void {
     this.#report(this.records.apply(events, now));
   }
 

@@ -12,6 +12,7 @@ import type {
 import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/mod.ts";
 import { exactInterface, matchesInterface } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
 /*
@@ -51,7 +52,7 @@ export class Layer2Places {
   readonly #deadlines = new NodeDeadlines();
   #advertisements: readonly L2Advertisement[] = [];
   #electorate = new Electorate({ nodes: [], ignoreExcludeLabel: false });
-  #nowMs = 0;
+  #nowMs: WallMs = 0;
   /** As of the last decision. */
   #previous = { electorate: this.#electorate, nowMs: 0 };
   #spread: ReadonlyMap<string, SpreadPlace> = new Map();
@@ -111,13 +112,13 @@ export class Layer2Places {
     return group && this.#elect(this.#electionGroup(group))[0];
   }
 
-  /** When a result changes by time alone, epoch ms. */
-  nextDeadline(): number {
+  /** When a result changes by time alone. */
+  nextDeadline(): WallMs {
     return this.#electorate.areExtrasInForce ? (this.#deadlines.next ?? Infinity) : Infinity;
   }
 
   /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
-  tick(nowMs: number): { isEverything: boolean; touched: ReadonlySet<string> } {
+  tick(nowMs: WallMs): { isEverything: boolean; touched: ReadonlySet<string> } {
     const isClockSetBack = nowMs < this.#nowMs;
     this.#nowMs = nowMs;
     if (this.#isRefreshed || isClockSetBack)
@@ -271,7 +272,7 @@ export class Layer2Places {
     return { node, macs: Object.fromEntries(usable.toReversed().map(({ from, mac }) => [from, mac])) };
   }
 
-  #setGivenUp(known: KnownAddress, atMs: number | undefined): void {
+  #setGivenUp(known: KnownAddress, atMs: WallMs | undefined): void {
     if (known.givenUpAtMs !== undefined) this.#givenUp.delete(known);
     known.givenUpAtMs = atMs;
     if (atMs !== undefined) this.#givenUp.add(known);
@@ -443,9 +444,9 @@ function dependenciesOf(place: Place): readonly string[] {
  * requires.
  */
 class NodeDeadlines {
-  #moments: { atMs: number; node: NodeFacts }[] = [];
+  #moments: { atMs: WallMs; node: NodeFacts }[] = [];
 
-  set(nodes: readonly NodeFacts[], advertisements: readonly L2Advertisement[], nowMs: number): void {
+  set(nodes: readonly NodeFacts[], advertisements: readonly L2Advertisement[], nowMs: WallMs): void {
     const waits = new Set(
       advertisements.flatMap(({ policy }) => {
         const ms = policy?.failbackAfterMs ?? 0;
@@ -468,7 +469,7 @@ class NodeDeadlines {
   }
 
   /** Returns the nodes whose deadline has passed, each once. */
-  take(nowMs: number): NodeFacts[] {
+  take(nowMs: WallMs): NodeFacts[] {
     const due = this.#moments.filter(({ atMs }) => atMs <= nowMs);
     this.#moments.splice(0, due.length);
     return [...new Set(due.map(({ node }) => node))];

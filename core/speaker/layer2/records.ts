@@ -2,6 +2,7 @@ import type { AddressChange, AddressRecord, Conflict, SpeakerState } from "#core
 import type { Layer2Address, Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
 import { isAnswered, nextDeadline, transition } from "#core/l2/announcement/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
 import { type KnownAddress, KnownAddresses, type LocalAddress } from "./addresses.ts";
 
@@ -35,7 +36,7 @@ export class Layer2Records {
   /** Their addresses by Service. */
   readonly #byService = new Map<string, readonly string[]>();
   /** At or before the earliest deadline; stored because it is read after each event. */
-  #nextDeadline = Infinity;
+  #nextDeadline: WallMs = Infinity;
   #interfaces: readonly NodeInterface[] | undefined;
   #speakerMacs: ReadonlySet<string> = new Set();
 
@@ -59,7 +60,7 @@ export class Layer2Records {
   }
 
   /** Applies events in order. */
-  apply(events: Iterable<readonly [address: string, event: Layer2Event]>, now: number): Layer2Outcome {
+  apply(events: Iterable<readonly [address: string, event: Layer2Event]>, now: WallMs): Layer2Outcome {
     const outcome = {
       areOrdersChanged: false,
       changes: [] as AddressChange[],
@@ -89,7 +90,7 @@ export class Layer2Records {
   }
 
   /** Sets the node's interfaces, with the faults from the self-check. */
-  setInterfaces(interfaces: readonly NodeInterface[], now: number): Layer2Outcome {
+  setInterfaces(interfaces: readonly NodeInterface[], now: WallMs): Layer2Outcome {
     const before = this.#interfaces;
     this.#interfaces = interfaces;
     if (!before) return this.#recheck(() => true, now);
@@ -107,7 +108,7 @@ export class Layer2Records {
   }
 
   /** Sets the MACs of all speakers' interfaces. */
-  setSpeakerMacs(macs: ReadonlySet<string>, now: number): Layer2Outcome {
+  setSpeakerMacs(macs: ReadonlySet<string>, now: WallMs): Layer2Outcome {
     this.#speakerMacs = macs;
     return this.#recheck(({ conflicts }) => conflicts.length > 0, now);
   }
@@ -126,7 +127,7 @@ export class Layer2Records {
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: number): Layer2Outcome {
+  tick(now: WallMs): Layer2Outcome {
     const outcome = this.#recheck((record) => nextDeadline(record) <= now, now);
     this.#nextDeadline = this.values().reduce(
       (first, record) => Math.min(first, nextDeadline(record)),
@@ -135,8 +136,8 @@ export class Layer2Records {
     return outcome;
   }
 
-  /** Epoch ms; Infinity if no change depends on time alone. */
-  nextDeadline(): number {
+  /** Infinity if no change depends on time alone. */
+  nextDeadline(): WallMs {
     return this.#nextDeadline;
   }
 
@@ -189,7 +190,7 @@ export class Layer2Records {
     return items;
   }
 
-  #recheck(isAffected: (record: Layer2Address) => boolean, now: number): Layer2Outcome {
+  #recheck(isAffected: (record: Layer2Address) => boolean, now: WallMs): Layer2Outcome {
     const events = this.#collect(({ record }) =>
       isAffected(record) ? ([record.address, { type: "recheck" }] as const) : undefined,
     );

@@ -1,4 +1,5 @@
 import type { NodeState } from "#core/membership/memberlist/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 
 export interface SpeakerPod {
   readonly nodeName?: string;
@@ -12,8 +13,8 @@ export interface GossipMember {
   readonly address: string;
   readonly port: number;
   readonly state: NodeState;
-  /** Start of the current state, epoch ms. */
-  readonly since: number;
+  /** Start of the current state. */
+  readonly since: WallMs;
   readonly incarnation: number;
   /** Versions of memberlist's protocol: minimum, maximum and current. */
   readonly protocol: readonly number[];
@@ -30,10 +31,10 @@ export interface KnownSpeaker {
   readonly node: string;
   readonly address: string;
   readonly state: "alive" | "dead" | "left";
-  /** Start of the current state, epoch ms. */
-  readonly since: number;
-  /** Time of the last heartbeat, epoch ms; undefined if there was none. */
-  readonly lastHeardAt?: number;
+  /** Start of the current state. */
+  readonly since: WallMs;
+  /** Time of the last heartbeat; undefined if there was none. */
+  readonly lastHeardAt?: WallMs;
   /** The source of the state. */
   readonly by: "ring" | "memberlist" | "pod";
   /** See {@link Members.isCapable}. */
@@ -46,8 +47,8 @@ export interface KnownSpeaker {
 
 interface RingVerdict {
   readonly state: KnownSpeaker["state"];
-  readonly since: number;
-  readonly lastHeardAt: number;
+  readonly since: WallMs;
+  readonly lastHeardAt: WallMs;
 }
 
 /**
@@ -77,11 +78,11 @@ export interface MembersOptions {
 export class Members {
   readonly #node: string;
   readonly #isDisabled: boolean;
-  readonly #pods = new Map<string, { address: string; isReady: boolean; since: number }>();
+  readonly #pods = new Map<string, { address: string; isReady: boolean; since: WallMs }>();
   readonly #verdicts = new Map<string, RingVerdict>();
   readonly #gossip = new Map<string, GossipMember>();
-  /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends, steady ms. */
-  readonly #awaited = new Map<string, number>();
+  /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends. */
+  readonly #awaited = new Map<string, SteadyMs>();
   /** The ring did not hear them in time. They are treated like MetalLB's speakers until it does. */
   readonly #outsideRing = new Set<string>();
   #isSettled = false;
@@ -97,7 +98,7 @@ export class Members {
   }
 
   /** Sets the speakers' current Pods. */
-  setPods(pods: Iterable<SpeakerPod>, now: number): void {
+  setPods(pods: Iterable<SpeakerPod>, now: WallMs): void {
     const present = new Set<string>();
     for (const pod of pods) {
       if (pod.nodeName === undefined || pod.podIP === undefined || pod.nodeName === this.#node) continue;
@@ -121,7 +122,7 @@ export class Members {
    * Applies a verdict of the ring of watchers. Returns true if the node was dead and is alive again: after a partition,
    * both sides may have announced its addresses.
    */
-  updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: number, at: number): boolean {
+  updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, at: WallMs): boolean {
     const before = this.get(node)?.state;
     this.#verdicts.set(node, { state, since: at, lastHeardAt });
     if (state !== "dead") this.#outsideRing.delete(node);
@@ -138,7 +139,7 @@ export class Members {
   /**
    * Call it after each update and at {@link nextDeadline}. Returns the speakers that are outside the ring from now on.
    */
-  review(steadyMs: number): string[] {
+  review(steadyMs: SteadyMs): string[] {
     for (const node of this.#awaited.keys()) if (!this.#isAwaited(node)) this.#awaited.delete(node);
     const found: string[] = [];
     for (const node of this.#gossip.keys()) {
@@ -155,8 +156,8 @@ export class Members {
     return found;
   }
 
-  /** Steady ms; Infinity for none. */
-  nextDeadline(): number {
+  /** Infinity for none. */
+  nextDeadline(): SteadyMs {
     return Math.min(...this.#awaited.values());
   }
 

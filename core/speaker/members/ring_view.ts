@@ -1,12 +1,17 @@
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KnownSpeaker } from "./members.ts";
 
 /**
  * The ring as shown to users. Its port counts as blocked if all speakers had time to send a heartbeat, others of ours
  * are alive, and most of them are not reached over the ring. If fewer are missing, the problem is on their side.
  */
-export function ringView(ring: RingState, members: readonly KnownSpeaker[], port: number): RingSummary {
+export function ringView(
+  ring: RingState<WallMs>,
+  members: readonly KnownSpeaker[],
+  port: number,
+): RingSummary {
   const { isSettled, watchers, targets, awareness, verdicts } = ring;
   const expected = members.filter(
     ({ state, by, gossip }) => state === "alive" && (by !== "memberlist" || gossip?.capability !== undefined),
@@ -33,7 +38,10 @@ export function ringView(ring: RingState, members: readonly KnownSpeaker[], port
 }
 
 /** The members, with the ring's round trips if it has them: these are measured on the thread that answers. */
-export function membersView(members: readonly KnownSpeaker[], ring: RingState | undefined): SpeakerMember[] {
+export function membersView(
+  members: readonly KnownSpeaker[],
+  ring: RingState<WallMs> | undefined,
+): SpeakerMember[] {
   const roundTrips = new Map(ring?.members.map(({ node, roundTripMs }) => [node, roundTripMs]));
   return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs }) => ({
     node,

@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Logger } from "../../logger.ts";
 import { type KubeClient, KubeError, type KubeObject } from "../../types.ts";
 import { LeaseElector } from "../lease_elector.ts";
@@ -28,14 +29,14 @@ export interface Faults {
 }
 
 interface Due {
-  readonly at: number;
+  readonly at: SteadyMs;
   readonly order: number;
   readonly run: () => void;
 }
 
 /** The true time, machines with different clocks, and one API server with one Lease. */
 export class LeaseSimulation {
-  now = 0;
+  now: SteadyMs = 0;
   isApiAway = false;
   writes = 0;
   /** The stored Lease. */
@@ -62,7 +63,7 @@ export class LeaseSimulation {
   }
 
   /** Runs until the end, event by event; `look` is called after each. */
-  async run(untilMs: number, look: () => void): Promise<void> {
+  async run(untilMs: SteadyMs, look: () => void): Promise<void> {
     for (;;) {
       let next: Due | undefined;
       for (const due of this.#agenda) {
@@ -131,7 +132,7 @@ export class Machine implements Clock {
   readonly #rate: number;
   readonly #offset: number;
   #wallOffset: number;
-  #pausedUntil = 0;
+  #pausedUntil: SteadyMs = 0;
   #isDead = false;
   #watchers: ((object: KubeObject) => void)[] = [];
 
@@ -154,11 +155,11 @@ export class Machine implements Clock {
     });
   }
 
-  now(): number {
+  now(): WallMs {
     return this.#wallOffset + this.simulation.now;
   }
 
-  steady(): number {
+  steady(): SteadyMs {
     return this.#offset + this.simulation.now * this.#rate;
   }
 

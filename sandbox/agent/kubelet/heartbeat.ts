@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import {
   type Clock,
   type KubeClient,
@@ -38,7 +39,7 @@ export async function keepHeartbeat(client: KubeClient, options: HeartbeatOption
   }
 }
 
-async function renewLease(client: KubeClient, node: string, nowMs: number): Promise<void> {
+async function renewLease(client: KubeClient, node: string, nowMs: WallMs): Promise<void> {
   // metav1.MicroTime.
   const renewTime = new Date(nowMs).toISOString().replace("Z", "000Z");
   const target = { name: node, namespace: nodeLeaseNamespace };
@@ -64,7 +65,7 @@ function leaseOf(node: string, renewTime: string): KubeObject {
   };
 }
 
-async function becomeReady(client: KubeClient, node: string, nowMs: number): Promise<void> {
+async function becomeReady(client: KubeClient, node: string, nowMs: WallMs): Promise<void> {
   const { status } = await client.get(resources.nodes, node);
   const { conditions } = (status ?? {}) as { conditions?: { type: string; status: string }[] };
   const ready = conditions?.find(({ type }) => type === "Ready")?.status;

@@ -1,4 +1,5 @@
 import { parsePrefix } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { createInformer, type KubeClient, KubeError, type Logger, resources, systemClock } from "#k8s/mod.ts";
 import { WorkQueue } from "../../workload/mod.ts";
 import { ipBatch, run } from "../host.ts";
@@ -24,7 +25,7 @@ interface SimulatedPod {
   readonly uid: string;
   readonly address: string;
   readonly servers: PodServers;
-  stopAtMs?: number;
+  stopAtMs?: WallMs;
 }
 
 /** A deleted pod serves for this long, or as long as its preStop hook sleeps. */

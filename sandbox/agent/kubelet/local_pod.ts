@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { formatAddress, type Prefix, parseAddress, prefixContains, prefixToRange } from "#core/net/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { list, type ObjectView, objectView, read, scalars } from "../../workload/mod.ts";
 
@@ -96,7 +97,7 @@ export function portsOf(pod: LocalPod): LocalPort[] {
 }
 
 /** RFC 3339 with whole seconds, as metav1.Time has it. */
-export function kubeTime(epochMs: number): string {
+export function kubeTime(epochMs: WallMs): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
@@ -106,7 +107,7 @@ export function kubeTime(epochMs: number): string {
  * Conditions keep their transition times while their status stays the same; conditions of other controllers
  * are not changed.
  */
-export function runningStatus(pod: LocalPod, podIP: string, hostIP: string, nowMs: number) {
+export function runningStatus(pod: LocalPod, podIP: string, hostIP: string, nowMs: WallMs) {
   const now = kubeTime(nowMs);
   const startTime = pod.startTime || now;
   const closedGate = pod.readinessGates.find(

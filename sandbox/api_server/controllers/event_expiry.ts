@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
 import { type ApiContext, deleteObject } from "../operations/mod.ts";
 import type { Stored } from "../store/mod.ts";
@@ -13,7 +14,7 @@ export function runEventExpiry(context: ApiContext, scheduler: Scheduler): () =>
   const kind = registry.find("", "v1", "events") as Kind;
   const events = store.collection("events");
   /** The last write of each event, oldest first: a rewritten one moves to the end. */
-  const writtenAt = new Map<string, { namespace: string; name: string; at: number }>();
+  const writtenAt = new Map<string, { namespace: string; name: string; at: WallMs }>();
   const written = ({ namespace, name }: Stored) => {
     const key = `${namespace}/${name}`;
     writtenAt.delete(key);

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Registry } from "../kinds/mod.ts";
 import type { ReviewKind } from "../reviews.ts";
 import { methodNotAllowed, noSuchPath } from "../status_error.ts";
@@ -14,9 +15,9 @@ const foreverMs = 365 * 24 * 3_600_000;
 export class Documents {
   readonly #discovery: Discovery;
   readonly #openApi: OpenApi;
-  readonly #now: () => number;
+  readonly #now: () => WallMs;
 
-  constructor(registry: Registry, reviews: readonly ReviewKind[], now: () => number) {
+  constructor(registry: Registry, reviews: readonly ReviewKind[], now: () => WallMs) {
     this.#discovery = new Discovery(registry, reviews);
     this.#openApi = new OpenApi(registry, reviews);
     this.#now = now;

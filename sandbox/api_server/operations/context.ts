@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Conversions } from "../crd/mod.ts";
 import type { Registry } from "../kinds/mod.ts";
 import type { RuleEvaluator } from "../schema/mod.ts";
@@ -10,7 +11,7 @@ export interface ApiContext {
   readonly registry: Registry;
   readonly hub: WatchHub;
   /** Milliseconds since the epoch. */
-  readonly now: () => number;
+  readonly now: () => WallMs;
   /** Calls the webhooks that convert custom objects between versions. */
   readonly conversions: Conversions;
   /** Evaluates `x-kubernetes-validations`. */
@@ -28,6 +29,6 @@ export interface WriteOptions {
 }
 
 /** Seconds since the epoch as metav1.Time writes them. */
-export function timestamp(now: number): string {
+export function timestamp(now: WallMs): string {
   return `${new Date(now).toISOString().slice(0, 19)}Z`;
 }

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
 import {
   type FieldSelector,
@@ -78,7 +79,7 @@ interface Snapshot {
   readonly items: readonly Stored[];
   readonly revision: number;
   readonly isNarrowed: boolean;
-  readonly takenAt: number;
+  readonly takenAt: WallMs;
 }
 
 /** The content of a continue token. */

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { StatusError } from "../status_error.ts";
 import type { ContainerLog, LogLine } from "./runtime.ts";
 
@@ -47,11 +48,11 @@ export interface LogOptions {
   readonly tailLines: number | undefined;
   readonly limitBytes: number | undefined;
   /** Milliseconds since the epoch. */
-  readonly sinceMs: number | undefined;
+  readonly sinceMs: WallMs | undefined;
 }
 
 /** Checked as in core/validation (ValidatePodLogOptions). */
-export function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
+export function logOptions(query: URLSearchParams, nowMs: WallMs): LogOptions {
   const tailLines = whole(query, "tailLines", 0);
   const limitBytes = whole(query, "limitBytes", 1);
   const sinceSeconds = whole(query, "sinceSeconds", 1);

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { record, records, text } from "../object.ts";
 import { badRequest, methodNotAllowed, StatusError } from "../status_error.ts";
 import type { Stored } from "../store/mod.ts";
@@ -24,9 +25,9 @@ export function isPodStream(subresource: string | undefined): subresource is Str
 /** Answers `pods/log`, and turns `pods/exec`, `pods/attach` and `pods/portforward` into WebSockets. */
 export class PodStreams {
   readonly #runtime: PodRuntime;
-  readonly #now: () => number;
+  readonly #now: () => WallMs;
 
-  constructor(runtime: PodRuntime, now: () => number) {
+  constructor(runtime: PodRuntime, now: () => WallMs) {
     this.#runtime = runtime;
     this.#now = now;
   }

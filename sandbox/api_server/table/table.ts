@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import { isRecord, type KubeObject } from "../object.ts";
 import { parseJsonPath } from "./json_path.ts";
 
@@ -41,7 +42,7 @@ function definition({ name, type, format = "", description, priority = 0 }: Colu
 /** Context for cells. */
 export interface CellContext {
   /** Milliseconds since the epoch, for ages. */
-  readonly now: number;
+  readonly now: WallMs;
 }
 
 /** A column of `kubectl get`, as the server describes and fills it (meta/v1 TableColumnDefinition). */
@@ -88,7 +89,7 @@ export function printerColumn(declared: PrinterColumn): Column {
 }
 
 /** A value that does not fit its column leaves the cell empty; text columns show lists and objects as JSON. */
-function cell(type: Column["type"], value: unknown, now: number): unknown {
+function cell(type: Column["type"], value: unknown, now: WallMs): unknown {
   if (value === undefined || value === null) return null;
   if (type === "date") return typeof value === "string" ? ageOf(value, now) : null;
   if (type === "string") {
@@ -120,7 +121,7 @@ export function humanDuration(milliseconds: number): string {
 }
 
 /** How long ago an RFC 3339 time was; `<unknown>` for an absent one. */
-export function ageOf(time: unknown, now: number): string {
+export function ageOf(time: unknown, now: WallMs): string {
   if (typeof time !== "string" || time === "") return "<unknown>";
   const then = Date.parse(time);
   return Number.isNaN(then) ? "<invalid>" : humanDuration(now - then);

@@ -1,3 +1,4 @@
+import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 import { type ApiServer, createApiServer } from "../api.ts";
 import type { Scheduler } from "../watch/watch_hub.ts";
@@ -156,7 +157,7 @@ interface Timer {
 
 /** Timers that tests fire. */
 export class ManualScheduler implements Scheduler {
-  nowMs = 0;
+  nowMs: WallMs = 0;
   readonly timers = new Set<Timer>();
   after(delayMs: number, callback: () => void) {
     return this.#add({ dueMs: this.nowMs + delayMs, callback });

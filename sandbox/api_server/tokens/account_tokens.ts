@@ -7,6 +7,7 @@ import {
   sign,
   verify,
 } from "node:crypto";
+import type { WallMs } from "#core/time/mod.ts";
 import { isRecord, record, text } from "../object.ts";
 import type { DataFile, Store, Stored } from "../store/mod.ts";
 import type { User } from "../users.ts";
@@ -44,12 +45,12 @@ interface Reference {
 /** Makes tokens of ServiceAccounts, and finds the user of a token. */
 export class AccountTokens {
   readonly #store: Store;
-  readonly #now: () => number;
+  readonly #now: () => WallMs;
   readonly #makeKey: () => SigningKey;
   #key: SigningKey | undefined;
 
   /** `now` in milliseconds since the epoch; `key` is called for the first token. */
-  constructor({ store, now, key }: { store: Store; now: () => number; key: () => SigningKey }) {
+  constructor({ store, now, key }: { store: Store; now: () => WallMs; key: () => SigningKey }) {
     this.#store = store;
     this.#now = now;
     this.#makeKey = key;
@@ -57,7 +58,7 @@ export class AccountTokens {
 
   issue({ account, audiences, expirationSeconds, bound }: IssuedToken): {
     token: string;
-    expiresAtMs: number;
+    expiresAtMs: WallMs;
   } {
     const { namespace, name } = account;
     const issuedAt = Math.floor(this.#now() / 1_000);

@@ -7,6 +7,7 @@
  */
 
 import type { MapCell } from "#core/report/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { servicePath } from "../paths.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
@@ -147,7 +148,7 @@ function fullName({ namespace, name }: { namespace: string; name: string }): str
   return `${namespace}/${name}`;
 }
 
-function utcText(at: number): string {
+function utcText(at: WallMs): string {
   return `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }
 

@@ -10,6 +10,7 @@ import {
 } from "#core/bfd/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, type Family, type Mac, macToBytes } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type Datagram,
   DatagramSocket,
@@ -39,7 +40,7 @@ export class Echo {
     return [...this.#open.values()];
   }
 
-  setLinks(links: readonly Link[], now: number): void {
+  setLinks(links: readonly Link[], now: SteadyMs): void {
     this.#links = new Map(links.map((link) => [link.index, link]));
     for (const open of [...this.#open.values()]) {
       const link = this.#links.get(open.index);
@@ -49,7 +50,7 @@ export class Echo {
   }
 
   /** The peer sent a control packet, which shows the link and addresses to use. */
-  peerSeen(session: DrivenSession, { interfaceIndex, source, destination }: Datagram, now: number): void {
+  peerSeen(session: DrivenSession, { interfaceIndex, source, destination }: Datagram, now: SteadyMs): void {
     const before = this.#linkOf.get(session);
     if (before && before.index !== interfaceIndex) this.forget(session, now);
     const link = this.#linkTo(interfaceIndex, source.length === 4 ? "ipv4" : "ipv6", now);
@@ -63,7 +64,7 @@ export class Echo {
   }
 
   /** The session ended, or no longer uses Echo. */
-  forget(session: DrivenSession, now: number): void {
+  forget(session: DrivenSession, now: SteadyMs): void {
     const link = this.#linkOf.get(session);
     if (!link) return;
     this.#linkOf.delete(session);
@@ -77,7 +78,7 @@ export class Echo {
     this.#open.clear();
   }
 
-  #linkTo(index: number, family: "ipv4" | "ipv6", now: number): EchoLink | undefined {
+  #linkTo(index: number, family: "ipv4" | "ipv6", now: SteadyMs): EchoLink | undefined {
     const key = `${index} ${family}`;
     const open = this.#open.get(key);
     const link = this.#links.get(index);
@@ -94,7 +95,7 @@ export class Echo {
     }
   }
 
-  #close(link: EchoLink, now: number): void {
+  #close(link: EchoLink, now: SteadyMs): void {
     if (!this.#open.delete(`${link.index} ${link.family}`)) return;
     link.close();
     this.#changed();
@@ -126,7 +127,7 @@ export class EchoLink implements Source {
   readonly family: Family;
   readonly #socket: PacketSocket;
   readonly #users = new Map<DrivenSession, EchoUser>();
-  readonly #gone: (link: EchoLink, now: number) => void;
+  readonly #gone: (link: EchoLink, now: SteadyMs) => void;
   readonly #block = new MemoryBlock(4_096);
   readonly #received = this.#block.carve(2_048);
   readonly #sent = this.#block.carve(frameBytesMax);
@@ -136,7 +137,7 @@ export class EchoLink implements Source {
   constructor(
     link: { name: string; index: number; mac: Mac },
     family: Family,
-    gone: (link: EchoLink, now: number) => void,
+    gone: (link: EchoLink, now: SteadyMs) => void,
   ) {
     this.index = link.index;
     this.family = family;
@@ -185,7 +186,7 @@ export class EchoLink implements Source {
     return this.#socket.send(this.#sent, frame.length) === 0;
   }
 
-  serve(now: number): void {
+  serve(now: SteadyMs): void {
     for (let count = 0; count < turnBudget; count++) {
       const length = this.#socket.receive(this.#received);
       if (length < 0) this.#gone(this, now);
@@ -200,7 +201,7 @@ export class EchoLink implements Source {
     this.#socket.close();
   }
 
-  #cameBack({ payload, ttl }: SeenFrame, now: number): void {
+  #cameBack({ payload, ttl }: SeenFrame, now: SteadyMs): void {
     const echo = decodeEchoPacket(payload);
     if (!echo || ttl < leastTtl) return;
     for (const session of this.#users.keys()) {
@@ -211,7 +212,7 @@ export class EchoLink implements Source {
   }
 
   /** Learns the sender's MAC from a control packet. */
-  #learn({ source, sourceMac }: SeenFrame, now: number): void {
+  #learn({ source, sourceMac }: SeenFrame, now: SteadyMs): void {
     for (const [session, user] of this.#users) {
       if (Buffer.compare(user.peerAddress, source) !== 0) continue;
       if (user.peerMac && Buffer.compare(user.peerMac, sourceMac) === 0) continue;
@@ -251,7 +252,7 @@ export class EchoMirror implements Source {
   static open(
     isPeer: (datagram: Datagram) => boolean,
     problems: Problems,
-    now: number,
+    now: SteadyMs,
   ): EchoMirror | undefined {
     try {
       return new EchoMirror(isPeer);

@@ -8,6 +8,7 @@ import {
   transmitInterval,
 } from "#core/bfd/mod.ts";
 import type { BfdSessionStatus } from "#core/speaker/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { DrivenSession } from "./session.ts";
 
 /** For counters and intervals; a change of state is reported at once. */
@@ -20,7 +21,7 @@ export class BfdReports {
   readonly #clock: TimeSource;
   readonly #report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void;
   readonly #changed = new Set<DrivenSession>();
-  #dueAt = -Infinity;
+  #dueAt: SteadyMs = -Infinity;
 
   constructor(clock: TimeSource, report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void) {
     this.#clock = clock;
@@ -36,11 +37,11 @@ export class BfdReports {
     this.#changed.delete(session);
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#changed.size > 0 ? this.#dueAt : Infinity;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
     this.#dueAt = now + Math.max(countersIntervalMs, this.#changed.size * intervalPerSessionMs);
     this.#send([...this.#changed]);
@@ -81,7 +82,7 @@ export class BfdReports {
     };
   }
 
-  #toEpoch(monotonicMs: number): number {
+  #toEpoch(monotonicMs: SteadyMs): WallMs {
     return Math.round(this.#clock.now() - (this.#clock.steady() - monotonicMs));
   }
 }

@@ -19,13 +19,14 @@ import {
 } from "#core/bfd/mod.ts";
 import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdCounters, BfdSessionSettings } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { isForwarding } from "#io/mod.ts";
 import type { Sender } from "./sockets.ts";
 
 /** At 50 ms, three ticks lie within the jitter. */
 export const tickMs = 4;
 
-const contextAt = (now: number): BfdContext => ({ now, random: Math.random, tickMs });
+const contextAt = (now: SteadyMs): BfdContext => ({ now, random: Math.random, tickMs });
 
 /** What a session needs from its driver. */
 export interface BfdSessionOwner {
@@ -53,14 +54,13 @@ export class DrivenSession {
   readonly localBytes: Uint8Array | undefined;
   /** Identifies this session's Echo packets. */
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
-  /** Times of the monotonic clock. */
-  lastDown: { at: number; why: string } | undefined;
-  lastDiscard: { at: number; why: DiscardReason } | undefined;
+  lastDown: { at: SteadyMs; why: string } | undefined;
+  lastDiscard: { at: SteadyMs; why: DiscardReason } | undefined;
   settings: BfdSessionSettings;
   readonly #sender: Sender;
   readonly #owner: BfdSessionOwner;
   #session: BfdSession;
-  #deadline = Infinity;
+  #deadline: SteadyMs = Infinity;
 
   constructor(
     settings: BfdSessionSettings,
@@ -68,7 +68,7 @@ export class DrivenSession {
     localDiscr: number,
     sender: Sender,
     owner: BfdSessionOwner,
-    now: number,
+    now: SteadyMs,
   ) {
     this.settings = settings;
     this.localDiscr = localDiscr;
@@ -93,31 +93,31 @@ export class DrivenSession {
     return this.#sender.problem;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#deadline;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.#carryOut(tick(this.#session, contextAt(now)), now);
   }
 
-  receive(packet: ControlPacket, now: number): void {
+  receive(packet: ControlPacket, now: SteadyMs): void {
     this.counters.controlIn++;
     this.apply({ type: "packet", packet }, now);
   }
 
-  discarded(why: DiscardReason, now: number): void {
+  discarded(why: DiscardReason, now: SteadyMs): void {
     this.counters.discarded++;
     this.lastDiscard = { at: now, why };
     this.#owner.changed(this, false);
   }
 
-  apply(event: SessionEvent, now: number): void {
+  apply(event: SessionEvent, now: SteadyMs): void {
     this.#carryOut(transition(this.#session, event, contextAt(now)), now);
   }
 
   /** Sends AdminDown, so that the peer does not see a failure; returns until when to repeat it (RFC 5880 §6.8.16). */
-  leave(now: number): number {
+  leave(now: SteadyMs): number {
     this.apply({ type: "disable" }, now);
     return now + toMs(remoteDetectionTime(this.#session));
   }
@@ -126,7 +126,7 @@ export class DrivenSession {
     this.#sender.close();
   }
 
-  #carryOut([session, actions]: BfdStep, now: number): void {
+  #carryOut([session, actions]: BfdStep, now: SteadyMs): void {
     const before = this.#session;
     this.#session = session;
     this.#deadline = nextDeadline(session);
@@ -135,7 +135,7 @@ export class DrivenSession {
     if (isUrgent || before !== session) this.#owner.changed(this, isUrgent);
   }
 
-  #perform(action: SessionAction, now: number): void {
+  #perform(action: SessionAction, now: SteadyMs): void {
     if (action.type === "send") {
       if (this.#sender.send(encodeControlPacket(action.packet), now)) this.counters.controlOut++;
     } else if (action.type === "sendEcho") {

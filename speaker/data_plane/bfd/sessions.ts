@@ -3,6 +3,7 @@ import { receiveControlPacket } from "#core/bfd/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Datagram } from "#io/mod.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
@@ -37,7 +38,7 @@ export class BfdSessions implements Timed {
   /** No session has an earlier deadline. */
   #nearest = Infinity;
   /** When the sockets are read next; Infinity while they wake the thread. */
-  #readAt = Infinity;
+  #readAt: SteadyMs = Infinity;
   #strangersAfter = -Infinity;
 
   /** `changed` is called when the set of sources changes. */
@@ -67,7 +68,7 @@ export class BfdSessions implements Timed {
    * Sets all sessions. A session whose intervals change stays up and negotiates them (RFC 5880 §6.8.3); a changed path
    * makes a new session.
    */
-  set(wanted: readonly BfdSessionSettings[], now: number): void {
+  set(wanted: readonly BfdSessionSettings[], now: SteadyMs): void {
     const before = new Set(this.#book.all());
     for (const settings of wanted) {
       const address = parseAddress(settings.address);
@@ -92,12 +93,12 @@ export class BfdSessions implements Timed {
     this.#nearest = now;
   }
 
-  setLinks(links: readonly Link[], now: number): void {
+  setLinks(links: readonly Link[], now: SteadyMs): void {
     this.#echo.setLinks(links, now);
     this.#nearest = now;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(
       this.#nearest,
       this.#readAt,
@@ -106,7 +107,7 @@ export class BfdSessions implements Timed {
     );
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.#readAt !== Infinity) {
       this.#readAt = (Math.floor(now / tickMs) + 1) * tickMs;
       for (const receiver of this.#receivers.sources()) receiver.serve(now);
@@ -122,7 +123,7 @@ export class BfdSessions implements Timed {
   }
 
   /** Sends AdminDown to all peers, so that their BGP does not see a failure. */
-  leave(now: number): void {
+  leave(now: SteadyMs): void {
     for (const session of this.#book.all()) this.#remove(session, now);
     this.#nearest = now;
   }
@@ -134,7 +135,7 @@ export class BfdSessions implements Timed {
     this.#mirror?.close();
   }
 
-  #add(settings: BfdSessionSettings, address: IpAddress, now: number): void {
+  #add(settings: BfdSessionSettings, address: IpAddress, now: SteadyMs): void {
     // Two sessions with the same peer, one of them AdminDown, would contradict each other.
     for (const left of [...this.#leaving.keys()]) if (left.settings.key === settings.key) this.#forget(left);
     const sender = new Sender(settings, address);
@@ -157,20 +158,20 @@ export class BfdSessions implements Timed {
     this.#reports.changed(session, true);
   }
 
-  #adapt(session: DrivenSession, settings: BfdSessionSettings, address: IpAddress, now: number): void {
+  #adapt(session: DrivenSession, settings: BfdSessionSettings, address: IpAddress, now: SteadyMs): void {
     session.settings = settings;
     session.apply({ type: "parameters", parameters: sessionParameters(settings, address) }, now);
     if (!sendsEcho(settings, address)) this.#echo.forget(session, now);
   }
 
-  #remove(session: DrivenSession, now: number): void {
+  #remove(session: DrivenSession, now: SteadyMs): void {
     this.#book.retire(session);
     this.#echo.forget(session, now);
     this.#leaving.set(session, session.leave(now));
     this.#reports.forget(session);
   }
 
-  #openPorts(now: number): void {
+  #openPorts(now: SteadyMs): void {
     const sessions = [...this.#book.all()];
     const kinds = sessions.map(({ settings: { address, isMultihop, vrf = "" } }) => {
       const family = address.includes(":") ? ("ipv6" as const) : ("ipv4" as const);
@@ -194,7 +195,7 @@ export class BfdSessions implements Timed {
     return session !== undefined && session.session.parameters.requiredMinEchoRxIntervalMs > 0;
   }
 
-  #receive({ kind, portMinimumTtl }: Receiver, datagram: Datagram, now: number): boolean {
+  #receive({ kind, portMinimumTtl }: Receiver, datagram: Datagram, now: SteadyMs): boolean {
     const { payload, ttl } = datagram;
     const received = receiveControlPacket<DrivenSession>(
       { payload, ttl, portMinimumTtl },
@@ -217,7 +218,7 @@ export class BfdSessions implements Timed {
     return false;
   }
 
-  #strange({ source }: Datagram, why: string, now: number): void {
+  #strange({ source }: Datagram, why: string, now: SteadyMs): void {
     if (now < this.#strangersAfter) return;
     this.#strangersAfter = now + strangersIntervalMs;
     const address = addressFromBytes(source);
@@ -225,7 +226,7 @@ export class BfdSessions implements Timed {
     this.#problems.report(`BFD packets from ${from} are dropped: ${why}`, now);
   }
 
-  #expireSessions(now: number): void {
+  #expireSessions(now: SteadyMs): void {
     this.#nearest = Infinity;
     for (const session of this.#book.all()) this.#expireOne(session, now);
     for (const [session, until] of this.#leaving) {
@@ -240,7 +241,7 @@ export class BfdSessions implements Timed {
     session.close();
   }
 
-  #expireOne(session: DrivenSession, now: number): void {
+  #expireOne(session: DrivenSession, now: SteadyMs): void {
     if (session.nextDeadline() <= now) session.tick(now);
     this.#nearest = Math.min(this.#nearest, session.nextDeadline());
   }

@@ -1,6 +1,7 @@
 import { bfdPorts, singleHopTtl, sourcePorts, yourDiscriminatorAt } from "#core/bfd/mod.ts";
 import { type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type Datagram,
   DatagramSocket,
@@ -25,7 +26,7 @@ export interface ReceiverKind {
 
 export interface ReceiversUser {
   /** Returns false if the datagram was discarded. */
-  received(receiver: Receiver, datagram: Datagram, now: number): boolean;
+  received(receiver: Receiver, datagram: Datagram, now: SteadyMs): boolean;
   /** The local discriminators of all sessions. */
   discriminators(): number[];
   /** The set of sockets changed. */
@@ -72,7 +73,7 @@ export class Receiver implements Source {
     return this.#socket.fd;
   }
 
-  serve(now: number): void {
+  serve(now: SteadyMs): void {
     for (let count = 0; count < turnBudget; count++) {
       const datagram = this.#socket.receive();
       if (!datagram) return;
@@ -91,7 +92,7 @@ export class Receivers {
   readonly #user: ReceiversUser;
   #open = new Map<string, Receiver>();
   #wanted: readonly ReceiverKind[] = [];
-  #retryAt = Infinity;
+  #retryAt: SteadyMs = Infinity;
 
   constructor(problems: Problems, user: ReceiversUser) {
     this.#problems = problems;
@@ -102,7 +103,7 @@ export class Receivers {
     return [...this.#open.values()];
   }
 
-  want(kinds: readonly ReceiverKind[], now: number): void {
+  want(kinds: readonly ReceiverKind[], now: SteadyMs): void {
     this.#wanted = kinds;
     const before = this.#open;
     this.#open = new Map();
@@ -119,14 +120,14 @@ export class Receivers {
     this.#user.changed();
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     let nearest = this.#retryAt;
     if (this.#open.size > 0)
       for (const { guard } of this.#open.values()) nearest = Math.min(nearest, guard.nextDeadline());
     return nearest;
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const { guard } of this.#open.values()) guard.tick(now);
     if (this.#retryAt <= now) this.want(this.#wanted, now);
   }
@@ -136,7 +137,7 @@ export class Receivers {
     this.#open.clear();
   }
 
-  #tryOpen(kind: ReceiverKind, now: number): Receiver | undefined {
+  #tryOpen(kind: ReceiverKind, now: SteadyMs): Receiver | undefined {
     try {
       return new Receiver(kind, this.#problems, this.#user);
     } catch (error) {
@@ -177,7 +178,7 @@ export class Sender {
   }
 
   /** Returns true if the kernel accepted the packet. */
-  send(packet: Uint8Array, now: number): boolean {
+  send(packet: Uint8Array, now: SteadyMs): boolean {
     if (!this.#open && now >= this.#openAfter) this.#begin(now);
     if (!this.#open) return false;
     scratch.bytes.set(packet);
@@ -192,7 +193,7 @@ export class Sender {
     this.#open = undefined;
   }
 
-  #begin(now: number): void {
+  #begin(now: SteadyMs): void {
     const { localAddress, address } = this.#settings;
     this.#problem = undefined;
     try {
@@ -234,7 +235,7 @@ export class Sender {
     return { socket, to: { address: this.#address, port: this.#port, ...scope } };
   }
 
-  #fail(problem: string, now: number): void {
+  #fail(problem: string, now: SteadyMs): void {
     this.close();
     this.#problem = problem;
     this.#openAfter = now + reopenMs;

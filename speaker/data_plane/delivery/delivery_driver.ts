@@ -9,6 +9,7 @@ import {
 } from "#core/delivery/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Facts } from "../facts.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
@@ -21,7 +22,7 @@ export interface DeliveryDependencies {
   readonly problems: Problems;
   report(event: DataPlaneEvent): void;
   socketsChanged(): void;
-  now(): number;
+  now(): SteadyMs;
 }
 
 /** Connects `core/delivery` to the worker's loop: checks of this node, and checks for other nodes. */
@@ -50,12 +51,12 @@ export class DeliveryDriver implements Timed {
     return isIdle ? this.options.heartbeatIntervalMs : 0;
   }
 
-  setSample(checks: readonly ServiceCheck[], now: number): void {
+  setSample(checks: readonly ServiceCheck[], now: SteadyMs): void {
     this.#check.set(checks, now);
     this.#reportState(now);
   }
 
-  receive(node: string, message: DeliveryMessage, now: number): void {
+  receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     if (message.kind === "result") this.#check.result(number, message.tallies, now);
     else if (message.kind === "check")
@@ -64,16 +65,16 @@ export class DeliveryDriver implements Timed {
       );
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(this.sender.nextDeadline(), this.#check.nextDeadline());
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     this.sender.tick(now);
     if (this.#check.nextDeadline() <= now) this.#checkOwn(now);
   }
 
-  #checkOwn(now: number): void {
+  #checkOwn(now: SteadyMs): void {
     for (const { id, by, tries } of this.#check.tick(now)) {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);
       else this.sender.run(tries, now, (tallies, at) => this.#check.result(id, tallies, at));
@@ -81,7 +82,7 @@ export class DeliveryDriver implements Timed {
     this.#reportState(now);
   }
 
-  #reportState(now: number): void {
+  #reportState(now: SteadyMs): void {
     const { state } = this.#check;
     const before = this.#reported;
     this.#reported = state;
@@ -92,7 +93,7 @@ export class DeliveryDriver implements Timed {
     this.dependencies.report({ type: "delivery", state });
   }
 
-  #send(node: string, message: DeliveryMessage, now: number): void {
+  #send(node: string, message: DeliveryMessage, now: SteadyMs): void {
     this.dependencies.messenger.send(node, deliveryTopic, encodeDelivery(message), now);
   }
 }

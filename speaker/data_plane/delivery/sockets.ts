@@ -18,6 +18,7 @@ import {
   parseAddress,
   prefixContains,
 } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   everyEtherType,
   MemoryBlock,
@@ -37,7 +38,7 @@ const loopbackIndex = 1;
 const turnBudget = 64;
 
 export interface SocketsUser {
-  receive(segment: Segment, now: number): void;
+  receive(segment: Segment, now: SteadyMs): void;
   /** The set of file descriptors changed. */
   changed(): void;
 }
@@ -67,13 +68,13 @@ export class DeliverySockets implements SenderLinks {
   constructor(
     private readonly user: SocketsUser,
     private readonly problems: Problems,
-    private readonly now: () => number,
+    private readonly now: () => SteadyMs,
   ) {}
 
   sources(): Source[] {
     return Array.from(this.#sockets.values(), (listener) => ({
       fd: listener.socket.fd,
-      serve: (now: number) => this.#serve(listener, now),
+      serve: (now: SteadyMs) => this.#serve(listener, now),
     }));
   }
 
@@ -152,7 +153,7 @@ export class DeliverySockets implements SenderLinks {
     return tcpReplyFilter(index, ports, isTunnel);
   }
 
-  #serve({ socket, isTunnel }: Listener, now: number): void {
+  #serve({ socket, isTunnel }: Listener, now: SteadyMs): void {
     for (let count = 0; count < turnBudget; count++) {
       const length = socket.receive(this.#received);
       if (length <= 0) return;

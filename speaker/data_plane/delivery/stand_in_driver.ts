@@ -12,6 +12,7 @@ import {
 } from "#core/delivery/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { Facts } from "../facts.ts";
 import type { Timed } from "../loop.ts";
 import type { Ports } from "../ports.ts";
@@ -26,7 +27,7 @@ export interface StandInDependencies {
   readonly ports: Ports;
   readonly problems: Problems;
   /** The last sign of life of a speaker; Infinity if this one does not watch it. */
-  heardAt(node: string): number;
+  heardAt(node: string): SteadyMs;
 }
 
 /** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
@@ -34,9 +35,9 @@ export class StandInDriver implements Timed {
   readonly #answers: TestAnswers;
   readonly #requests: AdvanceRequests;
   /** What this speaker has asked for in advance. */
-  #own: { request: StandInRequest; repeatAt: number } | undefined;
+  #own: { request: StandInRequest; repeatAt: SteadyMs } | undefined;
   #standIn: StandIn | undefined;
-  #search: { search: StandInSearch; done: (now: number) => void } | undefined;
+  #search: { search: StandInSearch; done: (now: SteadyMs) => void } | undefined;
   #isLeaving = false;
   /** By live speaker: the node that it stands in for. */
   readonly #standIns = new Map<string, string | undefined>();
@@ -59,7 +60,7 @@ export class StandInDriver implements Timed {
     return this.#standIns.values().some((absent) => absent === node);
   }
 
-  end(now: number): void {
+  end(now: SteadyMs): void {
     if (this.#standIn?.isDropped)
       this.dependencies.problems.report(
         `Cannot stand in for node ${this.#standIn.request.node}: answers with its MAC do not arrive. Does the switch inspect ARP or NDP?`,
@@ -70,7 +71,7 @@ export class StandInDriver implements Timed {
   }
 
   /** Replaces the earlier request. */
-  askInAdvance(request: StandInRequest | undefined, now: number): void {
+  askInAdvance(request: StandInRequest | undefined, now: SteadyMs): void {
     const earlier = this.#own?.request.node;
     if (earlier !== undefined && earlier !== request?.node)
       this.#ask("in-advance", { node: earlier, targets: [], limitMs: 0 }, now);
@@ -79,14 +80,14 @@ export class StandInDriver implements Timed {
   }
 
   /** Looks for a stand-in, and calls back when it is time for the goodbye. */
-  leave(request: StandInRequest | undefined, now: number, done: (now: number) => void): void {
+  leave(request: StandInRequest | undefined, now: SteadyMs, done: (now: SteadyMs) => void): void {
     this.#isLeaving = true;
     if (request) this.#search = { search: new StandInSearch(request, now), done };
     else done(now);
   }
 
   /** Follows what the ring reports about the other speakers. */
-  observe(event: DataPlaneEvent, now: number): void {
+  observe(event: DataPlaneEvent, now: SteadyMs): void {
     if (event.type === "facts") {
       const facts = decodeSpeakerFacts(event.facts);
       const absent = typeof facts === "string" ? undefined : facts.standsInFor;
@@ -107,11 +108,11 @@ export class StandInDriver implements Timed {
     }
   }
 
-  receive(node: string, message: DeliveryMessage, now: number): void {
+  receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     const standIn = this.#standIn;
     if (message.kind === "listen") {
-      const heard = (at: number): void => this.#send(node, { kind: "heard", number }, at);
+      const heard = (at: SteadyMs): void => this.#send(node, { kind: "heard", number }, at);
       if (this.#answers.listenFor(message.frame, now, heard))
         this.#send(node, { kind: "listening", number }, now);
     } else if (message.kind === "stand-in" || message.kind === "in-advance") {
@@ -129,7 +130,7 @@ export class StandInDriver implements Timed {
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return Math.min(
       this.#requests.nextDeadline(),
       this.#own?.repeatAt ?? Infinity,
@@ -138,7 +139,7 @@ export class StandInDriver implements Timed {
     );
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     for (const request of this.#requests.takeSilent(now)) this.#begin(request, "silent", now);
     if (this.#own && this.#own.repeatAt <= now) this.askInAdvance(this.#own.request, now);
     if (this.#standIn && this.#standIn.nextDeadline() <= now) this.#checkAbsent(this.#standIn, now);
@@ -151,17 +152,21 @@ export class StandInDriver implements Timed {
     }
   }
 
-  #ask(kind: "stand-in" | "in-advance", { node, targets, limitMs, test }: StandInRequest, now: number): void {
+  #ask(
+    kind: "stand-in" | "in-advance",
+    { node, targets, limitMs, test }: StandInRequest,
+    now: SteadyMs,
+  ): void {
     const tries = targets.map((target) => ({ target, syns: 1, acks: 0 }));
     this.#send(node, { kind, number: limitMs, tries, test }, now);
   }
 
-  #begin(request: StandInRequest, cause: "asked" | "silent", now: number): void {
+  #begin(request: StandInRequest, cause: "asked" | "silent", now: SteadyMs): void {
     if (!this.#isLeaving)
       this.#standIn ??= new StandIn(request, this.options.heartbeatIntervalMs, now, cause);
   }
 
-  #checkAbsent(standIn: StandIn, now: number): void {
+  #checkAbsent(standIn: StandIn, now: SteadyMs): void {
     if (standIn.tick(now) === "over") {
       this.end(now);
       return;
@@ -178,7 +183,7 @@ export class StandInDriver implements Timed {
       });
   }
 
-  #askWitness({ request: { test }, untested }: StandIn, now: number): void {
+  #askWitness({ request: { test }, untested }: StandIn, now: SteadyMs): void {
     for (const number of untested) {
       const answer = test?.answers[number];
       const frame = answer && this.#answers.frameOf(answer);
@@ -186,11 +191,11 @@ export class StandInDriver implements Timed {
     }
   }
 
-  #publish({ isAccepted, request }: StandIn, now: number): void {
+  #publish({ isAccepted, request }: StandIn, now: SteadyMs): void {
     if (isAccepted) this.dependencies.facts.set({ standsInFor: request.node }, now);
   }
 
-  #send(node: string, message: DeliveryMessage, now: number): void {
+  #send(node: string, message: DeliveryMessage, now: SteadyMs): void {
     this.dependencies.messenger.send(node, deliveryTopic, encodeDelivery(message), now);
   }
 }

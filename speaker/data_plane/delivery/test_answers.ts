@@ -1,6 +1,7 @@
 import type { TestAnswer } from "#core/delivery/mod.ts";
 import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { MemoryBlock, SystemError } from "#io/mod.ts";
 import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
@@ -13,8 +14,8 @@ const awaitedMax = 64;
 
 interface Awaited {
   readonly frame: Uint8Array;
-  readonly until: number;
-  heard(now: number): void;
+  readonly until: SteadyMs;
+  heard(now: SteadyMs): void;
 }
 
 /** Sends a stand-in's test answers, and listens for those of other speakers, on the responder's sockets. */
@@ -41,7 +42,7 @@ export class TestAnswers {
   }
 
   /** Calls back if the frame arrives soon, and unchanged. False if this node cannot receive it. */
-  listenFor(frame: Uint8Array, now: number, heard: Awaited["heard"]): boolean {
+  listenFor(frame: Uint8Array, now: SteadyMs, heard: Awaited["heard"]): boolean {
     // VLANs of one interface have the same MAC.
     const ports = this.ports.all.filter(
       ({ mac, protocol }) => frame.length === protocol.frameBytes && sameMacBytes(frame, 0, mac, 0),
@@ -61,7 +62,7 @@ export class TestAnswers {
     return ports.length > 0;
   }
 
-  #receive(received: Uint8Array, now: number): void {
+  #receive(received: Uint8Array, now: SteadyMs): void {
     for (const { frame, until, heard } of this.#awaited)
       if (now < until && frame.every((byte, at) => byte === received[at])) heard(now);
   }

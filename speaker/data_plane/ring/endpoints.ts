@@ -1,4 +1,5 @@
 import type { HeartbeatPeer } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { type UdpDestination, udpDestination } from "#io/mod.ts";
 import type { Problems } from "../problems.ts";
 
@@ -16,7 +17,7 @@ export class Endpoints {
   }
 
   /** Replaces all endpoints; returns the nodes whose address changed. */
-  set(peers: readonly HeartbeatPeer[], now: number): Set<string> {
+  set(peers: readonly HeartbeatPeer[], now: SteadyMs): Set<string> {
     const known = this.#peers;
     const moved = new Set<string>();
     this.#peers = new Map();

@@ -22,6 +22,7 @@ import {
   sameAddress,
 } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { arpFilter, errnoName, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
@@ -156,20 +157,20 @@ interface Open {
  */
 export class GatewayWitness implements Timed {
   readonly #problems: Problems;
-  readonly #answer: (answer: WitnessAnswer, now: number) => void;
+  readonly #answer: (answer: WitnessAnswer, now: SteadyMs) => void;
   readonly #gateways: () => readonly string[];
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(frameBytesMax);
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
-  #endsAt = Infinity;
-  #lookAt = Infinity;
-  #repeatAt = Infinity;
+  #endsAt: SteadyMs = Infinity;
+  #lookAt: SteadyMs = Infinity;
+  #repeatAt: SteadyMs = Infinity;
 
   constructor(
     problems: Problems,
-    answer: (answer: WitnessAnswer, now: number) => void,
+    answer: (answer: WitnessAnswer, now: SteadyMs) => void,
     gateways: () => readonly string[],
   ) {
     this.#problems = problems;
@@ -181,7 +182,7 @@ export class GatewayWitness implements Timed {
     this.#links = links;
   }
 
-  ask(now: number): void {
+  ask(now: SteadyMs): void {
     if (this.#open.length > 0) return;
     const gateways = this.#gateways();
     if (gateways.length === 0) {
@@ -198,11 +199,11 @@ export class GatewayWitness implements Timed {
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#open.length === 0 ? Infinity : Math.min(this.#lookAt, this.#endsAt);
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.#open.some(({ question, socket }) => this.#isAnswered(question, socket)))
       this.#end("confirms", now);
     else if (now >= this.#endsAt) this.#end("silent", now);
@@ -215,7 +216,7 @@ export class GatewayWitness implements Timed {
     this.#open = [];
   }
 
-  #start(link: OwnLink, question: Question | undefined, now: number): Open[] {
+  #start(link: OwnLink, question: Question | undefined, now: SteadyMs): Open[] {
     if (!question) return [];
     try {
       const socket = new PacketSocket(link.name, link.index, question.etherType, question.filter);
@@ -227,7 +228,7 @@ export class GatewayWitness implements Timed {
     }
   }
 
-  #repeat(now: number): void {
+  #repeat(now: SteadyMs): void {
     this.#repeatAt = now + repeatMs;
     this.#lookAt = now + lookMs;
     for (const { question, socket } of this.#open) {
@@ -246,7 +247,7 @@ export class GatewayWitness implements Timed {
     return false;
   }
 
-  #end(answer: WitnessAnswer, now: number): void {
+  #end(answer: WitnessAnswer, now: SteadyMs): void {
     this.close();
     this.#answer(answer, now);
   }

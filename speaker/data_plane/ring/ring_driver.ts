@@ -11,6 +11,7 @@ import {
   type WitnessAnswer,
 } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent, HeartbeatPeer, InterfaceState } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { defaultGateways, errnoName, MemoryBlock, UdpSocket, udpFilter } from "#io/mod.ts";
 import { FloodGuard } from "../flood_guard.ts";
 import type { Source, Timed } from "../loop.ts";
@@ -25,9 +26,9 @@ import { RingReports } from "./ring_reports.ts";
 /** Datagrams read per turn, so that other sources are not delayed. */
 const turnBudget = 256;
 
-export type MessageHandler = (node: string, kind: number, payload: Uint8Array, now: number) => void;
-export type VerdictHandler = (node: string, why: "dead" | "left", now: number) => void;
-export type FlapsHandler = (count: number, now: number) => void;
+export type MessageHandler = (node: string, kind: number, payload: Uint8Array, now: SteadyMs) => void;
+export type VerdictHandler = (node: string, why: "dead" | "left", now: SteadyMs) => void;
+export type FlapsHandler = (count: number, now: SteadyMs) => void;
 
 /**
  * Connects {@link Ring} to the worker's loop, its socket, its key and the gateway. Heartbeats prove that the loop runs,
@@ -81,7 +82,7 @@ export class RingDriver implements Source, Timed {
     this.#authenticator = new Authenticator(heartbeatKey);
     this.#ring = new Ring({ node, boot, intervalMs, startedAt: clock.now(), random });
     this.#endpoints = new Endpoints(problems);
-    const answer = (each: WitnessAnswer, now: number) => this.#carryOut(this.#ring.witness(each, now), now);
+    const answer = (each: WitnessAnswer, now: SteadyMs) => this.#carryOut(this.#ring.witness(each, now), now);
     this.#witness = new GatewayWitness(problems, answer, gateways);
     this.#reports = new RingReports(clock, report);
   }
@@ -101,22 +102,22 @@ export class RingDriver implements Source, Timed {
   }
 
   /** Whether this node got no CPU for so long that others may have declared it dead. */
-  isOverdue(now: number): boolean {
+  isOverdue(now: SteadyMs): boolean {
     return this.#ring.isOverdue(now);
   }
 
   /** Other nodes may consider this node failed and announce its addresses. */
-  mayCountAsFailed(now: number): boolean {
+  mayCountAsFailed(now: SteadyMs): boolean {
     return this.#ring.mayCountAsFailed(now);
   }
 
   /** The last sign of life of a speaker that this node watches; Infinity for any other. */
-  heardAt(node: string): number {
+  heardAt(node: string): SteadyMs {
     return this.#ring.heardAt(node);
   }
 
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
-  setPeers(peers: readonly HeartbeatPeer[], now: number): void {
+  setPeers(peers: readonly HeartbeatPeer[], now: SteadyMs): void {
     const others = peers.filter(({ node }) => node !== this.#node);
     const moved = this.#endpoints.set(others, now);
     const known = others.filter(({ node }) => this.#endpoints.of(node));
@@ -133,17 +134,17 @@ export class RingDriver implements Source, Timed {
     this.#carryOut(this.#ring.setPeers(known, now), now);
   }
 
-  setBackups(nodes: readonly string[], now: number): void {
+  setBackups(nodes: readonly string[], now: SteadyMs): void {
     this.#carryOut(this.#ring.setBackups(nodes, now), now);
   }
 
   /** Sets the nodes that memberlist reports dead or left. */
-  setGone(nodes: readonly string[], now: number): void {
+  setGone(nodes: readonly string[], now: SteadyMs): void {
     this.#carryOut(this.#ring.setGone(nodes, now), now);
   }
 
   /** Sets this node's own facts, at most 1,000 bytes. Unchanged facts have no effect. */
-  setFacts(facts: Uint8Array, now: number): void {
+  setFacts(facts: Uint8Array, now: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
     this.#facts = facts;
     this.#report({ type: "facts", node: this.#node, facts });
@@ -151,14 +152,14 @@ export class RingDriver implements Source, Timed {
   }
 
   /** Sets this node's interfaces after each change: without a carrier it accuses no other node. */
-  setInterfaces(interfaces: readonly InterfaceState[], now: number): void {
+  setInterfaces(interfaces: readonly InterfaceState[], now: SteadyMs): void {
     const { links, hasCarrier } = ownLinks(interfaces, this.#ownAddress);
     this.#witness.setLinks(links);
     this.#carryOut(this.#ring.setCarrier(hasCarrier, now), now);
   }
 
   /** Sends a message of at most 1,000 bytes to one node. It may be lost, and arrives at most once. */
-  send(node: string, kind: number, payload: Uint8Array, now: number): void {
+  send(node: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     this.#carryOutRoutine(this.#ring.send(node, kind, payload, now), now);
   }
 
@@ -175,7 +176,7 @@ export class RingDriver implements Source, Timed {
     this.#flapsHandlers.push(handler);
   }
 
-  serve(now: number): void {
+  serve(now: SteadyMs): void {
     for (let count = 0; count < turnBudget && !this.#isClosed; count++) {
       const length = this.#socket.receive(this.#received);
       if (length === 0) return;
@@ -197,7 +198,7 @@ export class RingDriver implements Source, Timed {
     }
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     if (this.#isClosed) return Infinity;
     return Math.min(
       this.#ring.nextDeadline(),
@@ -207,7 +208,7 @@ export class RingDriver implements Source, Timed {
     );
   }
 
-  tick(now: number): void {
+  tick(now: SteadyMs): void {
     if (this.#isClosed) return;
     this.#guard.tick(now);
     if (this.#witness.nextDeadline() <= now) this.#witness.tick(now);
@@ -216,7 +217,7 @@ export class RingDriver implements Source, Timed {
   }
 
   /** Says goodbye to all peers. Messages still go through until {@link close}. */
-  leave(now: number): void {
+  leave(now: SteadyMs): void {
     this.#carryOut(this.#ring.leave(now), now);
   }
 
@@ -228,13 +229,13 @@ export class RingDriver implements Source, Timed {
     this.#socket.close();
   }
 
-  #carryOut(actions: readonly RingAction[], now: number): void {
+  #carryOut(actions: readonly RingAction[], now: SteadyMs): void {
     for (const action of actions) this.#carryOutOne(action, now);
     this.#reports.changed(now);
   }
 
   /** For what happens several times a second, and mostly changes nothing that is reported. */
-  #carryOutRoutine(actions: readonly RingAction[], now: number): void {
+  #carryOutRoutine(actions: readonly RingAction[], now: SteadyMs): void {
     for (const action of actions) {
       this.#carryOutOne(action, now);
       if (action.type === "send") this.#reports.exchanged(action.datagram.message, now);
@@ -242,7 +243,7 @@ export class RingDriver implements Source, Timed {
     }
   }
 
-  #carryOutOne(action: RingAction, now: number): void {
+  #carryOutOne(action: RingAction, now: SteadyMs): void {
     if (action.type === "send") this.#send(action.to, action.datagram, now);
     else if (action.type === "member") {
       const { node, state } = action;
@@ -259,7 +260,7 @@ export class RingDriver implements Source, Timed {
     else this.#report({ type: "settled", at: this.#clock.now() });
   }
 
-  #send(to: string, datagram: Datagram, now: number): void {
+  #send(to: string, datagram: Datagram, now: SteadyMs): void {
     const destination = this.#endpoints.of(to);
     if (!destination || this.#isClosed) return;
     const length = this.#authenticator.seal(encodeDatagram(datagram), this.#sent.bytes);

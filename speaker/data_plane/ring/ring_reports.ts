@@ -1,6 +1,7 @@
 import type { TimeSource } from "#clock/mod.ts";
 import type { RingMessage, RingState } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /** Minimum time between two reports. */
 const gapMs = 500;
@@ -11,9 +12,9 @@ const refreshMs = 10_000;
 export class RingReports {
   readonly #clock: TimeSource;
   readonly #report: (report: DataPlaneEvent) => void;
-  #dueAt = Infinity;
-  #lookedAt = -Infinity;
-  #reportedAt = -Infinity;
+  #dueAt: SteadyMs = Infinity;
+  #lookedAt: SteadyMs = -Infinity;
+  #reportedAt: SteadyMs = -Infinity;
   #reported = "";
   /** Some awareness is above 0; it returns there without a message of its own. */
   #isRecovering = false;
@@ -23,21 +24,21 @@ export class RingReports {
     this.#report = report;
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#dueAt;
   }
 
   /** Something may have changed. */
-  changed(now: number): void {
+  changed(now: SteadyMs): void {
     this.#dueAt = Math.min(this.#dueAt, Math.max(now, this.#lookedAt + gapMs));
   }
 
   /** A message was sent or received. Those of a healthy ring only change the values that are refreshed. */
-  exchanged(message: RingMessage, now: number): void {
+  exchanged(message: RingMessage, now: SteadyMs): void {
     if (!isRoutine(message) || this.#isRecovering || now - this.#reportedAt >= refreshMs) this.changed(now);
   }
 
-  look(state: RingState, now: number): void {
+  look(state: RingState, now: SteadyMs): void {
     this.#dueAt = Infinity;
     this.#lookedAt = now;
     this.#isRecovering =

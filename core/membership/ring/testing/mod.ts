@@ -1,4 +1,5 @@
 /** Shared by tests: a member of the ring under manual control. */
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   nodeId,
   Ring,
@@ -36,7 +37,7 @@ export class TestRing {
   readonly ring = new Ring({ node: "node1", boot: 1, intervalMs, startedAt: 10, random: () => 0.5 });
   /** In ring order, starting after node1. */
   readonly others: string[];
-  actions: (RingAction & { readonly at: number })[] = [];
+  actions: (RingAction & { readonly at: SteadyMs })[] = [];
   now = 1_000;
   gateway: WitnessAnswer = "confirms";
   /** Of node1's last heartbeat; the others repeat it, and so agree with node1. */
@@ -119,7 +120,10 @@ export class TestRing {
     return this.others.filter((node) => !silent.includes(node));
   }
 
-  sent<Kind extends MessageKind>(kind: Kind, to?: string): (MessageOf<Kind> & { to: string; at: number })[] {
+  sent<Kind extends MessageKind>(
+    kind: Kind,
+    to?: string,
+  ): (MessageOf<Kind> & { to: string; at: SteadyMs })[] {
     return this.actionsOf("send")
       .filter((action) => action.datagram.message.kind === kind && action.to === (to ?? action.to))
       .map((action) => ({ ...(action.datagram.message as MessageOf<Kind>), to: action.to, at: action.at }));
@@ -138,9 +142,9 @@ export class TestRing {
 
   actionsOf<Type extends RingAction["type"]>(
     type: Type,
-  ): (Extract<RingAction, { type: Type }> & { at: number })[] {
+  ): (Extract<RingAction, { type: Type }> & { at: SteadyMs })[] {
     return this.actions.filter(
-      (action): action is Extract<RingAction, { type: Type }> & { at: number } => action.type === type,
+      (action): action is Extract<RingAction, { type: Type }> & { at: SteadyMs } => action.type === type,
     );
   }
 

@@ -1,0 +1,8 @@
+import type { Moment, SteadyMs } from "../mod.ts";
+
+/** The clocks are far apart, so that a time of one fails a test in place of the other's. */
+export const testEpochMs = 1_800_000_000_000;
+
+export function momentOf(steadyMs: SteadyMs): Moment {
+  return { wallMs: testEpochMs + steadyMs, steadyMs };
+}
