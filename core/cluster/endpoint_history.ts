@@ -1,6 +1,6 @@
 import type { Config } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { servingNodes } from "./services.ts";
 
 /** Since when a node has had an endpoint of a Service. */
@@ -9,8 +9,7 @@ export type EndpointAge = [service: string, node: string, sinceMs: WallMs];
 interface Arrival {
   readonly service: string;
   readonly node: string;
-  /** NaN until the next decision. */
-  sinceMs: WallMs;
+  since: Moment;
   /** The Service's next arrival, on another node. */
   next: Arrival | undefined;
 }
@@ -19,6 +18,7 @@ interface Arrival {
 const rememberedMs = 60_000;
 /** More arrivals than this are worth a wake-up to forget them; fewer go with the next decision. */
 const lingeringMax = 256;
+const noTime: Moment = { wallMs: -Infinity, steadyMs: -Infinity };
 const noNodes: ReadonlySet<string> = new Set();
 
 /** The values of `metallb.io/endpoint-delay`, ms. */
@@ -38,7 +38,8 @@ export class EndpointHistory {
   /** Oldest first. */
   #arrivals: Arrival[] = [];
   #delays: readonly number[] = [];
-  #nowMs: WallMs = Number.NEGATIVE_INFINITY;
+  #now = noTime;
+  #hasTicked = false;
 
   /** `nodesOf` picks the nodes whose endpoints count. */
   constructor(
@@ -53,43 +54,42 @@ export class EndpointHistory {
     const had = before.length === 0 ? noNodes : this.nodesOf(before);
     const has = this.nodesOf(after);
     for (const node of has)
-      if (!had.has(node)) this.#unstamped.push({ service, node, sinceMs: Number.NaN, next: undefined });
+      if (!had.has(node)) this.#unstamped.push({ service, node, since: noTime, next: undefined });
     for (const node of had) if (!has.has(node)) this.#forget(service, node);
   }
 
-  /** By node; without old endpoints. */
-  of(service: string): ReadonlyMap<string, number> | undefined {
-    const since = new Map<string, number>();
-    for (let each = this.#since.get(service); each; each = each.next) since.set(each.node, each.sinceMs);
+  /**
+   * By node; without old endpoints. Elections run on the wall clock, so the ages are counted back from its time at the
+   * last {@link tick}. Rounded down, so that a delay that has passed here has passed there.
+   */
+  of(service: string): ReadonlyMap<string, WallMs> | undefined {
+    const { wallMs, steadyMs } = this.#now;
+    const since = new Map<string, WallMs>();
+    for (let each = this.#since.get(service); each; each = each.next)
+      since.set(each.node, Math.floor(wallMs - (steadyMs - each.since.steadyMs)));
     return since.size > 0 ? since : undefined;
   }
 
   /**
-   * Advances to `nowMs`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
+   * Advances to `now`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
    * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
    */
-  tick(nowMs: WallMs, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
+  tick(now: Moment, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
     const due = new Set<string>();
-    const isFirst = this.#nowMs === Number.NEGATIVE_INFINITY;
-    if (nowMs < this.#nowMs) {
-      // The clock was set back, so the ages are wrong.
-      for (const service of this.#since.keys()) due.add(service);
-      this.#since.clear();
-      this.#arrivals = [];
-    }
     // A delay orders the election, so all speakers must know the same ages after a change of the policy.
-    for (const arrival of isFirst ? [] : this.#unstamped)
-      if (this.#delays.length > 0 || mayBeLocal(arrival.service)) this.#remember(arrival, nowMs);
+    for (const arrival of this.#hasTicked ? this.#unstamped : [])
+      if (this.#delays.length > 0 || mayBeLocal(arrival.service)) this.#remember(arrival, now);
     this.#unstamped = [];
     for (const delay of this.#delays) {
-      const to = this.#after(nowMs - delay);
-      for (let at = this.#after(this.#nowMs - delay); at < to; at++) {
+      const to = this.#after(now.steadyMs - delay);
+      for (let at = this.#after(this.#now.steadyMs - delay); at < to; at++) {
         const arrival = this.#arrivals[at];
         if (arrival) due.add(arrival.service);
       }
     }
-    for (const old of this.#arrivals.splice(0, this.#after(nowMs - rememberedMs))) this.#unlink(old);
-    this.#nowMs = nowMs;
+    for (const old of this.#arrivals.splice(0, this.#after(now.steadyMs - rememberedMs))) this.#unlink(old);
+    this.#now = now;
+    this.#hasTicked = true;
     return due;
   }
 
@@ -97,32 +97,33 @@ export class EndpointHistory {
   young(): EndpointAge[] {
     if (this.#delays.length === 0) return [];
     return this.#arrivals
-      .slice(this.#after(this.#nowMs - Math.max(...this.#delays)))
+      .slice(this.#after(this.#now.steadyMs - Math.max(...this.#delays)))
       .filter((arrival) => this.#find(arrival.service, arrival.node) === arrival)
-      .map(({ service, node, sinceMs }) => [service, node, sinceMs]);
+      .map(({ service, node, since }) => [service, node, since.wallMs]);
   }
 
   /** Takes over the result of another process's {@link young}. */
-  restore(ages: readonly EndpointAge[]): void {
+  restore(ages: readonly EndpointAge[], now: Moment): void {
+    this.#now = now;
     for (const [service, node, sinceMs] of ages)
-      this.#remember({ service, node, sinceMs, next: undefined }, sinceMs);
+      this.#remember({ service, node, since: noTime, next: undefined }, momentAt(sinceMs, now));
   }
 
   /** When the next endpoint passes a delay, or many have become old. */
-  get next(): number | undefined {
+  get next(): SteadyMs | undefined {
     const moments = this.#delays.flatMap((delay) => {
-      const next = this.#arrivals[this.#after(this.#nowMs - delay)];
-      return next ? [next.sinceMs + delay] : [];
+      const next = this.#arrivals[this.#after(this.#now.steadyMs - delay)];
+      return next ? [next.since.steadyMs + delay] : [];
     });
     const last = this.#arrivals.at(-1);
-    if (last && this.#arrivals.length > lingeringMax) moments.push(last.sinceMs + rememberedMs);
+    if (last && this.#arrivals.length > lingeringMax) moments.push(last.since.steadyMs + rememberedMs);
     return moments.length > 0 ? Math.min(...moments) : undefined;
   }
 
-  #remember(arrival: Arrival, sinceMs: WallMs): void {
+  #remember(arrival: Arrival, since: Moment): void {
     const { service, node } = arrival;
     this.#unlink(this.#find(service, node));
-    arrival.sinceMs = sinceMs;
+    arrival.since = since;
     arrival.next = this.#since.get(service);
     this.#since.set(service, arrival);
     this.#arrivals.push(arrival);
@@ -151,11 +152,11 @@ export class EndpointHistory {
   }
 
   /** Index of the first arrival after the moment. */
-  #after(moment: WallMs): number {
+  #after(moment: SteadyMs): number {
     let [low, high] = [0, this.#arrivals.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#arrivals[middle]?.sinceMs ?? 0) > moment) high = middle;
+      if ((this.#arrivals[middle]?.since.steadyMs ?? 0) > moment) high = middle;
       else low = middle + 1;
     }
     return low;

@@ -1,4 +1,4 @@
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import { isEqual } from "./equal.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
@@ -9,7 +9,7 @@ export const factsGraceMs = 3_000;
 interface Reported {
   facts?: SpeakerFacts;
   /** Since when it is alive without having sent its facts; undefined while the last facts are valid. */
-  awaitedSince?: WallMs;
+  awaitedSince?: SteadyMs;
   /** Its failures including the last one, which it learns of only when it is back. */
   flaps?: number;
   /** As it reported before its last failure. */
@@ -56,7 +56,7 @@ export class ReportedFacts {
   of(
     node: string,
     { isAlive, hasFailed = false, isCapable }: SpeakerStanding,
-    nowMs: WallMs,
+    { wallMs, steadyMs }: Moment,
   ): SpeakerFacts | undefined {
     const known = this.#reported.get(node) ?? {};
     this.#reported.set(node, known);
@@ -75,13 +75,13 @@ export class ReportedFacts {
       return undefined;
     }
     if (known.awaitedSince === undefined && known.facts) return known.facts;
-    if (known.awaitedSince === undefined || known.awaitedSince > nowMs) known.awaitedSince = nowMs;
+    if (known.awaitedSince === undefined || known.awaitedSince > steadyMs) known.awaitedSince = steadyMs;
     const { awaitedSince, facts, flaps = 0 } = known;
-    if (nowMs - awaitedSince >= factsGraceMs) {
+    if (awaitedSince + factsGraceMs <= steadyMs) {
       if (facts) this.#reported.set(node, { facts });
       return facts;
     }
-    const stableSince = Math.floor(awaitedSince / 1000);
+    const stableSince = Math.floor((wallMs - (steadyMs - awaitedSince)) / 1000);
     // After a reboot its rules are gone.
     return facts
       ? { ...facts, passesOn: undefined, stableSince, flaps: Math.max(facts.flaps, flaps) }
@@ -94,7 +94,7 @@ export class ReportedFacts {
   }
 
   /** When the time of the next awaited speaker is over. */
-  nextDeadline(nowMs: WallMs): WallMs {
+  nextDeadline(nowMs: SteadyMs): SteadyMs {
     let next = Infinity;
     for (const { awaitedSince = Number.NEGATIVE_INFINITY } of this.#reported.values()) {
       const at = awaitedSince + factsGraceMs;

@@ -147,9 +147,8 @@ export class ClusterState {
 
   /** When to apply a `tick`. */
   nextDeadline(): SteadyMs {
-    const { wallMs, steadyMs } = this.now;
-    // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
-    const agedAt = steadyMs + (this.endpointHistory.next ?? Infinity) - wallMs + 1;
+    // A sum of fractions may round down, and the tick would come too early.
+    const agedAt = (this.endpointHistory.next ?? Infinity) + 1;
     return Math.min(this.book.nextDeadline(), agedAt, this.#settleAt, ...this.#ticks);
   }
 
@@ -195,10 +194,7 @@ export class ClusterState {
   #agedEndpoints(): Iterable<string> {
     const { basis, book, endpointHistory, now } = this;
     if (basis || book.phase === "adopting") return none;
-    return endpointHistory.tick(
-      now.wallMs,
-      (service) => book.view(service)?.externalTrafficPolicy !== "Cluster",
-    );
+    return endpointHistory.tick(now, (service) => book.view(service)?.externalTrafficPolicy !== "Cluster");
   }
 
   *#asEvents(): Iterable<ClusterEvent> {
@@ -227,7 +223,7 @@ export class ClusterState {
         return { services: [service] };
       }
       case "endpointAges":
-        this.endpointHistory.restore(event.ages);
+        this.endpointHistory.restore(event.ages, this.now);
         return { areFactsChanged: true };
       case "node": {
         const areFactsChanged = !isEqual(this.nodes.get(event.name), event.view);

@@ -22,7 +22,7 @@ import type { BgpAdvertisement, Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import { type ServingCheckResult, ServingProofs } from "./delivery/serving_proofs.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
@@ -64,7 +64,7 @@ export interface ServingCheck {
 interface Succession {
   readonly successors: ReadonlySet<string>;
   /** When another node will have had its endpoint for long enough, epoch ms, or Infinity. */
-  readonly nextAtMs: WallMs;
+  readonly nextAtMs: SteadyMs;
   /** This node withdrew its routes, though its Pods still serve. */
   readonly hasLeft?: boolean;
 }
@@ -278,7 +278,7 @@ export class Announcements {
   }
 
   /** When to decide again without another change. */
-  nextDeadline(): WallMs {
+  nextDeadline(): SteadyMs {
     const moments = [
       this.#layer2.nextDeadline(),
       this.#history.next,
@@ -289,23 +289,23 @@ export class Announcements {
     return Math.min(...moments);
   }
 
-  /** `nowMs` is epoch ms, for damping, failback policies, endpoint delays and the limits of serving checks. */
-  decide(nowMs: WallMs): AnnouncementChanges {
-    for (const service of this.#history.tick(nowMs, this.#mayBeLocal)) this.#markGroup(service);
-    for (const service of this.#readyAgain.tick(nowMs)) this.#marked.add(service);
-    for (const service of this.#proofs.tick(nowMs)) this.#markGroup(service);
-    for (const [service, { nextAtMs }] of this.#terminating) if (nextAtMs <= nowMs) this.#marked.add(service);
-    const { isEverything, touched } = this.#layer2.tick(nowMs);
+  decide(now: Moment): AnnouncementChanges {
+    for (const service of this.#history.tick(now, this.#mayBeLocal)) this.#markGroup(service);
+    for (const service of this.#readyAgain.tick(now)) this.#marked.add(service);
+    for (const service of this.#proofs.tick(now.steadyMs)) this.#markGroup(service);
+    for (const [service, { nextAtMs }] of this.#terminating)
+      if (nextAtMs <= now.steadyMs) this.#marked.add(service);
+    const { isEverything, touched } = this.#layer2.tick(now);
     if (isEverything) this.#markAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
     const isBgpInUse =
       this.#bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
     for (const key of isBgpInUse ? this.#marked : []) {
-      const change = this.#routes.set(key, this.#bgp(key, node, nowMs), nowMs);
+      const change = this.#routes.set(key, this.#bgp(key, node, now), now.steadyMs);
       if (change) routes.push(change);
     }
-    for (const change of this.#routes.takeBatch(nowMs)) routes.push(change);
+    for (const change of this.#routes.takeBatch(now.steadyMs)) routes.push(change);
     for (const key of touched) this.#marked.add(key);
     const layer2 = this.#layer2.decide(this.#marked, this.#leftAddresses);
     this.#marked.clear();
@@ -314,7 +314,7 @@ export class Announcements {
     return { ...layer2, routes };
   }
 
-  #bgp(key: string, node: NodeFacts | undefined, nowMs: WallMs): BgpAnnouncement {
+  #bgp(key: string, node: NodeFacts | undefined, now: Moment): BgpAnnouncement {
     const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
     const service = this.announced(key);
@@ -325,7 +325,7 @@ export class Announcements {
     const ads = this.#bgpAdvertisements;
     if (!isTerminatingOn(service, node.name))
       return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes);
-    const { successors, nextAtMs } = this.#successionOf(key, service, previous, nowMs);
+    const { successors, nextAtMs } = this.#successionOf(key, service, previous, now);
     const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
     const hasLeft = announcement.blocked?.code === "announce.endpoint-terminating";
     this.#terminating.set(key, { successors, nextAtMs, hasLeft });
@@ -340,7 +340,7 @@ export class Announcements {
     key: string,
     { endpoints, endpointsSince }: AnnouncedService,
     previous: Succession | undefined,
-    nowMs: WallMs,
+    now: Moment,
   ): Succession {
     const ready = readyNodes(endpoints);
     if (previous?.hasLeft)
@@ -348,9 +348,9 @@ export class Announcements {
     const readySince = this.#readyAgain.of(key);
     const inUseAtMs = (name: string) =>
       Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
-    const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > nowMs);
-    const successors = new Set([...ready].filter((name) => inUseAtMs(name) <= nowMs));
-    return { successors, nextAtMs: Math.min(...young) };
+    const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > now.wallMs);
+    const successors = new Set([...ready].filter((name) => inUseAtMs(name) <= now.wallMs));
+    return { successors, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
   }
 
   /** The Service with its pool; undefined if it has no address. */

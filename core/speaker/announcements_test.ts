@@ -8,6 +8,7 @@ import type { Layer2Change } from "#core/l2/election/mod.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { Announcements } from "./announcements.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };
@@ -85,7 +86,7 @@ const everywhere = (names: readonly string[], change: (at: Announcements) => voi
     new Map(
       [...speakers].map(([name, at]) => {
         next(at);
-        return [name, at.decide(0).layer2] as const;
+        return [name, at.decide(momentOf(0)).layer2] as const;
       }),
     );
   apply(change);
@@ -101,13 +102,13 @@ describe("Announcements", () => {
   test("decides when a Service has both an address and an endpoint, and again only on change", () => {
     const announcements = start();
     announcements.setService("default/demo", view("demo", ["192.168.1.240"]));
-    expect(announcements.decide(0).layer2[0]?.after?.blocked?.code).toBe("announce.no-endpoints");
+    expect(announcements.decide(momentOf(0)).layer2[0]?.after?.blocked?.code).toBe("announce.no-endpoints");
     announcements.setEndpoints("default/demo", on("node1"));
-    const { layer2, routes } = announcements.decide(0);
+    const { layer2, routes } = announcements.decide(momentOf(0));
     expect(layer2[0]?.after?.place).toMatch(/^(first|second|later)$/);
     expect(routes.map((route) => route.service)).toEqual(["default/demo"]);
     announcements.setEndpoints("default/demo", on("node1", "node2"));
-    expect(announcements.decide(0)).toMatchObject({ layer2: [], routes: [] });
+    expect(announcements.decide(momentOf(0))).toMatchObject({ layer2: [], routes: [] });
   });
 
   test("the backup takes an address when its announcer fails, hands it back, and each names the other", () => {
@@ -149,7 +150,7 @@ describe("Announcements", () => {
       announcements.setEndpoints("default/shared", on("node2"));
       for (const alive of [["node1", "node2", "node3"], ["node1", "node2"], ["node2", "node3"], ["node3"]]) {
         announcements.setNodes(nodes(...alive));
-        announcements.decide(0);
+        announcements.decide(momentOf(0));
         const entries = [...announcements.layer2()];
         expect(entries.map((entry) => entry.address).sort()).toEqual(one);
         expect(new Set(entries.map(({ place, winner }) => `${place} ${winner}`)).size).toBe(1);
@@ -168,9 +169,9 @@ describe("Announcements", () => {
       announcements.setEndpoints("default/demo", on("node1"));
       announcements.setService("default/demo", view("demo", ["192.168.1.240"]));
       announcements.setNodes(nodes("node1"));
-      announcements.decide(0);
+      announcements.decide(momentOf(0));
       announcements.setService("default/demo", after);
-      const { layer2, routes } = announcements.decide(0);
+      const { layer2, routes } = announcements.decide(momentOf(0));
       expect(winners(layer2)).toEqual([["192.168.1.240", "node1", undefined]]);
       expect(routes[0]?.after).toEqual([]);
       expect([...announcements.layer2()]).toEqual([]);
@@ -212,10 +213,10 @@ describe("Announcements", () => {
       annotations: { "metallb.io/ip-allocated-from-pool": "first-pool" },
     };
     announcements.setService("default/demo", kept);
-    announcements.decide(0);
+    announcements.decide(momentOf(0));
     announcements.setNodes(nodes("node1"));
     announcements.setConfig({ ...config, ...change });
-    announcements.decide(0);
+    announcements.decide(momentOf(0));
     expect([...announcements.layer2()][0]?.winner !== undefined).toBe(isAnnounced);
   });
 
@@ -223,7 +224,7 @@ describe("Announcements", () => {
     const announcements = start();
     announcements.setEndpoints("default/demo", on("node1"));
     announcements.setService("default/demo", view("demo", ["10.9.9.9"]));
-    const { layer2, routes } = announcements.decide(0);
+    const { layer2, routes } = announcements.decide(momentOf(0));
     expect(layer2[0]?.after?.winner).toBeUndefined();
     expect(routes).toEqual([]);
   });
@@ -262,10 +263,10 @@ describe("Announcements", () => {
               target.setEndpoints(`default/${each.name}`, on(...each.nodes));
             else target.setNodes(nodes(...each.alive));
           }
-          for (const change of stepwise.decide(0).routes) table.apply(change);
+          for (const change of stepwise.decide(momentOf(0)).routes) table.apply(change);
         }
         const whole = new RouteTable();
-        for (const change of atOnce.decide(0).routes) whole.apply(change);
+        for (const change of atOnce.decide(momentOf(0)).routes) whole.apply(change);
         // The new announcer of a lost address, and whether it is probed, appear in one change only.
         const byAddress = (entries: Announcements) =>
           [...entries.layer2()]
@@ -355,7 +356,7 @@ describe("with metallb.io/endpoint-delay", () => {
       at.setService("default/demo", view("demo", [vip], "Local"));
     });
     const leads = (nowMs: number) => {
-      all((at) => at.decide(nowMs));
+      all((at) => at.decide(momentOf(nowMs)));
       return [...speakers].flatMap(([name, at]) =>
         [...at.layer2()].some(({ place }) => place === "first") ? [name] : [],
       );
@@ -444,7 +445,7 @@ describe("what a decision reports", () => {
   function add(at: Announcements, name: string, ...ingress: string[]) {
     at.setService(name, view(name, ingress));
     at.setEndpoints(name, on(...names));
-    return at.decide(0);
+    return at.decide(momentOf(0));
   }
   function alone(): Announcements {
     const at = start();
@@ -457,7 +458,7 @@ describe("what a decision reports", () => {
     add(at, "web", own);
     at.setNodes(nodes(...names));
     at.setIncumbent("web", "node2");
-    expect(at.decide(1)).toEqual({
+    expect(at.decide(momentOf(1))).toEqual({
       layer2: [],
       routes: [],
       areBackupsChanged: false,
@@ -478,7 +479,7 @@ describe("what a decision reports", () => {
       add(at, "web", own);
       expect(add(at, "web", own).routes).toEqual([]);
       advertise(change);
-      expect(at.decide(0).routes).toHaveLength(1);
+      expect(at.decide(momentOf(0)).routes).toHaveLength(1);
     },
   );
 
@@ -487,7 +488,9 @@ describe("what a decision reports", () => {
     add(at, "web", own);
     expect(add(at, "web", other).routes).toHaveLength(1);
     at.setNodes(nodes("node1").map((node) => ({ ...node, networkUnavailable: true })));
-    expect(at.decide(0).routes).toMatchObject([{ after: [], blocked: { params: { node: "node1" } } }]);
+    expect(at.decide(momentOf(0)).routes).toMatchObject([
+      { after: [], blocked: { params: { node: "node1" } } },
+    ]);
     expect(at.announcerOf("web")).toMatchObject({ blocked: { code: "announce.no-candidate" } });
   });
 
@@ -499,7 +502,7 @@ describe("what a decision reports", () => {
         ...config,
         l2Advertisements: config.l2Advertisements.map((ad) => ({ ...ad, interfaces })),
       });
-      expect(at.decide(0).layer2).toMatchObject([{ after: { interfaces } }]);
+      expect(at.decide(momentOf(0)).layer2).toMatchObject([{ after: { interfaces } }]);
     }
   });
 
@@ -525,7 +528,7 @@ describe("what a decision reports", () => {
       speakers.delete(first?.[0] ?? "");
       for (const at of speakers.values()) {
         at.setNodes(nodes(...speakers.keys()));
-        at.decide(0);
+        at.decide(momentOf(0));
       }
     }
   });
@@ -535,7 +538,9 @@ describe("what a decision reports", () => {
       const isBackup = add(at, "web", own).layer2[0]?.after?.place === "second";
       if (isBackup) expect([...at.layer2()]).toMatchObject([{ isProbed: true }]);
       expect(at.setAnnounced("web", [own])).toBe(isBackup);
-      expect(at.decide(0).layer2.map(({ after }) => after?.isProbed)).toEqual(isBackup ? [undefined] : []);
+      expect(at.decide(momentOf(0)).layer2.map(({ after }) => after?.isProbed)).toEqual(
+        isBackup ? [undefined] : [],
+      );
     }
   });
 
@@ -543,11 +548,11 @@ describe("what a decision reports", () => {
     const at = alone();
     add(at, "web", own);
     at.setEndpoints("web", []);
-    at.decide(0);
+    at.decide(momentOf(0));
     expect(add(at, "web", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
     at.setAnnounced("web", [own]);
     at.setEndpoints("web", []);
-    at.decide(0);
+    at.decide(momentOf(0));
     expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([undefined]);
     add(at, "web");
     expect(add(at, "db", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
@@ -579,7 +584,7 @@ describe("an address of a pool that is a node's own", () => {
     at.setService("web", view("web", ingress));
     at.setEndpoints("web", on(...names));
     at.setNodes(nodes(...names).map((each) => ({ ...each, addresses: [owners[each.name] ?? "10.0.0.1"] })));
-    const { layer2, routes } = at.decide(0);
+    const { layer2, routes } = at.decide(momentOf(0));
     return { entry: layer2[0]?.after, routes: routes.flatMap(({ after }) => after).length };
   }
 

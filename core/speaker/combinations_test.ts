@@ -1,4 +1,5 @@
 /** Rules that show only with several advertisements, Services or changes at once. */
+
 import { describe, expect, test } from "bun:test";
 import { RouteTable } from "#core/bgp/routes/mod.ts";
 import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
@@ -10,6 +11,7 @@ import { ElectionGroup, interfacesOn } from "#core/l2/election/group.ts";
 import { electDhcpNode, nodesOfPool } from "#core/l2/election/pool_nodes.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
+import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import { Announcements } from "./announcements.ts";
 
 const address = "10.0.0.1";
@@ -106,7 +108,7 @@ describe("several advertisements", () => {
 
   test("Services with different advertisements have their own candidates", () => {
     const own = speaker("a", forEachService, service("web"), service("dns", { ingress: ["10.0.0.2"] }));
-    expect(own.decide(0).layer2.map(({ after }) => after?.place === "none")).toEqual([false, true]);
+    expect(own.decide(momentOf(0)).layer2.map(({ after }) => after?.place === "none")).toEqual([false, true]);
   });
 
   test.each([
@@ -122,7 +124,7 @@ describe("several advertisements", () => {
 describe("one change after another", () => {
   test("a node that gave an address up follows its announcer for 30 s", () => {
     const own = speaker(first, configOf([{}]), service("web"));
-    own.decide(0);
+    own.decide(momentOf(0));
     const winnerAt = (nowMs: number, ...dead: string[]): string | undefined => {
       own.setNodes(
         changed({
@@ -130,7 +132,7 @@ describe("one change after another", () => {
           ...Object.fromEntries(dead.map((name) => [name, { hasSpeaker: false }])),
         }),
       );
-      return own.decide(nowMs).layer2[0]?.after?.winner;
+      return own.decide(momentOf(nowMs)).layer2[0]?.after?.winner;
     };
     expect([winnerAt(1_000), winnerAt(31_000, second), winnerAt(31_001, second, third)]).toEqual([
       second,
@@ -141,19 +143,21 @@ describe("one change after another", () => {
 
   test("a node that was no backup knows whom it takes over from", () => {
     const own = speaker(third, configOf([{}]), service("web"));
-    expect(own.decide(0).layer2[0]?.after).not.toHaveProperty("winner");
+    expect(own.decide(momentOf(0)).layer2[0]?.after).not.toHaveProperty("winner");
     own.setIncumbent("web", fourth);
     own.setNodes(changed({ [first]: { hasSpeaker: false }, [second]: { hasSpeaker: false } }));
-    expect(own.decide(1).layer2).toMatchObject([{ before: { winner: first }, after: { winner: third } }]);
+    expect(own.decide(momentOf(1)).layer2).toMatchObject([
+      { before: { winner: first }, after: { winner: third } },
+    ]);
   });
 
   test("a node takes its address back exactly when the failback delay ends", () => {
     const own = speaker(first, configOf([{}, { failback: "60s" }], [{}]), service("web"));
-    own.setNodes(changed({ [first]: { facts: { ...facts, stableSince: 100 } } }));
-    expect(own.decide(100_000).layer2[0]?.after?.place).toBe("later");
+    own.setNodes(changed({ [first]: { facts: { ...facts, stableSince: testEpochMs / 1_000 + 100 } } }));
+    expect(own.decide(momentOf(100_000)).layer2[0]?.after?.place).toBe("later");
     expect(own.nextDeadline()).toBe(160_000);
-    expect(own.decide(159_999).layer2).toEqual([]);
-    expect(own.decide(160_000).layer2[0]?.after?.place).toBe("first");
+    expect(own.decide(momentOf(159_999)).layer2).toEqual([]);
+    expect(own.decide(momentOf(160_000)).layer2[0]?.after?.place).toBe("first");
     expect(own.nextDeadline()).toBe(Infinity);
   });
 
@@ -163,11 +167,11 @@ describe("one change after another", () => {
       [{ ipAddressPools: ["leased"] }, { "endpoint-delay": "9s" }],
     );
     const own = speaker(first, config, service("web", { externalTrafficPolicy: "Local" }, on(fourth)));
-    own.decide(0);
+    own.decide(momentOf(0));
     own.setEndpoints("web", on(first, second, third, fourth));
     for (const left of [on(first, second, fourth), on(first, fourth)]) {
       own.setEndpoints("web", left);
-      own.decide(1_000);
+      own.decide(momentOf(1_000));
       expect([own.announcerOf("web"), own.nextDeadline()]).toEqual([{ node: fourth }, 6_000]);
     }
   });
@@ -191,11 +195,11 @@ describe("external IPs", () => {
   ])("of a %s are announced at layer 2 and over BGP only while the pool allows them", (type, always) => {
     const own = speaker("a", refusing, service("web", { type, externalIPs: ["10.0.0.9", "10.0.0.8"] }));
     const table = new RouteTable();
-    own.decide(0);
+    own.decide(momentOf(0));
     for (const config of [allowing, refusing]) {
       const wanted = config === allowing ? [...always, "10.0.0.9"] : always;
       own.setConfig(config);
-      const [change = expect.unreachable()] = own.decide(1).routes;
+      const [change = expect.unreachable()] = own.decide(momentOf(1)).routes;
       table.apply(change);
       expect([...own.layer2()].map((entry) => entry.address)).toEqual([...wanted]);
       expect(change.after.map(({ prefix }) => formatPrefix(prefix))).toEqual(
@@ -209,7 +213,7 @@ describe("external IPs", () => {
     const own = speaker("a", allowing, service("web", { externalIPs: ["10.0.0.9"] }));
     own.setService("web", undefined);
     own.setConfig(allowing);
-    expect(own.decide(0).layer2).toEqual([]);
+    expect(own.decide(momentOf(0)).layer2).toEqual([]);
   });
 });
 

@@ -1,4 +1,5 @@
 /** Which nodes take traffic under externalTrafficPolicy Local while Pods come, go and move. */
+
 import { describe, expect, test } from "bun:test";
 import { announceBgp } from "#core/bgp/routes/mod.ts";
 import type { NodeFacts } from "#core/cluster/mod.ts";
@@ -6,6 +7,7 @@ import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { Announcements } from "./announcements.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };
@@ -148,20 +150,20 @@ test("BGP: the old route stays for 2 s beside the new one", () => {
   speaker.setNodes(nodes());
   speaker.setService("default/web", view("web"));
   speaker.setEndpoints("default/web", [ready("node1")]);
-  expect(speaker.decide(0).routes[0]?.after).toHaveLength(1);
+  expect(speaker.decide(momentOf(0)).routes[0]?.after).toHaveLength(1);
   speaker.setEndpoints("default/web", [ready("node1"), ready("node3")]);
-  speaker.decide(10_000);
+  speaker.decide(momentOf(10_000));
   speaker.setEndpoints("default/web", [terminating("node1"), ready("node3")]);
-  expect(speaker.decide(10_500).routes).toEqual([]);
+  expect(speaker.decide(momentOf(10_500)).routes).toEqual([]);
   expect(speaker.nextDeadline()).toBe(12_000);
-  expect(speaker.decide(12_000).routes[0]).toMatchObject({
+  expect(speaker.decide(momentOf(12_000)).routes[0]).toMatchObject({
     after: [],
     blocked: { code: "announce.endpoint-terminating" },
   });
   expect(speaker.nextDeadline()).toBe(Infinity);
   // The other node fails while the Pod here still serves.
   speaker.setNodes(nodes().map((node) => (node.name === "node3" ? { ...node, hasSpeaker: false } : node)));
-  expect(speaker.decide(12_500).routes[0]?.after).toHaveLength(1);
+  expect(speaker.decide(momentOf(12_500)).routes[0]?.after).toHaveLength(1);
 });
 
 test("BGP: the old route also stays if the new Pod's node still has a terminating one", () => {
@@ -170,11 +172,11 @@ test("BGP: the old route also stays if the new Pod's node still has a terminatin
   speaker.setNodes(nodes());
   speaker.setService("default/web", view("web"));
   speaker.setEndpoints("default/web", [ready("node1"), terminating("node3")]);
-  expect(speaker.decide(0).routes[0]?.after).toHaveLength(1);
+  expect(speaker.decide(momentOf(0)).routes[0]?.after).toHaveLength(1);
   speaker.setEndpoints("default/web", [terminating("node1"), terminating("node3"), ready("node3")]);
-  expect(speaker.decide(10_000).routes).toEqual([]);
+  expect(speaker.decide(momentOf(10_000)).routes).toEqual([]);
   expect(speaker.nextDeadline()).toBe(12_000);
-  expect(speaker.decide(12_000).routes[0]?.after).toEqual([]);
+  expect(speaker.decide(momentOf(12_000)).routes[0]?.after).toEqual([]);
 });
 
 test("BGP: a Pod that moves on brings no route back to the node that it left first", () => {
@@ -184,7 +186,7 @@ test("BGP: a Pod that moves on brings no route back to the node that it left fir
   speaker.setService("default/web", view("web"));
   const routesWith = (nowMs: number, ...endpoints: EndpointView[]) => {
     speaker.setEndpoints("default/web", endpoints);
-    return speaker.decide(nowMs).routes.map(({ after }) => after.length);
+    return speaker.decide(momentOf(nowMs)).routes.map(({ after }) => after.length);
   };
   expect(routesWith(0, ready("node1"))).toEqual([1]);
   expect(routesWith(10_000, ready("node1"), ready("node2"))).toEqual([]);
@@ -225,7 +227,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
       speaker.setService("default/web", view("web", policy));
     }
     endpoints(ready(third));
-    for (const speaker of speakers.values()) speaker.decide(0);
+    for (const speaker of speakers.values()) speaker.decide(momentOf(0));
     return { at, endpoints };
   };
   const placeAt = (speaker: Announcements) =>
@@ -236,8 +238,11 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     expect(placeAt(at(third))).toEqual(["first", third]);
     at(first).setAnnounced("default/web", [vip]);
     endpoints(ready(third), ready(first));
-    expect(at(third).decide(1_000).layer2[0]?.after).toMatchObject({ place: "second", winner: first });
-    const { layer2, routes } = at(first).decide(1_000);
+    expect(at(third).decide(momentOf(1_000)).layer2[0]?.after).toMatchObject({
+      place: "second",
+      winner: first,
+    });
+    const { layer2, routes } = at(first).decide(momentOf(1_000));
     expect(layer2[0]?.after).toMatchObject({
       place: "none",
       winner: third,
@@ -249,9 +254,9 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     ]);
 
     expect(at(first).setServingCheck("default/web", "not-yet")).toBeFalse();
-    expect(at(first).decide(1_100)).toMatchObject({ layer2: [], routes: [] });
+    expect(at(first).decide(momentOf(1_100))).toMatchObject({ layer2: [], routes: [] });
     expect(at(first).setServingCheck("default/web", "serves")).toBeTrue();
-    const proven = at(first).decide(1_200);
+    const proven = at(first).decide(momentOf(1_200));
     expect(proven.layer2[0]).toMatchObject({
       before: { winner: third },
       after: { place: "first", winner: first },
@@ -267,12 +272,12 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
   ] as const)("without a proof it takes the address all the same: %s, after %p ms", (result, limitMs) => {
     const { at, endpoints } = start();
     endpoints(ready(third), ready(first));
-    at(first).decide(1_000);
+    at(first).decide(momentOf(1_000));
     at(first).setServingCheck("default/web", result);
     expect(at(first).nextDeadline()).toBe(1_000 + limitMs);
-    at(first).decide(999 + limitMs);
+    at(first).decide(momentOf(999 + limitMs));
     expect(placeAt(at(first))).toEqual(["none", third]);
-    at(first).decide(1_000 + limitMs);
+    at(first).decide(momentOf(1_000 + limitMs));
     expect(placeAt(at(first))).toEqual(["first", first]);
     expect(at(first).nextDeadline()).toBe(Infinity);
   });
@@ -280,31 +285,34 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
   test("an address without an announcer is probed for when its first node is ready", () => {
     const { at, endpoints } = start();
     endpoints();
-    at(first).decide(1_000);
+    at(first).decide(momentOf(1_000));
     endpoints(ready(first));
-    expect(at(first).decide(2_000).layer2[0]?.after?.blocked?.code).toBe("announce.no-candidate");
+    expect(at(first).decide(momentOf(2_000)).layer2[0]?.after?.blocked?.code).toBe("announce.no-candidate");
     at(first).setServingCheck("default/web", "serves");
-    expect(at(first).decide(2_050).layer2[0]?.after).toMatchObject({ place: "first", isProbed: true });
+    expect(at(first).decide(momentOf(2_050)).layer2[0]?.after).toMatchObject({
+      place: "first",
+      isProbed: true,
+    });
   });
 
   test("nothing is proven again for a second Pod on the node, nor under policy Cluster, nor at the start", () => {
     const { at, endpoints } = start();
     expect(at(third).servingChecks()).toEqual([]);
     endpoints(terminating(third), ready(third));
-    at(third).decide(1_000);
+    at(third).decide(momentOf(1_000));
     expect([at(third).servingChecks(), placeAt(at(third))]).toEqual([[], ["first", third]]);
     const cluster = start("Cluster");
     cluster.endpoints(ready(first));
-    cluster.at(first).decide(1_000);
+    cluster.at(first).decide(momentOf(1_000));
     expect([cluster.at(first).servingChecks(), placeAt(cluster.at(first))]).toEqual([[], ["first", first]]);
   });
 
   test("a Pod that is gone before the proof leaves nothing to check", () => {
     const { at, endpoints } = start();
     endpoints(ready(third), ready(first));
-    at(first).decide(1_000);
+    at(first).decide(momentOf(1_000));
     endpoints(ready(third));
-    at(first).decide(1_100);
+    at(first).decide(momentOf(1_100));
     expect([at(first).servingChecks(), at(first).nextDeadline()]).toEqual([[], Infinity]);
     expect(at(first).setServingCheck("default/web", "serves")).toBeFalse();
   });
@@ -314,15 +322,15 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     const speaker = at(first);
     speaker.setService("default/api", view("api"));
     speaker.setEndpoints("default/api", [ready(third)]);
-    speaker.decide(500);
+    speaker.decide(momentOf(500));
     endpoints(ready(third), ready(first));
     speaker.setEndpoints("default/api", [ready(third), ready(first)]);
-    speaker.decide(1_000);
+    speaker.decide(momentOf(1_000));
     speaker.setServingCheck("default/web", "serves");
-    speaker.decide(1_050);
+    speaker.decide(momentOf(1_050));
     expect(placeAt(speaker)).toEqual(["none", third]);
     speaker.setServingCheck("default/api", "serves");
-    speaker.decide(1_100);
+    speaker.decide(momentOf(1_100));
     expect(placeAt(speaker)).toEqual(["first", first]);
   });
 

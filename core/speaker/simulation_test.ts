@@ -121,7 +121,11 @@ const steps = (areCapable: fc.Arbitrary<boolean>) =>
       }),
       fc.record({
         kind: fc.constant("clock" as const),
-        seconds: fc.oneof(fc.integer({ min: -1_000, max: 1_000 }), fc.constantFrom(1, 2, 30, 60)),
+        seconds: fc.oneof(fc.integer({ min: 0, max: 1_000 }), fc.constantFrom(1, 2, 30, 60)),
+      }),
+      fc.record({
+        kind: fc.constant("set-clock" as const),
+        seconds: fc.integer({ min: -1_000, max: 1_000 }),
       }),
       fc.record({
         kind: fc.constant("config" as const),
@@ -150,6 +154,7 @@ class Ring {
   nodes: NodeFacts[];
   ads: readonly L2Advertisement[] = [];
   nowMs = 1_000_000;
+  steadyMs = 0;
 
   constructor(nodes: NodeFacts[], ad: Partial<L2Advertisement> = {}) {
     this.nodes = nodes;
@@ -241,7 +246,8 @@ class Ring {
     if (step.kind === "service") this.setService(step.service, step.ingress, step.policy, step.sharing);
     else if (step.kind === "endpoints") this.setEndpoints(step.service, step.nodes, step.terminating);
     else if (step.kind === "incumbent") this.setIncumbent(step.service, step.node);
-    else if (step.kind === "clock") this.nowMs += step.seconds * 1_000;
+    else if (step.kind === "clock") this.pass(step.seconds * 1_000);
+    else if (step.kind === "set-clock") this.#setClock(step.seconds * 1_000);
     else if (step.kind === "config")
       this.setAds(step.ads.map(({ policy, ...ad }) => ({ ...ad, ...(policy && { policy }) })));
     else {
@@ -250,9 +256,18 @@ class Ring {
     }
   }
 
+  pass(ms: number): void {
+    this.nowMs += ms;
+    this.steadyMs += ms;
+  }
+
+  /** Endpoints keep their age. */
+  #setClock(byMs: number): void {
+    this.nowMs += byMs;
+    for (const since of this.since.values()) for (const [node, at] of since) since.set(node, at + byMs);
+  }
+
   decide(): void {
-    // After a clock was set back, ages are unknown.
-    if (this.#decidedMs !== undefined && this.nowMs < this.#decidedMs) this.since.clear();
     for (const [service, node] of this.#arrived.splice(0)) {
       const hasDelay = this.ads.some(({ policy }) => policy?.endpointDelayMs);
       const isOfUse = hasDelay || this.services.get(service)?.externalTrafficPolicy !== "Cluster";
@@ -263,7 +278,7 @@ class Ring {
     for (const speaker of this.speakers.values()) {
       const entries = new Map(Array.from(speaker.layer2(), (entry) => [entry.address, entry]));
       const backups = speaker.backups();
-      const { layer2, areBackupsChanged } = speaker.decide(this.nowMs);
+      const { layer2, areBackupsChanged } = speaker.decide({ wallMs: this.nowMs, steadyMs: this.steadyMs });
       // The changes are complete, and name no address twice.
       expect(new Set(layer2.map(({ address }) => address)).size).toBe(layer2.length);
       for (const { address, after } of layer2) after ? entries.set(address, after) : entries.delete(address);
@@ -391,7 +406,7 @@ describe("every speaker by itself", () => {
     const unstable = (name: string, stableSince: number): void =>
       ring.setNode({ ...plain(name), facts: { ...facts, flaps: 3, stableSince } });
     const toDeadline = (): void => {
-      ring.nowMs = ring.speakers.get("iris5")?.nextDeadline();
+      ring.pass(ring.speakers.get("iris5")?.nextDeadline() - ring.steadyMs);
     };
     for (const address of addresses) {
       ring.setService(address, [address]);
@@ -405,7 +420,7 @@ describe("every speaker by itself", () => {
       () => addresses.map((address) => ring.setIncumbent(address, "iris1")),
       toDeadline,
       toDeadline,
-      () => ring.take({ kind: "clock", seconds: -20 }),
+      () => ring.take({ kind: "set-clock", seconds: -20 }),
       () => addresses.slice(3).map((address) => ring.setService(address, [])),
       () => ring.setNode({ ...capable("iris4"), hasSpeaker: false }),
     ]) {
@@ -433,7 +448,7 @@ describe("every speaker by itself", () => {
     for (const [index, name] of names.entries())
       ring.setNode({ ...plain(name), facts: { ...facts, flaps: index === 3 ? 5 : 0 } });
     for (const seconds of [0, -1_001, 1]) {
-      ring.take({ kind: "clock", seconds });
+      ring.take({ kind: "set-clock", seconds });
       ring.decide();
       expectAgreement(ring);
       const rankings = [...ring.elections().values()].flatMap(({ ranking }) => ranking);

@@ -6,7 +6,7 @@ import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
-import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { Announcements } from "./announcements.ts";
 import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { BgpAnnouncer } from "./bgp/announcer.ts";
@@ -185,12 +185,11 @@ export class Speaker {
   }
 
   /** When to send "tick". */
-  nextDeadline({ wallMs, steadyMs }: Moment): SteadyMs {
+  nextDeadline({ steadyMs }: Moment): SteadyMs {
     if (this.#phase === "waiting" || this.#phase === "stopped")
       return Math.max(this.kernel.nextDeadline(), steadyMs);
     if (this.#phase === "starting") return steadyMs;
     if (this.#phase === "checking") return steadyMs + checkingStepMs;
-    const records = Math.min(this.layer2.nextDeadline(), this.bgp.records.nextDeadline());
     const at = Math.min(
       this.#nextDecision(),
       this.members.nextDeadline(),
@@ -198,7 +197,8 @@ export class Speaker {
       this.kernel.nextDeadline(),
       this.delivery.nextDeadline(),
       this.#advance.nextDeadline(),
-      steadyMs + (records - wallMs),
+      this.layer2.nextDeadline(),
+      this.bgp.records.nextDeadline(),
     );
     return Math.max(at, steadyMs);
   }
@@ -289,9 +289,9 @@ export class Speaker {
       this.#servicesChanged(this.#announcements.setServingCheck(service, result)),
 
     pods: (event, { wallMs }) => this.#setPods(event, wallMs),
-    member: (event, { steadyMs }) => this.#setRingMember(event, steadyMs),
-    gossip: (event, { steadyMs }) => this.#setGossipMember(event, steadyMs),
-    facts: (event, { wallMs }) => this.#setFacts(event, wallMs),
+    member: (event, now) => this.#setRingMember(event, now),
+    gossip: (event, now) => this.#setGossipMember(event, now),
+    facts: (event, now) => this.#setFacts(event, now),
     ring: ({ ring, isRefresh }) => {
       const services = this.#announcements.serviceCount;
       this.#advance.setWatchers(ring.watchers);
@@ -302,31 +302,31 @@ export class Speaker {
     gateways: ({ gateways }) => {
       this.node.gateways = gateways;
     },
-    interfaces: ({ interfaces }, { wallMs }) => {
+    interfaces: ({ interfaces }, now) => {
       this.node.interfaces = interfaces;
-      this.layer2.setInterfaces(this.node.usableInterfaces(), wallMs);
+      this.layer2.setInterfaces(this.node.usableInterfaces(), now);
       this.#do({ do: "publish" });
     },
-    "self-check": ({ faults }, { wallMs }) => {
+    "self-check": ({ faults }, now) => {
       if (faults.length > 0) this.#log("warn", "the self-check fails", { faults });
       this.node.faults = faults;
-      this.layer2.setInterfaces(this.node.usableInterfaces(), wallMs);
+      this.layer2.setInterfaces(this.node.usableInterfaces(), now);
     },
     delivery: ({ state }, { wallMs }) => {
       this.delivery.setState(state, wallMs);
       this.#advance.changed();
     },
-    taken: (event, { wallMs }) => this.layer2.confirm(event, wallMs),
-    announced: (event, { wallMs }) => {
-      this.layer2.confirm(event, wallMs);
+    taken: (event, now) => this.layer2.confirm(event, now),
+    announced: (event, now) => {
+      this.layer2.confirm(event, now);
       this.#advance.changed();
     },
-    released: (event, { wallMs, steadyMs }) => {
-      this.layer2.confirm(event, wallMs);
-      this.traffic.released(event.address, event.to, steadyMs);
+    released: (event, now) => {
+      this.layer2.confirm(event, now);
+      this.traffic.released(event.address, event.to, now.steadyMs);
     },
-    conflict: (event, { wallMs }) => {
-      if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, wallMs);
+    conflict: (event, now) => {
+      if (!this.#isMetallbSpeaker(event.mac)) this.layer2.conflict(event, now);
     },
     // Counters alone do not wake readers; they are delivered with the next change.
     counters: ({ addresses }) => this.layer2.records.count(addresses),
@@ -341,8 +341,8 @@ export class Speaker {
     neighbours: ({ unresolved }) => this.#returnPaths.setUnresolved(unresolved),
     "ebpf-proxy": ({ proxy }) => this.traffic.setEbpfProxy(proxy),
 
-    "routes-delivered": ({ services }, { wallMs }) => {
-      this.bgp.delivered(services, { now: wallMs, isStarting: this.#phase === "starting" });
+    "routes-delivered": ({ services }, now) => {
+      this.bgp.delivered(services, { now, isStarting: this.#phase === "starting" });
       if (!this.#routers.isEmpty) this.delivery.routesChanged();
     },
     "bgp-sessions": ({ sessions, imports }) => {
@@ -374,7 +374,7 @@ export class Speaker {
     this.#awaited.delete(what);
     if (this.#awaited.size > 0 || this.#phase !== "waiting") return;
     this.#phase = "checking";
-    this.#updateFacts(now.wallMs);
+    this.#updateFacts(now);
     this.#findAnnounced();
     this.#startIfChecked(now);
   }
@@ -382,10 +382,10 @@ export class Speaker {
   #startIfChecked(now: Moment): void {
     const { checksDelivery, netAdmin, hasDataPlane } = this.#settings;
     if (hasDataPlane && (checksDelivery || netAdmin)) {
-      this.#updateFacts(now.wallMs);
+      this.#updateFacts(now);
       // Only their facts tell which speakers can check this node, and which take packets from it.
       const awaitsFacts =
-        this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.wallMs) < Infinity;
+        this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.steadyMs) < Infinity;
       if (awaitsFacts) return;
       if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
       if (!this.traffic.prepare(this.#nodeFacts, now) || this.delivery.isAwaited) return;
@@ -421,8 +421,8 @@ export class Speaker {
     // Not earlier: the first routes are reported in between.
     if (this.#phase === "starting") this.#do({ do: "delete-old-statuses" });
     this.#phase = "running";
-    this.layer2.tick(now.wallMs);
-    this.bgp.records.tick(now.wallMs);
+    this.layer2.tick(now);
+    this.bgp.records.tick(now);
     this.traffic.tick(now.steadyMs);
     if (this.#decideAgainAt <= now.steadyMs) this.#outdated.add("nodes");
     if (this.#nextDecision() <= now.steadyMs) this.#decide(now);
@@ -437,13 +437,14 @@ export class Speaker {
     return Math.min(this.#decideAgainAt, this.#areServicesChanged ? this.#pausedUntil : Infinity);
   }
 
-  #decide({ wallMs, steadyMs }: Moment): void {
+  #decide(now: Moment): void {
+    const { steadyMs } = now;
     const isAnnouncedAgain = this.#outdated.has("announcements");
     const wasOutdated = this.#outdated.size > 0;
-    this.#refresh(wallMs);
-    const { layer2, routes, areBackupsChanged } = this.#announcements.decide(wallMs);
-    this.traffic.decided(layer2, this.#nodeFacts, { wallMs, steadyMs });
-    this.layer2.decided(layer2, { now: wallMs, isStarting: this.#phase === "starting" });
+    this.#refresh(now);
+    const { layer2, routes, areBackupsChanged } = this.#announcements.decide(now);
+    this.traffic.decided(layer2, this.#nodeFacts, now);
+    this.layer2.decided(layer2, { now, isStarting: this.#phase === "starting" });
     if (areBackupsChanged) this.#sendBackups();
     if (isAnnouncedAgain) this.layer2.announceAgain();
     if (routes.length > 0) this.#do({ do: "change-routes", changes: routes });
@@ -453,19 +454,19 @@ export class Speaker {
     this.#areServicesChanged = false;
     const pauseMs = Math.floor(this.#announcements.serviceCount / servicesPerPauseMs);
     this.#pausedUntil = steadyMs + Math.min(pauseMaxMs, pauseMs);
-    const at = Math.min(this.#announcements.nextDeadline(), this.#facts.nextDeadline(wallMs));
-    // The wall clock counts whole milliseconds, and may be one behind when the timer fires.
-    this.#decideAgainAt = Math.min(steadyMs + Math.max(0, at - wallMs) + 1, this.traffic.nextDecision());
+    const at = Math.min(this.#announcements.nextDeadline(), this.#facts.nextDeadline(steadyMs));
+    // Elections read the wall clock, which counts whole milliseconds, and may be one behind when the timer fires.
+    this.#decideAgainAt = Math.min(Math.max(steadyMs, at) + 1, this.traffic.nextDecision());
   }
 
   /** Stores what changed about the configuration and the nodes, for elections and routes. */
-  #updateFacts(wallMs: WallMs): void {
+  #updateFacts(now: Moment): void {
     assert(this.#config, "the configuration comes before the first decision");
     if (this.#config !== this.#configInForce)
       for (const each of [this.#announcements, this.traffic]) each.setConfig(this.#config);
     this.#configInForce = this.#config;
     if (this.#outdated.has("nodes")) {
-      this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, wallMs));
+      this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, now));
       this.#announcements.setNodes(this.#nodeFacts);
     }
     if (this.#outdated.size === 0) return;
@@ -477,8 +478,8 @@ export class Speaker {
   }
 
   /** Passes on what changed about the configuration and the nodes. */
-  #refresh(wallMs: WallMs): void {
-    this.#updateFacts(wallMs);
+  #refresh(now: Moment): void {
+    this.#updateFacts(now);
     const [config, outdated] = [this.#config as Config, this.#outdated];
     const { nodeName: name, recordOnly } = this.#settings;
     if (!recordOnly && outdated.size > 0) {
@@ -495,7 +496,7 @@ export class Speaker {
     outdated.clear();
   }
 
-  #speakerOn(name: string, wallMs: WallMs): Pick<NodeFacts, "hasSpeaker" | "facts"> {
+  #speakerOn(name: string, now: Moment): Pick<NodeFacts, "hasSpeaker" | "facts"> {
     const isAlive = this.members.isAlive(name);
     const { state, by } = this.members.get(name) ?? {};
     const standing = {
@@ -503,7 +504,7 @@ export class Speaker {
       hasFailed: state === "dead" && by !== "pod",
       isCapable: this.members.isCapable(name),
     };
-    return { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, wallMs) };
+    return { hasSpeaker: isAlive, facts: this.#facts.of(name, standing, now) };
   }
 
   /** A member that finds this node dead informs its backups first. */
@@ -556,26 +557,27 @@ export class Speaker {
     );
   }
 
-  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, steadyMs: SteadyMs): void {
+  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, now: Moment): void {
     this.#log("info", memberMessages[state], { member: node, state });
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
-    if (this.members.updateFromRing(node, state, lastHeardAt, at)) this.#outdated.add("announcements");
+    if (this.members.updateFromRing(node, state, lastHeardAt, momentAt(at, now)))
+      this.#outdated.add("announcements");
     this.#outdated.add("nodes");
     if (state === "alive") this.layer2.speakerBack(node);
     else this.layer2.speakerLost(node);
     // So MetalLB's speakers learn of a failure as fast as ours.
     if (state === "dead") this.#do({ do: "declare-dead", node });
-    this.#reviewMembers(steadyMs);
+    this.#reviewMembers(now.steadyMs);
   }
 
-  #setGossipMember({ member }: EventOf<"gossip">, steadyMs: SteadyMs): void {
+  #setGossipMember({ member }: EventOf<"gossip">, now: Moment): void {
     const { node } = member;
     const previous = this.members.get(node)?.state;
-    if (this.members.updateFromMemberlist(member)) this.#outdated.add("announcements");
+    if (this.members.updateFromMemberlist(member, now)) this.#outdated.add("announcements");
     const { state, by } = this.members.get(node) ?? {};
     if (state !== previous) this.#outdated.add("nodes");
     this.#do({ do: "set-gone", nodes: this.members.goneForMemberlist() });
-    this.#reviewMembers(steadyMs);
+    this.#reviewMembers(now.steadyMs);
     if (member.state === "suspect" && by === "ring" && state === "alive")
       this.#do({ do: "confirm-alive", node });
   }
@@ -594,14 +596,14 @@ export class Speaker {
     return { do: "probe-rarely", isRare: this.members.areAllInRing && !this.node.ring?.hasSilentTarget };
   }
 
-  #setFacts({ node, facts: bytes }: EventOf<"facts">, wallMs: WallMs): void {
+  #setFacts({ node, facts: bytes }: EventOf<"facts">, now: Moment): void {
     const facts = decodeSpeakerFacts(bytes);
     if (typeof facts === "string") {
       this.#log("warn", "cannot read the facts of a speaker", { member: node, fault: facts });
       return;
     }
     if (node === this.#settings.nodeName) this.node.facts = facts;
-    this.layer2.setMacs(node, facts.macs ?? [], wallMs);
+    this.layer2.setMacs(node, facts.macs ?? [], now);
     if (this.#facts.receive(node, facts)) this.#outdated.add("nodes");
     this.#do({ do: "publish" });
   }

@@ -18,3 +18,8 @@ export interface Moment {
   readonly wallMs: WallMs;
   readonly steadyMs: SteadyMs;
 }
+
+/** A time that the wall clock showed just now, by both clocks. An older one may be from before the clock was set. */
+export function momentAt(wallMs: WallMs, now: Moment): Moment {
+  return { wallMs, steadyMs: now.steadyMs + (wallMs - now.wallMs) };
+}

@@ -4,6 +4,7 @@ import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { BgpAnnouncer } from "#core/speaker/bgp/announcer.ts";
 import { History, type SpeakerAction } from "#core/speaker/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { Routes } from "./routes.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
 import { pass, peer, settle, speakerFor } from "./testing/virtual_time.ts";
@@ -22,7 +23,7 @@ function open(router = new FakeRouter(64513)) {
   const actions: SpeakerAction[] = [];
   const announcer = new BgpAnnouncer({ node: "node1", isRecordOnly: false }, new History(), actions);
   const routes = new Routes(speakerFor(router).speaker, (services) => {
-    announcer.delivered(services, { now: 0, isStarting: false });
+    announcer.delivered(services, { now: momentOf(0), isStarting: false });
     for (const action of actions.splice(0))
       if (action.do === "write-bgp-status") servicePeers.set(action.service, action.peers);
   });

@@ -7,6 +7,7 @@ import { LocalNode } from "#core/speaker/local_node.ts";
 import { type KnownSpeaker, Members } from "#core/speaker/members/members.ts";
 import type { DataPlaneEvent, OwnedAddress, StandbyAddress } from "#core/speaker/mod.ts";
 import { History, type SpeakerAction } from "#core/speaker/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { AnswerPieces } from "../data_plane/answer_pieces.ts";
 import type { Command } from "../data_plane/protocol.ts";
 
@@ -171,7 +172,7 @@ class Speaker {
   }
 
   #decided(changes: Layer2Change[]): void {
-    this.#layer2.decided(changes, { now: this.#now, isStarting: false });
+    this.#layer2.decided(changes, { now: momentOf(this.#now), isStarting: false });
     this.#carryOut();
   }
 
@@ -204,10 +205,10 @@ class Speaker {
   receive(isFirst: boolean): void {
     const report = this.network.reports.shift();
     if (report?.type === "taken" || report?.type === "announced" || report?.type === "released")
-      this.#layer2.confirm(report, this.#now);
+      this.#layer2.confirm(report, momentOf(this.#now));
     else if (report?.type === "interfaces") {
       this.#node.interfaces = report.interfaces;
-      this.#layer2.setInterfaces(this.#node.usableInterfaces(), this.#now);
+      this.#layer2.setInterfaces(this.#node.usableInterfaces(), momentOf(this.#now));
     } else if (report?.type === "member") {
       this.#layer2.speakerLost(report.node);
       const next = isFirst ? "node1" : others.find((node) => node !== report.node);
@@ -231,7 +232,7 @@ class Speaker {
 
   pass(ms: number): void {
     this.#now += ms;
-    if (this.#layer2.nextDeadline() <= this.#now) this.#layer2.tick(this.#now);
+    if (this.#layer2.nextDeadline() <= this.#now) this.#layer2.tick(momentOf(this.#now));
     this.#carryOut();
   }
 

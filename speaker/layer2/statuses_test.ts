@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { momentOf } from "#clock/mod.ts";
 import type { Layer2Address, Layer2Event } from "#core/l2/announcement/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { Layer2Records } from "#core/speaker/layer2/records.ts";
@@ -43,12 +44,12 @@ function cluster() {
       play(...events: Layer2Event[]) {
         records.apply(
           events.map((event) => [address, event]),
-          clock.now(),
+          momentOf(clock),
         );
         write();
       },
       tick() {
-        records.tick(clock.now());
+        records.tick(momentOf(clock));
         write();
       },
     };

@@ -7,6 +7,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import { ElectionGroup, Electorate, planSpread } from "#core/l2/election/mod.ts";
 import { Announcements } from "#core/speaker/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { nthAddress, pool, view } from "./examples.ts";
 import { costOf, heapBytes, table } from "./measure.ts";
 
@@ -89,14 +90,14 @@ function measure(count: number): number[] {
     announcements.setService(key, view(index, { ingress: [nthAddress("10.0.0.0", index)] }));
     announcements.setEndpoints(key, [{ addresses: ["10.244.1.1"], nodeName: "node1", canServe: true }]);
   }
-  const first = costOf(() => void announcements.decide(0));
+  const first = costOf(() => void announcements.decide(momentOf(0)));
   const heap = heapBytes() - before;
 
   let moved = 0;
   const decideAfter = (facts: readonly NodeFacts[]) =>
     costOf(() => {
       announcements.setNodes(facts);
-      moved = announcements.decide(0).layer2.length;
+      moved = announcements.decide(momentOf(0)).layer2.length;
     }).cpuMs;
   // The node from which it inherits the most addresses.
   const behind = [...announcements.layer2()]
@@ -114,7 +115,7 @@ function measure(count: number): number[] {
     for (let index = 0; index < changes; index++) {
       const endpoint = { addresses: ["10.244.1.2"], nodeName: "node1", canServe: true };
       announcements.setEndpoints(`default/s${index}`, [endpoint]);
-      announcements.decide(0);
+      announcements.decide(momentOf(0));
     }
   });
   const oneUs = (one.cpuMs * 1e3) / changes;

@@ -1,5 +1,5 @@
 import { sameEach } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
 
 /** Changes of weights are collected for this long, so that a rollout sends the router few UPDATEs. */
@@ -10,19 +10,23 @@ export class NodeRoutes {
   readonly #routes = new Map<string, readonly BgpRoute[]>();
   /** Services whose weight has changed, and nothing else. */
   readonly #batch = new Map<string, readonly BgpRoute[]>();
-  #batchAtMs: WallMs = 0;
+  #batchAtMs: SteadyMs = 0;
 
   get isEmpty(): boolean {
     return this.#routes.size === 0;
   }
 
   /** When {@link takeBatch} has something. */
-  get nextBatchAtMs(): WallMs | undefined {
+  get nextBatchAtMs(): SteadyMs | undefined {
     return this.#batch.size > 0 ? this.#batchAtMs : undefined;
   }
 
   /** Stores the result and returns the change, if there is one that cannot wait. */
-  set(service: string, { routes: after, blocked }: BgpAnnouncement, nowMs: WallMs): RouteChange | undefined {
+  set(
+    service: string,
+    { routes: after, blocked }: BgpAnnouncement,
+    nowMs: SteadyMs,
+  ): RouteChange | undefined {
     const before = this.#routes.get(service) ?? [];
     if (this.#batch.size === 0) this.#batchAtMs = nowMs + weightBatchMs;
     this.#batch.delete(service);
@@ -32,7 +36,7 @@ export class NodeRoutes {
     return undefined;
   }
 
-  takeBatch(nowMs: WallMs): RouteChange[] {
+  takeBatch(nowMs: SteadyMs): RouteChange[] {
     if (nowMs < this.#batchAtMs) return [];
     const changes = Array.from(this.#batch, ([service, after]) =>
       this.#store({ service, before: this.#routes.get(service) ?? [], after }),

@@ -1,7 +1,7 @@
 import type { AddressArrival } from "#core/cluster/mod.ts";
 import { type AddressChange, type AddressState, withdrawnMs } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 
 /** The delivery of a route to one of its peers. */
 export interface PeerDelivery {
@@ -18,7 +18,7 @@ export interface BgpRouteRecord {
   readonly state: AddressState;
   readonly why: Reason;
   /** Start of this state. */
-  readonly since: WallMs;
+  readonly since: Moment;
   readonly peers: readonly PeerDelivery[];
   /** Added to the history when the first peer is sent the route. */
   readonly arrival?: Omit<AddressArrival, "from">;
@@ -39,7 +39,7 @@ export type BgpRouteEvent =
 
 export interface BgpSituation {
   readonly node: string;
-  readonly now: WallMs;
+  readonly now: Moment;
   /** Nothing is sent, so a decision counts as an announcement. */
   readonly isRecordOnly: boolean;
 }
@@ -59,10 +59,18 @@ export function routeTransition(
   if (event.type === "delivered") return delivered(prefix, record, event, situation);
   const { node, now } = situation;
   if (!record) return [undefined, []];
-  if (record.state === "withdrawn") return [now >= record.since + withdrawnMs ? undefined : record, []];
+  if (record.state === "withdrawn")
+    return [now.steadyMs >= record.since.steadyMs + withdrawnMs ? undefined : record, []];
   if (event.type === "recheck") return [record, []];
   const why = reason("move.withdrawn");
-  const change = { kind: "withdrawn", protocol: "bgp", at: now, address: prefix, from: node, why } as const;
+  const change = {
+    kind: "withdrawn",
+    protocol: "bgp",
+    at: now.wallMs,
+    address: prefix,
+    from: node,
+    why,
+  } as const;
   const { arrival: _, ...kept } = record;
   return [
     { ...kept, state: "withdrawn", why, since: now, peers: [] },
@@ -81,14 +89,14 @@ function delivered(
   const isNew = !record || record.state === "withdrawn";
   const since = record?.state === state ? record.since : now;
   const next: BgpRouteRecord = { prefix, state, why, since, peers };
-  const how = { protocol: "bgp", at: now, address: prefix } as const;
+  const how = { protocol: "bgp", at: now.wallMs, address: prefix } as const;
   const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
   const first = { kind: "started", why: reason("move.first"), startedAt: now } as const;
   const arrival: BgpRouteRecord["arrival"] = isNew ? (isStarting ? back : first) : record.arrival;
   if (state === "announced") {
     if (!arrival) return [next, []];
     const { startedAt, ...came } = arrival;
-    const tookMs = startedAt === undefined ? undefined : now - startedAt;
+    const tookMs = startedAt && Math.round(now.steadyMs - startedAt.steadyMs);
     return [next, [{ ...how, ...came, to: node, tookMs }]];
   }
   if (record?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];

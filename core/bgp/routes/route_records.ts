@@ -1,5 +1,5 @@
 import { type AddressChange, type AddressRecord, withdrawnMs } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import {
   type BgpRouteEvent,
   type BgpRouteRecord,
@@ -16,7 +16,7 @@ export class BgpRecords {
   readonly #prefixes = new Map<string, readonly string[]>();
   /** Services by prefix. Thousands may share an aggregate. */
   readonly #services = new Map<string, Set<string>>();
-  readonly #withdrawnAt = new Map<string, WallMs>();
+  readonly #withdrawnAt = new Map<string, SteadyMs>();
 
   constructor(node: string, { isRecordOnly = false }: { isRecordOnly?: boolean } = {}) {
     this.#node = node;
@@ -27,7 +27,7 @@ export class BgpRecords {
   setService(
     service: string,
     routes: readonly { readonly prefix: string; readonly peers: readonly PeerDelivery[] }[],
-    { now, isStarting = false }: { now: WallMs; isStarting?: boolean },
+    { now, isStarting = false }: { now: Moment; isStarting?: boolean },
   ): AddressChange[] {
     const changes: AddressChange[] = [];
     const before = this.#prefixes.get(service) ?? [];
@@ -51,13 +51,13 @@ export class BgpRecords {
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: WallMs): void {
+  tick(now: Moment): void {
     for (const [prefix, at] of this.#withdrawnAt)
-      if (at + withdrawnMs <= now) this.#apply(prefix, { type: "recheck" }, now);
+      if (at + withdrawnMs <= now.steadyMs) this.#apply(prefix, { type: "recheck" }, now);
   }
 
   /** Infinity if no change depends on time alone. */
-  nextDeadline(): WallMs {
+  nextDeadline(): SteadyMs {
     // The entries are in order of time.
     for (const at of this.#withdrawnAt.values()) return at + withdrawnMs;
     return Infinity;
@@ -87,7 +87,7 @@ export class BgpRecords {
           each.state !== "sent" && !(state === "announced" && each.why?.code === "bgp.family-not-configured"),
       );
       return {
-        ...{ address: prefix, protocol: "bgp", services, state, why, since },
+        ...{ address: prefix, protocol: "bgp", services, state, why, since: since.wallMs },
         peers: peers.flatMap((each) => (each.state === "sent" ? each.peer : [])),
         ...(missing.length > 0 && {
           missingPeers: missing.map(({ peer, why: cause = why }) => ({ peer, why: cause })),
@@ -96,7 +96,7 @@ export class BgpRecords {
     });
   }
 
-  #apply(prefix: string, event: BgpRouteEvent, now: WallMs): readonly AddressChange[] {
+  #apply(prefix: string, event: BgpRouteEvent, now: Moment): readonly AddressChange[] {
     const situation = { node: this.#node, now, isRecordOnly: this.#isRecordOnly };
     const [after, changes] = routeTransition(prefix, this.#records.get(prefix), event, situation);
     if (after) this.#records.set(prefix, after);
@@ -105,7 +105,7 @@ export class BgpRecords {
       this.#services.delete(prefix);
     }
     if (after?.state !== "withdrawn") this.#withdrawnAt.delete(prefix);
-    else if (!this.#withdrawnAt.has(prefix)) this.#withdrawnAt.set(prefix, now);
+    else if (!this.#withdrawnAt.has(prefix)) this.#withdrawnAt.set(prefix, now.steadyMs);
     return changes;
   }
 }

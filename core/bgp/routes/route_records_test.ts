@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
+import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import type { PeerDelivery } from "./route_record.ts";
 import { BgpRecords } from "./route_records.ts";
 
@@ -20,7 +21,7 @@ describe("BgpRecords", () => {
     ["one of two was sent it", [peer("down"), peer("sent", "b")], "announced", "state.route-sent"],
   ])("where %s", (_, peers, state, code) => {
     const records = new BgpRecords("node1");
-    records.setService("shop/web", [{ prefix, peers }], { now: 1 });
+    records.setService("shop/web", [{ prefix, peers }], { now: momentOf(1) });
     const [record] = records.list();
     expect(record).toMatchObject({ address: prefix, state, why: { code }, services: ["shop/web"] });
     expect(
@@ -33,7 +34,7 @@ describe("BgpRecords", () => {
     const lacking = (state: PeerDelivery["state"]) => {
       const records = new BgpRecords("node1");
       const peers = [peer(state), { peer: "six", state: "withheld", why } as const];
-      records.setService("shop/web", [{ prefix, peers }], { now: 1 });
+      records.setService("shop/web", [{ prefix, peers }], { now: momentOf(1) });
       return records.list()[0]?.missingPeers?.map((each) => each.peer);
     };
     expect([lacking("sent"), lacking("down")]).toEqual([undefined, ["tor", "six"]]);
@@ -42,25 +43,29 @@ describe("BgpRecords", () => {
   test("reports when the first router has the route, when the last one lost it, and when it is back", () => {
     const records = new BgpRecords("node1");
     const at = (now: number, state: PeerDelivery["state"]) =>
-      records.setService("shop/web", [{ prefix, peers: [peer(state)] }], { now });
+      records.setService("shop/web", [{ prefix, peers: [peer(state)] }], { now: momentOf(now) });
     expect(at(1_000, "down")).toEqual([]);
-    expect(at(1_400, "sent")).toMatchObject([{ kind: "started", to: "node1", at: 1_400, tookMs: 400 }]);
+    expect(at(1_400, "sent")).toMatchObject([
+      { kind: "started", to: "node1", at: testEpochMs + 1_400, tookMs: 400 },
+    ]);
     expect(at(1_500, "sent")).toEqual([]);
     expect(at(2_000, "down")).toMatchObject([{ kind: "lost", from: "node1", why: failing }]);
     expect(at(2_500, "down")).toEqual([]);
     expect(at(5_000, "sent")).toMatchObject([{ kind: "returned", to: "node1", tookMs: 3_000 }]);
-    expect(records.setService("shop/web", [], { now: 6_000 })).toMatchObject([{ kind: "withdrawn" }]);
+    expect(records.setService("shop/web", [], { now: momentOf(6_000) })).toMatchObject([
+      { kind: "withdrawn" },
+    ]);
     expect(records.list()).toMatchObject([{ state: "withdrawn", services: ["shop/web"] }]);
     expect(records.nextDeadline()).toBe(21_000);
-    records.tick(21_000);
+    records.tick(momentOf(21_000));
     expect(records.list()).toEqual([]);
   });
 
   test("a speaker that restarts announces nothing for the first time", () => {
     const records = new BgpRecords("node1");
     const routes = (state: PeerDelivery["state"]) => [{ prefix, peers: [peer(state)] }];
-    records.setService("shop/web", routes("down"), { now: 1, isStarting: true });
-    const [change] = records.setService("shop/web", routes("sent"), { now: 900 });
+    records.setService("shop/web", routes("down"), { now: momentOf(1), isStarting: true });
+    const [change] = records.setService("shop/web", routes("sent"), { now: momentOf(900) });
     expect(change).toMatchObject({ kind: "returned" });
     expect(change?.tookMs).toBeUndefined();
   });
@@ -68,12 +73,12 @@ describe("BgpRecords", () => {
   test("an aggregate stays for as long as one Service is behind it", () => {
     const records = new BgpRecords("node1");
     const aggregate = [{ prefix: "192.0.2.0/24", peers: [peer("sent")] }];
-    records.setService("shop/a", aggregate, { now: 1 });
-    records.setService("shop/b", aggregate, { now: 2 });
-    expect(records.setService("shop/a", [], { now: 3 })).toEqual([]);
+    records.setService("shop/a", aggregate, { now: momentOf(1) });
+    records.setService("shop/b", aggregate, { now: momentOf(2) });
+    expect(records.setService("shop/a", [], { now: momentOf(3) })).toEqual([]);
     expect(records.list()).toMatchObject([{ state: "announced", services: ["shop/b"] }]);
-    records.setService("shop/b", [], { now: 4 });
-    records.setService("shop/c", aggregate, { now: 5 });
+    records.setService("shop/b", [], { now: momentOf(4) });
+    records.setService("shop/c", aggregate, { now: momentOf(5) });
     expect(records.list()).toMatchObject([{ state: "announced", services: ["shop/c"] }]);
   });
 });
@@ -83,15 +88,15 @@ describe("the record of a route", () => {
 
   test("names its Services and peers, and keeps the start of its state", () => {
     const records = new BgpRecords("node1");
-    records.setService("shop/web", over(peer("sent")), { now: 1 });
-    records.setService("shop/db", over(peer("sent"), peer("sent", "b")), { now: 2 });
+    records.setService("shop/web", over(peer("sent")), { now: momentOf(1) });
+    records.setService("shop/db", over(peer("sent"), peer("sent", "b")), { now: momentOf(2) });
     expect(records.list()).toEqual([
       {
         address: prefix,
         protocol: "bgp",
         services: ["shop/db", "shop/web"],
         state: "announced",
-        since: 1,
+        since: testEpochMs + 1,
         peers: ["tor", "b"],
         why: reason("state.route-sent", { node: "node1", peers: "tor, b" }),
       },
@@ -102,7 +107,7 @@ describe("the record of a route", () => {
     const records = new BgpRecords("node1");
     const seen = (["queued", "sent"] as const).map((state) => {
       records.setService("shop/web", [...over(peer(state)), { prefix: "fd00::1/128", peers: [] }], {
-        now: 1,
+        now: momentOf(1),
       });
       return records.isAnnounced("shop/web");
     });
@@ -111,25 +116,27 @@ describe("the record of a route", () => {
 
   test("a route that was never sent is withdrawn without an entry in the history", () => {
     const records = new BgpRecords("node1");
-    records.setService("shop/web", over(peer("down")), { now: 1 });
-    expect(records.setService("shop/web", [], { now: 2 })).toEqual([]);
+    records.setService("shop/web", over(peer("down")), { now: momentOf(1) });
+    expect(records.setService("shop/web", [], { now: momentOf(2) })).toEqual([]);
     expect(records.list()).toMatchObject([{ state: "withdrawn", why: reason("move.withdrawn") }]);
     expect(records.list()[0]?.missingPeers).toBeUndefined();
   });
 
   test.each([3, 20_000])("a withdrawn route starts anew for another Service at %d ms", (now) => {
     const records = new BgpRecords("node1");
-    records.setService("shop/web", over(peer("sent")), { now: 1 });
-    records.setService("shop/web", [], { now: 2 });
-    records.tick(now);
-    expect(records.setService("shop/db", over(peer("sent")), { now })).toMatchObject([{ kind: "started" }]);
+    records.setService("shop/web", over(peer("sent")), { now: momentOf(1) });
+    records.setService("shop/web", [], { now: momentOf(2) });
+    records.tick(momentOf(now));
+    expect(records.setService("shop/db", over(peer("sent")), { now: momentOf(now) })).toMatchObject([
+      { kind: "started" },
+    ]);
     expect(records.list()).toMatchObject([{ services: ["shop/db"] }]);
     expect([records.nextDeadline(), records.isAnnounced("shop/web")]).toEqual([Infinity, false]);
   });
 
   test("a speaker that only records needs no peer", () => {
     const records = new BgpRecords("node1", { isRecordOnly: true });
-    records.setService("shop/web", over(), { now: 1 });
+    records.setService("shop/web", over(), { now: momentOf(1) });
     expect(records.list()).toMatchObject([
       { state: "announced", why: reason("state.recorded", { node: "node1" }) },
     ]);

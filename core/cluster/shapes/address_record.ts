@@ -1,11 +1,11 @@
 import * as v from "valibot";
 import type { Reason } from "#core/reason/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 import {
   about,
   addressesMax,
   count,
   durationMs,
-  type Instant,
   instant,
   list,
   protocol,
@@ -123,5 +123,5 @@ export interface AddressArrival {
   readonly from?: string;
   readonly why: Reason;
   /** The last heartbeat of the last announcer, or when the address was lost or decided on; undefined if not known. */
-  readonly startedAt?: Instant;
+  readonly startedAt?: Moment;
 }

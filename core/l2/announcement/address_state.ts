@@ -11,9 +11,9 @@ import {
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import type { StandingIn } from "../election/types.ts";
-import { addConflict, conflictsOverAt, openConflicts } from "./conflicts.ts";
+import { addConflict, conflictsOverAt, type OpenConflict, openConflicts } from "./conflicts.ts";
 
 /*
  * What one node does for one address. An address is in one of four phases:
@@ -46,7 +46,7 @@ export interface Layer2Address {
   readonly state: AddressState;
   readonly why: Reason;
   /** Start of this state. */
-  readonly since: WallMs;
+  readonly since: Moment;
   /** Names that the advertisements allow; empty means every interface. */
   readonly allowed: readonly string[];
   /** The address had no announcer before, so the data plane probes for it first. */
@@ -54,8 +54,8 @@ export interface Layer2Address {
   /** Interfaces on which gratuitous frames were sent. */
   readonly sentOn: readonly SentOn[];
   /** Time of the last `sent`; undefined if this node never announced it. */
-  readonly sentAt: WallMs | undefined;
-  readonly conflicts: readonly Conflict[];
+  readonly sentAt: Moment | undefined;
+  readonly conflicts: readonly OpenConflict[];
   /** The next announcer. */
   readonly to: string | undefined;
   /** Why it is handed over. */
@@ -136,7 +136,7 @@ export interface NodeInterface {
 /** The state of the whole node. */
 export interface NodeSituation {
   readonly node: string;
-  readonly now: WallMs;
+  readonly now: Moment;
   /** Undefined until the data plane has listed them. */
   readonly interfaces: readonly NodeInterface[] | undefined;
   /** MACs of all speakers: two may answer for a moment while an address moves, which is no conflict. */
@@ -220,9 +220,9 @@ function phaseOf(record: Layer2Address | undefined): Phase {
 }
 
 /** When {@link transition} needs a "recheck" without another event. */
-export function nextDeadline(record: Layer2Address): WallMs {
-  if (record.state === "withdrawn") return record.since + withdrawnMs;
-  const lostAt = isUnreplaced(record) ? record.since + replacedWithinMs : Infinity;
+export function nextDeadline(record: Layer2Address): SteadyMs {
+  if (record.state === "withdrawn") return record.since.steadyMs + withdrawnMs;
+  const lostAt = isUnreplaced(record) ? record.since.steadyMs + replacedWithinMs : Infinity;
   return Math.min(lostAt, conflictsOverAt(record.conflicts));
 }
 
@@ -324,16 +324,20 @@ function withdraw(
   const isNews = kind === "moved" || (sentAt !== undefined && !(kind === "lost" && record.arrival));
   const from = record.standIn?.node ?? node;
   const isReported = isNews && to !== from;
-  const change: AddressChange = { kind, protocol: "layer2", at: now, address, from, to, why };
+  const change: AddressChange = { kind, protocol: "layer2", at: now.wallMs, address, from, to, why };
   return [next, [{ do: "stop" }, ...(isReported ? [{ do: "record", change } as const] : [])]];
 }
 
-function noteFrames(record: Layer2Address, { on, at }: EventOf<"sent">): readonly [Layer2Address, []] {
-  return [{ ...record, sentOn: on, sentAt: at, isProbed: on.length === 0 }, []];
+function noteFrames(
+  record: Layer2Address,
+  { on, at }: EventOf<"sent">,
+  { now }: NodeSituation,
+): readonly [Layer2Address, []] {
+  return [{ ...record, sentOn: on, sentAt: momentAt(at, now), isProbed: on.length === 0 }, []];
 }
 
 function confirm(record: Layer2Address, event: EventOf<"sent">, situation: NodeSituation): Step {
-  const [next] = noteFrames(record, event);
+  const [next] = noteFrames(record, event, situation);
   if (record.conflicts.length === 0) return withDerivedState(next, situation);
   // The host that answered the probes has given the address up.
   return withDerivedState(
@@ -349,12 +353,11 @@ function noteConflict(
 ): Step {
   if (situation.speakerMacs.has(reported.mac)) return [record, []];
   const { address } = record;
-  const { conflicts, isNews } = addConflict(record.conflicts, {
-    ...reported,
-    address,
-    since: at,
-    lastAt: at,
-  });
+  const { conflicts, isNews } = addConflict(
+    record.conflicts,
+    { ...reported, address, since: at, lastAt: at },
+    situation.now.steadyMs,
+  );
   const next = { ...record, conflicts };
   if (!isNews) return withDerivedState(next, situation);
   const { node } = situation;
@@ -373,7 +376,7 @@ function noteConflict(
 }
 
 function expire(record: Layer2Address, _: EventOf<"recheck">, { now }: NodeSituation): Step {
-  return [now >= record.since + withdrawnMs ? undefined : record, []];
+  return [now.steadyMs >= record.since.steadyMs + withdrawnMs ? undefined : record, []];
 }
 
 function expireConflicts(
@@ -381,16 +384,23 @@ function expireConflicts(
   _: EventOf<"recheck">,
   { speakerMacs, now }: NodeSituation,
 ): readonly [Layer2Address, []] {
-  return [{ ...record, conflicts: openConflicts(record.conflicts, speakerMacs, now) }, []];
+  return [{ ...record, conflicts: openConflicts(record.conflicts, speakerMacs, now.steadyMs) }, []];
 }
 
 function recheck(record: Layer2Address, event: EventOf<"recheck">, situation: NodeSituation): Step {
   const { now, node } = situation;
   const next = withDerivedState(expireConflicts(record, event, situation)[0], situation);
   const [after] = next;
-  if (!after || !isUnreplaced(after) || now < after.since + replacedWithinMs) return next;
+  if (!after || !isUnreplaced(after) || now.steadyMs < after.since.steadyMs + replacedWithinMs) return next;
   const { address, since: startedAt, why } = after;
-  const change: AddressChange = { kind: "lost", protocol: "layer2", at: startedAt, address, from: node, why };
+  const change: AddressChange = {
+    kind: "lost",
+    protocol: "layer2",
+    at: startedAt.wallMs,
+    address,
+    from: node,
+    why,
+  };
   const arrival: AddressArrival = { kind: "returned", why: reason("move.back", { to: node }), startedAt };
   return [{ ...after, arrival }, [{ do: "record", change }]];
 }
@@ -437,9 +447,9 @@ function arrivalChange(
 ): AddressChange {
   const { address, sentAt = now } = record;
   // If only the self-check failed, the address is back without another frame.
-  const at = startedAt === undefined || sentAt > startedAt ? sentAt : now;
-  const tookMs = startedAt === undefined ? undefined : Math.max(0, Math.round(at - startedAt));
-  return { kind, protocol: "layer2", at, address, from, to: node, why, tookMs };
+  const at = startedAt === undefined || sentAt.steadyMs > startedAt.steadyMs ? sentAt : now;
+  const tookMs = startedAt && Math.max(0, Math.round(at.steadyMs - startedAt.steadyMs));
+  return { kind, protocol: "layer2", at: at.wallMs, address, from, to: node, why, tookMs };
 }
 
 /** The node's interfaces for one address. */

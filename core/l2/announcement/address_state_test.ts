@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import type { AddressArrival } from "#core/cluster/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
+import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import {
   type Layer2Action,
   type Layer2Address,
@@ -16,7 +17,7 @@ const mac = "02:00:00:00:00:01";
 const eth0: NodeInterface = { name: "eth0", mac, families: ["ipv4", "ipv6"], faults: {} };
 const eth1: NodeInterface = { name: "eth1", mac: "02:00:00:00:01:01", families: ["ipv4"], faults: {} };
 const situation: NodeSituation = {
-  ...{ node: "node1", now: 1_000, interfaces: [eth0], isRecordOnly: false },
+  ...{ node: "node1", now: momentOf(1_000), interfaces: [eth0], isRecordOnly: false },
   speakerMacs: new Set(),
 };
 
@@ -33,13 +34,17 @@ const lostElection = {
   canTake: true,
   isUnwanted: false,
 } as const satisfies Layer2Event;
-const sent = { type: "sent", on: [{ name: "eth0", mac }], at: 1_000 } as const satisfies Layer2Event;
+const sent = {
+  type: "sent",
+  on: [{ name: "eth0", mac }],
+  at: testEpochMs + 1_000,
+} as const satisfies Layer2Event;
 const taken = { type: "taken", services: ["shop/web"], allowed: [], loss: 3 } as const satisfies Layer2Event;
 const rival = (phase: "probe" | "owned") =>
   ({
     type: "conflict",
     conflict: { mac: "02:00:00:00:00:99", ownMac: mac, interface: "eth0", phase },
-    at: 1_000,
+    at: testEpochMs + 1_000,
   }) as const satisfies Layer2Event;
 const blocked = reason("announce.no-endpoints");
 const { to: _, ...nobody } = { ...lostElection, why: blocked, canTake: false };
@@ -168,7 +173,7 @@ describe("an address at layer 2", () => {
     kind: "moved",
     from: "node2",
     why: reason("move.node-lost", { from: "node2" }),
-    startedAt: 400,
+    startedAt: momentOf(400),
   };
 
   test("is announced only when a frame went out, and a takeover is timed until then", () => {
@@ -176,22 +181,29 @@ describe("an address at layer 2", () => {
     expect([before.state, before.changes]).toEqual(["pending", []]);
     const after = play(
       [
-        { ...sent, at: 1_012 },
-        { ...sent, at: 2_100 },
+        { ...sent, at: testEpochMs + 1_012 },
+        { ...sent, at: testEpochMs + 2_100 },
       ],
       {},
       before.record,
     );
     const { startedAt: _, ...how } = arrival;
-    const change = { ...how, protocol: "layer2", at: 1_012, address, to: "node1", tookMs: 612 } as const;
+    const change = {
+      ...how,
+      protocol: "layer2",
+      at: testEpochMs + 1_012,
+      address,
+      to: "node1",
+      tookMs: 612,
+    } as const;
     expect(after.changes).toEqual([change]);
   });
 
   test("a takeover by the data plane is reported once the election agrees, with the time of its first frame", () => {
-    const before = play([taken, { ...sent, at: 950 }]);
+    const before = play([taken, { ...sent, at: testEpochMs + 950 }]);
     expect([before.state, before.changes]).toEqual(["announced", []]);
     expect(play([{ ...elected, arrival }], {}, before.record).changes).toMatchObject([
-      { at: 950, tookMs: 550 },
+      { at: testEpochMs + 950, tookMs: 550 },
     ]);
   });
 
@@ -214,7 +226,7 @@ describe("an address at layer 2", () => {
       {
         kind: "moved",
         protocol: "layer2",
-        at: 1_000,
+        at: testEpochMs + 1_000,
         address,
         from: "node1",
         to: "node2",
@@ -241,12 +253,12 @@ describe("an address at layer 2", () => {
     const gone = play(recheck, { interfaces: [] }, record);
     expect([gone.state, gone.changes, gone.record?.why.code]).toEqual(["blocked", [], "state.no-interface"]);
     expect(gone.record && nextDeadline(gone.record)).toBe(3_000);
-    const lost = play(recheck, { interfaces: [], now: 3_000 }, gone.record);
-    expect(lost.changes).toMatchObject([{ kind: "lost", at: 1_000, from: "node1" }]);
-    expect(play(recheck, { interfaces: [], now: 9_000 }, lost.record).changes).toEqual([]);
-    const again = play(recheck, { now: 60_000 }, lost.record);
+    const lost = play(recheck, { interfaces: [], now: momentOf(3_000) }, gone.record);
+    expect(lost.changes).toMatchObject([{ kind: "lost", at: testEpochMs + 1_000, from: "node1" }]);
+    expect(play(recheck, { interfaces: [], now: momentOf(9_000) }, lost.record).changes).toEqual([]);
+    const again = play(recheck, { now: momentOf(60_000) }, lost.record);
     expect([again.state, again.changes]).toEqual(["pending", []]);
-    const back = play([{ ...sent, at: 60_010 }], { now: 60_010 }, again.record);
+    const back = play([{ ...sent, at: testEpochMs + 60_010 }], { now: momentOf(60_010) }, again.record);
     expect([back.state, back.changes]).toMatchObject(["announced", [{ kind: "returned", tookMs: 59_010 }]]);
   });
 
@@ -282,9 +294,11 @@ describe("an address at layer 2", () => {
   test("a conflict is reported once, and is over when the other host is silent", () => {
     const { record, changes, state } = play([elected, sent, rival("owned"), rival("owned")]);
     expect([state, changes.map(({ kind }) => kind)]).toEqual(["announced", ["conflict"]]);
-    expect(record?.conflicts).toMatchObject([{ address, mac: "02:00:00:00:00:99", since: 1_000 }]);
+    expect(record?.conflicts).toMatchObject([
+      { address, mac: "02:00:00:00:00:99", since: testEpochMs + 1_000 },
+    ]);
     expect(record && nextDeadline(record)).toBe(301_000);
-    expect(play([{ type: "recheck" }], { now: 301_000 }, record).record?.conflicts).toEqual([]);
+    expect(play([{ type: "recheck" }], { now: momentOf(301_000) }, record).record?.conflicts).toEqual([]);
   });
 
   test("another speaker that answers too is no conflict, even if it is recognized only later", () => {
@@ -296,8 +310,8 @@ describe("an address at layer 2", () => {
 
   test("is forgotten 15 s after it was withdrawn", () => {
     const { record } = play(states.withdrawn);
-    expect(play([{ type: "recheck" }], { now: 15_999 }, record).state).toBe("withdrawn");
-    expect(play([{ type: "recheck" }], { now: 16_000 }, record).state).toBe("nothing");
+    expect(play([{ type: "recheck" }], { now: momentOf(15_999) }, record).state).toBe("withdrawn");
+    expect(play([{ type: "recheck" }], { now: momentOf(16_000) }, record).state).toBe("nothing");
   });
 
   test("counts as announced once decided, if announcements are only recorded", () => {
@@ -325,9 +339,9 @@ describe("what the record tells an admin", () => {
 
   test("`since` is the start of the state", () => {
     const { record } = play(states.pending);
-    expect([recheck, sent].map((event) => play([event], { now: 5_000 }, record).record?.since)).toEqual([
-      1_000, 5_000,
-    ]);
+    expect(
+      [recheck, sent].map((event) => play([event], { now: momentOf(5_000) }, record).record?.since.steadyMs),
+    ).toEqual([1_000, 5_000]);
   });
 
   test("a move without a handover names the next announcer, and leaves nothing behind", () => {
@@ -345,19 +359,23 @@ describe("what the record tells an admin", () => {
 
   test("an arrival is reported once, and without a duration if its start is unknown", () => {
     const arriving = { ...elected, arrival: first };
-    expect(play([arriving, sent, arriving], { now: 1_500 }).changes).toEqual([
+    expect(play([arriving, sent, arriving], { now: momentOf(1_500) }).changes).toEqual([
       { ...first, protocol: "layer2", address, to: "node1", at: sent.at },
     ]);
   });
 
   test("an address that the self-check lost is not lost twice, and returns without a new frame", () => {
-    const { record } = play([recheck], { ...broken, now: 3_000 }, play(states.announced, broken).record);
+    const { record } = play(
+      [recheck],
+      { ...broken, now: momentOf(3_000) },
+      play(states.announced, broken).record,
+    );
     expect(play([nobody], broken, record).changes).toEqual([]);
     expect(play([{ ...nobody, isUnwanted: true }], broken, record).changes).toMatchObject([
       { kind: "withdrawn" },
     ]);
-    expect(play([recheck], { now: 9_000 }, record).changes).toMatchObject([
-      { kind: "returned", at: 9_000, tookMs: 8_000, why: reason("move.back", { to: "node1" }) },
+    expect(play([recheck], { now: momentOf(9_000) }, record).changes).toMatchObject([
+      { kind: "returned", at: testEpochMs + 9_000, tookMs: 8_000, why: reason("move.back", { to: "node1" }) },
     ]);
   });
 

@@ -1,5 +1,5 @@
 import type { Conflict } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /**
  * A conflict is over when the other host was silent for this long. A host that uses the address only sends when it is
@@ -10,33 +10,41 @@ const silenceMs = { owned: 300_000, probe: 180_000 } as const;
 /** Other hosts remembered for one address. */
 const hostsMax = 16;
 
+export interface OpenConflict extends Conflict {
+  /** Unless the host sends again. */
+  readonly overAt: SteadyMs;
+}
+
 /** `isNews`: the first conflict with this host, or the first since the address is announced. */
 export function addConflict(
-  conflicts: readonly Conflict[],
+  conflicts: readonly OpenConflict[],
   reported: Conflict,
-): { conflicts: readonly Conflict[]; isNews: boolean } {
+  now: SteadyMs,
+): { conflicts: readonly OpenConflict[]; isNews: boolean } {
   const known = conflicts.find(({ mac }) => mac === reported.mac);
   if (!known && conflicts.length >= hostsMax) return { conflicts, isNews: false };
   const isNews = known?.phase !== reported.phase;
-  const next = isNews ? reported : { ...reported, since: known.since };
+  const since = isNews ? reported.since : known.since;
+  const next = { ...reported, since, overAt: now + silenceMs[reported.phase] };
   return { conflicts: [...conflicts.filter((each) => each !== known), next], isNews };
 }
 
 /** Conflicts that are not over. A host that turns out to be a speaker does not count. */
 export function openConflicts(
-  conflicts: readonly Conflict[],
+  conflicts: readonly OpenConflict[],
   speakerMacs: ReadonlySet<string>,
-  now: WallMs,
-): readonly Conflict[] {
-  const open = conflicts.filter((conflict) => overAt(conflict) > now && !speakerMacs.has(conflict.mac));
+  now: SteadyMs,
+): readonly OpenConflict[] {
+  const open = conflicts.filter((conflict) => conflict.overAt > now && !speakerMacs.has(conflict.mac));
   return open.length === conflicts.length ? conflicts : open;
 }
 
 /** When the next of them is over; Infinity if there is none. */
-export function conflictsOverAt(conflicts: readonly Conflict[]): WallMs {
-  return conflicts.reduce((first, each) => Math.min(first, overAt(each)), Infinity);
+export function conflictsOverAt(conflicts: readonly OpenConflict[]): SteadyMs {
+  return conflicts.reduce((first, each) => Math.min(first, each.overAt), Infinity);
 }
 
-function overAt({ lastAt, phase }: Conflict): WallMs {
-  return lastAt + silenceMs[phase];
+/** As users see it. */
+export function shownConflict({ overAt: _, ...conflict }: OpenConflict): Conflict {
+  return conflict;
 }

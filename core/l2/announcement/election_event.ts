@@ -1,19 +1,19 @@
 import type { AddressArrival } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type WallMs } from "#core/time/mod.ts";
 import type { Layer2Change, Layer2Entry } from "../election/types.ts";
 import type { Layer2Address, Layer2Event } from "./address_state.ts";
 
 /** Facts of this node besides the election. */
 export interface ElectionContext {
   readonly node: string;
-  readonly now: WallMs;
+  readonly now: Moment;
   /** These are the first decisions of this speaker, about addresses that were most likely announced before. */
   readonly isStarting: boolean;
   /** The address's current record on this node. */
   readonly record: Layer2Address | undefined;
   /** Since when the address has no announcer, and the last one. */
-  readonly lost: { readonly from?: string; readonly at: WallMs } | undefined;
+  readonly lost: { readonly from?: string; readonly at: Moment } | undefined;
   /** The last announcer of a Service, from its ServiceL2Status. */
   incumbentOf(service: string): string | undefined;
   /** The state of the node's speaker, and its last heartbeat. */
@@ -60,8 +60,8 @@ function arrivalOf(
     if (!lost) return { kind: "started", why: reason("move.first"), startedAt: now };
     return { ...back, startedAt: lost.at, from: lost.from };
   }
-  const { state, lastHeardAt = now } = member(from) ?? {};
-  const startedAt = before?.standIn ? now : lastHeardAt;
+  const { state, lastHeardAt = now.wallMs } = member(from) ?? {};
+  const startedAt = before?.standIn ? now : momentAt(lastHeardAt, now);
   if (state === "alive" || from === node) return undefined;
   const why = reason(state === "left" ? "move.left" : "move.node-lost", { from });
   return { kind: "moved", from, why, startedAt };

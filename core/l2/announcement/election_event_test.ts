@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
+import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import type { Layer2Entry } from "../election/types.ts";
 import { type ElectionContext, electionEvent } from "./election_event.ts";
 
@@ -13,32 +14,32 @@ const entry = (
   ...(winner !== undefined && { winner }),
 });
 const context: ElectionContext = {
-  ...{ node: "node1", now: 1_000, isStarting: false, record: undefined, lost: undefined },
+  ...{ node: "node1", now: momentOf(1_000), isStarting: false, record: undefined, lost: undefined },
   incumbentOf: () => undefined,
-  member: () => ({ state: "alive", lastHeardAt: 990 }),
+  member: () => ({ state: "alive", lastHeardAt: testEpochMs + 990 }),
   canTake: () => true,
 };
 
 describe("electionEvent()", () => {
   const here = entry("first", "node1");
   test.each<[string, Layer2Entry | undefined, Partial<ElectionContext>, object | undefined]>([
-    ["nobody had it", undefined, {}, { kind: "started", startedAt: 1_000 }],
+    ["nobody had it", undefined, {}, { kind: "started", startedAt: momentOf(1_000) }],
     [
       "nobody has had it since a loss",
       undefined,
-      { lost: { from: "node2", at: 400 } },
-      { kind: "returned", from: "node2", startedAt: 400 },
+      { lost: { from: "node2", at: momentOf(400) } },
+      { kind: "returned", from: "node2", startedAt: momentOf(400) },
     ],
     [
       "its announcer failed",
       entry("second", "node2"),
-      { member: () => ({ state: "dead", lastHeardAt: 380 }) },
-      { kind: "moved", from: "node2", why: { code: "move.node-lost" }, startedAt: 380 },
+      { member: () => ({ state: "dead", lastHeardAt: testEpochMs + 380 }) },
+      { kind: "moved", from: "node2", why: { code: "move.node-lost" }, startedAt: momentOf(380) },
     ],
     [
       "its announcer left",
       entry("second", "node2"),
-      { member: () => ({ state: "left", lastHeardAt: 380 }) },
+      { member: () => ({ state: "left", lastHeardAt: testEpochMs + 380 }) },
       { kind: "moved", from: "node2", why: { code: "move.left" } },
     ],
     ["its announcer lives, and reports the move", entry("second", "node2"), {}, undefined],

@@ -9,4 +9,5 @@ export {
   nextDeadline,
   transition,
 } from "./address_state.ts";
+export { shownConflict } from "./conflicts.ts";
 export { electionEvent } from "./election_event.ts";

@@ -5,6 +5,7 @@ import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { asks, view } from "#core/ipam/testing/services.ts";
 import { Announcements } from "#core/speaker/mod.ts";
+import { momentOf } from "#core/time/testing/mod.ts";
 import { ElectionGroup, Electorate, elect } from "./mod.ts";
 
 const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
@@ -40,7 +41,7 @@ function cluster(nodeCount: number, ingress: string[], policy: Record<string, st
     );
     const entries = speakers.flatMap(({ name, election }) => {
       election.setNodes(nodes);
-      election.decide(1_000);
+      election.decide(momentOf(1_000));
       return [...election.layer2()].map((entry) => ({ ...entry, name }));
     });
     const at = (place: string) =>

@@ -1,5 +1,5 @@
 import { BgpRecords } from "#core/bgp/routes/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 import type { ServiceRoute, SpeakerAction } from "../events.ts";
 import { type History, logOf } from "../history.ts";
 
@@ -20,7 +20,7 @@ export class BgpAnnouncer {
   /** `isStarting`: these are the first routes of this speaker, and most likely existed before. */
   delivered(
     services: ReadonlyMap<string, readonly ServiceRoute[]>,
-    when: { now: WallMs; isStarting: boolean },
+    when: { now: Moment; isStarting: boolean },
   ): void {
     for (const [service, routes] of services) {
       for (const change of this.records.setService(service, routes, when)) {

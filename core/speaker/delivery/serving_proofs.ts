@@ -1,4 +1,4 @@
-import type { WallMs } from "#core/time/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /** The state of a Service in this node's kube-proxy. */
 export type ServingCheckResult =
@@ -14,8 +14,8 @@ const notYetMaxMs = 8_000;
 const unknownMaxMs = 2_000;
 
 interface Proof {
-  /** Epoch ms; undefined until the next decision, which knows the time. */
-  sinceMs?: WallMs;
+  /** Undefined until the next decision, which knows the time. */
+  sinceMs?: SteadyMs;
   result: ServingCheckResult;
 }
 
@@ -53,11 +53,10 @@ export class ServingProofs {
   }
 
   /** Advances to `nowMs`, epoch ms, and returns the Services whose limit has passed. */
-  tick(nowMs: WallMs): string[] {
+  tick(nowMs: SteadyMs): string[] {
     const due: string[] = [];
     for (const [service, proof] of this.#pending) {
-      // A clock that was set back must not extend the wait.
-      if (proof.sinceMs === undefined || proof.sinceMs > nowMs) proof.sinceMs = nowMs;
+      proof.sinceMs ??= nowMs;
       if (endOf(proof) <= nowMs) due.push(service);
     }
     for (const service of due) this.#pending.delete(service);
@@ -65,14 +64,14 @@ export class ServingProofs {
   }
 
   /** When the next limit passes. */
-  get next(): number | undefined {
-    let next: number | undefined;
+  get next(): SteadyMs | undefined {
+    let next: SteadyMs | undefined;
     for (const proof of this.#pending.values())
       next = Math.min(next ?? Number.POSITIVE_INFINITY, endOf(proof));
     return next;
   }
 }
 
-function endOf({ sinceMs = Number.POSITIVE_INFINITY, result }: Proof): number {
+function endOf({ sinceMs = Number.POSITIVE_INFINITY, result }: Proof): SteadyMs {
   return sinceMs + (result === "unknown" ? unknownMaxMs : notYetMaxMs);
 }

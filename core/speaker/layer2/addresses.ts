@@ -1,7 +1,7 @@
 import type { AddressRecord, SpeakerState } from "#core/cluster/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Layer2Entry } from "#core/l2/election/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
 
 /** All that a speaker knows about one address at layer 2. */
@@ -12,9 +12,9 @@ export interface KnownAddress {
   /** A node has announced it since a Service got it. All others are probed for. */
   wasAnnounced: boolean;
   /** When this node lost its election. It tracks the winner for a while, to hand over to the right node. */
-  givenUpAtMs: WallMs | undefined;
+  givenUpAtMs: SteadyMs | undefined;
   /** Since when it has no announcer, epoch ms, and the last one. */
-  lost: { readonly from?: string; readonly at: WallMs } | undefined;
+  lost: { readonly from?: string; readonly at: Moment } | undefined;
   /** Set while this node announces it, should do so, or recently did. */
   local: LocalAddress | undefined;
 }

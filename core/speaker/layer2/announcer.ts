@@ -1,8 +1,13 @@
 import { type AddressChange, sameEach } from "#core/cluster/mod.ts";
-import { electionEvent, type Layer2Event, type NodeInterface } from "#core/l2/announcement/mod.ts";
+import {
+  electionEvent,
+  type Layer2Event,
+  type NodeInterface,
+  shownConflict,
+} from "#core/l2/announcement/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import type { Announcements } from "../announcements.ts";
 import type { DataPlaneEvent, StandbyAddress } from "../data_plane.ts";
 import type { SpeakerAction } from "../events.ts";
@@ -14,7 +19,7 @@ type EventOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { ty
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
 interface Decision {
-  readonly now: WallMs;
+  readonly now: Moment;
   /** The first decision of this speaker, about addresses that were most likely announced before. */
   readonly isStarting: boolean;
 }
@@ -49,12 +54,12 @@ export class Layer2Announcer {
     this.records = new Layer2Records(node, { isRecordOnly, addresses: announcements.addresses });
   }
 
-  nextDeadline(): WallMs {
+  nextDeadline(): SteadyMs {
     return this.#areOrdersChanged || this.#areLossesDecided() ? -Infinity : this.records.nextDeadline();
   }
 
-  tick(now: WallMs): void {
-    if (this.records.nextDeadline() <= now) this.#report(this.records.tick(now));
+  tick(now: Moment): void {
+    if (this.records.nextDeadline() <= now.steadyMs) this.#report(this.records.tick(now), now);
     if (this.#areOrdersChanged) this.#order();
     // The search takes an election for each address of the failed node, so it comes after the takeover.
     if (this.#areLossesDecided()) for (const node of this.#lostNodes) this.#findOrphans(node, now);
@@ -82,27 +87,32 @@ export class Layer2Announcer {
   }
 
   /** The data plane took an address over, announced it, or stopped answering for it. */
-  confirm(event: EventOf<"taken" | "announced" | "released">, now: WallMs): void {
+  confirm(event: EventOf<"taken" | "announced" | "released">, now: Moment): void {
     this.#apply([[event.address, this.#confirmation(event)]], now);
   }
 
-  conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, now: WallMs): void {
+  conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, now: Moment): void {
     this.#apply([[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]], now);
     const record = this.records.get(address);
     const conflict = record?.conflicts.find((each) => each.mac === mac);
-    if (record && conflict) this.actions.push({ do: "report-conflict", services: record.services, conflict });
+    if (record && conflict)
+      this.actions.push({
+        do: "report-conflict",
+        services: record.services,
+        conflict: shownConflict(conflict),
+      });
   }
 
   /** Undefined until the data plane has listed them. */
-  setInterfaces(interfaces: readonly NodeInterface[] | undefined, now: WallMs): void {
-    if (interfaces) this.#report(this.records.setInterfaces(interfaces, now));
+  setInterfaces(interfaces: readonly NodeInterface[] | undefined, now: Moment): void {
+    if (interfaces) this.#report(this.records.setInterfaces(interfaces, now), now);
   }
 
   /** Sets the MACs of a speaker, which may be this one. */
-  setMacs(node: string, macs: readonly string[], now: WallMs): void {
+  setMacs(node: string, macs: readonly string[], now: Moment): void {
     if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return;
     this.#macs.set(node, macs);
-    this.#report(this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), now));
+    this.#report(this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), now), now);
   }
 
   /** Another speaker failed or left. The data plane may have taken over from it already. */
@@ -201,9 +211,9 @@ export class Layer2Announcer {
   }
 
   /** Addresses that only the failed node could announce: no other node takes them over, or would report the loss. */
-  #findOrphans(from: string, now: WallMs): void {
+  #findOrphans(from: string, now: Moment): void {
     this.#lostNodes.delete(from);
-    const at = this.members.get(from)?.lastHeardAt ?? now;
+    const at = this.members.get(from)?.lastHeardAt ?? now.wallMs;
     const why = reason("move.no-successor", { from });
     // Only one of the speakers that see the same loss reports it: the first by name.
     const isFirst = this.members
@@ -212,9 +222,9 @@ export class Layer2Announcer {
     for (const address of this.announcements.orphansOf(from)) {
       const known = this.announcements.addresses.get(address);
       if (!known || known.lost || known.local) continue;
-      known.lost = { from, at };
+      known.lost = { from, at: momentAt(at, now) };
       if (!isFirst) continue;
-      this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why });
+      this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why }, now);
       this.actions.push({ do: "publish" });
     }
   }
@@ -224,8 +234,8 @@ export class Layer2Announcer {
     return this.members.isAlive(node) && this.members.isCapable(node);
   }
 
-  #apply(events: readonly AddressEvent[], now: WallMs): void {
-    this.#report(this.records.apply(events, now));
+  #apply(events: readonly AddressEvent[], now: Moment): void {
+    this.#report(this.records.apply(events, now), now);
   }
 
   #order(): void {
@@ -233,7 +243,7 @@ export class Layer2Announcer {
     this.actions.push({ do: "answer", addresses: this.records.orders(), losses: this.#lossesDecided });
   }
 
-  #report({ areOrdersChanged, changes, updates }: Layer2Outcome): void {
+  #report({ areOrdersChanged, changes, updates }: Layer2Outcome, now: Moment): void {
     this.#areOrdersChanged ||= areOrdersChanged;
     const services = new Set<string>();
     for (const { address, before, after } of updates) {
@@ -243,18 +253,18 @@ export class Layer2Announcer {
       for (const each of before?.services ?? []) services.add(each);
       for (const each of after?.services ?? []) services.add(each);
     }
-    for (const change of changes) this.#addToHistory(change);
+    for (const change of changes) this.#addToHistory(change, now);
     for (const service of services) this.writeStatus(service);
     if (updates.length > 0) this.actions.push({ do: "publish" });
   }
 
-  #addToHistory(change: AddressChange): void {
+  #addToHistory(change: AddressChange, now: Moment): void {
     this.history.add(change);
     this.actions.push(logOf(change));
     const { kind, address, why, from, tookMs = 0 } = change;
     if (kind === "conflict") return;
     const known = this.announcements.addresses.get(address);
-    if (known) known.lost = kind === "lost" ? change : undefined;
+    if (known) known.lost = kind === "lost" ? { from, at: momentAt(change.at, now) } : undefined;
     this.actions.push({ do: "count-move", change });
     if (why.code !== "move.node-lost" || from === undefined) return;
     this.actions.push({

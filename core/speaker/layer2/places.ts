@@ -12,7 +12,7 @@ import type {
 import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/mod.ts";
 import { exactInterface, matchesInterface } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
 /*
@@ -29,6 +29,8 @@ import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 const backupsMax = 32;
 /** How long the winner of a lost election is tracked. A handover takes 10 s at most, and starts again with a new winner. */
 const trackedMs = 30_000;
+/** If the two clocks part by more between two decisions, the wall clock was set. */
+const clockStepMs = 500;
 /** Most entries have none, and share this list. */
 const noInterfaces: readonly string[] = [];
 
@@ -52,7 +54,7 @@ export class Layer2Places {
   readonly #deadlines = new NodeDeadlines();
   #advertisements: readonly L2Advertisement[] = [];
   #electorate = new Electorate({ nodes: [], ignoreExcludeLabel: false });
-  #nowMs: WallMs = 0;
+  #now: Moment = { wallMs: 0, steadyMs: 0 };
   /** As of the last decision. */
   #previous = { electorate: this.#electorate, nowMs: 0 };
   #spread: ReadonlyMap<string, SpreadPlace> = new Map();
@@ -113,27 +115,29 @@ export class Layer2Places {
   }
 
   /** When a result changes by time alone. */
-  nextDeadline(): WallMs {
-    return this.#electorate.areExtrasInForce ? (this.#deadlines.next ?? Infinity) : Infinity;
+  nextDeadline(): SteadyMs {
+    if (!this.#electorate.areExtrasInForce) return Infinity;
+    return momentAt(this.#deadlines.next ?? Infinity, this.#now).steadyMs;
   }
 
   /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
-  tick(nowMs: WallMs): { isEverything: boolean; touched: ReadonlySet<string> } {
-    const isClockSetBack = nowMs < this.#nowMs;
-    this.#nowMs = nowMs;
-    if (this.#isRefreshed || isClockSetBack)
-      this.#deadlines.set(this.#electorate.nodes, this.#advertisements, nowMs);
+  tick(now: Moment): { isEverything: boolean; touched: ReadonlySet<string> } {
+    const { wallMs, steadyMs } = now;
+    const setByMs = wallMs - this.#now.wallMs - (steadyMs - this.#now.steadyMs);
+    const isSet = wallMs < this.#now.wallMs || Math.abs(setByMs) > clockStepMs;
+    this.#now = now;
+    if (this.#isRefreshed || isSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
     else if (this.#electorate.areExtrasInForce)
-      for (const { name } of this.#deadlines.take(nowMs)) this.#changed.add(name);
-    // If the clock was set back, nodes may have to wait again.
-    let isEverything = isClockSetBack && this.#deadlines.next !== undefined;
+      for (const { name } of this.#deadlines.take(wallMs)) this.#changed.add(name);
+    // The kept results have times of the wall clock as it was.
+    let isEverything = isSet;
     const touched = new Set<string>();
     for (const name of this.#changed) {
       if (name === this.#node || this.#absent) isEverything = true;
       else for (const service of this.#touchedBy(name)) touched.add(service);
     }
     for (const known of this.#givenUp) {
-      if (nowMs - (known.givenUpAtMs as number) > trackedMs) this.#setGivenUp(known, undefined);
+      if (steadyMs - (known.givenUpAtMs as SteadyMs) > trackedMs) this.#setGivenUp(known, undefined);
       else if (this.#changed.size === 0) break;
       else for (const service of this.#services.groups.holdersOf(known.address)) touched.add(service);
     }
@@ -157,7 +161,7 @@ export class Layer2Places {
     }
     this.#changed.clear();
     this.#isRefreshed = false;
-    this.#previous = { electorate: this.#electorate, nowMs: this.#nowMs };
+    this.#previous = { electorate: this.#electorate, nowMs: this.#now.wallMs };
     return { layer2: changes, areBackupsChanged: this.#decided.backupsVersion !== backupsVersion };
   }
 
@@ -186,7 +190,7 @@ export class Layer2Places {
     for (const { group, spreadGroup } of this.#decided.all())
       if (spreadGroup) kept.set(group.firstAddress, [group, spreadGroup]);
     const groups = [...kept.values(), ...open.values()].map(([, electionGroup]) => electionGroup);
-    this.#spread = planSpread(groups, this.#electorate, this.#nowMs);
+    this.#spread = planSpread(groups, this.#electorate, this.#now.wallMs);
     for (const [key, each] of kept) {
       const [before, after] = [previous.get(key), this.#spread.get(key)];
       if (before?.first !== after?.first || before?.second !== after?.second) open.set(key, each);
@@ -209,7 +213,11 @@ export class Layer2Places {
     return undefined;
   }
 
-  #elect(group: ElectionGroup, electorate = this.#electorate, nowMs = this.#nowMs): ReturnType<typeof elect> {
+  #elect(
+    group: ElectionGroup,
+    electorate = this.#electorate,
+    nowMs = this.#now.wallMs,
+  ): ReturnType<typeof elect> {
     return elect(group, electorate, nowMs, this.#spread.get(group.firstAddress));
   }
 
@@ -246,7 +254,7 @@ export class Layer2Places {
     const isFirst = result.place.place === "first";
     const standIn = this.#standInFor(result.election);
     if (isFirst || standIn) this.#setGivenUp(known, undefined);
-    else if (before?.place === "first" || before?.standIn) this.#setGivenUp(known, this.#nowMs);
+    else if (before?.place === "first" || before?.standIn) this.#setGivenUp(known, this.#now.steadyMs);
     const after = this.#entryOf(known, result, standIn);
     if (before && sameEntry(before, after)) return undefined;
     known.entry = after;
@@ -272,7 +280,7 @@ export class Layer2Places {
     return { node, macs: Object.fromEntries(usable.toReversed().map(({ from, mac }) => [from, mac])) };
   }
 
-  #setGivenUp(known: KnownAddress, atMs: WallMs | undefined): void {
+  #setGivenUp(known: KnownAddress, atMs: SteadyMs | undefined): void {
     if (known.givenUpAtMs !== undefined) this.#givenUp.delete(known);
     known.givenUpAtMs = atMs;
     if (atMs !== undefined) this.#givenUp.add(known);
@@ -441,7 +449,7 @@ function dependenciesOf(place: Place): readonly string[] {
 
 /**
  * When time alone improves a node's place: its damping ends, or it has been stable for as long as a failback policy
- * requires.
+ * requires. Both count from a time that the node reports, so they are on the wall clock.
  */
 class NodeDeadlines {
   #moments: { atMs: WallMs; node: NodeFacts }[] = [];
@@ -464,7 +472,7 @@ class NodeDeadlines {
     this.#moments.sort((a, b) => a.atMs - b.atMs);
   }
 
-  get next(): number | undefined {
+  get next(): WallMs | undefined {
     return this.#moments[0]?.atMs;
   }
 

@@ -1,8 +1,8 @@
 import type { AddressChange, AddressRecord, Conflict, SpeakerState } from "#core/cluster/mod.ts";
 import type { Layer2Address, Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
-import { isAnswered, nextDeadline, transition } from "#core/l2/announcement/mod.ts";
+import { isAnswered, nextDeadline, shownConflict, transition } from "#core/l2/announcement/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
 import { type KnownAddress, KnownAddresses, type LocalAddress } from "./addresses.ts";
 
@@ -36,7 +36,7 @@ export class Layer2Records {
   /** Their addresses by Service. */
   readonly #byService = new Map<string, readonly string[]>();
   /** At or before the earliest deadline; stored because it is read after each event. */
-  #nextDeadline: WallMs = Infinity;
+  #nextDeadline: SteadyMs = Infinity;
   #interfaces: readonly NodeInterface[] | undefined;
   #speakerMacs: ReadonlySet<string> = new Set();
 
@@ -60,7 +60,7 @@ export class Layer2Records {
   }
 
   /** Applies events in order. */
-  apply(events: Iterable<readonly [address: string, event: Layer2Event]>, now: WallMs): Layer2Outcome {
+  apply(events: Iterable<readonly [address: string, event: Layer2Event]>, now: Moment): Layer2Outcome {
     const outcome = {
       areOrdersChanged: false,
       changes: [] as AddressChange[],
@@ -90,7 +90,7 @@ export class Layer2Records {
   }
 
   /** Sets the node's interfaces, with the faults from the self-check. */
-  setInterfaces(interfaces: readonly NodeInterface[], now: WallMs): Layer2Outcome {
+  setInterfaces(interfaces: readonly NodeInterface[], now: Moment): Layer2Outcome {
     const before = this.#interfaces;
     this.#interfaces = interfaces;
     if (!before) return this.#recheck(() => true, now);
@@ -108,7 +108,7 @@ export class Layer2Records {
   }
 
   /** Sets the MACs of all speakers' interfaces. */
-  setSpeakerMacs(macs: ReadonlySet<string>, now: WallMs): Layer2Outcome {
+  setSpeakerMacs(macs: ReadonlySet<string>, now: Moment): Layer2Outcome {
     this.#speakerMacs = macs;
     return this.#recheck(({ conflicts }) => conflicts.length > 0, now);
   }
@@ -127,8 +127,8 @@ export class Layer2Records {
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: WallMs): Layer2Outcome {
-    const outcome = this.#recheck((record) => nextDeadline(record) <= now, now);
+  tick(now: Moment): Layer2Outcome {
+    const outcome = this.#recheck((record) => nextDeadline(record) <= now.steadyMs, now);
     this.#nextDeadline = this.values().reduce(
       (first, record) => Math.min(first, nextDeadline(record)),
       Infinity,
@@ -137,7 +137,7 @@ export class Layer2Records {
   }
 
   /** Infinity if no change depends on time alone. */
-  nextDeadline(): WallMs {
+  nextDeadline(): SteadyMs {
     return this.#nextDeadline;
   }
 
@@ -174,7 +174,7 @@ export class Layer2Records {
   conflicts(): Conflict[] {
     return this.#collect(({ record: { conflicts } }) =>
       conflicts.length > 0 ? conflicts : undefined,
-    ).flat();
+    ).flatMap((conflicts) => conflicts.map(shownConflict));
   }
 
   counters(): AddressCounters[] {
@@ -190,7 +190,7 @@ export class Layer2Records {
     return items;
   }
 
-  #recheck(isAffected: (record: Layer2Address) => boolean, now: WallMs): Layer2Outcome {
+  #recheck(isAffected: (record: Layer2Address) => boolean, now: Moment): Layer2Outcome {
     const events = this.#collect(({ record }) =>
       isAffected(record) ? ([record.address, { type: "recheck" }] as const) : undefined,
     );
@@ -240,7 +240,7 @@ function orderOf({
 function rowOf(record: Layer2Address): AddressRecord {
   const { address, services, state, why, since, sentOn, to } = record;
   const interfaces = isAnswered(record) ? sentOn.map(({ name }) => name) : undefined;
-  return { address, protocol: "layer2", services, state, why, since, interfaces, to };
+  return { address, protocol: "layer2", services, state, why, since: since.wallMs, interfaces, to };
 }
 
 function announcementOf({ record, counters }: LocalAddress): Announcement | undefined {
@@ -252,11 +252,11 @@ function announcementOf({ record, counters }: LocalAddress): Announcement | unde
     services,
     protocol: "layer2",
     interfaces: sentOn,
-    since,
+    since: since.wallMs,
     requests: counters?.requests ?? 0,
     responses: counters?.responses ?? 0,
     gratuitous: counters?.gratuitous ?? 0,
-    gratuitousAt: counters?.gratuitousAt ?? sentAt,
+    gratuitousAt: counters?.gratuitousAt ?? sentAt?.wallMs,
     phase: isProbing ? "probing" : undefined,
     yieldingTo: state === "handing-over" ? to : undefined,
     standsInFor: standIn?.node,

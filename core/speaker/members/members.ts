@@ -1,5 +1,5 @@
 import type { NodeState } from "#core/membership/memberlist/mod.ts";
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 
 export interface SpeakerPod {
   readonly nodeName?: string;
@@ -47,7 +47,7 @@ export interface KnownSpeaker {
 
 interface RingVerdict {
   readonly state: KnownSpeaker["state"];
-  readonly since: WallMs;
+  readonly since: Moment;
   readonly lastHeardAt: WallMs;
 }
 
@@ -81,6 +81,7 @@ export class Members {
   readonly #pods = new Map<string, { address: string; isReady: boolean; since: WallMs }>();
   readonly #verdicts = new Map<string, RingVerdict>();
   readonly #gossip = new Map<string, GossipMember>();
+  readonly #gossipSince = new WeakMap<GossipMember, SteadyMs>();
   /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends. */
   readonly #awaited = new Map<string, SteadyMs>();
   /** The ring did not hear them in time. They are treated like MetalLB's speakers until it does. */
@@ -122,17 +123,20 @@ export class Members {
    * Applies a verdict of the ring of watchers. Returns true if the node was dead and is alive again: after a partition,
    * both sides may have announced its addresses.
    */
-  updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, at: WallMs): boolean {
+  updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, since: Moment): boolean {
     const before = this.get(node)?.state;
-    this.#verdicts.set(node, { state, since: at, lastHeardAt });
+    this.#verdicts.set(node, { state, since, lastHeardAt });
     if (state !== "dead") this.#outsideRing.delete(node);
     return before === "dead" && this.get(node)?.state === "alive";
   }
 
   /** Applies memberlist's state of a member; returns the same as {@link updateFromRing}. */
-  updateFromMemberlist(member: GossipMember): boolean {
+  updateFromMemberlist(member: GossipMember, now: Moment): boolean {
     const before = this.get(member.node)?.state;
-    if (member.node !== this.#node) this.#gossip.set(member.node, member);
+    if (member.node !== this.#node) {
+      this.#gossip.set(member.node, member);
+      this.#gossipSince.set(member, momentAt(member.since, now).steadyMs);
+    }
     return before === "dead" && this.get(member.node)?.state === "alive";
   }
 
@@ -215,8 +219,8 @@ export class Members {
   #liveness(node: string): Pick<KnownSpeaker, "state" | "since" | "lastHeardAt" | "by"> {
     const verdict = this.#verdicts.get(node);
     const gossip = this.#gossip.get(node);
-    if (verdict && !this.#outsideRing.has(node) && !isSuperseded(verdict, gossip))
-      return { ...verdict, by: "ring" };
+    if (verdict && !this.#outsideRing.has(node) && !this.#isSuperseded(verdict, gossip))
+      return { ...verdict, since: verdict.since.wallMs, by: "ring" };
     if (gossip) return { state: stateOf(gossip), since: gossip.since, by: "memberlist" };
     const { isReady = false, since = 0 } = this.#pods.get(node) ?? {};
     const hasContact = this.#verdicts.size > 0 || this.#gossip.size > 0;
@@ -230,7 +234,7 @@ export class Members {
     if (gossip?.state !== "alive" || gossip.capability === undefined || this.#outsideRing.has(node))
       return false;
     // The ring's "dead" is passed on to memberlist at once, so "alive" is a refutation. Its "left" is not passed on.
-    return !verdict || verdict.state === "dead" || isSuperseded(verdict, gossip);
+    return !verdict || verdict.state === "dead" || this.#isSuperseded(verdict, gossip);
   }
 
   /** The Pod was replaced, so verdicts about the old one are dropped, unless memberlist knows the new one already. */
@@ -238,15 +242,16 @@ export class Members {
     this.#verdicts.delete(node);
     if (this.#gossip.get(node)?.address !== address) this.#gossip.delete(node);
   }
-}
 
-/**
- * The ring's last verdict was about an earlier run: MetalLB's speaker runs there now, or ours came back after its
- * goodbye.
- */
-function isSuperseded(verdict: RingVerdict, gossip: GossipMember | undefined): boolean {
-  if (verdict.state === "alive" || !gossip || !isThere(gossip)) return false;
-  return gossip.capability === undefined || (verdict.state === "left" && gossip.since > verdict.since);
+  /**
+   * The ring's last verdict was about an earlier run: MetalLB's speaker runs there now, or ours came back after its
+   * goodbye.
+   */
+  #isSuperseded(verdict: RingVerdict, gossip: GossipMember | undefined): boolean {
+    if (verdict.state === "alive" || !gossip || !isThere(gossip)) return false;
+    if (gossip.capability === undefined) return true;
+    return verdict.state === "left" && (this.#gossipSince.get(gossip) as SteadyMs) > verdict.since.steadyMs;
+  }
 }
 
 /** A suspect member counts as alive until the verdict, as in memberlist's own list. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import type { PodView } from "#k8s/mod.ts";
 import { type GossipMember, Members, ringGraceMs } from "./members.ts";
 
@@ -11,7 +12,7 @@ const gossip = (
   address: `192.168.1.1${node.at(-1)}`,
   port: 7946,
   state,
-  since: 50,
+  since: testEpochMs + 50,
   incarnation: 1,
   protocol: [1, 5, 2],
   ...overrides,
@@ -32,10 +33,10 @@ describe("Members", () => {
     const members = new Members("node1");
     const steps: [() => unknown, boolean][] = [
       [() => members.setPods([pod("node2")], 0), false],
-      [() => members.updateFromRing("node2", "alive", 0, 0), true],
-      [() => members.updateFromMemberlist(gossip("node3", "alive")), false],
-      [() => members.updateFromMemberlist(gossip("node3", "left")), true],
-      [() => members.updateFromRing("node2", "dead", 0, 0), false],
+      [() => members.updateFromRing("node2", "alive", 0, momentOf(0)), true],
+      [() => members.updateFromMemberlist(gossip("node3", "alive"), momentOf(0)), false],
+      [() => members.updateFromMemberlist(gossip("node3", "left"), momentOf(0)), true],
+      [() => members.updateFromRing("node2", "dead", 0, momentOf(0)), false],
     ];
     for (const [change, expected] of steps) {
       change();
@@ -65,33 +66,37 @@ describe("Members", () => {
     members.setPods([pod("node2"), pod("node3")], 0);
     members.settle();
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([true, true]);
-    members.updateFromRing("node2", "alive", 1, 1);
+    members.updateFromRing("node2", "alive", 1, momentOf(1));
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([true, false]);
   });
 
   test("believes heartbeats rather than the Pod, in both directions", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3", { ready: false })], 0);
-    members.updateFromRing("node2", "dead", 900, 1500);
-    members.updateFromRing("node3", "alive", 1500, 1500);
+    members.updateFromRing("node2", "dead", 900, momentOf(1500));
+    members.updateFromRing("node3", "alive", 1500, momentOf(1500));
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([false, true]);
-    expect(members.get("node2")).toMatchObject({ state: "dead", lastHeardAt: 900, since: 1500 });
+    expect(members.get("node2")).toMatchObject({
+      state: "dead",
+      lastHeardAt: 900,
+      since: testEpochMs + 1500,
+    });
   });
 
   test("reports that a dead node is alive again", () => {
     const members = new Members("node1");
     members.setPods([pod("node2")], 0);
-    expect(members.updateFromRing("node2", "alive", 1, 1)).toBe(false);
-    expect(members.updateFromRing("node2", "dead", 1, 2)).toBe(false);
-    expect(members.updateFromRing("node2", "alive", 3, 3)).toBe(true);
-    members.updateFromRing("node2", "left", 4, 4);
-    expect(members.updateFromRing("node2", "alive", 5, 5)).toBe(false);
+    expect(members.updateFromRing("node2", "alive", 1, momentOf(1))).toBe(false);
+    expect(members.updateFromRing("node2", "dead", 1, momentOf(2))).toBe(false);
+    expect(members.updateFromRing("node2", "alive", 3, momentOf(3))).toBe(true);
+    members.updateFromRing("node2", "left", 4, momentOf(4));
+    expect(members.updateFromRing("node2", "alive", 5, momentOf(5))).toBe(false);
   });
 
   test("drops the verdict about a Pod that is gone or has another address", () => {
     const members = new Members("node1");
     members.setPods([pod("node2")], 0);
-    members.updateFromRing("node2", "dead", 1, 2);
+    members.updateFromRing("node2", "dead", 1, momentOf(2));
     members.setPods([pod("node2", { podIP: "192.168.1.99" })], 3);
     expect(members.isAlive("node2")).toBe(true);
     members.setPods([], 4);
@@ -102,8 +107,8 @@ describe("Members", () => {
   test("a speaker stays in the ring if its Pod's replacement is seen only after the new one has joined", () => {
     const members = new Members("node1");
     members.setPods([pod("node2")], 0);
-    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1 }));
-    members.updateFromRing("node2", "alive", 0, 0);
+    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1 }), momentOf(0));
+    members.updateFromRing("node2", "alive", 0, momentOf(0));
     members.setPods([], 1_000);
     members.setPods([pod("node2")], 1_000);
     members.review(1_000);
@@ -125,9 +130,9 @@ describe("Members", () => {
   test("memberlist comes before the Pod for a speaker unknown to the ring", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3", { ready: false }), pod("node4")], 0);
-    members.updateFromMemberlist(gossip("node2", "dead"));
-    members.updateFromMemberlist(gossip("node3", "suspect"));
-    members.updateFromMemberlist(gossip("node4", "left"));
+    members.updateFromMemberlist(gossip("node2", "dead"), momentOf(0));
+    members.updateFromMemberlist(gossip("node3", "suspect"), momentOf(0));
+    members.updateFromMemberlist(gossip("node4", "left"), momentOf(0));
     expect(members.list().map(({ state, by }) => `${state} by ${by}`)).toEqual([
       "dead by memberlist",
       "alive by memberlist",
@@ -139,34 +144,47 @@ describe("Members", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3")], 0);
     const ours = { capability: 1, fastPort: 7947 };
-    members.updateFromMemberlist(gossip("node2", "alive", ours));
-    members.updateFromMemberlist(gossip("node3", "dead", ours));
-    members.updateFromRing("node2", "dead", 1, 2);
-    members.updateFromRing("node3", "alive", 1, 2);
+    members.updateFromMemberlist(gossip("node2", "alive", ours), momentOf(0));
+    members.updateFromMemberlist(gossip("node3", "dead", ours), momentOf(0));
+    members.updateFromRing("node2", "dead", 1, momentOf(2));
+    members.updateFromRing("node3", "alive", 1, momentOf(2));
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([false, true]);
-    expect(members.updateFromMemberlist(gossip("node2", "alive", ours))).toBe(false);
+    expect(members.updateFromMemberlist(gossip("node2", "alive", ours), momentOf(0))).toBe(false);
     expect(members.get("node2")).toMatchObject({ by: "ring", state: "dead" });
   });
 
   test("the ring's last word is over when MetalLB's speaker runs there now, or ours is back after its goodbye", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3")], 0);
-    members.updateFromRing("node2", "dead", 1, 100);
-    members.updateFromRing("node3", "left", 1, 100);
-    members.updateFromMemberlist(gossip("node3", "alive", { capability: 1, fastPort: 7947, since: 90 }));
+    members.updateFromRing("node2", "dead", 1, momentOf(100));
+    members.updateFromRing("node3", "left", 1, momentOf(100));
+    members.updateFromMemberlist(
+      gossip("node3", "alive", { capability: 1, fastPort: 7947, since: testEpochMs + 90 }),
+      momentOf(0),
+    );
     expect(members.get("node3")).toMatchObject({ state: "left", by: "ring" });
-    members.updateFromMemberlist(gossip("node2", "alive"));
-    members.updateFromMemberlist(gossip("node3", "alive", { capability: 1, fastPort: 7947, since: 110 }));
+    members.updateFromMemberlist(gossip("node2", "alive"), momentOf(0));
+    members.updateFromMemberlist(
+      gossip("node3", "alive", { capability: 1, fastPort: 7947, since: testEpochMs + 110 }),
+      momentOf(0),
+    );
     expect(members.list().map(({ state, by }) => `${state} by ${by}`)).toEqual([
       "alive by memberlist",
       "alive by memberlist",
     ]);
   });
 
+  test("a goodbye counts although the wall clock was set back since the speaker joined", () => {
+    const members = new Members("node1");
+    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1 }), momentOf(50));
+    members.updateFromRing("node2", "left", 1, momentOf(100, -3_600_000));
+    expect(members.get("node2")).toMatchObject({ state: "left", by: "ring" });
+  });
+
   test("a ready Pod without a sign of life is dead once others are alive, also by memberlist", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3")], 0);
-    members.updateFromMemberlist(gossip("node2", "alive"));
+    members.updateFromMemberlist(gossip("node2", "alive"), momentOf(0));
     expect(members.isAlive("node3")).toBe(true);
     members.settle();
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([true, false]);
@@ -174,10 +192,10 @@ describe("Members", () => {
 
   test("a member of memberlist needs no Pod, and is dropped without one when it is dead", () => {
     const members = new Members("node1");
-    members.updateFromMemberlist(gossip("node9", "alive"));
-    members.updateFromMemberlist(gossip("node1", "alive"));
+    members.updateFromMemberlist(gossip("node9", "alive"), momentOf(0));
+    members.updateFromMemberlist(gossip("node1", "alive"), momentOf(0));
     expect(members.list()).toMatchObject([{ node: "node9", address: "192.168.1.19", state: "alive" }]);
-    members.updateFromMemberlist(gossip("node9", "dead"));
+    members.updateFromMemberlist(gossip("node9", "dead"), momentOf(0));
     expect(members.list()).toEqual([]);
     expect(members.isAlive("node9")).toBe(false);
   });
@@ -185,18 +203,18 @@ describe("Members", () => {
   test("reports that a node is alive again according to memberlist", () => {
     const members = new Members("node1");
     members.setPods([pod("node2")], 0);
-    expect(members.updateFromMemberlist(gossip("node2", "alive"))).toBe(false);
-    expect(members.updateFromMemberlist(gossip("node2", "suspect"))).toBe(false);
-    expect(members.updateFromMemberlist(gossip("node2", "dead"))).toBe(false);
-    expect(members.updateFromMemberlist(gossip("node2", "alive"))).toBe(true);
+    expect(members.updateFromMemberlist(gossip("node2", "alive"), momentOf(0))).toBe(false);
+    expect(members.updateFromMemberlist(gossip("node2", "suspect"), momentOf(0))).toBe(false);
+    expect(members.updateFromMemberlist(gossip("node2", "dead"), momentOf(0))).toBe(false);
+    expect(members.updateFromMemberlist(gossip("node2", "alive"), momentOf(0))).toBe(true);
   });
 
   test("a speaker of ours is known by the ring's hearing or by memberlist's metadata", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3"), pod("node4")], 0);
-    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1, fastPort: 7947 }));
-    members.updateFromRing("node3", "alive", 1, 1);
-    members.updateFromMemberlist(gossip("node4", "alive"));
+    members.updateFromMemberlist(gossip("node2", "alive", { capability: 1, fastPort: 7947 }), momentOf(0));
+    members.updateFromRing("node3", "alive", 1, momentOf(1));
+    members.updateFromMemberlist(gossip("node4", "alive"), momentOf(0));
     expect(["node1", "node2", "node3", "node4"].map((node) => members.isCapable(node))).toEqual([
       true,
       true,
@@ -208,8 +226,8 @@ describe("Members", () => {
   test("a Pod with a new address drops memberlist's state of the old one, not of the new one", () => {
     const members = new Members("node1");
     members.setPods([pod("node2"), pod("node3")], 0);
-    members.updateFromMemberlist(gossip("node2", "dead"));
-    members.updateFromMemberlist(gossip("node3", "dead", { address: "192.168.1.98" }));
+    members.updateFromMemberlist(gossip("node2", "dead"), momentOf(0));
+    members.updateFromMemberlist(gossip("node3", "dead", { address: "192.168.1.98" }), momentOf(0));
     members.setPods([pod("node2", { podIP: "192.168.1.99" }), pod("node3", { podIP: "192.168.1.98" })], 1);
     expect([members.isAlive("node2"), members.isAlive("node3")]).toEqual([true, false]);
   });
@@ -228,8 +246,8 @@ describe("a speaker of ours that the ring does not hear", () => {
   function refuted(): Members {
     const members = new Members("node1");
     members.setPods([pod("node2")], 0);
-    members.updateFromRing("node2", "dead", 0, 0);
-    members.updateFromMemberlist(gossip("node2", "alive", ours));
+    members.updateFromRing("node2", "dead", 0, momentOf(0));
+    members.updateFromMemberlist(gossip("node2", "alive", ours), momentOf(0));
     members.review(0);
     return members;
   }
@@ -240,20 +258,23 @@ describe("a speaker of ours that the ring does not hear", () => {
     expect(members.get("node2")).toMatchObject({ state: "dead", by: "ring", isCapable: true });
     expect([members.review(ringGraceMs), members.nextDeadline()]).toEqual([["node2"], Infinity]);
     for (const state of ["alive", "dead", "alive"] as const) {
-      members.updateFromMemberlist(gossip("node2", state, ours));
+      members.updateFromMemberlist(gossip("node2", state, ours), momentOf(0));
       expect(members.get("node2")).toMatchObject({ state, by: "memberlist", isCapable: false });
     }
-    members.updateFromRing("node2", "alive", 0, 0);
+    members.updateFromRing("node2", "alive", 0, momentOf(0));
     expect(members.get("node2")).toMatchObject({ state: "alive", by: "ring", isCapable: true });
   });
 
   test.each<[string, (members: Members) => unknown]>([
     [
       "the ring hears it in time, as after a restart",
-      (members) => members.updateFromRing("node2", "alive", 0, 0),
+      (members) => members.updateFromRing("node2", "alive", 0, momentOf(0)),
     ],
-    ["memberlist suspects it", (members) => members.updateFromMemberlist(gossip("node2", "suspect", ours))],
-    ["it said goodbye to the ring", (members) => members.updateFromRing("node2", "left", 100, 100)],
+    [
+      "memberlist suspects it",
+      (members) => members.updateFromMemberlist(gossip("node2", "suspect", ours), momentOf(0)),
+    ],
+    ["it said goodbye to the ring", (members) => members.updateFromRing("node2", "left", 100, momentOf(100))],
   ])("is still decided by the ring if %s", (_, change) => {
     const members = refuted();
     change(members);
@@ -269,8 +290,8 @@ describe("a speaker of ours that the ring does not hear", () => {
 
   test("takes no part in handovers if it was never heard; MetalLB's speakers are not awaited", () => {
     const members = new Members("node1");
-    members.updateFromMemberlist(gossip("node2", "alive", ours));
-    members.updateFromMemberlist(gossip("node3", "alive"));
+    members.updateFromMemberlist(gossip("node2", "alive", ours), momentOf(0));
+    members.updateFromMemberlist(gossip("node3", "alive"), momentOf(0));
     expect([members.review(0), members.isCapable("node2")]).toEqual([[], true]);
     expect([members.review(ringGraceMs), members.isCapable("node2")]).toEqual([["node2"], false]);
   });
