@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { installLoader } from "./system/os/loader.ts";
 import type { Failure } from "./system/os/scheduler.ts";
-import { plantedFaults } from "./system/planted.ts";
+import { plantedFaults, plantedMixUps } from "./system/planted.ts";
 import type { Outcome } from "./system/play.ts";
 import type { Scenario, Size } from "./system/scenario.ts";
 import { formatScenario, readScenario } from "./system/scenario_file.ts";
@@ -38,7 +38,9 @@ const options = new Command("bun run sim")
     ]),
   )
   .addOption(
-    new Option("--plant <fault>", "put a mistake into the product").choices(Object.keys(plantedFaults)),
+    new Option("--plant <fault>", "put a mistake into the product").choices(
+      Object.keys({ ...plantedFaults, ...plantedMixUps }),
+    ),
   )
   .option("--flows", "let every node serve, and check that no flow is cut")
   .option("--previews", "add single changes, and compare previews and findings with what happens")
@@ -49,7 +51,8 @@ const options = new Command("bun run sim")
   .opts<Options>();
 
 const planted = plantedFaults[options.plant ?? ""];
-installLoader(planted ? [planted] : []);
+const edit = planted ?? plantedMixUps[options.plant ?? ""];
+installLoader(edit ? [edit] : []);
 const { play } = await import("./system/play.ts");
 const { scenarioOf, flowScenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
@@ -105,9 +108,7 @@ async function shrinkAndSave(scenario: Scenario, failure: Failure): Promise<void
   const file = join(tmpdir(), `metallb-sim-${scenario.seed}.yaml`);
   writeFileSync(file, formatScenario(smallest));
   console.log(`Shrunk, it ${describe(last)}\n${formatScenario(smallest)}`);
-  console.log(
-    `To watch it: bun run sim --trace${planted ? ` --plant ${options.plant}` : ""} --replay ${file}`,
-  );
+  console.log(`To watch it: bun run sim --trace${edit ? ` --plant ${options.plant}` : ""} --replay ${file}`);
 }
 
 function describe({ invariant, step, atMs, message }: Failure): string {

@@ -146,3 +146,19 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     replace: `if (this.#phase === "running") Bun.sleepSync(2_000); $&`,
   },
 };
+
+/** The wall clock in place of the steady one. They break no invariant; clock_test.ts finds them. */
+export const plantedMixUps: Readonly<Record<string, Edit>> = {
+  /** The ages of endpoints. */
+  "wall-ages": {
+    file: "core/speaker/announcements.ts",
+    find: "this.#history.tick(now,",
+    replace: "this.#history.tick({ ...now, steadyMs: now.wallMs },",
+  },
+  /** The deadlines of the worker. */
+  "wall-worker": {
+    file: "speaker/data_plane/worker.ts",
+    find: "const clock = systemClock;",
+    replace: "const clock = { ...systemClock, steady: systemClock.now };",
+  },
+};

@@ -22,6 +22,8 @@ interface History {
   aloneAtMs: number;
   /** The last time at which its announcer delivered, or no other node could take it. */
   deliveredAtMs: number;
+  /** The nodes that answer, as the trace last named them. */
+  traced?: string;
 }
 
 /** Asks for every address after each step that changes what a speaker answers, and at intervals; judges who answers. */
@@ -97,10 +99,10 @@ export class Announcers {
     const { nowMs } = scheduler;
     const answered = this.client.answered(address);
     const [first] = answered;
-    if (first && answered.length === 1 && first !== history.announcers.at(-1)) {
-      history.announcers.push(first);
-      scheduler.trace("client", `${address} is at ${first.name}`);
-    }
+    if (first && answered.length === 1 && first !== history.announcers.at(-1)) history.announcers.push(first);
+    const at = names(answered.toSorted((a, b) => a.name.localeCompare(b.name))) || "no node";
+    if (at !== history.traced) scheduler.trace("client", `${address} is at ${at}`);
+    history.traced = at;
     if (!this.#isOverlap(answered)) history.aloneAtMs = nowMs;
     else if (nowMs - history.aloneAtMs > overlapMaxMs)
       scheduler.fail("one-announcer", `${names(answered)} reach each other and answer for ${address}`);

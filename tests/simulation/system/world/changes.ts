@@ -46,7 +46,14 @@ export interface Settings {
   endpoints: { nodes: string[] };
   node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
   pool: { first: number; last: number };
-  l2: { pools: string[]; zone?: string; failback?: string; isSpread?: boolean; servesFromAll?: boolean };
+  l2: {
+    pools: string[];
+    zone?: string;
+    failback?: string;
+    endpointDelay?: string;
+    isSpread?: boolean;
+    servesFromAll?: boolean;
+  };
   bgp: { pools: string[]; zone?: string; community?: string; localPref?: number; servesFromAll?: boolean };
   peer: { holdSeconds: number; zone?: string; hasBfd?: boolean; isGraceful?: boolean };
   invalid: Record<string, never>;
@@ -116,12 +123,17 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
     configObject("IPAddressPool", name, {
       addresses: poolAddresses(name, range).map((all) => `${all[0]}-${all.at(-1)}`),
     }),
-  l2: (name, { pools, zone, failback, isSpread, servesFromAll }) =>
+  l2: (name, { pools, zone, failback, endpointDelay, isSpread, servesFromAll }) =>
     configObject(
       "L2Advertisement",
       name,
       { ipAddressPools: pools, ...nodeSelectors(zone) },
-      annotations({ failback, spread: isSpread && "bounded", "serve-from": servesFromAll && "all-nodes" }),
+      annotations({
+        failback,
+        "endpoint-delay": endpointDelay,
+        spread: isSpread && "bounded",
+        "serve-from": servesFromAll && "all-nodes",
+      }),
     ),
   bgp: (name, { pools, zone, community, localPref, servesFromAll }) =>
     configObject(
