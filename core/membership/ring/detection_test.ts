@@ -275,3 +275,16 @@ describe("a watcher that may be at fault itself", () => {
     expect(new TestRing(1).ring.mayCountAsFailed(own.now)).toBe(false);
   });
 });
+
+test("a suspect that is no longer listed is forgotten without a verdict", () => {
+  const digestAfter = (silentMs: number): number => {
+    const own = TestRing.among(3);
+    own.run(silentMs, ["node3"]);
+    expect(own.sent("accuse").length > 0).toBe(silentMs > 0);
+    own.list(["node3"]);
+    own.run(3_000, ["node3"]);
+    expect(own.actionsOf("member")).toEqual([]);
+    return own.digest;
+  };
+  expect(digestAfter(400)).toBe(digestAfter(0));
+});

@@ -338,7 +338,9 @@ export class Watch {
     this.#targetsOf = this.#roster.version;
     const { zone } = this.#self;
     const own = targetsOf(this.#roster, zone);
-    const suspects = this.#targets.filter((each) => each.watch.suspicion);
+    const suspects = this.#targets.filter(
+      (each) => each.watch.suspicion && this.#roster.get(each.node) === each,
+    );
     const beyond =
       suspects.length === 0
         ? []
