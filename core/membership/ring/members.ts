@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { ReplayWindow } from "./proof.ts";
 import {
@@ -56,7 +57,7 @@ interface Watched {
   adoptedAt: SteadyMs;
   suspicion: Suspicion | undefined;
   /** Other watchers that receive nothing from it, and when they reported that. */
-  accusers: Map<string, number> | undefined;
+  accusers: Map<string, SteadyMs> | undefined;
 }
 
 /** A run of a speaker that is not trusted yet. */
@@ -93,7 +94,7 @@ export class Member {
   vouchedAt: SteadyMs = -Infinity;
   /** The members to notify first when it is found dead. */
   backups: readonly NodeId[] = [];
-  lostAt: readonly number[] = [];
+  lostAt: readonly SteadyMs[] = [];
   /** A death that another member reported, not confirmed yet. */
   unconfirmedDeath:
     | { readonly standing: Standing; readonly silentMs: number; readonly until: SteadyMs }
@@ -232,6 +233,10 @@ export class Roster {
     return this.#byNode.get(node);
   }
 
+  isListed(member: Member): boolean {
+    return this.#byNode.get(member.node) === member;
+  }
+
   byId(id: NodeId): Member | undefined {
     return this.#byId.get(id);
   }
@@ -261,6 +266,8 @@ export class Roster {
     if (isChanged) {
       this.#order = [...this.#byNode.values()].sort((a, b) => a.id - b.id);
       this.version++;
+      const unknown = this.#order.filter(({ standing }) => !standing);
+      assert(unknown.length === this.#unknown, "every member without a standing is counted");
     }
     return isChanged;
   }
@@ -273,6 +280,7 @@ export class Roster {
 
   /** Replaces the standing and updates the counts and digests. */
   setStanding(member: Member, standing: Standing): void {
+    assert(this.isListed(member), "a member that is forgotten gets no standing, and is in no digest");
     this.#count(member, -1);
     setStanding(member, standing);
     this.#count(member, 1);
@@ -440,11 +448,13 @@ export class Self {
 
   /** Called when another member has facts of an earlier run with the same or a higher version. */
   raiseFactsAbove(version: number): void {
+    assert(version >= this.#factsVersion, "the version of the facts only rises");
     this.#factsVersion = version + 1;
     this.#rehash();
   }
 
   raiseAbove(incarnation: number): void {
+    assert(incarnation >= this.#incarnation, "the incarnation only rises");
     this.#incarnation = incarnation + 1;
     this.#rehash();
   }

@@ -61,7 +61,7 @@ const introductionMs = 10_000;
 /**
  * The ring of watchers: which speakers are alive, and the facts and messages that they exchange.
  *
- * Deterministic: time is an argument in monotonic ms, datagrams arrive authenticated, and the result is a list of
+ * Deterministic: time is an argument, datagrams arrive authenticated, and the result is a list of
  * actions to carry out in order. Pass in all datagrams that wait in the socket before calling {@link tick}.
  */
 export class Ring {
@@ -74,7 +74,7 @@ export class Ring {
   #listedAt: SteadyMs | undefined;
   /** Undefined before the first peers, Infinity once it has settled. */
   #settlesAt: SteadyMs | undefined;
-  #goodbyesAt: number[] = [];
+  #goodbyesAt: SteadyMs[] = [];
 
   constructor(options: RingOptions) {
     this.#context = buildContext(options);

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { News } from "./news.ts";
@@ -10,7 +11,7 @@ import type { Post, Standing, StandingReport } from "./wire.ts";
 /** How often others found this node dead within {@link flapWindowMs}, as its watchers report. */
 export class Losses {
   readonly #post: Post;
-  #at: number[] = [];
+  #at: SteadyMs[] = [];
   #count = 0;
 
   constructor(post: Post) {
@@ -91,7 +92,7 @@ export class Standings {
       if (unconfirmedDeath && unconfirmedDeath.until > now) continue;
       this.#unconfirmedDeaths.delete(member);
       member.unconfirmedDeath = undefined;
-      const isListed = this.#roster.byId(member.id) === member;
+      const isListed = this.#roster.isListed(member);
       if (!unconfirmedDeath || !isListed || member.heardAt > unconfirmedDeath.until - this.#waitMs())
         continue;
       this.set(member, unconfirmedDeath.standing, now, unconfirmedDeath.silentMs);
@@ -217,7 +218,11 @@ export class Verdicts {
     const reports = findings.flatMap((finding) => this.#deathReports(finding));
     this.#notifyBackups(findings);
     for (const { member, accusers, hasWitness, silentMs } of findings) {
-      const { standing, node } = member;
+      const { standing, node, watch } = member;
+      assert(
+        watch.suspicion && watch.suspicion.verdictAt <= now,
+        "a verdict follows an accusation and the last probes",
+      );
       if (standing) standings.set(member, { ...standing, state: "dead" }, now, silentMs);
       log.note({ at: now, node, by: self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
     }

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
@@ -28,9 +29,10 @@ export function watchersOf(
   }
   if (next.length <= watchersPerNode) return next;
   const zoneOf = (each: Place): string | undefined => (each ? each.zone : ownZone);
-  return next.every((each) => zoneOf(each) === ownZone)
-    ? next.slice(0, watchersPerNode)
-    : spread(next, zoneOf);
+  const isOneZone = next.every((each) => zoneOf(each) === ownZone);
+  const watchers = isOneZone ? next.slice(0, watchersPerNode) : spread(next, zoneOf);
+  assert(watchers.length === watchersPerNode && !watchers.includes(place), "five others watch a member");
+  return watchers;
 }
 
 /** The members that this node watches: those that have it among their watchers. */
@@ -83,6 +85,7 @@ export class Awareness {
 
   tick(now: SteadyMs): void {
     if (now < this.#betterAt) return;
+    assert(this.#level > 0, "only a node that is unhealthy gets better");
     this.#level--;
     this.#betterAt = this.#level > 0 ? now + recoveryMs : Infinity;
   }
@@ -268,6 +271,7 @@ export class Watch {
     const found: Finding[] = [];
     this.#nextAt = Infinity;
     for (const target of this.#targets) {
+      assert(target.isAlive && target.watch.isTarget, "only living members are watched");
       if (now < this.#deadline(target)) this.#clear(target);
       else if (!this.hasCarrier || (isInDoubt && !this.#isWitnessed(target, now))) {
         this.#clear(target);
@@ -338,9 +342,7 @@ export class Watch {
     this.#targetsOf = this.#roster.version;
     const { zone } = this.#self;
     const own = targetsOf(this.#roster, zone);
-    const suspects = this.#targets.filter(
-      (each) => each.watch.suspicion && this.#roster.get(each.node) === each,
-    );
+    const suspects = this.#targets.filter((each) => each.watch.suspicion && this.#roster.isListed(each));
     const beyond =
       suspects.length === 0
         ? []
@@ -372,7 +374,7 @@ export class Watch {
     return [...(target.watch.accusers ?? [])].filter(([, at]) => at >= since).map(([node]) => node);
   }
 
-  #silenceBegan(target: Member): number {
+  #silenceBegan(target: Member): SteadyMs {
     return Math.max(target.lastSignAt, target.watch.adoptedAt);
   }
 
