@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Hold } from "./hold.ts";
 import { triesMax } from "./messages.ts";
@@ -207,6 +208,7 @@ export class DeliveryCheck {
 
   #judge(all: readonly Entry[], now: SteadyMs): void {
     for (const entry of all) {
+      assert((entry.status === "failed") === (entry.failure !== undefined), "only what failed has a failure");
       entry.hold.update(entry.failure, now);
       if (!this.#hold.failure && now - entry.since > sameCauseMs) entry.hasStopped = false;
     }

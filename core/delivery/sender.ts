@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { noMac, type Segment, tcpFlag } from "./segment.ts";
@@ -121,11 +122,13 @@ export class Sender {
       batch.open++;
       this.links.send(segment, source);
     }
+    assert(this.#open.size <= openMax, "other speakers cannot make this one send without a bound");
     return tally;
   }
 
   #end(key: number, { segment, source, batch }: Try, now: SteadyMs): void {
-    this.#open.delete(key);
+    const wasOpen = this.#open.delete(key);
+    assert(wasOpen && batch.open > 0, "each try ends once");
     this.links.send({ ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset }, source);
     if (--batch.open === 0) batch.done(batch.tallies, now);
   }

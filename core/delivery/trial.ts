@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { DeliveryFailure, Path, ServiceCheck, Tally, Target, Tries } from "./types.ts";
 
 /*
@@ -84,9 +85,11 @@ export class Trial {
     const { askers, references, hasOwnPods } = this.check;
     const { usesNodePort } = this.approach;
     const turn = this.turn + this.#round;
-    const size = roundSizes[this.#round] ?? 1;
+    const size = roundSizes[this.#round];
+    assert(size, "a trial ends with its last round, or changes the port");
     const acks = hasOwnPods ? Math.floor(size / 2) : 0;
-    const asker = askers[turn % askers.length] as Path;
+    const asker = askers[turn % askers.length];
+    assert(asker, "a Service that no node can send to is not checked");
     // A reference that passed is kept: the other one may have the same fault as this node.
     if (!this.#tallies.reference?.answered) this.#reference = references[turn % references.length];
     this.#asker = asker;
@@ -174,7 +177,9 @@ export class Trial {
   }
 
   #failed(): Outcome {
-    const [asker, reference] = [this.#asker as Path, this.#reference as Path];
+    const asker = this.#asker;
+    const reference = this.#reference;
+    assert(asker && reference, "a node fails only beside a reference that passed");
     const { service, address: serviceAddress } = this.check;
     const { address, port } = this.#targetOf(asker, this.approach.usesNodePort);
     const failure = { service, serviceAddress, address, port, by: asker.node, reference: reference.node };

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { ServiceCheck } from "./types.ts";
 
 /*
@@ -33,7 +34,10 @@ export function isIpv6({ check }: Evidence): boolean {
 /** The failures that show a fault of the whole node, in one family or both; empty if there is none. */
 export function wholeNodeFailures<One extends Evidence>(all: readonly One[]): One[] {
   const isAnyPassing = all.some(({ status }) => status === "passed");
-  return [...Map.groupBy(all, isIpv6).values()].flatMap((family) => failuresOfFamily(family, isAnyPassing));
+  const families = [...Map.groupBy(all, isIpv6).values()];
+  const failures = families.flatMap((family) => failuresOfFamily(family, isAnyPassing));
+  assert(ownersOf(failures).size !== 1, "one owner alone cannot make a node fail");
+  return failures;
 }
 
 function failuresOfFamily<One extends Evidence>(all: readonly One[], isAnyPassing: boolean): One[] {

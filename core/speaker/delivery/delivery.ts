@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import { failureChange, isDeliveryKnown, isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import {
   checkIntervalMs,
@@ -231,6 +232,11 @@ export class Delivery {
       const owner = isClusterIp ? service : sample.ownerOf(service);
       const pool = isClusterIp || this.routers?.isEmpty ? undefined : this.services.announced(service)?.pool;
       return checksOf({ view, endpoints }, addresses, nodes).map((check) => {
+        const paths = [...check.askers, ...check.references];
+        assert(
+          paths.every(({ node }) => node !== this.node),
+          "a node is checked from others, and compared with others",
+        );
         const routers =
           pool === undefined ? [] : (this.routers?.of(service, pool, check.address, nodes) ?? []);
         return { ...check, service, owner, isClusterIp, revision, ...(routers.length > 0 && { routers }) };

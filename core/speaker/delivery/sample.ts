@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import { inTurns } from "#core/delivery/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
@@ -74,6 +75,10 @@ export class DeliverySample {
     const size = revisions.size - kept.intersection(revisions).size;
     this.#search(Math.max(sampleMax - size, isRotating ? rotation.count : 0));
     this.#evict(kept);
+    assert(
+      revisions.size - kept.intersection(revisions).size <= sampleMax,
+      "only kept Services exceed the sample",
+    );
     if (source.serviceCount <= sampleMax) this.rotateAt = Infinity;
     else if (isRotating || this.rotateAt === Infinity) this.rotateAt = now + rotation.everyMs;
   }

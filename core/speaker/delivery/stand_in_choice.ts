@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import { type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
 import { type AnswerTest, type StandInRequest, type Target, testAnswersMax } from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
@@ -34,7 +35,12 @@ export function chooseStandIn(
     const test = examples && witnesses && testOf(other, examples.slice(0, testAnswersMax), witnesses);
     if (!examples || (witnesses && !test)) continue;
     const targets = targetsFrom(other).slice(0, targetsMax);
-    if (targets.length > 0) return { node: other.name, targets, test };
+    if (targets.length === 0) continue;
+    assert(
+      other.name !== own.name && other.name !== test?.witness,
+      "a stand-in is another node, and not its own witness",
+    );
+    return { node: other.name, targets, test };
   }
   return undefined;
 }
