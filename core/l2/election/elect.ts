@@ -1,4 +1,4 @@
-import { sha256 } from "#core/bytes/mod.ts";
+import { assert, sha256 } from "#core/bytes/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { penaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
@@ -139,7 +139,12 @@ export class Layer2Election {
   }
 
   rank(candidate: Candidate): Rank {
-    return { candidate, penalties: penaltiesOf(candidate, this), address: this.group.firstAddress };
+    const penalties = penaltiesOf(candidate, this);
+    assert(
+      penalties === 0 || this.electorate.areExtrasInForce,
+      "beside MetalLB's speakers the order is MetalLB's",
+    );
+    return { candidate, penalties, address: this.group.firstAddress };
   }
 
   /** Every node with the reason for its rank: the candidates, best first, then the others by name. */
@@ -157,6 +162,11 @@ export class Layer2Election {
       return why ? { node, rank: 0, why } : [];
     });
     this.#ranking = [...candidates, ...others.sort((a, b) => (a.node < b.node ? -1 : 1))];
+    assert(
+      this.#ranking.length === electorate.nodes.length,
+      "each node is a candidate or has a reason, not both",
+    );
+    assert(!this.#winner || this.#winner === order[0]?.candidate, "the first in the order announces");
     return this.#ranking;
   }
 
@@ -166,7 +176,11 @@ export class Layer2Election {
    */
   placeOf(node: string): Place {
     const own = this.#rankOf(node);
-    if (!own) return { place: "none", why: this.electorate.whyIneligible(node, this.group) as Reason };
+    if (!own) {
+      const why = this.electorate.whyIneligible(node, this.group);
+      assert(why, "a node that is no candidate has a reason");
+      return { place: "none", why };
+    }
     const candidates = this.#candidates();
     const start = startOf(own.address, candidates.length);
     let winner: string | undefined;

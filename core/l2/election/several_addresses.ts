@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { GroupPart, Layer2Election, Rank } from "./elect.ts";
 import type { ElectionGroup } from "./group.ts";
 
@@ -30,6 +31,10 @@ export function dealAddresses(whole: Layer2Election, compare: (a: Rank, b: Rank)
     offers,
     new Set(all.map(({ node }) => node.name)),
   );
+  assert(
+    all.length < parts.length || new Set(planned).size === parts.length,
+    "addresses go to different nodes where possible",
+  );
   const order = whole.order();
   const dealWithout = (failed?: string) =>
     deal(planned, offers, bestOf(order.filter(({ candidate }) => candidate.node.name !== failed)));
@@ -38,7 +43,9 @@ export function dealAddresses(whole: Layer2Election, compare: (a: Rank, b: Rank)
     const own = parts[part] ?? [];
     const addresses = part === 0 ? [...own, ...rest] : own;
     if (first === undefined) return { addresses };
-    return { addresses, spread: { first, second: dealWithout(first)[part], address: own.join(", ") } };
+    const second = dealWithout(first)[part];
+    assert(second !== first, "the backup is another node");
+    return { addresses, spread: { first, second, address: own.join(", ") } };
   });
 }
 

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { withoutFailedAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
@@ -89,12 +90,18 @@ function match(domain: readonly ElectionGroup[], best: BestCandidates): [string,
       }
     }
   }
+  for (const [candidate, holders] of held)
+    assert(
+      holders.length <= Math.max(0, room.get(candidate) ?? capacity),
+      "no node accepts groups beyond the bound",
+    );
   const isFull = (candidate: Candidate) =>
     (held.get(candidate)?.length ?? 0) >= (room.get(candidate) ?? capacity);
   return seekers.flatMap((seeker): [string, SpreadPlace][] => {
     const { at, key } = seeker;
     if (!at) return [];
     const second = weights.second(seeker, at, isFull);
+    assert(second !== at, "the backup is another node");
     return [[key, { first: at.node.name, second: second?.node.name }]];
   });
 }
