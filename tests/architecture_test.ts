@@ -127,6 +127,12 @@ describe("architecture", () => {
     expect(broken).toEqual([]);
   });
 
+  test("the time and deadlines are WallMs or SteadyMs, never a plain number", () => {
+    const plain =
+      /\b(?:(?:now|nowMs|wallMs|steadyMs)\??|(?:now|steady|nextDeadline)\(.*\)): (?:\(\) => )?number\b/;
+    expect(sources.filter(({ code }) => plain.test(code)).map(({ path }) => path)).toEqual([]);
+  });
+
   // package.json says "sideEffects": false, so that each part of the program loads only the modules that it uses.
   test("no module is imported for its effect alone, because the bundler would drop it", () => {
     expect(sources.filter(({ code }) => /^import\s+"/m.test(code)).map(({ path }) => path)).toEqual([]);

@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 
 /** The real clock, accelerated by a factor: tests with real sockets need not wait for pauses of seconds. */
 export class FastClock implements Clock {
@@ -7,12 +8,12 @@ export class FastClock implements Clock {
 
   constructor(private readonly speed: number) {}
 
-  now(): number {
-    return this.#startedAt + (performance.now() - this.#origin) * this.speed;
+  now(): WallMs {
+    return this.#time();
   }
 
-  steady(): number {
-    return this.now();
+  steady(): SteadyMs {
+    return this.#time();
   }
 
   after(delayMs: number, callback: () => void): () => void {
@@ -22,5 +23,9 @@ export class FastClock implements Clock {
 
   random(): number {
     return Math.random();
+  }
+
+  #time(): number {
+    return this.#startedAt + (performance.now() - this.#origin) * this.speed;
   }
 }
