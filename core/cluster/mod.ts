@@ -1,6 +1,5 @@
 /** What is known about the cluster: its objects, what each speaker reports, and the facts about nodes. */
 
-export type { Moment } from "#core/time/mod.ts";
 export { AllocatedAddresses } from "./allocated_addresses.ts";
 export { whyDown } from "./announcers.ts";
 export { cachedByRecord, cachedByRevision, cachedByService } from "./cache.ts";

@@ -4,7 +4,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { FoundAreas, KernelArea, Part, View } from "./part.ts";
 
-/** The changes of this time are decided together. */
+/** After a decision, changes wait this long. */
 const pauseMs = 100;
 const renewEveryMs = 20_000;
 
@@ -17,7 +17,8 @@ export class WantedKernel {
   readonly #errors = new Map<string, string | undefined>();
   #reads: readonly KernelArea[] = [];
   #found: FoundAreas = {};
-  #changedAt: SteadyMs = Infinity;
+  #isChanged = false;
+  #pausedUntil: SteadyMs = -Infinity;
   #renewAt: SteadyMs = -Infinity;
   #hasLease = false;
   #phase: "running" | "stopping" | "stopped" = "running";
@@ -34,23 +35,24 @@ export class WantedKernel {
   ) {}
 
   /** Something in the view has. */
-  changed(now: SteadyMs): void {
-    this.#changedAt = Math.min(this.#changedAt, now);
+  changed(): void {
+    this.#isChanged = true;
   }
 
   nextDeadline(): SteadyMs {
     if (this.#phase !== "running") return Infinity;
     return Math.min(
-      this.#changedAt + pauseMs,
+      this.#isChanged ? this.#pausedUntil : Infinity,
       this.#hasLease ? this.#renewAt : Infinity,
       ...Object.values(this.parts).map(({ decideAt = Infinity }) => decideAt),
     );
   }
 
   decide(now: SteadyMs): void {
-    this.#changedAt = Infinity;
+    this.#isChanged = false;
     const view = this.view();
     if (!view || this.#phase !== "running") return;
+    this.#pausedUntil = now + pauseMs;
     for (const [name, part] of Object.entries(this.parts)) {
       const isPending = (this.#shares.get(name)?.revision ?? 0) > this.#appliedRevision;
       part.decide?.({ ...view, found: this.#found, error: this.#errors.get(name), isPending }, now);
@@ -64,7 +66,7 @@ export class WantedKernel {
     this.decide(now);
   }
 
-  applied({ revision, parts }: Extract<SpeakerEvent, { type: "kernel" }>, now: SteadyMs): void {
+  applied({ revision, parts }: Extract<SpeakerEvent, { type: "kernel" }>): void {
     this.#appliedRevision = revision;
     for (const [part, result] of Object.entries(parts)) {
       const error = result === "done" ? undefined : result.error;
@@ -77,7 +79,7 @@ export class WantedKernel {
         });
       this.#errors.set(part, error);
     }
-    this.changed(now);
+    this.changed();
   }
 
   /** Passes on what the parts want now. Returns the revision to wait for, or undefined if the kernel has been given all. */

@@ -180,7 +180,7 @@ export class Speaker {
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
     this.#handlers[event.type](event as never, now);
-    if (viewEvents.has(event.type)) this.kernel.changed(now.steadyMs);
+    if (viewEvents.has(event.type)) this.kernel.changed();
     return this.#actions.splice(0).map((action) => this.traffic.withoutHeld(action));
   }
 
@@ -334,8 +334,8 @@ export class Speaker {
     "announced-by": ({ node, addresses }, { steadyMs }) =>
       this.traffic.announcedBy(node, addresses, steadyMs),
     "kernel-found": ({ found }, { steadyMs }) => this.kernel.found(found, steadyMs),
-    kernel: (event, { steadyMs }) => {
-      this.kernel.applied(event, steadyMs);
+    kernel: (event) => {
+      this.kernel.applied(event);
       this.traffic.applied(event);
     },
     neighbours: ({ unresolved }) => this.#returnPaths.setUnresolved(unresolved),

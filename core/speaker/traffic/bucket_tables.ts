@@ -1,13 +1,7 @@
 import { assert } from "#core/bytes/mod.ts";
-import {
-  type AnnouncedService,
-  isEqual,
-  isServedFromAll,
-  type Moment,
-  type NodeFacts,
-} from "#core/cluster/mod.ts";
+import { type AnnouncedService, isEqual, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import {
   type Advertisements,
   type BucketRules,

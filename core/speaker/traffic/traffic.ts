@@ -1,7 +1,7 @@
-import { isEqual, type Moment, type NetAdminState, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual, type NetAdminState, type NodeFacts } from "#core/cluster/mod.ts";
 import { emptied, type KernelState, type TableName } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import {
   type AddressRule,
   type Advertisements,
