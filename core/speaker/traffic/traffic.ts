@@ -296,7 +296,10 @@ export class Traffic implements Part {
     if (after.place !== "first" || before?.place === "first") return undefined;
     const current = announcers.current(address);
     const incumbents = after.services.map((service) => this.announcements.incumbentOf(service));
-    const from = before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node;
+    // While this node waited for its proxy, the others counted on it. So the winner without it may never have announced.
+    const hasWaited = before?.whyIneligible?.code === "announce.serving-unproven";
+    const from =
+      (hasWaited && current) || (before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node);
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
     if (from === this.#node) return undefined;

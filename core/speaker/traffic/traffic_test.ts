@@ -147,6 +147,21 @@ describe("a planned move", () => {
     expect([node.next, node.isAnswering, node.installed().isAnswering]).toEqual(["node3", false, true]);
   });
 
+  test.each(["node2", "node3", "node4"])(
+    "to a node with a new Pod passes on to %s, which has announced, whoever else got a Pod",
+    (from) => {
+      const all = names.map((name) => ({
+        type: "node",
+        name,
+        view: { name, labels: {}, internalIPs: [ipOf(name)] },
+      }));
+      const node = new Node("node1", [...all, endpoints(from), status(from)]).play(endpoints(...names));
+      node.play(...only("node1").filter(({ name }) => name === from));
+      node.play({ type: "serving-check", service, result: "serves" }, ...only("node1"));
+      expect(node.next).toBe(from);
+    },
+  );
+
   test("outlasts a restart of the old node's speaker, but not its end", () => {
     const node = taking()
       .play(member("node2", "left"))
