@@ -270,11 +270,11 @@ export class Announcements {
     });
   }
 
-  /** Returns true if the result changes an announcement: then call {@link decide}. */
+  /** Returns true if the result changes an announcement or a deadline: then call {@link decide}. */
   setServingCheck(service: string, result: ServingCheckResult): boolean {
-    const isProven = this.#proofs.checked(service, result);
-    if (isProven) this.#markGroup(service);
-    return isProven;
+    const isChanged = this.#proofs.checked(service, result);
+    if (isChanged) this.#markGroup(service);
+    return isChanged;
   }
 
   /** When to decide again without another change. */

@@ -273,7 +273,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     const { at, endpoints } = start();
     endpoints(ready(third), ready(first));
     at(first).decide(momentOf(1_000));
-    at(first).setServingCheck("default/web", result);
+    expect(at(first).setServingCheck("default/web", result)).toBe(result === "unknown");
     expect(at(first).nextDeadline()).toBe(1_000 + limitMs);
     at(first).decide(momentOf(999 + limitMs));
     expect(placeAt(at(first))).toEqual(["none", third]);

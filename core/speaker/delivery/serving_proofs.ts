@@ -44,15 +44,16 @@ export class ServingProofs {
     this.#pending.delete(service);
   }
 
-  /** Applies a check's result; returns true if the Service no longer waits. */
+  /** Applies a check's result; returns true if the Service no longer waits, or has another limit. */
   checked(service: string, result: ServingCheckResult): boolean {
     const proof = this.#pending.get(service);
-    if (!proof) return false;
+    if (!proof || proof.result === result) return false;
     proof.result = result;
-    return result === "serves" && this.#pending.delete(service);
+    if (result === "serves") this.#pending.delete(service);
+    return true;
   }
 
-  /** Advances to `nowMs`, epoch ms, and returns the Services whose limit has passed. */
+  /** Advances to `nowMs`, and returns the Services whose limit has passed. */
   tick(nowMs: SteadyMs): string[] {
     const due: string[] = [];
     for (const [service, proof] of this.#pending) {
