@@ -137,6 +137,15 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "members.filter(({ node }) => node !== own)",
     replace: "members.filter(({ node, weight }) => node !== own && weight > 0)",
   },
+  /** The next announcer does not wait for its rules. */
+  "announced-before-its-rules": {
+    breaks: "flows-kept",
+    seed: 2,
+    hasFlows: true,
+    file: "core/speaker/traffic/traffic.ts",
+    find: "if (this.#held.size === 0) return action;",
+    replace: "return action;",
+  },
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {
     breaks: "on-time",

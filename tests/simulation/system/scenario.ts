@@ -17,7 +17,7 @@ export interface Scenario {
   readonly strangerHas?: readonly string[];
   /** Whether nodes answer for the cluster IPs of the API server and the webhook; absent: these have no endpoints. */
   readonly clusterIps?: "served" | "dropped";
-  /** Speakers have NET_ADMIN, every node serves, and clients hold connections. */
+  /** Speakers have NET_ADMIN, and clients hold connections. */
   readonly hasFlows?: boolean;
   /** Applied before the product starts. */
   readonly setup: readonly Change[];
@@ -79,15 +79,15 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
   };
 }
 
-/** Drains, moving Pods, updates and reboots, some of them at once. */
+/** Drains, moving Pods, updates and reboots, some of them at once. With an odd seed every node serves; otherwise addresses move. */
 export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
   const dice = new Dice(randomFrom(seed ^ 0x1111_1111));
   const { nodes = dice.between(3, 5), episodes = 2 } = size;
   const author = new Author(dice, nodes, 1);
   return {
     ...{ seed, nodes, controllers: 1, restMs: 0, clusterIps: "served", hasFlows: true },
-    setup: author.flowSetup(),
-    episodes: Array.from({ length: episodes }, () => author.flowEpisode()),
+    setup: author.flowSetup(seed % 2 === 1),
+    episodes: Array.from({ length: episodes }, () => author.flowEpisode(seed % 2 === 1)),
   };
 }
 
@@ -163,24 +163,24 @@ class Author {
     ];
   }
 
-  flowSetup(): Change[] {
+  flowSetup(servesFromAll: boolean): Change[] {
     return [
       ...pools.map((name): Change => ({ set: "pool", name, to: { first: 1, last: 5 } })),
-      { set: "l2", name: "l2", to: { pools: ["lan"], servesFromAll: true } },
-      { set: "bgp", name: "bgp", to: { pools: ["routed"], servesFromAll: true } },
+      { set: "l2", name: "l2", to: { pools: ["lan"], servesFromAll } },
+      { set: "bgp", name: "bgp", to: { pools: ["routed"], servesFromAll } },
       { set: "peer", name: "external", to: { holdSeconds: 3 } },
       ...services.slice(0, 4).flatMap((name, at): Change[] => [
         this.#endpoints(name),
         {
           set: "service",
           name,
-          to: { families: ["IPv4"], port: 80, pool: pools[at % 2], isLocal: at < 2 },
+          to: { families: ["IPv4"], port: 80, pool: servesFromAll ? pools[at % 2] : "lan", isLocal: at < 2 },
         },
       ]),
     ];
   }
 
-  flowEpisode(): Action[] {
+  flowEpisode(servesFromAll: boolean): Action[] {
     const { dice } = this;
     const node = () => dice.pick(this.#nodes);
     const changes = Array.from(
@@ -191,11 +191,14 @@ class Author {
           : { set: "node", name: node(), to: { zone: "a", isDrained: dice.chance(0.6) } },
     );
     const forMs = dice.between(100, 8_000);
-    const fault = dice.pick<Fault>([
-      // Until its hold time ends, the router would send to a node without rules.
-      { fault: "reboot", node: node(), forMs: forMs + 3_000 },
-      { fault: "replace", component: "speaker", node: node(), forMs },
-    ]);
+    const fault = dice.pick<Fault>(
+      [
+        // Until its hold time ends, the router would send to a node without rules.
+        { fault: "reboot", node: node(), forMs: forMs + 3_000 },
+        { fault: "replace", component: "speaker", node: node(), forMs },
+        // A failover does not wait for the rules of a move.
+      ].slice(servesFromAll ? 0 : 1),
+    );
     return [...changes, fault]
       .map((action) => ({ atMs: dice.between(0, dice.pick([100, 3_000, 10_000])), ...action }))
       .sort((a, b) => a.atMs - b.atMs);

@@ -1,3 +1,4 @@
+import { passedOn } from "../os/kernel.ts";
 import type { Host } from "../os/lan.ts";
 import type { Client } from "./../world/client.ts";
 import type { World } from "../world/world.ts";
@@ -10,11 +11,13 @@ interface Flow {
   readonly service: string;
   readonly address: string;
   readonly bucket: number;
-  readonly node: Host;
+  /** Undefined until its SYN has arrived. */
+  readonly node?: Host;
+  formerEntries?: Host[];
 }
 
 /**
- * docs/all_nodes.md: a flow whose node and Pod live is not cut. Flows begin all the time, and their packets enter at any
+ * docs/all_nodes.md and docs/connections.md: a flow whose node and Pod live is not cut. Flows begin all the time, and their packets enter at any
  * node that announces the address. Returns the function that ends the watch.
  */
 export function watchFlows(world: World, addresses: Addresses, client: Client): () => void {
@@ -34,56 +37,63 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     node.hasPower &&
     (!operator.wanted.service.get(service).isLocal ||
       operator.wanted.endpoints.get(service).nodes.includes(node.name));
-  const passed = (from: Host, { service, address, bucket }: Omit<Flow, "node">, map): Host | undefined => {
-    const table = `${address.includes(":") ? "ip6" : "ip"} metallb_buckets`;
-    const lookUp = (set: string, key: string) =>
-      from.tables.lookUp(table, set, key, performance.now())?.value;
-    const chain = lookUp("ports", `${address} . tcp . ${operator.wanted.service.get(service).port}`);
-    const gateway = lookUp(`${chain?.replace("jump ", "")}_${map}`, `${bucket}`);
-    return gateway && nodes.find((node) => node.address === gateway || node.ipv6 === gateway);
+  /** The nodes that a packet visits. It is lost, and sent again, at a node without power or in a loop. */
+  const wayOf = ({ service, address, bucket, node }: Flow, entry: Host): { way: Host[]; isLost: boolean } => {
+    const segment = {
+      address,
+      bucket,
+      port: operator.wanted.service.get(service).port,
+      isSyn: !node,
+      ttl: 64,
+    };
+    const way = [entry];
+    for (let at = entry; at !== node && at.hasPower; way.push(at)) {
+      const hop = passedOn(at, segment);
+      if (typeof hop !== "object") return { way, isLost: hop === "dropped" };
+      segment.ttl = hop.ttl;
+      at = nodes.find(({ address, ipv6 }) => hop.gateway === address || hop.gateway === ipv6);
+    }
+    return { way, isLost: !way.at(-1).hasPower };
   };
 
-  /** A packet that reaches a node without power is lost, and sent again. */
+  let passedCount = 0;
   const send = (flow: Flow, entry: Host): void => {
-    const owner = passed(entry, flow, "owner") ?? entry;
-    const way = [entry, owner];
-    const isOver = () => way.some((node) => node === flow.node || !node.hasPower);
-    for (
-      let node = passed(owner, flow, "first") ?? passed(owner, flow, "next");
-      node && !isOver();
-      node = passed(node, flow, "next")
-    ) {
-      if (way.includes(node, 2)) {
-        scheduler.fail("flows-kept", `a packet for ${flow.address} loops: ${way.map(({ name }) => name)}`);
-        return;
-      }
-      way.push(node);
-    }
-    way.push(passed(way.at(-1), flow, "owner") ?? way.at(-1));
-    if (!isOver() && serves(way.at(-1), flow.service))
-      scheduler.fail(
-        "flows-kept",
-        `a flow to ${flow.address} on ${flow.node.name} is reset after ${way.map(({ name }) => name)}`,
-      );
+    const { way, isLost } = wayOf(flow, entry);
+    const names = way.map(({ name }) => name);
+    if (way.length > 1) passedCount++;
+    // After a move, speakers may disagree for a moment about the order. About that of buckets they cannot.
+    if (hasBuckets && way.length > nodes.length + 3)
+      scheduler.fail("flows-kept", `a packet for ${flow.address} loops: ${names}`);
+    if (!isLost && way.at(-1) !== flow.node && serves(way.at(-1), flow.service))
+      scheduler.fail("flows-kept", `a flow to ${flow.address} on ${flow.node.name} is reset after ${names}`);
   };
+  const hasBuckets = operator.wanted.l2.get("l2").servesFromAll;
 
   let flows: Flow[] = [];
-  let passedCount = 0;
   const timer = setInterval(() => {
     flows = flows.filter(({ node, service }) => serves(node, service));
     const entries = new Map(addresses.all().map((address) => [address, entriesOf(address)]));
-    for (const flow of flows) for (const entry of entries.get(flow.address) ?? []) send(flow, entry);
+    for (const flow of flows) {
+      const now = entries.get(flow.address) ?? [];
+      // A client that has learnt the next announcer's MAC does not go back to the one that still answers.
+      flow.formerEntries = flow.formerEntries.filter((node) => now.includes(node));
+      for (const entry of now) if (!flow.formerEntries.includes(entry)) send(flow, entry);
+    }
     const [service, held] = pick([...addresses.held]);
     const syn = { service, address: pick(held), bucket: Math.floor(random() * 512) };
     const entry = pick(entries.get(syn.address) ?? []);
-    const node = entry && (passed(entry, syn, "owner") ?? entry);
+    const node = entry && wayOf(syn, entry).way.at(-1);
     if (!node || !serves(node, service)) return;
-    if (node !== entry) passedCount++;
+    const formerEntries = hasBuckets ? [] : entries.get(syn.address).filter((each) => each !== entry);
     // Some last long.
-    flows[flows.length < flowsMax ? flows.length : Math.floor(random() ** 3 * flowsMax)] = { ...syn, node };
+    flows[flows.length < flowsMax ? flows.length : Math.floor(random() ** 3 * flowsMax)] = {
+      ...syn,
+      node,
+      formerEntries,
+    };
   }, everyMs);
   return () => {
     clearInterval(timer);
-    if (passedCount === 0) scheduler.fail("flows-kept", "no flow was passed to another node");
+    if (passedCount === 0 && hasBuckets) scheduler.fail("flows-kept", "no flow was passed to another node");
   };
 }

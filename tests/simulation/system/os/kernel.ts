@@ -25,3 +25,37 @@ export function kernelOf({ tables }: Host): Kernel {
     close() {},
   };
 }
+
+export interface Segment {
+  readonly address: string;
+  readonly port: number;
+  readonly bucket: number;
+  readonly isSyn?: boolean;
+  readonly ttl: number;
+}
+
+/** Where a node sends a TCP segment that it does not know (docs/kernel.md). Undefined: its proxy gets it. */
+export function passedOn(
+  { tables }: Host,
+  segment: Segment,
+): { gateway: string; ttl: number } | "dropped" | undefined {
+  const { address, port, bucket, isSyn, ttl } = segment;
+  const lookUp = (table: string, set: string, key: string) => {
+    const name = `${address.includes(":") ? "ip6" : "ip"} ${table}`;
+    return (
+      tables.lookUp(name, "lease", "0", performance.now()) && tables.lookUp(name, set, key, performance.now())
+    );
+  };
+  const chain = lookUp("metallb_buckets", "ports", `${address} . tcp . ${port}`)?.value.replace("jump ", "");
+  if (ttl <= 8 || !(chain ?? (!isSyn && lookUp("metallb", "passing", address)))) return undefined;
+  if (!chain && ttl === 9) return "dropped";
+  const [owner, first, next] = chain
+    ? ["owner", "first", "next"].map(
+        (map) => lookUp("metallb_buckets", `${chain}_${map}`, `${bucket}`)?.value,
+      )
+    : ["announcers", "announcers", "gateways"].map((map) => lookUp("metallb", map, address)?.value);
+  if (ttl > 24 && owner) return { gateway: owner, ttl: 23 };
+  if (ttl >= 23 && isSyn) return undefined;
+  const gateway = (ttl >= 23 && first) || (ttl > 9 && next);
+  return gateway ? { gateway, ttl: Math.min(ttl, 23) - 1 } : owner && { gateway: owner, ttl: 7 };
+}
