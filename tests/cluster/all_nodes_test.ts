@@ -7,6 +7,7 @@ import {
   type Answer,
   addressesOfService,
   ask,
+  during,
   forgetConnections,
   holding,
   neighbourFor,
@@ -184,6 +185,61 @@ onCluster("every node serves", () => {
       });
     },
   );
+
+  test("tables that another program removes come back, and every node serves again", async () => {
+    await untilServedBy(...nodes);
+    for (const node of nodes)
+      await cluster.exec(node, "nft", "delete table ip metallb_buckets; flush table ip6 metallb_buckets");
+    await untilServedBy(...nodes);
+    for (const node of nodes)
+      expect(await cluster.exec(node, "curl", "-sf", "http://127.0.0.1:7472/metrics")).toContain(
+        'metallb_speaker_kernel_repairs_total{area="ip6 metallb_buckets"} 1',
+      );
+  });
+
+  test("after NET_ADMIN is turned off, no request is lost, although the other nodes lose their Pods", async () => {
+    const lan = services["lan-local"];
+    await untilAnswered(lan[0]);
+    const announcer = await neighbourFor(lan[0]);
+    const others = nodes.filter((node) => node !== announcer);
+    const results = await during(lan, async () => {
+      // The announcer's speaker goes first, and so leaves tables in which every node has its share.
+      const restart = (node: NodeName) =>
+        cluster.kubectl(
+          "delete",
+          "pods",
+          "-n",
+          "metallb-system",
+          "-l",
+          "component=speaker",
+          `--field-selector=spec.nodeName=${node}`,
+        );
+      const change = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+      await change(
+        "patch",
+        "daemonset/speaker",
+        "-p",
+        '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}',
+      );
+      await change("set", "env", "daemonset/speaker", "METALLB_NET_ADMIN=false");
+      await restart(announcer);
+      for (const node of others) await cluster.kubectl("scale", `deployment/${node}`, "--replicas=0");
+      await until(
+        "their Pods are gone",
+        async () => (await cluster.kubectl("get", "pods", "-l", `node in (${others})`, "-o=name")) === "",
+      );
+      expect(await cluster.exec(announcer, "nft", "list", "set", "ip", "metallb_buckets", "lease")).toContain(
+        "expires",
+      );
+      for (const address of lan) await ask(address, 60);
+    });
+    expect(lan.map((address) => results[address].failed)).toEqual([0, 0]);
+    await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
+    await untilRolledOut();
+    for (const node of others)
+      await cluster.kubectl("scale", `deployment/${node}`, `--replicas=${node === "node2" ? 2 : 1}`);
+    await untilServedBy(...nodes);
+  });
 
   test("in a rolling update under Local, a Pod that terminates keeps its connections", async () => {
     const lifecycle = { preStop: { sleep: { seconds: 25 } } };

@@ -2,9 +2,21 @@
 import { afterAll, expect, test } from "bun:test";
 import { rmSync, symlinkSync } from "node:fs";
 import manifest from "../../package.json" with { type: "json" };
+import { holdConnections } from "../e2e/support/held_connections.ts";
 import { checkOutRelease, missingHistory, releases, todaysTree } from "../released/release.ts";
-import { addressesOfService, during, untilAnswered } from "./harness/client.ts";
+import {
+  addressesOfService,
+  ask,
+  during,
+  forgetUnanswered,
+  holding,
+  neighbourFor,
+  until,
+  untilAnswered,
+} from "./harness/client.ts";
 import { documented } from "./harness/docs.ts";
+import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { nodes } from "./harness/plan.ts";
 import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
@@ -29,11 +41,14 @@ async function remember(name: string): Promise<void> {
   await untilAnswered(address);
 }
 
-/** A connection that is open while its address moves may be reset, but every new one must be accepted. */
+/** Every new connection is accepted, and no open one at layer 2 is cut. */
 async function changeVersion(script: string, version: string): Promise<void> {
   const results = await during(["192.168.1.240", "203.0.113.10"], async () => {
-    await terminal().run(script);
-    await untilRolledOut();
+    const held = await holding(["192.168.1.240"], 100, async () => {
+      await terminal().run(script);
+      await untilRolledOut();
+    });
+    expect(held["192.168.1.240"].cut).toBe(0);
   });
   for (const [address, { answered, failed }] of Object.entries(results)) {
     expect(answered).toBeGreaterThan(0);
@@ -78,6 +93,46 @@ onCluster(
     test("nor does the way back", async () => {
       await changeVersion(step("Upgrade and rollback", "rollout undo"), oldVersion);
       await addService("after-rollback");
+    });
+
+    test("with NET_ADMIN, both ways keep the connections of a moved address, and of one that every node serves", async () => {
+      const install = async (from: string) => {
+        await cluster.kubectl("apply", "-k", `${from}/k8s/manifests/with-net-admin`);
+        await untilRolledOut();
+      };
+      await install(tree);
+      const moved = ["192.168.1.200", "fd00:1::200"];
+      const shared = ["192.168.1.201", "fd00:1::201"];
+      const service = (name: string, own: string[], annotations = {}) =>
+        dualStackService(name, { "metallb.io/loadBalancerIPs": own.join(), ...annotations }, "Local", {
+          app: "web",
+        });
+      await apply(
+        metallb("IPAddressPool", "kept", { addresses: ["192.168.1.200/31", "fd00:1::200/127"] }),
+        metallb("L2Advertisement", "kept", { ipAddressPools: ["kept"] }),
+        ...nodes.map((node) => web(node)),
+        service("moved", moved),
+        service("shared", shared, { "metallb.io/serve-from": "all-nodes" }),
+      );
+      const podsAt = async (address: string) => new Set((await ask(address, 40)).map(({ pod }) => pod)).size;
+      for (const address of shared)
+        await until("every node serves", async () => (await podsAt(address)) === 3);
+      for (const address of moved) await untilAnswered(address);
+      await forgetUnanswered();
+      await using held = await holdConnections(cluster, [...moved, ...shared], 200);
+      const first = await neighbourFor(moved[0]);
+      await cluster.kubectl("annotate", "node", first, "metallb.io/drain=true");
+      try {
+        await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
+        for (const version of [todaysTree, tree]) {
+          await install(version);
+          for (const address of shared)
+            await until("two nodes serve", async () => (await podsAt(address)) === 2);
+        }
+        expect(Object.values(await held.end()).map(({ cut }) => cut)).toEqual([0, 0, 0, 0]);
+      } finally {
+        await cluster.kubectl("annotate", "node", first, "metallb.io/drain-");
+      }
     });
   },
   missingHistory(),
