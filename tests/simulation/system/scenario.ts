@@ -199,9 +199,13 @@ class Author {
         // A failover does not wait for the rules of a move.
       ].slice(servesFromAll ? 0 : 1),
     );
-    return [...changes, fault]
-      .map((action) => ({ atMs: dice.between(0, dice.pick([100, 3_000, 10_000])), ...action }))
-      .sort((a, b) => a.atMs - b.atMs);
+    return (
+      [...changes, fault]
+        .map((action) => ({ atMs: dice.between(0, dice.pick([100, 3_000, 10_000])), ...action }))
+        // A node without its speaker cannot pass on what moves to it (docs/connections.md).
+        .map((action) => ("fault" in action && !servesFromAll ? { ...action, atMs: 13_000 } : action))
+        .sort((a, b) => a.atMs - b.atMs)
+    );
   }
 
   /** Services answer through any subset of the nodes. Sometimes a node stops delivering meanwhile. */
