@@ -114,6 +114,8 @@ export type DataPlaneEvent =
   | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: WallMs }
   /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat. */
   | { type: "member"; node: string; state: "alive" | "dead" | "left"; lastHeardAt: WallMs; at: WallMs }
+  /** All that this speaker watches and that have missed two heartbeats, after each change. */
+  | { type: "suspects"; nodes: string[] }
   /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */
   | { type: "ring"; ring: RingState<WallMs>; isRefresh?: boolean }
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */

@@ -361,6 +361,7 @@ export class Speaker {
     bfd: ({ sessions }) => this.bfd.update(sessions),
     problem: ({ message }) => this.#log("warn", message),
     ready() {},
+    suspects() {},
   };
 
   // Deciding

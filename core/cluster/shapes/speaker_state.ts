@@ -64,6 +64,9 @@ export const memberSchema = v.object({
     ),
   ),
   roundTripMs: v.optional(durationMs),
+  isNodeDead: v.optional(
+    about("Its node answers nothing. Absent if only the speaker is gone", v.literal(true)),
+  ),
 });
 export type SpeakerMember = v.InferOutput<typeof memberSchema>;
 

@@ -19,6 +19,9 @@ export const netAdminSchema = about(
   "Present if the speaker runs with `--net-admin`",
   v.object({
     keepConnectionsMs: about("For how long after a move it passes connections on", durationMs),
+    avoidsDeadNodes: v.optional(
+      about("It sends no connection to the Pods of a dead node, unless its rules fail", v.literal(true)),
+    ),
     problem: v.optional(about("Why its nftables rules are not in place", text)),
     lacksDup: v.optional(about("Its kernel cannot pass packets on", v.literal(true))),
     ebpfProxy: v.optional(about("The proxy that takes packets before these rules", text)),

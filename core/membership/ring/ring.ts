@@ -124,6 +124,14 @@ export class Ring {
     return member?.watch.isTarget ? Math.max(member.lastSignAt, member.watch.adoptedAt) : Infinity;
   }
 
+  /** The members that this node watches, and that have missed two heartbeats. A verdict follows after four. */
+  suspects(now: SteadyMs): string[] {
+    const { watch, timing } = this.#context;
+    return watch
+      .targets()
+      .flatMap(({ node, lastSignAt }) => (now - lastSignAt >= 2 * timing.intervalMs ? node : []));
+  }
+
   /** All other speakers that the cluster lists. One that is missing from the list is forgotten, without a verdict. */
   setPeers(peers: readonly RingPeer[], now: SteadyMs): RingAction[] {
     const { roster, self, timing } = this.#context;

@@ -58,6 +58,7 @@ export class RingDriver implements Source, Timed {
   /** One byte more than allowed, so that a longer datagram fails its check instead of being cut. */
   readonly #received = this.#block.carve(datagramBytesMax + 1);
   #facts: Uint8Array | undefined;
+  #suspects = "";
   #isClosed = false;
 
   constructor(
@@ -212,7 +213,12 @@ export class RingDriver implements Source, Timed {
     if (this.#isClosed) return;
     this.#guard.tick(now);
     if (this.#witness.nextDeadline() <= now) this.#witness.tick(now);
-    if (this.#ring.nextDeadline() <= now) this.#carryOutRoutine(this.#ring.tick(now), now);
+    if (this.#ring.nextDeadline() <= now) {
+      this.#carryOutRoutine(this.#ring.tick(now), now);
+      const nodes = this.#ring.suspects(now);
+      if (nodes.join() !== this.#suspects) this.#report({ type: "suspects", nodes });
+      this.#suspects = nodes.join();
+    }
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
   }
 
