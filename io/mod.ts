@@ -42,7 +42,7 @@ export { defaultInterfaces, strictInterfaces } from "./rp_filter.ts";
 export { preferShortSlices } from "./scheduling.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { interfaceIndex } from "./socket.ts";
-export { type DialedTcp, type DialOptions, dialTcp } from "./tcp.ts";
+export { type DialedTcp, type DialOptions, dialTcp, mayAnswerTcp } from "./tcp.ts";
 export { tcpUnacknowledged } from "./tcp_info.ts";
 export { type ListenOptions, listenTcp, requireTtl, tcpEnds } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";

@@ -70,6 +70,19 @@ export async function dialTcp(options: DialOptions): Promise<DialedTcp> {
   }
 }
 
+/** What a host that is gone leads to. Any other failure is a refusal, or says nothing about the host. */
+const silences = ["ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EHOSTDOWN", "EINVAL", "EACCES", "EPERM"];
+
+/** False if nothing came back from that port. */
+export async function mayAnswerTcp(options: DialOptions): Promise<boolean> {
+  try {
+    libc().close((await dialTcp(options)).fd);
+    return true;
+  } catch (error) {
+    return !(error instanceof SystemError && error.call === "connect" && silences.includes(error.code));
+  }
+}
+
 function parsePeer(options: DialOptions): Endpoint {
   const [text = "", zone] = options.address.split("%");
   const address = parseAddress(text);

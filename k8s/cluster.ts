@@ -17,6 +17,7 @@ import {
   secretFacts,
   serviceL2StatusView,
   serviceView,
+  steeredSliceView,
 } from "./views/mod.ts";
 
 export interface ClusterOptions {
@@ -58,7 +59,7 @@ export function watchForController(options: ClusterOptions) {
 }
 
 /** Local copies of everything that a speaker needs to decide. Every node has one, so it keeps less of each object. */
-export function watchForSpeaker(options: ClusterOptions) {
+export function watchForSpeaker(options: ClusterOptions & { readonly keepsPods?: boolean }) {
   const watch = watcher(options);
   const { namespace } = options;
   const checked = clusterIpServices(namespace);
@@ -67,7 +68,7 @@ export function watchForSpeaker(options: ClusterOptions) {
       resource: resources.services,
       project: (object) => announcedServiceView(object, checked),
     }),
-    slices: watch({ ...slices, project: announcedSliceView }),
+    slices: watch({ ...slices, project: options.keepsPods ? steeredSliceView : announcedSliceView }),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
     ...watchShared(options, ({ status: _, ...object }) => configObject(object)),
     /** The announcer of each Service, as the speakers write it. */

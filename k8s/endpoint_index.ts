@@ -1,4 +1,4 @@
-import type { EndpointView } from "#core/ipam/mod.ts";
+import type { EndpointView, ReadyPods } from "#core/ipam/mod.ts";
 import type { Informer } from "./types.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 
@@ -35,6 +35,10 @@ export class EndpointIndex {
   of(service: string): readonly EndpointView[] {
     const found = this.#slices.get(service) ?? [];
     return "endpoints" in found ? found.endpoints : found.flatMap(({ endpoints }) => endpoints);
+  }
+
+  readyPods(service: string): ReadyPods[] {
+    return this.#of(service).flatMap(({ ready }) => ready ?? []);
   }
 
   /** The number of endpoints that can serve; one that is in two slices counts once. */

@@ -8,7 +8,7 @@ import type { ServingChecks } from "./delivery/mod.ts";
 import type { DhcpPools } from "./dhcp/mod.ts";
 import type { Reconciler } from "./kernel/mod.ts";
 import type { L2Statuses } from "./layer2/mod.ts";
-import type { Gossip } from "./members/mod.ts";
+import type { Gossip, nodeAsker } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
 import type { Version } from "./status.ts";
 import type { Counters } from "./traffic/mod.ts";
@@ -17,6 +17,7 @@ import type { Counters } from "./traffic/mod.ts";
 export interface Outputs {
   readonly dataPlane?: DataPlane;
   readonly gossip?: Gossip;
+  readonly askNode: ReturnType<typeof nodeAsker>;
   readonly bgp: BgpSpeaker;
   readonly routes: Routes;
   readonly reconciler: Reconciler;
@@ -53,6 +54,7 @@ const handlers: {
 
   "set-kernel": (order, { reconciler }) => reconciler.set(order),
   "resolve-neighbours": ({ hops }, { reconciler }) => void reconciler.resolveNeighbours(hops),
+  "forget-udp-flows": ({ flows }, { reconciler }) => void reconciler.forgetUdpFlows(flows),
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));
@@ -69,6 +71,7 @@ const handlers: {
   "probe-rarely": ({ isRare }, { gossip }) => gossip?.probeRarely(isRare),
   "declare-dead": ({ node }, { gossip }) => gossip?.declareDead(node),
   "confirm-alive": ({ node }, { gossip }) => gossip?.confirmAlive(node),
+  "ask-node": (action, { askNode }) => askNode(action),
 
   "run-dhcp": ({ own, pools }, { dhcp }) => dhcp.set(own, pools),
   "check-serving": ({ checks }, { servingChecks }) => servingChecks.set(checks),

@@ -9,6 +9,7 @@ import { ServingChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
 import { type Kernel, LinuxKernel, Reconciler } from "./kernel/mod.ts";
 import { L2Statuses } from "./layer2/mod.ts";
+import { nodeAsker } from "./members/mod.ts";
 import type { Connection } from "./options.ts";
 import { Counters } from "./traffic/mod.ts";
 
@@ -77,6 +78,7 @@ export function openOutputs(
   return {
     dataPlane,
     gossip,
+    askNode: nodeAsker(send, signal),
     bgp,
     routes,
     reconciler: new Reconciler(kernel, {

@@ -122,7 +122,15 @@ async function connectCluster(
       metrics.apiDuration.observe({ verb, resource, code }, seconds),
   });
   const speakerLabels = options.memberlistLabels || speakerSelector;
-  const cluster = watchForSpeaker({ client, namespace, speakerLabels, log, signal, clock });
+  const cluster = watchForSpeaker({
+    client,
+    namespace,
+    speakerLabels,
+    keepsPods: options.netAdmin?.avoidsDeadNodes,
+    log,
+    signal,
+    clock,
+  });
   contact.monitor(Object.values(cluster), ask);
   const recorder = new EventRecorder(client, { component: "metallb-speaker", host: node, log, clock });
   return {

@@ -115,6 +115,13 @@ export function speakerCommand(version: string): Command {
         .argParser(keepConnectionsMs),
     )
     .addOption(
+      boolean(
+        "--avoid-dead-nodes",
+        "with --net-admin: requests avoid the Pods of a dead node before Kubernetes gives it up",
+        true,
+      ).env("METALLB_AVOID_DEAD_NODES"),
+    )
+    .addOption(
       boolean("--answer-ping", "with --net-admin: Services' addresses answer ping", true).env(
         "METALLB_ANSWER_PING",
       ),
@@ -213,6 +220,7 @@ interface Own {
   mlWanConfig: boolean;
   deliveryCheck: boolean;
   answerPing: boolean;
+  avoidDeadNodes: boolean;
   ignoreExcludeLb: boolean;
   recordOnly: boolean;
 }
@@ -241,6 +249,7 @@ export function speakerStart(flags: Flags, version: string) {
         ? {
             keepConnectionsMs: flags.keepConnections,
             answersPing: flags.answerPing,
+            avoidsDeadNodes: flags.avoidDeadNodes,
             routeProtocol: flags.routeProtocol,
             returnNumbers: {
               table: flags.returnTable,

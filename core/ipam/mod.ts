@@ -36,6 +36,7 @@ export type {
   EndpointView,
   ExternalAddresses,
   NodeView,
+  ReadyPods,
   ServiceEvent,
   ServiceView,
   TraceStep,

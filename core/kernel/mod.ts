@@ -6,7 +6,7 @@
  * for (const each of difference(found, wanted)) if ("table" in each) nftScript(each.table, each.changes, now);
  * ```
  */
-export { difference, type Transaction } from "./difference.ts";
+export { difference, ruleMark, type Transaction } from "./difference.ts";
 export * from "./lease.ts";
 export * from "./parse.ts";
 export * from "./render.ts";

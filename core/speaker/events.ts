@@ -1,13 +1,14 @@
 import type { PeerDelivery, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
-import type { EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
+import type { EndpointView, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { KernelState, NextHop } from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { ServingCheck } from "./announcements.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ServingCheckResult } from "./delivery/serving_proofs.ts";
+import type { TcpTarget } from "./members/dead_nodes.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
 import type { BgpView, FoundAreas, KernelArea } from "./part.ts";
 
@@ -25,7 +26,7 @@ export type SpeakerEvent =
   /** Without `view` the object was deleted. */
   | { type: "node"; name: string; view?: NodeView }
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
-  | { type: "endpoints"; service: string; endpoints: readonly EndpointView[] }
+  | { type: "endpoints"; service: string; endpoints: readonly EndpointView[]; pods?: readonly ReadyPods[] }
   /** The Pods of all speakers. */
   | { type: "pods"; pods: readonly SpeakerPod[] }
   /** The last announcer, by the Service's ServiceL2Status objects. */
@@ -51,6 +52,7 @@ export type SpeakerEvent =
   | { type: "ebpf-proxy"; proxy: string | undefined }
   // From the network
   | { type: "gossip"; member: GossipMember }
+  | { type: "node-answered"; node: string; target: TcpTarget }
   | { type: "gateways"; gateways: string[] }
   | { type: "serving-check"; service: string; result: ServingCheckResult }
   /** The delivery of these Services' routes may have changed. */
@@ -87,6 +89,8 @@ export type SpeakerAction =
   // The kernel
   | ({ do: "set-kernel" } & KernelOrder)
   | { do: "resolve-neighbours"; hops: readonly NextHop[] }
+  /** Deletes the conntrack entries of UDP flows to that address of a Service and that Pod. */
+  | { do: "forget-udp-flows"; flows: readonly { address: string; pod: string }[] }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }
@@ -96,6 +100,8 @@ export type SpeakerAction =
   | { do: "probe-rarely"; isRare: boolean }
   | { do: "declare-dead"; node: string }
   | { do: "confirm-alive"; node: string }
+  /** Connects to each. One that accepts or refuses leads to "node-answered". */
+  | { do: "ask-node"; node: string; targets: readonly TcpTarget[] }
   // DHCP and kube-proxy
   /** The DHCP clients of the pools in `own` run on this node; those of the other `pools` on other nodes. */
   | { do: "run-dhcp"; own: readonly Pool[]; pools: readonly Pool[] }

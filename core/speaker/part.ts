@@ -28,6 +28,9 @@ export interface View {
   readonly interfaces: readonly InterfaceState[];
   /** Undefined until the BGP sessions have their peers. */
   readonly bgp: BgpView | undefined;
+  /** Those that answer nothing. A speaker that has just started does not know them all. */
+  readonly deadNodes: ReadonlySet<string>;
+  readonly areDeadNodesKnown: boolean;
   readonly found: FoundAreas;
   /** Why the part's share is not in place. */
   readonly error: string | undefined;
@@ -62,6 +65,7 @@ export interface NetAdminSettings {
   /** For how long after a move connections are kept. */
   readonly keepConnectionsMs: number;
   readonly answersPing: boolean;
+  readonly avoidsDeadNodes: boolean;
   /** Marks the routes and rules that the speaker installs. */
   readonly routeProtocol: number;
   readonly returnNumbers: ReturnNumbers;

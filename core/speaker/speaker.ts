@@ -19,10 +19,12 @@ import { History } from "./history.ts";
 import { WantedKernel } from "./kernel.ts";
 import { Layer2Announcer } from "./layer2/announcer.ts";
 import { LocalNode } from "./local_node.ts";
+import { DeadNodes } from "./members/dead_nodes.ts";
 import { Members } from "./members/members.ts";
 import { type RingSettings, ringPeers } from "./members/ring_peers.ts";
 import type { BgpView, Part } from "./part.ts";
 import type { TrafficSettings } from "./traffic/bucket_tables.ts";
+import { DeadPods } from "./traffic/dead_pods.ts";
 import { restartLimitMs } from "./traffic/passing_nodes.ts";
 import { ReturnPaths } from "./traffic/return_paths.ts";
 import { Traffic } from "./traffic/traffic.ts";
@@ -79,6 +81,8 @@ const viewEvents = new Set<SpeakerEvent["type"]>([
   "interfaces",
   "bgp-sessions",
   "neighbours",
+  "endpoints",
+  "ebpf-proxy",
 ]);
 const memberMessages = { alive: "speaker joined", dead: "speaker failed", left: "speaker left" } as const;
 
@@ -94,6 +98,8 @@ export class Speaker {
   readonly history = new History();
   readonly #settings: SpeakerSettings;
   readonly #tables: KernelTables;
+  readonly #deadNodes: DeadNodes;
+  readonly #deadPods: DeadPods;
   readonly #returnPaths: ReturnPaths;
   readonly #accepted: AcceptedRoutesPart;
   readonly #actions: SpeakerAction[] = [];
@@ -118,6 +124,7 @@ export class Speaker {
   #pausedUntil: SteadyMs = 0;
   #decideAgainAt: SteadyMs = Infinity;
   #backups = "";
+  #deadNames = "";
 
   constructor(settings: SpeakerSettings, tables: KernelTables) {
     const { nodeName: node, ignoreExcludeLabel, recordOnly: isRecordOnly } = settings;
@@ -138,7 +145,16 @@ export class Speaker {
     );
     this.bgp = new BgpAnnouncer({ node, isRecordOnly }, history, actions);
     this.bfd = new BfdPeers(tables.isConnected, actions);
-    this.traffic = new Traffic(settings, this.#announcements, this.members, actions, (now) =>
+    const avoids = () => settings.netAdmin?.avoidsDeadNodes && !this.traffic.state?.ebpfProxy;
+    this.#deadPods = new DeadPods(avoids, this.#announcements, actions);
+    this.#deadNodes = new DeadNodes(
+      this.members,
+      settings.memberlistPort,
+      (name) => this.#deadPods.podOn(name),
+      (now) => this.#deadNodesChanged(now),
+      actions,
+    );
+    this.traffic = new Traffic(settings, this.#announcements, this.members, this.#deadNodes, actions, (now) =>
       this.kernel.update(now),
     );
     const checking = settings.hasDataPlane ? settings : {};
@@ -158,8 +174,9 @@ export class Speaker {
     this.#tables = tables;
     this.#returnPaths = new ReturnPaths(node, settings.netAdmin?.returnNumbers, actions);
     this.#accepted = new AcceptedRoutesPart(settings.netAdmin !== undefined, actions);
-    // The buckets come first: after a failure, traffic waits for them.
+    // After a failure, traffic waits for the first two.
     const parts: Record<string, Part> = {
+      "dead-pods": this.#deadPods,
       buckets: this.traffic.buckets,
       counters: this.traffic,
       "return-paths": this.#returnPaths,
@@ -172,6 +189,8 @@ export class Speaker {
         services: this.#services,
         interfaces: this.node.interfaces ?? [],
         bgp: this.#bgpView,
+        deadNodes: this.#deadNodes.names,
+        areDeadNodesKnown: this.#deadNodes.isKnown && this.#phase !== "waiting",
       };
     // For so long other nodes may send packets here while this speaker restarts.
     const restartMs = Math.max(restartLimitMs, settings.standInMs ?? 0);
@@ -195,6 +214,7 @@ export class Speaker {
       this.members.nextDeadline(),
       this.traffic.nextDeadline(),
       this.kernel.nextDeadline(),
+      this.#deadNodes.nextDeadline(),
       this.delivery.nextDeadline(),
       this.#advance.nextDeadline(),
       this.layer2.nextDeadline(),
@@ -229,6 +249,7 @@ export class Speaker {
   state() {
     const routes = this.bgp.records.list();
     const { records } = this.layer2;
+    const own = this.node.state();
     return {
       addresses: records.list().concat(routes),
       history: this.history.list(),
@@ -245,7 +266,10 @@ export class Speaker {
       netAdmin: this.traffic.state,
       returnPath: this.#returnPaths.state,
       accepted: this.#accepted.states.length > 0 ? [...this.#accepted.states] : undefined,
-      ...this.node.state(),
+      ...own,
+      members: own.members.map((each) =>
+        this.#deadNodes.isDead(each.node) ? { ...each, isNodeDead: true as const } : each,
+      ),
     } satisfies Partial<SpeakerState>;
   }
 
@@ -271,7 +295,8 @@ export class Speaker {
       this.#outdated.add("nodes").add("peers");
     },
     service: (event) => this.#setService(event),
-    endpoints: ({ service, endpoints }) => {
+    endpoints: ({ service, endpoints, pods = [] }, { steadyMs }) => {
+      this.#deadPods.setPods(service, pods, steadyMs);
       this.#announcements.setEndpoints(service, endpoints);
       this.#serviceChanged(service);
     },
@@ -291,6 +316,8 @@ export class Speaker {
     pods: (event, { wallMs }) => this.#setPods(event, wallMs),
     member: (event, now) => this.#setRingMember(event, now),
     gossip: (event, now) => this.#setGossipMember(event, now),
+    suspects: ({ nodes }) => this.#deadNodes.setSuspects(nodes),
+    "node-answered": ({ node, target }, { steadyMs }) => this.#deadNodes.answered(node, target, steadyMs),
     facts: (event, now) => this.#setFacts(event, now),
     ring: ({ ring, isRefresh }) => {
       const services = this.#announcements.serviceCount;
@@ -361,7 +388,6 @@ export class Speaker {
     bfd: ({ sessions }) => this.bfd.update(sessions),
     problem: ({ message }) => this.#log("warn", message),
     ready() {},
-    suspects() {},
   };
 
   // Deciding
@@ -369,6 +395,7 @@ export class Speaker {
   #arrived(what: "synced" | "settled", now: Moment): void {
     if (what === "settled") {
       this.members.settle();
+      this.#deadNodes.start();
       this.#outdated.add("nodes");
       this.#do({ do: "publish" });
     }
@@ -415,6 +442,7 @@ export class Speaker {
     if (this.kernel.nextDeadline() <= now.steadyMs) this.kernel.decide(now.steadyMs);
     if (this.#phase === "waiting" || this.#phase === "stopped") return;
     if (this.members.nextDeadline() <= now.steadyMs) this.#reviewMembers(now.steadyMs);
+    if (this.#deadNodes.nextDeadline() <= now.steadyMs) this.#deadNodes.tick(now.steadyMs);
     if (this.#phase === "checking") {
       this.#startIfChecked(now);
       return;
@@ -549,6 +577,7 @@ export class Speaker {
 
   #setPods({ pods }: EventOf<"pods">, wallMs: WallMs): void {
     const { members } = this;
+    this.#deadNodes.membersChanged();
     members.setPods(pods, wallMs);
     this.#outdated.add("nodes");
     this.#do(
@@ -583,7 +612,17 @@ export class Speaker {
       this.#do({ do: "confirm-alive", node });
   }
 
+  /** Requests are lost until the rules are in place, so this does not wait. */
+  #deadNodesChanged(now: SteadyMs): void {
+    this.kernel.decide(now);
+    const names = [...this.#deadNodes.names].join();
+    if (names === this.#deadNames) return;
+    this.#deadNames = names;
+    this.#outdated.add("nodes");
+  }
+
   #reviewMembers(steadyMs: SteadyMs): void {
+    this.#deadNodes.membersChanged();
     for (const node of this.members.review(steadyMs)) {
       this.#log("warn", "speaker is alive, but its heartbeats do not arrive", { member: node });
       this.layer2.speakerBack(node);

@@ -163,7 +163,8 @@ class Plan {
   }
 }
 
-function interval({ first, last }: AddressRange): string {
+/** As `nft` lists it. */
+export function interval({ first, last }: AddressRange): string {
   return first.value === last.value ? formatAddress(first) : `${formatAddress(first)}-${formatAddress(last)}`;
 }
 

@@ -3,6 +3,7 @@ import { expect, test } from "bun:test";
 import { difference, nftScript, noRouting, withLease } from "#core/kernel/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { bucketTable, bucketTables } from "./bucket_rules.ts";
+import { deadPodTables } from "./dead_pod_rules.ts";
 import { returnRules } from "./return_rules.ts";
 import { trafficTables } from "./rules.ts";
 
@@ -29,11 +30,29 @@ const path = {
   ranges: [{ first: parseAddress(address), last: parseAddress("192.0.2.9") }],
   nextHops: [{ address: "192.0.2.254", interface: "eth1" }],
 };
+const pod = (address) => ({ address, port: 8080 });
+const steered = {
+  address,
+  protocol: "tcp",
+  port: 80,
+  living: ["10.244.1.5", "10.244.2.5"].map(pod),
+  dead: [pod("10.244.3.5")],
+  isSticky: false,
+};
 const numbers = { table: 10_900, priority: 30_900, markMask: 0x3f };
 
 const rulesets = {
   counters: trafficTables({ counted: [address], open: [`${address} . tcp . 80`], moved: [moved] }, true),
   buckets: bucketTables({ node: "node1", interfaces: ["eth0"], ports: [port] }),
+  dead_pods: deadPodTables([
+    steered,
+    {
+      ...steered,
+      port: 443,
+      isSticky: true,
+      sources: [{ first: parseAddress("198.51.100.0"), last: parseAddress("198.51.100.255") }],
+    },
+  ]),
   return_paths: returnRules([path], [], noRouting, numbers),
 };
 

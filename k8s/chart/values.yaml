@@ -194,6 +194,8 @@ speaker:
   keepConnections: ""
   # New, with netAdmin: the addresses of Services answer ping.
   answerPing: true
+  # New, with netAdmin: requests avoid the Pods of a dead node before Kubernetes gives it up.
+  avoidDeadNodes: true
   # New, with netAdmin: the protocol number of the speaker's routes and rules; empty: 109.
   routeProtocol:
   # New, for metallb.io/return-via: routing tables, rule priority and mark bits; empty: 10900, 30900 and 0x3f.

@@ -31,7 +31,7 @@ const announcedSchema = v.object({
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     healthCheckNodePort: v.nullish(v.number()),
     ports: v.nullish(
-      v.array(v.object({ protocol: text, port: v.number(), nodePort: v.nullish(v.number()) })),
+      v.array(v.object({ name: text, protocol: text, port: v.number(), nodePort: v.nullish(v.number()) })),
     ),
     loadBalancerSourceRanges: v.nullish(v.array(v.string())),
     sessionAffinity: text,
@@ -59,14 +59,15 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
   const ingress = isLoadBalancer ? ingressAddresses(status) : none;
   const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
   const isUsed = isAnnounced || isChecked;
-  const ports = (isUsed ? (spec.ports ?? none) : none).map(({ protocol, port, nodePort }) => ({
-    name: "",
+  const ports = (isUsed ? (spec.ports ?? none) : none).map(({ name, protocol, port, nodePort }) => ({
+    name: sharedText(name ?? ""),
     protocol: sharedText(protocol ?? "TCP"),
     port,
     nodePort: nodePort || undefined,
   }));
-  const hasSourceRanges =
-    Boolean(spec.loadBalancerSourceRanges?.length) || sourceRangesAnnotation in metadata.annotations;
+  const sourceRanges = spec.loadBalancerSourceRanges?.length
+    ? spec.loadBalancerSourceRanges
+    : metadata.annotations[sourceRangesAnnotation]?.split(",");
   const prefersEndpoints =
     Boolean(spec.trafficDistribution) || topologyAnnotations.some((name) => name in metadata.annotations);
   return {
@@ -91,7 +92,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     statusWriter: ingress.length > 0 ? statusWriterOf(object) : undefined,
     externalIPs: externalIPs.length > 0 ? externalIPs : undefined,
     healthCheckNodePort: (isLocal && spec.healthCheckNodePort) || undefined,
-    ...(hasSourceRanges && { hasSourceRanges }),
+    ...(sourceRanges && { sourceRanges: sharedValue(sourceRanges) }),
     ...(spec.sessionAffinity === "ClientIP" && { hasSessionAffinity: true }),
     ...(prefersEndpoints && { prefersEndpoints }),
   };
@@ -105,7 +106,26 @@ export function announcedSliceView(object: KubeObject): EndpointSliceView {
   return byNode(endpointSliceView(object));
 }
 
-/** The same for the controller, which also shows how many endpoints can serve. */
+const slicePortsSchema = v.object({
+  ports: v.nullish(v.array(v.object({ name: text, protocol: text, port: v.nullish(v.number()) })), []),
+});
+
+/** The same with the ready Pods' addresses and ports. */
+export function steeredSliceView(object: KubeObject): EndpointSliceView {
+  const slice = endpointSliceView(object);
+  const ports = readShape(slicePortsSchema, object).ports.flatMap(({ name, protocol, port }) =>
+    port ? { name: name ?? "", protocol: protocol ?? "TCP", port } : [],
+  );
+  const pods = slice.endpoints
+    .filter(({ canServe, isTerminating }) => canServe && !isTerminating)
+    .map(({ addresses: [address], nodeName = "" }) => `${address} ${nodeName}`);
+  return {
+    ...byNode(slice),
+    ready: pods.length > 0 ? { ports: sharedValue(ports), pods: pods.sort().join() } : undefined,
+  };
+}
+
+/** For the controller, which also shows how many endpoints can serve. */
 export function countedSliceView(object: KubeObject): EndpointSliceView {
   const slice = endpointSliceView(object);
   const serving = slice.endpoints.filter(({ canServe }) => canServe).map(({ addresses }) => addresses[0]);

@@ -33,8 +33,8 @@ test.each([
   [{ trafficDistribution: "PreferClose" }, {}, undefined, true],
   [{}, { "service.kubernetes.io/topology-mode": "Auto" }, undefined, true],
 ])("what the delivery check reads from %j and %j", (spec, annotations, hasRanges, prefers) => {
-  const { hasSourceRanges, prefersEndpoints } = service(spec, annotations);
-  expect([hasSourceRanges, prefersEndpoints]).toEqual([hasRanges, prefers]);
+  const { sourceRanges, prefersEndpoints } = service(spec, annotations);
+  expect([sourceRanges && true, prefersEndpoints]).toEqual([hasRanges, prefers]);
 });
 
 test.each([

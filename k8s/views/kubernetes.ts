@@ -1,6 +1,12 @@
 import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
-import { type EndpointView, type NodeView, onRemovalAnnotation, type ServiceView } from "#core/ipam/mod.ts";
+import {
+  type EndpointView,
+  type NodeView,
+  onRemovalAnnotation,
+  type ReadyPods,
+  type ServiceView,
+} from "#core/ipam/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, none, readShape, text, textMap, texts } from "./shape.ts";
@@ -115,6 +121,7 @@ export interface EndpointSliceView {
   readonly endpoints: readonly EndpointView[];
   /** The first address of each endpoint that can serve, separated by commas; only in the controller. */
   readonly servingAddresses?: string;
+  readonly ready?: ReadyPods;
 }
 
 const endpointSliceSchema = v.object({

@@ -26,7 +26,9 @@ export async function sendClusterEvents(
     },
     removed: (view) => send({ type: "service", service: serviceKey(view) }),
   });
-  new EndpointIndex(cluster.slices, (service, endpoints) => send({ type: "endpoints", service, endpoints }));
+  new EndpointIndex(cluster.slices, (service, endpoints, index) =>
+    send({ type: "endpoints", service, endpoints, pods: index.readyPods(service) }),
+  );
   cluster.nodes.subscribe({
     changed: (view) => send({ type: "node", name: view.name, view }),
     removed: ({ name }) => send({ type: "node", name }),

@@ -140,6 +140,13 @@ export class LinuxKernel {
     return count;
   }
 
+  async forgetUdpFlows(flows: readonly { address: string; pod: string }[]): Promise<void> {
+    const lines = flows.map(
+      ({ address, pod }) => `--delete --proto udp --orig-dst ${address} --reply-src ${pod}\n`,
+    );
+    await run(["conntrack", "--load-file", "-"], lines.join(""));
+  }
+
   close(): void {
     for (const watch of Object.values(this.#watches)) watch?.close();
   }

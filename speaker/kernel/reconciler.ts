@@ -77,6 +77,12 @@ export class Reconciler {
     this.options.send({ type: "neighbours", unresolved });
   }
 
+  async forgetUdpFlows(flows: Parameters<Kernel["forgetUdpFlows"]>[0]): Promise<void> {
+    await this.kernel
+      .forgetUdpFlows(flows)
+      .catch((error) => this.options.log.warn("cannot end UDP flows", { error: messageOf(error) }));
+  }
+
   /** The last order is still carried out. */
   async stop(): Promise<void> {
     this.#stopped.abort();

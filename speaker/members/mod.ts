@@ -10,6 +10,7 @@
  * ```
  */
 export { AesGcm } from "./aes_gcm.ts";
+export { nodeAsker } from "./ask_node.ts";
 export type { Complaint, ComplaintCode } from "./complaints.ts";
 export { Gossip } from "./gossip.ts";
 export { gossipKey } from "./key.ts";

@@ -21,8 +21,8 @@ export interface ServiceView {
   readonly externalTrafficPolicy: "Cluster" | "Local";
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
-  /** `loadBalancerSourceRanges` or its annotation is set. Only speakers read this field and the next two. */
-  readonly hasSourceRanges?: true;
+  /** `loadBalancerSourceRanges`, or else its annotation. Only speakers read this field and the next two. */
+  readonly sourceRanges?: readonly string[];
   /** `sessionAffinity: ClientIP`. */
   readonly hasSessionAffinity?: true;
   /** By topology, two nodes may send one client to different endpoints. */
@@ -53,6 +53,13 @@ export interface EndpointView {
   /** Caches keep one entry for each node of a slice: the number of endpoints that it stands for, if that is not 1. */
   readonly count?: number;
   readonly isIpv6?: true;
+}
+
+/** The ready endpoints of one EndpointSlice. Only a speaker that avoids the Pods of dead nodes keeps them. */
+export interface ReadyPods {
+  readonly ports: readonly { readonly name: string; readonly protocol: string; readonly port: number }[];
+  /** `address node`, separated by commas. They are rarely read, and one text takes the least memory. */
+  readonly pods: string;
 }
 
 /** The fields of a Node (core/v1) that announcements need. */

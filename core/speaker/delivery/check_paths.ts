@@ -36,7 +36,7 @@ export function isCheckable({ view, endpoints }: CheckedService, node: string): 
   );
   return (
     (view.hasSessionAffinity ? choices === 1 : choices > 0) &&
-    !view.hasSourceRanges &&
+    !view.sourceRanges &&
     view.ports.some(({ protocol }) => protocol === "TCP") &&
     serviceAnnotations.deliveryCheck.read(view)
   );

@@ -137,7 +137,7 @@ describe("the sample", () => {
 
   test.each<[string, Partial<ServiceView>]>([
     ["UDP only", { ports: [{ name: "", protocol: "UDP", port: 53 }] }],
-    ["source ranges", { hasSourceRanges: true }],
+    ["source ranges", { sourceRanges: ["192.0.2.0/24"] }],
     ["session affinity and two Pods", { hasSessionAffinity: true }],
     ["the annotation", { annotations: { "metallb.io/delivery-check": "false" } }],
     ["no endpoint on this node under Local", { externalTrafficPolicy: "Local" }],
@@ -404,7 +404,7 @@ describe("a stand-in", () => {
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([
     ["the node shuts down", ({ node }) => [node("node1", { isShuttingDown: true })]],
     ["a speaker is of an older release", ({ facts }) => [facts("node3", { knowsDelivery: undefined })]],
-    ["no Service can be checked", ({ service }) => service(1, { hasSourceRanges: true })],
+    ["no Service can be checked", ({ service }) => service(1, { sourceRanges: ["192.0.2.0/24"] })],
     [
       "no other node is on the link",
       ({ facts }) => ["node2", "node3"].map((name) => facts(name, { interfaces: [] })),

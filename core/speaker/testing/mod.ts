@@ -5,6 +5,7 @@ import { type KernelTables, Speaker, type SpeakerSettings } from "../speaker.ts"
 export const netAdmin: NetAdminSettings = {
   keepConnectionsMs: 3_600_000,
   answersPing: true,
+  avoidsDeadNodes: true,
   routeProtocol: 109,
   returnNumbers: { table: 10_900, priority: 30_900, markMask: 0x3f },
 };

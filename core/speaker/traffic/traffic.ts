@@ -16,6 +16,7 @@ import {
 import type { Announcements } from "../announcements.ts";
 import type { OwnedAddress } from "../data_plane.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
+import type { DeadNodes } from "../members/dead_nodes.ts";
 import type { Members } from "../members/members.ts";
 import type { KernelArea, Part, View } from "../part.ts";
 import { BucketTables, type TrafficSettings, udpLearningMs } from "./bucket_tables.ts";
@@ -75,16 +76,20 @@ export class Traffic implements Part {
     settings: TrafficSettings,
     private readonly announcements: Announcements,
     private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
+    private readonly deadNodes: Pick<DeadNodes, "isDead">,
     private readonly actions: SpeakerAction[],
     /** Passes the shares on, and returns the revision that has them, unless they are in place. */
     private readonly updateKernel: (now: SteadyMs) => number | undefined,
   ) {
     const { nodeName, netAdmin } = settings;
     this.buckets = new BucketTables(settings, announcements);
-    this.#passing = new PassingNodes(nodeName, members);
+    this.#passing = new PassingNodes(nodeName, members, deadNodes);
     this.#node = nodeName;
     this.#answersPing = netAdmin?.answersPing ?? false;
-    this.state = netAdmin && { keepConnectionsMs: netAdmin.keepConnectionsMs };
+    this.state = netAdmin && {
+      keepConnectionsMs: netAdmin.keepConnectionsMs,
+      avoidsDeadNodes: netAdmin.avoidsDeadNodes || undefined,
+    };
     this.#announcers = new RecentAnnouncers(nodeName, netAdmin?.keepConnectionsMs ?? 0);
   }
 
@@ -179,7 +184,7 @@ export class Traffic implements Part {
   /** An address waits for its rules only until they have been tried. */
   applied({
     revision,
-    parts: { buckets, counters },
+    parts: { buckets, counters, "dead-pods": deadPods },
     lacking,
   }: Extract<SpeakerEvent, { type: "kernel" }>): void {
     this.#release((held) => held.revision <= revision);
@@ -187,7 +192,9 @@ export class Traffic implements Part {
     if (lacksDup) this.buckets.giveUp();
     this.#hadBuckets ||= buckets !== undefined;
     this.isCounting ||= counters === "done";
-    const failed = [lacksDup ? "done" : buckets, counters].find((result) => typeof result === "object");
+    const failed = [lacksDup ? "done" : buckets, counters, deadPods].find(
+      (result) => typeof result === "object",
+    );
     this.#report({ problem: failed?.error, lacksDup });
   }
 
@@ -339,7 +346,8 @@ export class Traffic implements Part {
       if (this.#nodes.get(node)?.standIn !== undefined) return false;
       const { state, by } = this.members.get(node) ?? {};
       const since = this.#stopped.get(node) ?? now;
-      const isGone = (state === "dead" && by !== "pod") || now >= since + restartLimitMs;
+      const isGone =
+        this.deadNodes.isDead(node) || (state === "dead" && by !== "pod") || now >= since + restartLimitMs;
       if (!isGone) stopped.set(node, since);
       return isGone;
     });

@@ -92,6 +92,9 @@ spec:
             {{- with .Values.speaker.keepConnections }}
             - --keep-connections={{ . }}
             {{- end }}
+            {{- if eq (toString .Values.speaker.avoidDeadNodes) "false" }}
+            - --avoid-dead-nodes=false
+            {{- end }}
             {{- if eq (toString .Values.speaker.answerPing) "false" }}
             - --answer-ping=false
             {{- end }}

@@ -65,14 +65,15 @@ export async function nextHopsFor(address: string): Promise<NodeName[]> {
 export async function during(
   addresses: string[],
   work: () => Promise<unknown>,
+  options: Parameters<typeof whilePinging>[3] = { everyMs: 100, patienceMs: 10_000 },
 ): Promise<Record<string, Pinged>> {
   const [address, ...others] = addresses;
   if (address === undefined) return work().then(() => ({}));
   let results = {};
   const rest = async (): Promise<void> => {
-    results = await during(others, work);
+    results = await during(others, work, options);
   };
-  const pinged = await whilePinging(cluster, address, rest, { everyMs: 100, patienceMs: 10_000 });
+  const pinged = await whilePinging(cluster, address, rest, options);
   return { [address]: pinged, ...results };
 }
 

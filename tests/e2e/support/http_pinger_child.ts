@@ -15,6 +15,8 @@ export interface Pinged {
   readonly cut: number;
   /** The longest time between two answers, measured at the start of their requests. */
   readonly longestGapMs: number;
+  /** When the last request began that failed or was cut, epoch ms. */
+  readonly lastLostAt?: number;
 }
 
 const everyMs = Number(process.argv[3]);
@@ -25,6 +27,7 @@ if (import.meta.main) await main(process.argv[2] ?? "");
 async function main(host: string): Promise<void> {
   const answeredAt: number[] = [];
   const lost = { failed: 0, cut: 0 };
+  let lastLostAt: number | undefined;
   let isEnding = false;
   void (async () => {
     for await (const _ of Bun.stdin.stream());
@@ -36,7 +39,10 @@ async function main(host: string): Promise<void> {
     pending.push(
       fetchFrom(host).then((outcome) => {
         if (outcome === "answered") answeredAt.push(at);
-        else if (answeredAt.length > 0) lost[outcome]++;
+        else if (answeredAt.length > 0) {
+          lost[outcome]++;
+          lastLostAt = Math.max(lastLostAt ?? 0, performance.timeOrigin + at);
+        }
       }),
     );
     await Bun.sleep(everyMs);
@@ -47,6 +53,7 @@ async function main(host: string): Promise<void> {
   const pinged: Pinged = {
     answered: answeredAt.length,
     ...lost,
+    lastLostAt,
     longestGapMs: Math.round(Math.max(0, ...gaps)),
   };
   console.log(JSON.stringify(pinged));

@@ -9,8 +9,9 @@ let reconciler: Reconciler | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { restart, order } = JSON.parse(line);
+  const { restart, order, forget } = JSON.parse(line);
   if (restart) await start(restart.protocol);
+  if (forget) await reconciler.forgetUdpFlows(forget);
   if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
   while (order && result?.revision !== revision) await Bun.sleep(2);
   const state = { ...result, found, repairs, calls, now: systemClock.steady() };

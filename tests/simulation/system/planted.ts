@@ -146,6 +146,15 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "if (this.#held.size === 0) return action;",
     replace: "return action;",
   },
+  /** A node is dead as soon as its speaker is gone. */
+  "speaker-taken-for-node": {
+    breaks: "requests-answered",
+    seed: 2,
+    hasFlows: true,
+    file: "core/speaker/members/dead_nodes.ts",
+    find: "if (!asked) return;",
+    replace: "return;",
+  },
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {
     breaks: "on-time",

@@ -1,6 +1,7 @@
 import { watchFlows } from "./invariants/flows.ts";
 import { Invariants } from "./invariants/mod.ts";
 import { checkProblems, checkReach } from "./invariants/problems.ts";
+import { watchRequests } from "./invariants/requests.ts";
 import { watchTenants } from "./invariants/tenants.ts";
 import { Lan } from "./os/lan.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
@@ -53,6 +54,8 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   await invariants.recover();
   invariants.forgetPast();
   const endFlows = scenario.hasFlows && watchFlows(world, invariants.addresses, invariants.announcers.client);
+  const endRequests =
+    scenario.hasFlows && watchRequests(world, invariants.addresses, invariants.announcers.client);
   for (const actions of scenario.episodes) {
     const [first] = actions;
     if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;
@@ -68,7 +71,7 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
     if (!invariants.isDamping) checkPreview?.();
     if (scenario.isPreviewed) await checkSurfaces(world, invariants);
   }
-  if (endFlows) endFlows();
+  for (const end of [endFlows, endRequests]) if (end) end();
   if (!scenario.isPreviewed) return;
   // The other invariants have a model of the configuration, which knows few annotations.
   world.scheduler.only = new Set([

@@ -251,5 +251,11 @@ export const dialTcp: typeof real.dialTcp = async ({ address, port, timeoutMs, s
   }
 };
 
+export const mayAnswerTcp: typeof real.mayAnswerTcp = (options) =>
+  dialTcp(options).then(
+    ({ fd }) => currentProcess().descriptors.get(fd)?.close() ?? true,
+    ({ code }) => code !== "ETIMEDOUT",
+  );
+
 export const tcpUnacknowledged: typeof real.tcpUnacknowledged = (fd) =>
   (currentProcess().descriptors.get(fd) as TcpSocket | undefined)?.unacknowledged ?? 0;

@@ -22,6 +22,7 @@ export function kernelOf({ tables }: Host): Kernel {
     },
     isResolved: async () => true,
     countConnections: async () => 0,
+    async forgetUdpFlows() {},
     close() {},
   };
 }

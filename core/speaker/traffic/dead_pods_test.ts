@@ -1,0 +1,213 @@
+/** docs/dead_nodes.md, from the ring's news to the wanted tables. */
+import { describe, expect, test } from "bun:test";
+import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
+import { parseConfig } from "#core/config/mod.ts";
+import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import { view } from "#core/ipam/testing/services.ts";
+import { noTable } from "#core/kernel/mod.ts";
+import { netAdmin, testSpeaker } from "../testing/mod.ts";
+
+const names = ["node1", "node2", "node3"];
+const ipOf = (name) => `192.168.1.1${name.at(-1)}`;
+const { config } = parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", {}, {})] });
+const member = (node, state) => ({ type: "member", node, state, lastHeardAt: 0, at: 0 });
+const web = { name: "web", protocol: "TCP", port: 80 };
+const service = (more = {}) => ({
+  type: "service",
+  service: "default/web",
+  view: view("web", { ingress: ["10.0.0.1"], externalTrafficPolicy: "Cluster", ports: [web], ...more }),
+});
+const slice = (nodes, port = { ...web, port: 8080 }) => ({
+  ports: [port],
+  pods: nodes.map((node) => `10.244.${node.at(-1)}.5 ${node}`).join(),
+});
+const endpoints = (...pods) => ({
+  type: "endpoints",
+  service: "default/web",
+  endpoints: names.map((nodeName) => ({ addresses: ["x"], nodeName, canServe: true })),
+  pods,
+});
+
+/** The speaker of node1, whose kernel does at once what it is told. */
+class Node1 {
+  nowMs = 1_000;
+  /** Which of node3's ports answer. */
+  open: number[] = [];
+  asked = new Set<number>();
+  forgotten = [];
+  wanted;
+  readonly speaker;
+
+  constructor(first = [], settings = {}) {
+    this.speaker = testSpeaker({ netAdmin, hasDataPlane: true, ...settings });
+    const facts = encodeSpeakerFacts({ interfaces: [], stableSince: 1, flaps: 0, isAnswering: true });
+    this.play(
+      ...[service(), endpoints(slice(names)), { type: "config", config }],
+      { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
+      ...names.map((name) => ({ type: "node", name, view: { name, labels: {}, internalIPs: [ipOf(name)] } })),
+      ...names.slice(1).flatMap((node) => [member(node, "alive"), { type: "facts", node, facts }]),
+      ...[...first, { type: "synced" }, { type: "settled" }],
+    );
+  }
+
+  get now() {
+    return { wallMs: 1e9 + this.nowMs, steadyMs: this.nowMs };
+  }
+
+  play(...events): this {
+    for (const event of events)
+      for (const action of this.speaker.apply(event, this.now)) {
+        if (action.do === "forget-udp-flows") this.forgotten.push(...action.flows);
+        for (const target of action.do === "ask-node" ? action.targets : []) {
+          this.asked.add(target.port);
+          if (this.open.includes(target.port))
+            events.push({ type: "node-answered", node: action.node, target });
+        }
+        if (action.do !== "set-kernel") continue;
+        this.wanted = action.wanted["dead-pods"];
+        const found = Object.fromEntries(
+          action.reads.filter((area) => area.startsWith("ip")).map((area) => [area, noTable]),
+        );
+        events.push({ type: "kernel", revision: action.revision, parts: {}, lacking: [] });
+        if (Object.keys(found).length > 0) events.push({ type: "kernel-found", found });
+      }
+    return this;
+  }
+
+  /** Ticks only when the speaker asks for it. */
+  wait(ms: number): this {
+    const endMs = this.nowMs + ms;
+    for (
+      let at = this.speaker.nextDeadline(this.now);
+      at <= endMs;
+      at = this.speaker.nextDeadline(this.now)
+    ) {
+      this.nowMs = at;
+      this.play({ type: "tick" });
+    }
+    this.nowMs = endMs;
+    return this;
+  }
+
+  /** As the ring finds a failure. */
+  lose(): this {
+    return this.wait(500)
+      .play({ type: "suspects", nodes: ["node3"] })
+      .wait(200)
+      .play(member("node3", "dead"), { type: "suspects", nodes: [] })
+      .wait(0);
+  }
+
+  get table() {
+    return this.wanted?.tables.get("ip metallb_dead_pods");
+  }
+
+  get living(): string[] {
+    return Array.from(this.table.sets.get("living")?.elements.values() ?? [], ({ value }) => value);
+  }
+
+  get isNodeDead() {
+    return this.speaker.state().members.find(({ node }) => node === "node3").isNodeDead;
+  }
+}
+
+const others = ["10.244.1.5 . 8080", "10.244.2.5 . 8080"];
+
+test("with the ring's verdict, requests go to the other Pods, until the speaker is back", () => {
+  const node = new Node1().wait(500);
+  expect([node.table, node.asked.size]).toEqual([noTable, 0]);
+  expect([node.lose().living, node.isNodeDead]).toEqual([others, true]);
+  expect([...node.table.sets.get("dead").elements.keys()]).toEqual(["10.0.0.1 . tcp . 80 . 10.244.3.5"]);
+  expect([node.play(member("node3", "alive")).wait(0).table, node.isNodeDead]).toEqual([noTable, undefined]);
+});
+
+test("a speaker that does not watch the node needs 150 ms more", () => {
+  const node = new Node1().wait(500).play(member("node3", "dead"));
+  expect([node.wait(149).living, node.wait(1).living]).toEqual([[], others]);
+});
+
+test.each([7946, 10_250, 8080])("a node is not dead while port %d answers", (port) => {
+  const node = new Node1();
+  node.open = [port];
+  for (node.lose(); node.nowMs < 20_000; node.wait(50))
+    expect([node.table, node.isNodeDead]).toEqual([noTable, undefined]);
+  expect(node.asked.size).toBe(port === 7946 ? 1 : 3);
+});
+
+test("a node that loses power after its speaker's goodbye is dead within a second", () => {
+  const node = new Node1();
+  node.open = [7946];
+  node.wait(500).play(member("node3", "left")).wait(3_000).open = [];
+  expect([node.wait(450).living, node.wait(350).living]).toEqual([[], others]);
+});
+
+test("a pause of this speaker is no evidence", () => {
+  const node = new Node1().wait(500).play(member("node3", "dead")).wait(0);
+  node.nowMs += 5_000;
+  expect(node.wait(0).living).toEqual([]);
+});
+
+test("a node that boots counts as dead until a Pod answers, or for 10 s", () => {
+  const [booting, withPod] = [new Node1().lose(), new Node1().lose()];
+  [booting.open, withPod.open] = [[7946], [8080]];
+  expect([booting.wait(9_000).living, booting.wait(2_500).living, withPod.wait(1_100).living]).toEqual([
+    others,
+    [],
+    [],
+  ]);
+});
+
+test("a speaker that starts leaves its predecessor's rules until it knows as much", () => {
+  const node = new Node1([member("node3", "dead")]);
+  expect([node.wait(100).wanted, node.wait(100).living]).toEqual([undefined, others]);
+});
+
+test("the rules outlast Kubernetes' own verdict by the proxy's lag, and follow the other Pods", () => {
+  const node = new Node1().lose().play(endpoints(slice(["node1"])));
+  expect([node.wait(4_900).living, node.wait(200).table]).toEqual([[others[0]], noTable]);
+});
+
+test("a named port has the number of each slice", () => {
+  const node = new Node1([
+    endpoints(
+      slice(["node1", "node3"]),
+      slice(["node2"], { ...web, port: 9090 }),
+      slice(["node4"], { ...web, name: "other" }),
+    ),
+  ]);
+  expect(node.lose().living).toEqual(["10.244.1.5 . 8080", "10.244.2.5 . 9090"]);
+});
+
+test("UDP flows choose again, once, after the rules are in place", () => {
+  const dns = { name: "dns", protocol: "UDP", port: 53 };
+  const node = new Node1([service({ ports: [web, dns] }), endpoints(slice(names), slice(names, dns))]).lose();
+  expect(node.wait(30_000).forgotten).toEqual([{ address: "10.0.0.1", pod: "10.244.3.5" }]);
+});
+
+describe("there is no rule", () => {
+  test.each([
+    ["if no other Pod is ready", [endpoints(slice(["node3"]))]],
+    ["if the node has no Pod", [endpoints(slice(["node1", "node2"]))]],
+    ["under the policy Local", [service({ externalTrafficPolicy: "Local" })]],
+    ["for another load balancer's Service", [service({ loadBalancerClass: "other" })]],
+    [
+      "for another proxy's Service",
+      [service({ labels: { "service.kubernetes.io/service-proxy-name": "x" } })],
+    ],
+    ["with a proxy in eBPF", [{ type: "ebpf-proxy", proxy: "Cilium" }]],
+    ["for an address that is none", [endpoints({ ...slice(names), pods: "10.244.3.5 node3,};flush node1" })]],
+  ])("%s", (_, events) => {
+    expect(new Node1(events).lose().table).toBe(noTable);
+  });
+
+  test("with --avoid-dead-nodes=false or without NET_ADMIN, though the death is reported", () => {
+    const off = new Node1([], { netAdmin: { ...netAdmin, avoidsDeadNodes: false } }).lose();
+    const without = new Node1([], { netAdmin: undefined }).lose();
+    expect([off.table, off.isNodeDead, without.wanted, without.isNodeDead]).toEqual([
+      noTable,
+      true,
+      undefined,
+      true,
+    ]);
+  });
+});

@@ -1,0 +1,138 @@
+/*
+ * The tables that keep requests away from a dead node's Pods, until Kubernetes gives that node up. They choose a Pod
+ * before kube-proxy does; the first NAT chain that binds a connection wins. Whatever they do not match is left to it.
+ */
+import {
+  isLeaseOver,
+  type KernelState,
+  leaseSet,
+  type NftChain,
+  type NftElement,
+  type NftTable,
+  nftSet,
+  nftTable,
+  noTable,
+  ruleMark,
+  type TableName,
+} from "#core/kernel/mod.ts";
+import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
+import { families, familyOf, words } from "./pass_on.ts";
+import { interval } from "./return_rules.ts";
+
+/** One port of one address, with Pods on both living and dead nodes. Addresses are in their canonical form. */
+export interface SteeredPort {
+  readonly address: string;
+  readonly protocol: "tcp" | "udp" | "sctp";
+  readonly port: number;
+  readonly living: readonly PodPort[];
+  readonly dead: readonly PodPort[];
+  /** `sessionAffinity: ClientIP`. */
+  readonly isSticky: boolean;
+  /** `loadBalancerSourceRanges`; undefined: every client. */
+  readonly sources: readonly AddressRange[] | undefined;
+}
+
+export interface PodPort {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** docs/kernel.md says why. */
+const priorities = { prerouting: -104, forward: -1, postrouting: 101 } as const;
+/** kube-proxy's default for "masquerade this". In iptables mode it also lets such packets pass a FORWARD policy of DROP. */
+const masqueradeMark = "0x4000";
+const hasPorts = "meta l4proto { tcp, udp, sctp }";
+
+export function deadPodTables(ports: readonly SteeredPort[]): KernelState {
+  const tables = families.map((family): [TableName, NftTable] => {
+    const ours = ports.filter(({ address }) => familyOf(address) === family);
+    return [`${words[family].ip} metallb_dead_pods`, ours.length > 0 ? tableOf(family, ours) : noTable];
+  });
+  return { tables: new Map(tables) };
+}
+
+function tableOf(family: Family, ports: readonly SteeredPort[]): NftTable {
+  const { ip, type } = words[family];
+  const front = `${type} . inet_proto . inet_service`;
+  const keyOf = ({ address, protocol, port }: SteeredPort): string => `${address} . ${protocol} . ${port}`;
+  const chains = commonChains(family);
+  const named = new Map<string, string>();
+  const choices = ports.flatMap((port): [string, NftElement][] => {
+    const rule = choiceRule(family, port);
+    if (rule === undefined) return [];
+    const name = named.get(rule) ?? `choose_${ruleMark(rule)}`;
+    named.set(rule, name);
+    chains[name] = { rules: [rule] };
+    return [[keyOf(port), { value: `goto ${name}` }]];
+  });
+  const sets = {
+    choices: nftSet(`type ${front} : verdict;`, choices),
+    steered: nftSet(`type ${front};`, ports.map(keyOf)),
+    // Any integer of 32 bits will do as the last part of the key.
+    living: nftSet(
+      `typeof ${ip} daddr . meta l4proto . th dport . meta length : ${ip} daddr . th dport;`,
+      ports.flatMap((port) =>
+        port.living.map(
+          (pod, at) => [`${keyOf(port)} . ${at}`, { value: `${pod.address} . ${pod.port}` }] as const,
+        ),
+      ),
+    ),
+    dead: nftSet(
+      `type ${front} . ${type};`,
+      ports.flatMap((port) => port.dead.map((pod) => `${keyOf(port)} . ${pod.address}`)),
+    ),
+    // As long as Kubernetes' default affinity.
+    stuck: nftSet(`type ${front} . ${type}; flags dynamic, timeout; timeout 3h; size 65535;`),
+    lease: leaseSet,
+  };
+  return nftTable(sets, chains);
+}
+
+function commonChains(family: Family): Record<string, NftChain> {
+  const { ip } = words[family];
+  const original = `ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
+  return {
+    prerouting: {
+      hook: { type: "nat", name: "prerouting", priority: priorities.prerouting },
+      rules: [`${isLeaseOver} accept`, `${ip} daddr . meta l4proto . th dport vmap @choices`],
+    },
+    forward: {
+      hook: { type: "filter", name: "forward", priority: priorities.forward },
+      rules: [`ct direction original ${hasPorts} ${original} . ${ip} daddr @dead goto to_dead_pod`],
+    },
+    to_dead_pod: {
+      rules: [
+        `${isLeaseOver} accept`,
+        // kube-proxy has chosen. Conntrack forgets a first packet that is dropped, so its repetition gets another choice.
+        `ct status & confirmed == 0 ${hasPorts} update @stuck { ${original} . ${ip} saddr } drop`,
+        "goto refuse",
+      ],
+    },
+    refuse: { feature: "refusal", rules: ["meta l4proto tcp reject with tcp reset"] },
+    // For a kube-proxy that has another mark.
+    postrouting: {
+      hook: { type: "nat", name: "postrouting", priority: priorities.postrouting },
+      rules: [`${isLeaseOver} accept`, `ct status dnat ${hasPorts} ${original} @steered masquerade`],
+    },
+  };
+}
+
+/**
+ * Only kube-proxy knows a sticky client's Pod, so it goes on choosing for such a client until it has chosen a dead one.
+ * In iptables mode it checks the source ranges after this rule. Undefined if they admit no client of this family.
+ */
+function choiceRule(family: Family, { living, isSticky, sources }: SteeredPort): string | undefined {
+  const { ip } = words[family];
+  const front = `${ip} daddr . meta l4proto . th dport`;
+  const admitted = sources && mergeRanges(sources.filter(({ first }) => first.family === family));
+  if (admitted?.length === 0) return undefined;
+  const draw = isSticky
+    ? `jhash ${ip} saddr mod ${living.length} seed 0x1`
+    : `numgen random mod ${living.length}`;
+  return [
+    hasPorts,
+    ...(admitted ? [`${ip} saddr { ${admitted.map(interval).join(", ")} }`] : []),
+    ...(isSticky ? [`${front} . ${ip} saddr @stuck`] : []),
+    `meta mark set meta mark | ${masqueradeMark} dnat ${ip} to ${front} . ${draw} map @living`,
+  ].join(" ");
+}

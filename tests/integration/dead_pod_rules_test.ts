@@ -1,0 +1,186 @@
+/** The rules for a dead node's Pods in the kernel. The node's proxy always chooses the Pod that the test names. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { deadPodTables } from "#core/traffic/mod.ts";
+import { eventually } from "../e2e/support/eventually.ts";
+import { must } from "../e2e/support/run.ts";
+import { KernelDriver } from "./harness/kernel_driver.ts";
+import { L2Lan } from "./harness/l2_lan.ts";
+import { LineProcess } from "./harness/line_process.ts";
+import { cannotRun } from "./harness/netns_pair.ts";
+
+const lacking = cannotRun("nft", "conntrack");
+const pods = ["A", "B", "C"];
+
+describe.skipIf(lacking !== undefined)(
+  `rules for a dead node's Pods${lacking ? ` (${lacking})` : ""}`,
+  () => {
+    let lan: L2Lan;
+    let driver: KernelDriver;
+    const children = new Map<string, LineProcess>();
+
+    beforeAll(async () => {
+      lan = new L2Lan(["node", "client", ...pods]);
+      driver = await new KernelDriver(lan.namespace("node")).start();
+      for (const name of ["client", ...pods])
+        children.set(
+          name,
+          new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`),
+        );
+      for (const name of pods) await children.get(name).ask({ do: "serve", name });
+      for (const setting of [
+        "ipv4.ip_forward=1",
+        "ipv6.conf.all.forwarding=1",
+        "ipv4.conf.all.send_redirects=0",
+        "ipv4.conf.eth0.send_redirects=0",
+      ])
+        lan.sysctl("node", `net.${setting}`);
+      lan.sysctl("client", "net.ipv6.conf.eth0.accept_redirects=0");
+    }, 60_000);
+    afterAll(async () => {
+      for (const child of [driver, ...children.values()]) await child?.end();
+      lan?.remove();
+    });
+
+    describe.each([
+      {
+        ip: "ip",
+        address: "10.77.0.200",
+        clusterIp: "10.77.0.201",
+        lanPrefix: "10.77.0.0/24",
+        elsewhere: "192.0.2.0/24",
+      },
+      {
+        ip: "ip6",
+        address: "fd77::200",
+        clusterIp: "fd77::201",
+        lanPrefix: "fd77::/64",
+        elsewhere: "2001:db8::/32",
+      },
+    ])("$ip", ({ ip, address, clusterIp, lanPrefix, elsewhere }) => {
+      let round = 0;
+      const addressOf = (name) => (ip === "ip" ? lan.address(name) : lan.address6(name));
+      const send = (what, flow, to = address) =>
+        children.get("client").ask({ do: what, flow: `${ip} ${round} ${flow}`, address: to });
+      const servers = async (what, to = address) => {
+        const found = new Set();
+        for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
+        return [...found].sort().join("");
+      };
+      /** It masquerades only what it has chosen itself, and by a mark of its own. */
+      const proxyChooses = (pod: string) =>
+        must(lan.command("node", "nft", "-f", "-"), {
+          input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
+          chain prerouting { type nat hook prerouting priority dstnat; ${ip} daddr { ${address}, ${clusterIp} } meta l4proto { tcp, udp } meta mark set 1 dnat to ${addressOf(pod)}; }
+          chain postrouting { type nat hook postrouting priority srcnat; meta mark 1 masquerade; }
+        }`,
+        });
+      /** C is on the dead node. It still answers, so the client sees where a packet went. */
+      async function avoid(more = {}, leaseEndsAt?: number) {
+        const [living, dead] = [["A", "B"], ["C"]].map((some) =>
+          some.map((pod) => ({ address: addressOf(pod), port: 7 })),
+        );
+        const ports = ["tcp", "udp"].map((protocol) => ({
+          address,
+          protocol,
+          port: 7,
+          living,
+          dead,
+          isSticky: false,
+          ...more,
+        }));
+        expect((await driver.want({ pods: deadPodTables(ports) }, [], leaseEndsAt)).parts).toEqual({
+          pods: "done",
+        });
+      }
+      const ranges = (...texts) => texts.map((text) => prefixToRange(parsePrefix(text)));
+
+      beforeAll(() => {
+        for (const each of [address, clusterIp])
+          lan.ip("client", "neighbour", "replace", each, "lladdr", lan.mac("node"), "dev", "eth0");
+      });
+      beforeEach(async () => {
+        round++;
+        await driver.want({ pods: deadPodTables([]) });
+        await proxyChooses("C");
+      });
+
+      test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
+        await avoid();
+        expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
+          "AB",
+          "AB",
+          "C",
+        ]);
+      }, 30_000);
+
+      test("only the connections to that Pod through our address are reset", async () => {
+        await send("tcp", "dead");
+        await send("tcp", "inside", clusterIp);
+        await proxyChooses("A");
+        await send("tcp", "living");
+        await avoid();
+        expect([
+          await send("tcp", "dead"),
+          await send("tcp", "inside", clusterIp),
+          await send("tcp", "living"),
+        ]).toEqual(["cut", "C", "A"]);
+      }, 30_000);
+
+      test("a UDP flow chooses again", async () => {
+        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
+        await proxyChooses("A");
+        await avoid();
+        await driver.state({ forget: ["client", "C"].map((name) => ({ address, pod: addressOf(name) })) });
+        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
+          expect.stringMatching(/A|B/),
+          "C",
+        ]);
+      }, 30_000);
+
+      test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
+        await avoid({ isSticky: true });
+        for (const pod of ["A", "B"]) {
+          await proxyChooses(pod);
+          expect(await send("tcp", pod)).toBe(pod);
+        }
+        await proxyChooses("C");
+        expect(await servers("tcp")).toMatch(/^[AB]$/);
+      }, 30_000);
+
+      test("a client outside the source ranges is left to the proxy", async () => {
+        await proxyChooses("B");
+        const onlyA = [{ address: addressOf("A"), port: 7 }];
+        for (const [sources, pod] of [
+          [ranges(elsewhere), "B"],
+          [[], "B"],
+          [ranges(elsewhere, lanPrefix, lanPrefix), "A"],
+        ]) {
+          await avoid({ living: onlyA, sources });
+          expect(await send("tcp", `${sources.length}`)).toBe(pod);
+        }
+      }, 30_000);
+
+      test("after the lease the proxy decides alone", async () => {
+        await send("tcp", "old");
+        await avoid({}, Date.now() - 60_000);
+        expect([await send("tcp", "old"), await servers("tcp")]).toEqual(["C", "C"]);
+      }, 30_000);
+
+      test("a listing of the table shows no difference", async () => {
+        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        const { calls, repairs } = await driver.state();
+        await must(
+          lan.command(
+            "node",
+            "nft",
+            `add set ${ip} metallb_dead_pods passing { type mark; }; delete set ${ip} metallb_dead_pods passing`,
+          ),
+        );
+        await eventually("it has been read", async () => (await driver.state()).calls.length > calls.length);
+        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        expect((await driver.state()).repairs).toEqual(repairs);
+      }, 30_000);
+    });
+  },
+);

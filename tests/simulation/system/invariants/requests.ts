@@ -1,0 +1,56 @@
+import type { Host } from "../os/lan.ts";
+import type { Client } from "../world/client.ts";
+import type { World } from "../world/world.ts";
+import type { Addresses } from "./addresses.ts";
+
+const everyMs = 50;
+/** The simulated `nft` takes up to 310 ms, also for a transaction that is under way. */
+const answeredAfterMs = 1_000 + 310;
+/** A node that boots counts as dead until its speaker is back. */
+const rulesEndMs = 5_000;
+
+/**
+ * docs/dead_nodes.md: a second after a node has lost power, every request reaches a Pod that runs, although the
+ * EndpointSlices never change. At other times no node has a rule for that. Returns the function that ends the watch.
+ */
+export function watchRequests(world: World, addresses: Addresses, client: Client): () => void {
+  const { scheduler, nodes, operator } = world;
+  let poweredAtMs = scheduler.nowMs;
+  let unpoweredAtMs = -Infinity;
+
+  /** The nodes of the Pods that a request may get at that node. */
+  const choices = ({ tables }: Host, service: string, address: string): string[] => {
+    const listed = operator.wanted.endpoints.get(service).nodes;
+    const front = `${address} . tcp . ${operator.wanted.service.get(service).port}`;
+    const lookUp = (set: string, key: string) =>
+      tables.lookUp("ip metallb_dead_pods", set, key, performance.now());
+    if (!lookUp("lease", "0") || !lookUp("choices", front)) return listed;
+    const pods = listed.flatMap((_, at) => lookUp("living", `${front} . ${at}`)?.value ?? []);
+    return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);
+  };
+
+  const timer = setInterval(() => {
+    const dead = nodes.filter(({ hasPower }) => !hasPower).map(({ name }) => name);
+    const { nowMs } = scheduler;
+    if (dead.length === 0) poweredAtMs = nowMs;
+    else unpoweredAtMs = nowMs;
+    for (const { name, tables } of nowMs > unpoweredAtMs + rulesEndMs ? nodes : [])
+      if (tables.list("ip metallb_dead_pods", performance.now()).chains.size > 0)
+        scheduler.fail("requests-answered", `${name} avoids Pods, although no node is dead`);
+    for (const [service, [address]] of nowMs > poweredAtMs + answeredAfterMs ? addresses.held : []) {
+      const { isLocal, pool } = operator.wanted.service.get(service);
+      if (isLocal || operator.wanted.endpoints.get(service).nodes.every((node) => dead.includes(node)))
+        continue;
+      const entries = pool === "lan" ? client.answered(address) : nodes;
+      const living = entries.filter(({ hasPower }) => hasPower);
+      if (living.length === 0) scheduler.fail("requests-answered", `no node gets the requests to ${address}`);
+      for (const entry of living)
+        if (choices(entry, service, address).some((node) => dead.includes(node)))
+          scheduler.fail(
+            "requests-answered",
+            `${entry.name} sends requests for ${address} to a Pod on ${dead}`,
+          );
+    }
+  }, everyMs);
+  return () => clearInterval(timer);
+}
