@@ -94,6 +94,13 @@ class Node1 {
     return at <= this.nowMs ? this.play() : this;
   }
 
+  /** Its node answers nothing. */
+  lose(node: string, state: string): this {
+    this.play(member(node, state));
+    for (let ms = 0; ms < 600; ms += 50) this.wait(50);
+    return this.play();
+  }
+
   /** One digit for each node; a dash for one that is no member. */
   get weights(): string[] {
     return this.rules.ports.map(({ table }) =>
@@ -118,7 +125,7 @@ test.each([
     [pods("web", { node1: { isTerminating: true }, node2: { isTerminating: true } })],
     "11-",
   ],
-  ["a death", [member("node2", "dead")], "1-1"],
+  ["a speaker that was killed", [member("node2", "dead")], "101"],
   ["another link", [node("node3", { internalIPs: ["192.168.2.13"] })], "12-"],
   ["no Pod on this node", [pods("web", { node2: {} })], "000"],
 ])("the weights with %s", (_, events, weights) => {
@@ -147,8 +154,15 @@ test("a node keeps its connections while its speaker restarts, but not for ever"
   expect(own.wait(restartLimitMs + 5).weights).toEqual(["1-1"]);
 });
 
+test.each(["dead", "left"])(
+  "a node that answers nothing after its speaker is %s is no longer searched",
+  (state) => {
+    expect(new Node1().lose("node2", state).weights).toEqual(["1-1"]);
+  },
+);
+
 test("a node that is back from a failure is a member once it has its rules, and gets its share later", () => {
-  const own = new Node1().play(member("node2", "dead")).play(member("node2", "alive"));
+  const own = new Node1().lose("node2", "dead").play(member("node2", "alive"));
   expect(own.weights).toEqual(["1-1"]);
   expect(own.play(facts("node2", { flaps: 1, passesOn: undefined })).weights).toEqual(["1-1"]);
   expect(own.play(facts("node2", { flaps: 1 })).weights).toEqual(["101"]);

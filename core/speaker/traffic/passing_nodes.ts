@@ -1,9 +1,8 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { DeadNodes } from "../members/dead_nodes.ts";
-import type { Members } from "../members/members.ts";
 
-/** A node whose speaker has stopped still forwards packets, unless it is shutting down or dead. */
+/** A node whose speaker is gone still forwards packets, unless it is shutting down or dead. */
 export const restartLimitMs = 30_000;
 /** A node that joins gets new connections only after this time: by then every other node looks for them there. */
 export const joinDelayMs = 2_000;
@@ -17,7 +16,6 @@ export class PassingNodes {
 
   constructor(
     private readonly own: string,
-    private readonly members: Pick<Members, "get">,
     private readonly deadNodes: Pick<DeadNodes, "isDead">,
   ) {}
 
@@ -30,9 +28,7 @@ export class PassingNodes {
     const before = new Map(this.#untilMs);
     this.#untilMs.clear();
     for (const { name, hasSpeaker, facts, isShuttingDown } of nodes) {
-      const { state, by } = this.members.get(name) ?? {};
-      const isGone =
-        !hasSpeaker && (isShuttingDown || this.deadNodes.isDead(name) || (state === "dead" && by !== "pod"));
+      const isGone = !hasSpeaker && (isShuttingDown || this.deadNodes.isDead(name));
       const lastMs = isGone ? now : Math.min(before.get(name) ?? now, now + restartLimitMs);
       const untilMs = hasSpeaker && facts?.passesOn ? Infinity : lastMs;
       if (untilMs <= now) continue;

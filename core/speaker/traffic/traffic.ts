@@ -75,7 +75,7 @@ export class Traffic implements Part {
   constructor(
     settings: TrafficSettings,
     private readonly announcements: Announcements,
-    private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
+    private readonly members: Pick<Members, "isAlive" | "isCapable">,
     private readonly deadNodes: Pick<DeadNodes, "isDead">,
     private readonly actions: SpeakerAction[],
     /** Passes the shares on, and returns the revision that has them, unless they are in place. */
@@ -83,7 +83,7 @@ export class Traffic implements Part {
   ) {
     const { nodeName, netAdmin } = settings;
     this.buckets = new BucketTables(settings, announcements);
-    this.#passing = new PassingNodes(nodeName, members, deadNodes);
+    this.#passing = new PassingNodes(nodeName, deadNodes);
     this.#node = nodeName;
     this.#answersPing = netAdmin?.answersPing ?? false;
     this.state = netAdmin && {
@@ -344,10 +344,8 @@ export class Traffic implements Part {
     this.#announcers.prune(now, (node) => {
       if (this.members.isAlive(node)) return !this.members.isCapable(node);
       if (this.#nodes.get(node)?.standIn !== undefined) return false;
-      const { state, by } = this.members.get(node) ?? {};
       const since = this.#stopped.get(node) ?? now;
-      const isGone =
-        this.deadNodes.isDead(node) || (state === "dead" && by !== "pod") || now >= since + restartLimitMs;
+      const isGone = this.deadNodes.isDead(node) || now >= since + restartLimitMs;
       if (!isGone) stopped.set(node, since);
       return isGone;
     });

@@ -138,8 +138,10 @@ describe("a planned move", () => {
     expect([node.wait(rulesLimitMs - 1).isAnswering, node.wait(1).isAnswering]).toEqual([false, true]);
   });
 
-  test("stops waiting and passing on when the old node fails", () => {
-    expect(taking().play(member("node2", "dead"))).toMatchObject({ isAnswering: true, rule: undefined });
+  test("stops waiting when the old speaker fails, and passing on when its node is dead", () => {
+    const node = taking().play({ type: "settled" }, member("node2", "dead"));
+    expect([node.isAnswering, node.next]).toEqual([true, "node2"]);
+    expect(node.wait(50).wait(50).wait(50).play().rule).toBeUndefined();
   });
 
   test("back to a speaker that has just started passes on to the node in the status", () => {
