@@ -234,6 +234,14 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     },
   );
 
+  test.each([false, true])(
+    "speaker.avoidDeadNodes=%p gives a flag only to turn it off",
+    async (avoidDeadNodes) => {
+      const { objects } = await render({ speaker: { avoidDeadNodes } });
+      expect(JSON.stringify(objects).includes('"--avoid-dead-nodes=false"')).toBe(!avoidDeadNodes);
+    },
+  );
+
   test("the chart installs its own version", async () => {
     const { objects } = await render();
     const images = [...JSON.stringify(objects).matchAll(/"image":"([^"]+)"/g)].map(([, image]) => image);
