@@ -98,6 +98,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft", "iperf3"),
   },
   {
+    name: "dead_pods",
+    description: "from a node's death to the rules that avoid its Pods, beside nft alone",
+    limitSeconds: 60,
+    lacks: () => cannotRun("nft"),
+  },
+  {
     name: "all_nodes",
     description: "metallb.io/serve-from: three nodes beside one, and a passed packet beside a forwarded one",
     limitSeconds: 200,
