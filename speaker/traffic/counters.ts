@@ -24,6 +24,7 @@ export class Counters {
   readAt: WallMs | undefined;
   /** Those that the node still serves, if it is drained. */
   connections: number | undefined;
+  #proxy: string | undefined;
   #reading: Promise<void> | undefined;
   #triedAt: SteadyMs = -Infinity;
   /** While drained, by address: its count of packets, and when that last grew. */
@@ -39,7 +40,9 @@ export class Counters {
   async run(send: (event: SpeakerEvent) => void): Promise<void> {
     const { clock, signal, version } = this.options;
     for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
-      send({ type: "ebpf-proxy", proxy: await ebpfProxy() });
+      const proxy = await ebpfProxy();
+      if (proxy !== this.#proxy) send({ type: "ebpf-proxy", proxy });
+      this.#proxy = proxy;
       const drained = this.wanted.drainedAddresses(clock.steady());
       const before = this.traffic;
       await this.#refresh(
