@@ -99,7 +99,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.post("*", requireReadableForm());
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(logins, tokens, { ...options, installation }));
-  app.route("/api/v1", apiRoutes(portOf, tokens, { shadow, subPath }));
+  app.route("/api/v1", apiRoutes(portOf, tokens, { shadow, actions, subPath }));
   app.use(requireSession);
   app.use(requireClusterWide);
   app.get(

@@ -32,8 +32,18 @@ export function summaryOf(service: ServiceDetail, words: Words): string {
     service.trace.find(({ why }) => why.code.startsWith("address.kept-")),
     service.trace.find(({ why }) => rowOf(why)?.effect === "some-clients"),
   ].flatMap((step) => (step && !isEqual(step.why, service.problem?.why) ? [words.reason(step.why)] : []));
+  // The problem has the share of the Service that loses most, and the step has this one's.
+  const ofDeadPods = service.trace
+    .filter(({ why }) => why.code === "pods.on-dead-node" || why.code === "pods.avoided")
+    .map(({ why }) => words.reason(why));
   const summary = joined(
-    [outcome(service, words), ...partialText(service, words), ...problemText(service, words), ...unusual],
+    [
+      outcome(service, words),
+      ...partialText(service, words),
+      ...problemText(service, words),
+      ...ofDeadPods,
+      ...unusual,
+    ],
     words,
   );
   return /[.!?]$/.test(summary) ? summary : `${summary}.`;
@@ -54,6 +64,7 @@ function problemText(
   if (announcers.length > 0 && !isReachable) return [t("summary.unreachable", { why: reason(why) })];
   const isSaid =
     code === "pool.full" ||
+    code === "pods.on-dead-node" ||
     code === "lint.pool-unadvertised" ||
     why.code === (pending ?? missing?.[0]?.why)?.code;
   return isSaid ? [] : [t("summary.cause", { why: reason(why) })];

@@ -15,7 +15,7 @@ export function problemTitle(
 
 /** Such as "178 Services are down"; empty if no Service suffers. */
 export function effectTexts({ effect }: Problem, { t }: Words): string[] {
-  return (["down", "waiting", "partial"] as const).flatMap((state) =>
+  return (["down", "waiting", "losing", "partial"] as const).flatMap((state) =>
     effect?.[state] ? t(`problems.${state}`, { count: effect[state] }) : [],
   );
 }

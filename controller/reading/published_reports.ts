@@ -15,7 +15,14 @@ import {
 } from "#core/cluster/mod.ts";
 import { reasonSchema } from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations } from "#core/config/mod.ts";
-import { addressesOnNodes, clusterOf, deadNodes, silentSpeakers } from "#core/report/mod.ts";
+import {
+  addressesOnNodes,
+  avoidsDeadNodes,
+  clusterOf,
+  deadNodes,
+  silentSpeakers,
+  unansweringNodes,
+} from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
 export const reportsAnnotation: string = configurationStateAnnotations.speakerReports.name;
@@ -59,12 +66,16 @@ type PublishedSpeaker = PublishedReports["speakers"][string];
 export function publishedReports(state: ClusterState, by: string): string {
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   const untold = deadNodes(state);
+  const unproven = new Set(unansweringNodes(state));
   const all = state.speakers.all().flatMap((speaker): [string, PublishedSpeaker][] => {
     const { pod, node, state: last } = speaker;
     if (!speaker.silent) {
       if (!last) return [];
-      // One witness is enough for each node that is down.
-      const members = last.members.filter((member) => member.state === "dead" && untold.delete(member.node));
+      // One witness is enough for each node that is down. But a speaker avoids only the nodes that it finds dead itself.
+      const members = last.members.filter((member) => {
+        const isWitness = member.state === "dead" && untold.delete(member.node);
+        return (member.isNodeDead && (unproven.delete(member.node) || avoidsDeadNodes(last))) || isWitness;
+      });
       return [[pod.name, summaryOf(state, { ...last, members })]];
     }
     // MetalLB's speakers never answer, but they write status objects.

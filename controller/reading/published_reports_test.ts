@@ -15,6 +15,21 @@ test("reports that are too long even when compressed are cut, and a silent speak
   expect(pods).toContain("speaker-node99");
 });
 
+test("the evidence of a death is published once, and for each speaker that acts on its own", () => {
+  const lost = { node: "node9", address: "node9", state: "dead", since: 0 } as const;
+  const members = [{ ...lost, isNodeDead: true } as const];
+  const cluster = new TestCluster()
+    .speaker("node1", { members: [lost] })
+    .speaker("node2", { members })
+    .speaker("node3", { members })
+    .speaker("node4", { members, netAdmin: { keepConnectionsMs: 0, avoidsDeadNodes: true } })
+    .speaker("node9")
+    .silence("node9");
+  const { speakers } = parsePublishedReports(publishedReports(cluster.state, "controller-1"));
+  const published = [1, 2, 3, 4].map((number) => speakers[`speaker-node${number}`].state.members);
+  expect(published).toEqual([[lost], members, [], members]);
+});
+
 test.each([undefined, "", "{", "{}", "H4sI"])("the annotation %p holds no reports", (text) =>
   expect(parsePublishedReports(text)).toBeUndefined(),
 );

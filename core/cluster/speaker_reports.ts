@@ -105,7 +105,9 @@ export function reportOf(speaker: ReportingSpeaker | undefined): SpeakerState | 
 /** What a speaker contributes to the facts about nodes and about the configuration. */
 function factsOf(speaker: ReportingSpeaker | undefined): unknown {
   const state = reportOf(speaker);
-  const members = state?.members.map((member) => `${member.node} ${member.state}`).join();
+  const members = state?.members
+    .map((member) => `${member.node} ${member.state} ${member.isNodeDead}`)
+    .join();
   const reported = state && [
     state.facts,
     state.flags,

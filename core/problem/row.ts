@@ -24,6 +24,7 @@ export const problemKinds = [
   "no-graceful-restart",
   "routes-not-installed",
   "routes-not-used",
+  "dead-pods",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 
@@ -38,6 +39,8 @@ export type ProblemEffect =
   | "unreachable"
   /** A node or a peer is missing, and others serve. */
   | "partial"
+  /** A share of their requests fails. They count as reachable. */
+  | "some-requests"
   /** Requests from some networks may be lost. We do not know where the clients are, so they count as reachable. */
   | "some-clients";
 

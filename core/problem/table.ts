@@ -98,6 +98,22 @@ const rows = {
     needsSpeakers: true,
     remedy: undefined,
   },
+  "pods.on-dead-node": {
+    ...fault,
+    kind: "dead-pods",
+    severity: "critical",
+    effect: "some-requests",
+    needsSpeakers: true,
+    remedy: undefined,
+  },
+  "pods.all-on-dead-node": {
+    ...fault,
+    kind: "dead-pods",
+    severity: "critical",
+    effect: "unreachable",
+    needsSpeakers: true,
+    remedy: undefined,
+  },
   "connections.rules-fail": {
     ...fault,
     kind: "nftables",

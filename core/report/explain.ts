@@ -3,6 +3,7 @@ import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute, whyNotYet } from "./announcements.ts";
+import { lossOf, nodesWithAllPods, whyLost } from "./dead_pods.ts";
 import { failingNodes, servicesFailingAlone, unansweredServices, uncheckedServices } from "./delivery.ts";
 import {
   addressesOnNodes,
@@ -20,6 +21,7 @@ import { obstacleOf } from "./problems/reach.ts";
 import { returnSteps } from "./return_paths.ts";
 import { routingSteps } from "./routing.ts";
 import { sharesOf, whyNotPassing } from "./shares.ts";
+import { namedNodes } from "./speakers.ts";
 
 /**
  * Every decision about a Service in order: the allocator's, the advertisements that select it, what each node can do,
@@ -36,6 +38,7 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
     shareSteps,
     returnSteps,
     missingSteps,
+    deadPodSteps,
     deliverySteps,
     routerSteps,
     conflictSteps,
@@ -86,6 +89,20 @@ function missingSteps(state: ClusterState, { service }: Decision): TraceStep[] {
     .filter(({ why }) => !why.code.startsWith("conflict."))
     .filter(({ node, protocol }) => protocol === "layer2" || routingNodes(state, service).includes(node))
     .map(({ node, why }) => ({ stage: "announcer", subject: node, verdict: "blocked", why }));
+}
+
+function deadPodSteps(state: ClusterState, { service }: Decision): TraceStep[] {
+  const step = { stage: "service", subject: service } as const;
+  const dead = nodesWithAllPods(state, service);
+  if (dead)
+    return [
+      { ...step, verdict: "blocked", why: reason("pods.all-on-dead-node", { nodes: namedNodes(dead) }) },
+    ];
+  const loss = lossOf(state, service);
+  if (!loss) return [];
+  const why =
+    loss.percent > 0 ? whyLost([loss]) : reason("pods.avoided", { nodes: namedNodes(loss.deadNodes) });
+  return [{ ...step, verdict: "noted", why }];
 }
 
 /** What the delivery check has found, and a speaker that stands in for the announcer's. */

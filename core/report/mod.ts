@@ -12,6 +12,7 @@
  */
 
 export { remainingSenders, servicesBehind } from "./announcements.ts";
+export { avoidsDeadNodes, unansweringNodes } from "./dead_pods.ts";
 export {
   addressesOnNodes,
   announcedService,

@@ -17,6 +17,7 @@ import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove } from "./connections.ts";
+import { lossOf } from "./dead_pods.ts";
 import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
@@ -191,7 +192,15 @@ export class Prediction {
       }
     // Addresses without a new announcer come first.
     const all = [...moves.values()].sort((a, b) => Number(a.to !== undefined) - Number(b.to !== undefined));
+    const losses = this.#compared
+      .flatMap(({ service }) => {
+        const loss = lossOf(this.after, service);
+        return loss?.percent && loss.deadNodes.includes(node) ? { service, percent: loss.percent } : [];
+      })
+      .sort((a, b) => b.percent - a.percent);
     return {
+      losing: losses.length,
+      losses: losses.slice(0, servicesShown),
       map: this.map(),
       moves: all.slice(0, movesShown),
       total: all.length,

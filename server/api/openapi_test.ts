@@ -72,7 +72,10 @@ describe.each([
   const paramsOf = (path: string) =>
     path.includes("{namespace}") ? { ...params, name: world.services[0]?.name ?? "" } : params;
 
-  test.each(operations.filter(({ path }) => path !== "/shadow"))("$path is as documented", async (one) => {
+  // These need a real controller.
+  const served = operations.filter(({ path }) => path !== "/shadow" && !path.endsWith("/failure"));
+
+  test.each(served)("$path is as documented", async (one) => {
     const values = paramsOf(one.path);
     const path = one.path.replaceAll(/\{(\w+)\}/g, (_, name: keyof typeof params) => values[name]);
     const answer = await (await (await loggedIn(world)).get(`/api/v1${path}`)).json();

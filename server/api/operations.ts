@@ -5,7 +5,7 @@ import type { ShadowReport } from "#core/report/mod.ts";
 import * as shapes from "#core/report/shapes/mod.ts";
 import { explanationOf } from "../explanation.ts";
 import { words } from "../i18n/mod.ts";
-import type { ConsolePort } from "../ports.ts";
+import type { ActionPort, ConsolePort } from "../ports.ts";
 import { findRoutes, peerSessions } from "../routes/peer_page.ts";
 import {
   clampPage,
@@ -31,6 +31,7 @@ export interface ApiRequest {
   /** The port, limited to what this user may see. */
   port: ConsolePort;
   shadow: (() => ShadowReport) | undefined;
+  actions: ActionPort | undefined;
   /** Path parameters by name. */
   params: Readonly<Record<string, string>>;
   query: Record<string, string>;
@@ -55,7 +56,7 @@ export type Query = v.ObjectSchema<v.ObjectEntries, undefined>;
 function operation<Answer extends v.GenericSchema>(
   one: Omit<Operation, "answer" | "read"> & {
     answer: Answer;
-    read(request: ApiRequest): v.InferOutput<Answer> | undefined;
+    read(request: ApiRequest): v.InferOutput<Answer> | Promise<v.InferOutput<Answer>> | undefined;
   },
 ): Operation {
   return one;
@@ -184,6 +185,14 @@ export const operations: readonly Operation[] = [
     answer: shapes.speakerDetailSchema,
     read: ({ port, params }) => port.speaker?.(params.node ?? ""),
     missing: ({ node }) => `there is no speaker on node "${node}"`,
+  }),
+  operation({
+    path: "/speakers/{node}/failure",
+    summary: "What if the node failed: the share of each Service's requests that would go to its Pods",
+    answer: shapes.nodeFailureSchema,
+    read: ({ port, actions, params: { node = "" } }) =>
+      port.speaker?.(node) && actions?.whatIf(node, "fails"),
+    missing: ({ node }) => `there is no speaker on node "${node}", or this server predicts nothing`,
   }),
   operation({
     path: "/membership",

@@ -13,7 +13,7 @@ import { InvalidQuery } from "./query.ts";
 export function apiRoutes(
   portOf: (identity: Identity) => ConsolePort,
   tokens: TokenCheck,
-  { shadow, subPath }: { shadow: ApiRequest["shadow"]; subPath: string },
+  { shadow, actions, subPath }: Pick<ApiRequest, "shadow" | "actions"> & { subPath: string },
 ): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.use(async (c, next) => {
@@ -38,7 +38,7 @@ export function apiRoutes(
     app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();
       await one.load?.(c.var.port, params);
-      const found = one.read({ port: c.var.port, shadow, params, query: c.req.query() });
+      const found = await one.read({ port: c.var.port, shadow, actions, params, query: c.req.query() });
       if (found === undefined) return c.json({ error: one.missing?.(params) ?? "there is none" }, 404);
       return c.json(shaped(one.answer, found) as object);
     });

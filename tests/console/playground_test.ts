@@ -99,6 +99,20 @@ describe("predictions in the console", () => {
     expect(text).toContain(t("whatIf.bgp", { count: 6 }));
   });
 
+  test("the failure of a node: the share of requests that would go to its Pods, also in the API", async () => {
+    const endpoints = ["node1", "node2", "node3"].map((nodeName) => ({
+      addresses: [nodeName],
+      nodeName,
+      canServe: true,
+    }));
+    console.loop.send({ type: "endpoints", service: "default/s1", endpoints, ready: 3 });
+    const answer = await console.app.request("http://console/api/v1/speakers/node1/failure", {
+      headers: headers(),
+    });
+    expect(await answer.json()).toEqual({ losing: 1, losses: [{ service: "default/s1", percent: 33 }] });
+    expect(await get("/?node=node1&if=fails")).toContain(t("whatIf.losing", { count: 1, percent: 33 }));
+  });
+
   test("nothing was written", async () => {
     const { items } = await api.client.list(resources.services);
     expect(items.map(({ metadata }) => metadata.name)).not.toContain("new");

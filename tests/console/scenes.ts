@@ -53,6 +53,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6 } = {}) {
   }
 
   const dead = new Set();
+  const poweredOff = new Set();
   const startedAt = Date.now() - 3_600_000;
   let announcers = new Map();
 
@@ -64,6 +65,7 @@ export async function openScene({ nodes: nodeCount = 3, services = 6 } = {}) {
       address: node,
       state: dead.has(node) ? "dead" : "alive",
       since: 0,
+      isNodeDead: poweredOff.has(node) || undefined,
     }));
     const base = (node) => ({
       ...{ members, startedAt },
@@ -130,7 +132,8 @@ export async function openScene({ nodes: nodeCount = 3, services = 6 } = {}) {
   return {
     ...{ api, cluster, state, origin, report },
     login: `${origin}/login?token=${realToken}`,
-    fail(node) {
+    fail(node, { isNodeDead = false } = {}) {
+      if (isNodeDead) poweredOff.add(node);
       dead.add(node);
       report();
     },

@@ -103,7 +103,7 @@ async function photographMaps(): Promise<void> {
     const common = { origin, token: realToken, paths };
     scene.countTraffic();
     await photograph({ ...common, scene: `map-${nodes}-healthy`, now: Date.now() });
-    if (nodes > 1) scene.fail("edge-2");
+    if (nodes > 1) scene.fail("edge-2", { isNodeDead: true });
     if (nodes !== 3) await scene.setPeerAs(64777);
     if (nodes !== 3) await Bun.sleep(6_000);
     await photograph({ ...common, scene: `map-${nodes}-broken`, now: Date.now() });

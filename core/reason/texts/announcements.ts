@@ -43,6 +43,12 @@ export const announcementsTexts = {
     "the Service does not answer the delivery check through node {node}; other nodes come first",
   "delivery.service-failed":
     'SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves. Check its network policies and the firewall of its endpoints. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
+  "pods.on-dead-node":
+    "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and {by} sends requests to them. If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy; externalTrafficPolicy: Local always does",
+  "pods.all-on-dead-node":
+    "all ready Pods are on {nodes}, which answers nothing. If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute, so that they start elsewhere. Run Pods on several nodes",
+  "pods.avoided":
+    "{nodes} answers nothing, and its Pods are still listed as ready. New connections avoid them, and go to the other Pods",
   "delivery.pod-network":
     "{count} Services answer only through the nodes that have their Pods, so their addresses go there. Check the Pod network between {nodes}: its agent, its routes or tunnel, and firewalls",
   "delivery.address-blocked":

@@ -11,16 +11,19 @@ import {
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyRulesFail } from "../connections.ts";
+import { lossOf, unansweringNodes, whyLost } from "../dead_pods.ts";
 import { failingNodes, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
 import { addressesOnNodes, whyConflict } from "../expected.ts";
 import { whyNotPassing } from "../shares.ts";
 import { deadNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
+import { unreachableServices } from "./reach.ts";
 
 export const nodeDetectors: readonly Detector[] = [
   ofController,
   missingRights,
   ofSpeakers,
+  deadPods,
   notDelivering,
   conflicts,
   failingRules,
@@ -73,6 +76,19 @@ function ofSpeakers(state: ClusterState): Detected[] {
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
   ];
+}
+
+/** One problem for all Services, because the cause is on the nodes. */
+function deadPods(state: ClusterState): Detected[] {
+  if (unansweringNodes(state).size === 0) return [];
+  const losing = [...state.groups.services()].sort(compareNames).flatMap((service) => {
+    const loss = unreachableServices(state).has(service) ? undefined : lossOf(state, service);
+    return loss?.percent ? { service, ...loss } : [];
+  });
+  const [first] = [...new Set(losing.flatMap(({ deadNodes }) => deadNodes))].sort(compareNames);
+  if (first === undefined) return [];
+  const services = losing.map(({ service }) => service);
+  return [{ code: "pods.on-dead-node", subject: node(first), why: whyLost(losing), services }];
 }
 
 function notDelivering(state: ClusterState): Detected[] {

@@ -2,11 +2,12 @@
  * Whether clients reach a Service, as far as we know: it is announced, and no problem with the effect "unreachable"
  * concerns it. Every surface asks here, for the real state and for a predicted one.
  */
-import { type ClusterState, cachedByRevision, unroutedAddress } from "#core/cluster/mod.ts";
+import { type ClusterState, cachedByRevision, compareNames, unroutedAddress } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { rowOf } from "#core/problem/mod.ts";
 import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
+import { nodesWithAllPods, unansweringNodes } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { expectedRoutes, isAdvertised } from "../expected.ts";
 import { lintFindings, silencedFindings } from "../findings.ts";
@@ -37,7 +38,10 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
   );
   if (finding) return ofFinding(finding);
   return (
-    unanswered(state).get(service) ?? discardingRouter(state, service) ?? announcedInVain(state, service)
+    withoutLivingPod(state).get(service) ??
+    unanswered(state).get(service) ??
+    discardingRouter(state, service) ??
+    announcedInVain(state, service)
   );
 }
 
@@ -48,7 +52,12 @@ export const unreachableServices: (state: ClusterState) => ReadonlyMap<string, D
     const { l2Advertisements, bgpAdvertisements } = state.config;
     const hasBoth = l2Advertisements.length > 0 && bgpAdvertisements.length > 0;
     const mayBeAny =
-      hasBoth || blockingByPool(state).size + discardingRouters(state).length + unanswered(state).size > 0;
+      hasBoth ||
+      withoutLivingPod(state).size +
+        blockingByPool(state).size +
+        discardingRouters(state).length +
+        unanswered(state).size >
+        0;
     for (const { key: service, status, endpointsReady } of state.services.values()) {
       if (!mayBeAny && endpointsReady > 0) continue;
       const obstacle = (status === "announced" || status === "partial") && obstacleOf(state, service);
@@ -60,7 +69,13 @@ export const unreachableServices: (state: ClusterState) => ReadonlyMap<string, D
 
 /** Those of the problems with the effect "unreachable" that are no findings. */
 export function unreachableProblems(state: ClusterState): Detected[] {
-  return [...unanswered(state).values(), ...discardingRouters(state).map(({ problem }) => problem)];
+  const obstacles = new Set(unreachableServices(state).values());
+  const ofDeadNodes = obstacles.intersection(new Set(withoutLivingPod(state).values()));
+  return [
+    ...ofDeadNodes,
+    ...unanswered(state).values(),
+    ...discardingRouters(state).map(({ problem }) => problem),
+  ];
 }
 
 function announcingNodes(state: ClusterState, service: string): string[] {
@@ -96,8 +111,23 @@ function findingsOn(state: ClusterState, findings: ByPool, service: string): Con
   return (findings.get(pool) ?? []).filter((finding) => concernsService(finding, subject, state.config));
 }
 
+/** By Service. All have the same problem. */
+const withoutLivingPod = cachedByRevision((state): ReadonlyMap<string, Detected> => {
+  const found = (unansweringNodes(state).size > 0 ? [...state.groups.services()] : []).flatMap((service) => {
+    const nodes = nodesWithAllPods(state, service);
+    return nodes ? { service, nodes } : [];
+  });
+  const dead = [...new Set(found.flatMap(({ nodes }) => nodes))].sort(compareNames);
+  const subject = { kind: "Node", name: dead[0] ?? "" } as const;
+  const problem = problemOf("pods.all-on-dead-node", subject, { nodes: namedNodes(dead) });
+  return new Map(found.map(({ service }) => [service, problem]));
+});
+
 const unanswered = cachedByRevision((state) => {
-  const all = unansweredServices(state).map(({ service: name, why }) => {
+  const unexplained = unansweredServices(state).filter(
+    ({ service }) => !withoutLivingPod(state).has(service),
+  );
+  const all = unexplained.map(({ service: name, why }) => {
     const code = why.code === "delivery.address-blocked" ? why.code : "delivery.unanswered";
     return [name, problemOf(code, { kind: "Service", name }, why.params)] as const;
   });

@@ -95,6 +95,7 @@ function effectOf(all: Explained): Problem["effect"] {
     down: having("unannounced", "unreachable"),
     partial: having("partial"),
     waiting: having("waiting"),
+    losing: having("some-requests") || undefined,
     services: suffering
       .slice(0, namedMax)
       .flatMap(({ services = [] }) => services.slice(0, namedMax))

@@ -82,7 +82,13 @@ const problemSchema = about(
     effect: v.optional(
       about(
         "Numbers of Services, and the first by name",
-        v.object({ down: count, partial: count, waiting: count, services: v.array(text) }),
+        v.object({
+          down: count,
+          partial: count,
+          waiting: count,
+          losing: v.optional(about("A share of their requests fails", count)),
+          services: v.array(text),
+        }),
       ),
     ),
     remedy: v.optional(remedySchema),

@@ -1,6 +1,7 @@
 import type { Reason } from "#core/reason/mod.ts";
 import type { NetworkMap } from "./map.ts";
 import type { ServiceDetail, ServiceRow, Share } from "./services.ts";
+import type { NodeFailure } from "./speakers.ts";
 
 /** The state of one Service before and after a change. */
 export interface Effect<Has> {
@@ -86,7 +87,7 @@ export const nodeEvents = ["fails", "drained"] as const;
 export type NodeEvent = (typeof nodeEvents)[number];
 
 /** What would happen if a node failed, or was drained. */
-export interface NodeOutcome {
+export interface NodeOutcome extends NodeFailure {
   map: NetworkMap;
   /** Addresses without a new node first; at most 500. */
   moves: AddressMove[];
@@ -98,8 +99,6 @@ export interface NodeOutcome {
   staying: number;
   /** Services whose routes the node announces: those that other nodes keep reachable, and those that nobody would announce. */
   bgp: { kept: number; lost: number };
-  /** There are too many Services to check all of them. */
-  isPartial?: true;
 }
 
 /** A route that nodes would announce, the same on all of them. */

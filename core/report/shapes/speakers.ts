@@ -61,6 +61,19 @@ export const speakerColumns: readonly Column<SpeakerRow>[] = [
 ];
 
 /** One speaker with everything it reports about itself and the others. */
+export const nodeFailureSchema = about(
+  "What the failure of a node would cost until Kubernetes gives it up",
+  v.object({
+    losing: about("The number of Services that would send some requests to its Pods", count),
+    losses: about(
+      "The 50 that would lose most, each with the share of its new connections that would fail",
+      v.array(v.object({ service: text, percent: count })),
+    ),
+    isPartial: v.optional(about("There are too many Services to check all of them", v.literal(true))),
+  }),
+);
+export type NodeFailure = v.InferOutput<typeof nodeFailureSchema>;
+
 export const speakerDetailSchema = v.object({
   ...speakerSchema.entries,
   interfaces: v.array(interfaceSchema),

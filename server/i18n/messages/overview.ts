@@ -15,6 +15,7 @@ export const en = {
   "attention.config-rejected": "Configuration rejected",
   "attention.config-lint": "Configuration warning",
   "attention.nftables": "The nftables rules have no effect",
+  "attention.dead-pods": "Requests go to the Pods of a dead node",
   "attention.ring-blocked": "Speakers cannot reach each other",
   "attention.node-not-delivering": "Node does not deliver traffic",
   "attention.service-unanswered": "Service does not answer",
@@ -37,6 +38,7 @@ export const en = {
   "problems.down": "{count} Service is down|{count} Services are down",
   "problems.waiting": "{count} Service waits|{count} Services wait",
   "problems.partial": "{count} Service lacks a path|{count} Services lack a path",
+  "problems.losing": "{count} Service loses requests|{count} Services lose requests",
   "problems.more": "{count} more problem|{count} more problems",
   "help.title": "Problems",
   "help.intro":
@@ -47,6 +49,7 @@ export const en = {
   "help.effect.unreachable": "Its Services count as down, although they are announced.",
   "help.effect.partial": "Its Services lack a path, and count as reachable.",
   "help.effect.some-clients": "Some clients may not reach its Services.",
+  "help.effect.some-requests": "A share of its Services' requests fails. They count as reachable.",
   "help.intended": "It may be intended.",
   "help.elsewhere": "If it is silenced, another program is taken to announce them.",
   "help.speakers": "It needs the speakers' reports.",
@@ -105,7 +108,7 @@ export const en = {
   "whatIf.title.fails": "If {node} failed now",
   "whatIf.title.drained": "If {node} was drained now",
   "whatIf.hint.fails":
-    "Computed as the speakers would decide. Pods on the node count as gone. Nothing is touched.",
+    "Computed as the speakers would decide. For the map, Pods on the node count as gone. Nothing is touched.",
   "whatIf.hint.drained":
     "Computed as the speakers would decide. Pods stay where they are. Nothing is touched.",
   "whatIf.none": "It announces nothing",
@@ -120,6 +123,12 @@ export const en = {
     "{count} Service stays reachable over BGP by other nodes|{count} Services stay reachable over BGP by other nodes",
   "whatIf.bgpLost":
     "{count} Service would lose its last BGP route|{count} Services would lose their last BGP route",
+  "whatIf.losing":
+    "{count} Service would lose up to {percent}% of its new connections|{count} Services would lose up to {percent}% of their new connections",
+  "whatIf.losing.title": "What each Service loses",
+  "whatIf.losing.column": "New connections that fail",
+  "whatIf.losing.why":
+    "kube-proxy chooses the node's Pods until Kubernetes gives the node up: after about 50 s by default, and never while the API server is down. Speakers with NET_ADMIN and --avoid-dead-nodes avoid these Pods, but not with an eBPF proxy. externalTrafficPolicy: Local always does.",
   "whatIf.addresses": "Where each address goes",
 } as const;
 
@@ -140,6 +149,7 @@ export const ko: Record<keyof typeof en, string> = {
   "attention.config-rejected": "설정이 거부되었습니다",
   "attention.config-lint": "설정에 경고가 있습니다",
   "attention.nftables": "nftables 규칙이 동작하지 않습니다",
+  "attention.dead-pods": "죽은 노드의 파드로 요청이 갑니다",
   "attention.ring-blocked": "스피커끼리 통신하지 못합니다",
   "attention.node-not-delivering": "노드가 트래픽을 전달하지 못합니다",
   "attention.service-unanswered": "서비스가 응답하지 않습니다",
@@ -162,6 +172,7 @@ export const ko: Record<keyof typeof en, string> = {
   "problems.down": "서비스 {count}개 중단",
   "problems.waiting": "서비스 {count}개 대기",
   "problems.partial": "서비스 {count}개 일부 경로 없음",
+  "problems.losing": "서비스 {count}개 일부 요청 실패",
   "problems.more": "문제 {count}건 더 보기",
   "help.title": "문제",
   "help.intro":
@@ -172,6 +183,7 @@ export const ko: Record<keyof typeof en, string> = {
   "help.effect.unreachable": "해당 서비스는 광고되더라도 중단으로 집계됩니다.",
   "help.effect.partial": "해당 서비스는 일부 경로가 없지만 연결 가능으로 집계됩니다.",
   "help.effect.some-clients": "일부 클라이언트가 해당 서비스에 접근하지 못할 수 있습니다.",
+  "help.effect.some-requests": "해당 서비스의 요청 일부가 실패합니다. 서비스는 접근 가능한 것으로 셉니다.",
   "help.intended": "의도한 것일 수 있습니다.",
   "help.elsewhere": "숨기면 다른 프로그램이 광고하는 것으로 봅니다.",
   "help.speakers": "스피커의 보고가 필요합니다.",
@@ -230,7 +242,7 @@ export const ko: Record<keyof typeof en, string> = {
   "whatIf.title.fails": "{node} 장애 시 예상 결과",
   "whatIf.title.drained": "{node} 드레인 시 예상 결과",
   "whatIf.hint.fails":
-    "스피커와 같은 방식으로 계산합니다. 이 노드의 파드는 없는 것으로 봅니다. 실제로 바뀌는 것은 없습니다.",
+    "스피커와 같은 방식으로 계산합니다. 지도에서는 이 노드의 파드를 없는 것으로 봅니다. 실제로 바뀌는 것은 없습니다.",
   "whatIf.hint.drained":
     "스피커와 같은 방식으로 계산합니다. 파드는 그대로 있습니다. 실제로 바뀌는 것은 없습니다.",
   "whatIf.none": "이 노드가 광고하는 주소가 없습니다",
@@ -240,5 +252,10 @@ export const ko: Record<keyof typeof en, string> = {
   "whatIf.staying": "주소 {count}개는 이어받을 노드가 없어 그대로 남습니다",
   "whatIf.bgp": "서비스 {count}개는 다른 노드의 BGP 경로로 계속 연결됩니다",
   "whatIf.bgpLost": "서비스 {count}개가 마지막 BGP 경로를 잃습니다",
+  "whatIf.losing": "서비스 {count}개에서 새 연결의 최대 {percent}%가 실패합니다",
+  "whatIf.losing.title": "서비스별 실패 비율",
+  "whatIf.losing.column": "실패하는 새 연결",
+  "whatIf.losing.why":
+    "쿠버네티스가 노드를 포기할 때까지 kube-proxy는 이 노드의 파드를 계속 고릅니다. 기본 설정에서 약 50초이고, API 서버가 멈춘 동안에는 끝나지 않습니다. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이 파드를 피하지만 eBPF 프록시에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다.",
   "whatIf.addresses": "주소별 이동 내역",
 };

@@ -45,6 +45,12 @@ export const announcementsKo = {
     "{node} 노드를 거치면 이 서비스가 전달 점검에 응답하지 않습니다. 다른 노드가 우선합니다",
   "delivery.service-failed":
     '{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스만 옮깁니다. 네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
+  "pods.on-dead-node":
+    "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있고, {by} 노드가 그 파드로 요청을 보냅니다. 노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙이세요. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다",
+  "pods.all-on-dead-node":
+    "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다. 노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 파드가 다른 노드에서 시작하게 하세요. 파드는 여러 노드에 두세요",
+  "pods.avoided":
+    "{nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있습니다. 새 연결은 이 파드를 피해 다른 파드로 갑니다",
   "delivery.pod-network":
     "서비스 {count}개가 자기 파드가 있는 노드를 거칠 때만 응답하므로 주소를 그 노드로 옮깁니다. {nodes} 노드 사이의 파드 네트워크(에이전트, 경로나 터널, 방화벽)를 확인하세요",
   "delivery.address-blocked":

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import { nodeAnnotations } from "#core/config/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
 import { type AddressMove, type NodeEvent, type NodeOutcome, nodeEvents } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
@@ -72,6 +73,7 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
         {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
       </p>
       {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} words={words} />}
+      {result.losing === 0 ? null : <Losses result={result} words={words} />}
       <ShareEffects shares={result.shares} words={words} />
       {event === "drained" ? (
         <ChangeButton change={drain} label={t("speaker.drainNow")} about={node} />
@@ -81,7 +83,7 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
 }
 
 function verdicts(
-  { total, takenBy, staying, bgp, shares = [] }: NodeOutcome,
+  { total, takenBy, staying, bgp, shares = [], losing, losses }: NodeOutcome,
   { t }: Words,
 ): [Tone, string][] {
   const moved = takenBy.reduce((sum, { addresses }) => sum + addresses, 0);
@@ -92,6 +94,7 @@ function verdicts(
   const all: [Tone, number, string][] = [
     ["critical", total - moved, t("whatIf.lost", { count: total - moved })],
     ["critical", bgp.lost, t("whatIf.bgpLost", { count: bgp.lost })],
+    ["warning", losing, t("whatIf.losing", { count: losing, percent: losses[0]?.percent ?? 0 })],
     ["warning", staying, t("whatIf.staying", { count: staying })],
     ["idle", shares.length, t("whatIf.shares", { count: shares.length })],
     ["good", moved, t("whatIf.moved", { count: moved, nodes })],
@@ -99,6 +102,30 @@ function verdicts(
   ];
   const found = all.filter(([, count]) => count > 0).map(([tone, , text]): [Tone, string] => [tone, text]);
   return found.length > 0 ? found : [["idle", t("whatIf.none")]];
+}
+
+function Losses({ result: { losing, losses }, words: { t } }: { result: NodeOutcome; words: Words }) {
+  const hidden = losing - losses.length;
+  return (
+    <details>
+      <summary>{t("whatIf.losing.title")}</summary>
+      <p class="muted">{t("whatIf.losing.why")}</p>
+      <Table
+        caption={t("whatIf.losing.title")}
+        columns={[{ label: t("column.service") }, { label: t("whatIf.losing.column"), width: 21 }]}
+      >
+        {losses.map(({ service, percent }) => (
+          <tr>
+            <th scope="row">
+              <ServiceLink {...splitServiceKey(service)} />
+            </th>
+            <td data-label={t("whatIf.losing.column")}>{percent}%</td>
+          </tr>
+        ))}
+      </Table>
+      {hidden > 0 ? <p class="muted">{t("policies.more", { count: hidden })}</p> : null}
+    </details>
+  );
 }
 
 function Moves({ moves, hidden, words }: { moves: readonly AddressMove[]; hidden: number; words: Words }) {

@@ -1,0 +1,119 @@
+/*
+ * Kubernetes lists a dead node's Pods as ready until it gives the node up. Under externalTrafficPolicy Cluster, kube-proxy
+ * on every other node goes on choosing them, unless that node's speaker avoids them.
+ */
+import { type ClusterState, cachedByRevision, type SpeakerState } from "#core/cluster/mod.ts";
+import type { EndpointView } from "#core/ipam/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { answeringFor, routingNodes } from "./announcements.ts";
+import { sharesOf } from "./shares.ts";
+import { namedNodes } from "./speakers.ts";
+
+/** A speaker that is cut off finds all others dead, so a node whose speaker answers the controller is not. */
+export const unansweringNodes: (state: ClusterState) => ReadonlySet<string> = cachedByRevision(
+  ({ speakers: { announcers } }) => {
+    const dead = announcers.states().flatMap(({ members }) => members.filter(({ isNodeDead }) => isNodeDead));
+    return new Set(dead.flatMap(({ node }) => (announcers.stateOf(node) ? [] : node)));
+  },
+  ["facts"],
+);
+
+export function avoidsDeadNodes({ netAdmin }: SpeakerState): boolean {
+  const { avoidsDeadNodes: isOn = false, problem, ebpfProxy } = netAdmin ?? {};
+  return isOn && problem === undefined && ebpfProxy === undefined;
+}
+
+/** The ready Pods of a Service, some of which are on dead nodes. */
+interface Pods {
+  readonly all: readonly EndpointView[];
+  readonly deadNodes: readonly string[];
+  readonly areAllDead: boolean;
+}
+
+/** After a predicted failure the Pods are those of the real state: Kubernetes has not removed them yet. */
+function podsOf(state: ClusterState, service: string): Pods | undefined {
+  const { failedNodes, basis, book } = state;
+  const known = unansweringNodes(state);
+  if (known.size + failedNodes.size === 0 || book.view(service)?.externalTrafficPolicy === "Local")
+    return undefined;
+  const { endpoints = [] } = (basis && failedNodes.size > 0 ? basis : state).services.get(service) ?? {};
+  const all = endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
+  const dead = all.flatMap(({ nodeName = "" }) =>
+    known.has(nodeName) || failedNodes.has(nodeName) ? nodeName : [],
+  );
+  if (dead.length === 0) return undefined;
+  return { all, deadNodes: [...new Set(dead)], areAllDead: dead.length === all.length };
+}
+
+/** The dead nodes, if they have all ready Pods of the Service. */
+export function nodesWithAllPods(state: ClusterState, service: string): readonly string[] | undefined {
+  const pods = podsOf(state, service);
+  return pods?.areAllDead ? pods.deadNodes : undefined;
+}
+
+/** What dead nodes cost a Service that has other ready Pods. */
+export interface Loss {
+  readonly deadNodes: readonly string[];
+  /** The nodes that receive its requests, and send some of them to those Pods. */
+  readonly receivers: readonly string[];
+  /** Of its new connections; 0 only if there is no such receiver. */
+  readonly percent: number;
+}
+
+/** Undefined if it has no ready Pod on a dead node, none elsewhere, or no announcer. */
+export function lossOf(state: ClusterState, service: string): Loss | undefined {
+  const pods = podsOf(state, service);
+  if (!pods || pods.areAllDead) return undefined;
+  const losses = pathsOf(state, service).map((path) =>
+    path.map(({ node, weight }) => ({ node, weight, lost: lostAt(state, node, pods) })),
+  );
+  if (losses.length === 0) return undefined;
+  const share = Math.max(
+    ...losses.map((path) => sum(path, ({ weight, lost }) => weight * lost) / sum(path, (one) => one.weight)),
+  );
+  return {
+    deadNodes: pods.deadNodes,
+    receivers: [...new Set(losses.flat().flatMap(({ node, lost }) => (lost > 0 ? node : [])))],
+    percent: share > 0 ? Math.max(1, Math.round(100 * share)) : 0,
+  };
+}
+
+/** The share is that of the Service that loses most. */
+export function whyLost(losses: readonly Loss[]): Reason {
+  const named = (field: "deadNodes" | "receivers"): string =>
+    namedNodes([...new Set(losses.flatMap((loss) => loss[field]))]);
+  const percent = losses.reduce((most, loss) => Math.max(most, loss.percent), 0);
+  return reason("pods.on-dead-node", { nodes: named("deadNodes"), by: named("receivers"), percent });
+}
+
+/** The ways on which clients may come: for each, the nodes that give requests to kube-proxy. */
+function pathsOf(state: ClusterState, service: string): { node: string; weight: number }[][] {
+  const layer2 = state.groups.addressesOf(service).flatMap((address) => answeringFor(state, address));
+  const paths = [layer2, routingNodes(state, service)].filter(({ length }) => length > 0);
+  const shares = paths.length > 0 ? sharesOf(state, service) : [];
+  if (shares.length === 0) return paths.map((nodes) => nodes.map((node) => ({ node, weight: 1 })));
+  // A node that cannot pass packets on serves what it receives.
+  const passes = (node: string): boolean => state.speakers.announcers.stateOf(node)?.facts?.passesOn === true;
+  return paths.map((nodes) =>
+    nodes.flatMap((node) =>
+      passes(node) ? shares.map(({ node, percent }) => ({ node, weight: percent })) : { node, weight: 100 },
+    ),
+  );
+}
+
+/** The part of the requests at that node that goes to dead Pods. Each speaker acts on its own evidence. */
+function lostAt({ speakers, failedNodes }: ClusterState, node: string, { all, deadNodes }: Pods): number {
+  const report = speakers.announcers.stateOf(node);
+  const isAvoided = (dead: string): boolean =>
+    report !== undefined &&
+    avoidsDeadNodes(report) &&
+    (failedNodes.has(dead) || report.members.some((member) => member.node === dead && member.isNodeDead));
+  const chosen = deadNodes.filter((dead) => !isAvoided(dead));
+  const countOf = ({ count = 1 }: EndpointView): number => count;
+  const lost = all.filter(({ nodeName = "" }) => chosen.includes(nodeName));
+  return sum(lost, countOf) / sum(all, countOf);
+}
+
+function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
+  return items.reduce((total, item) => total + numberOf(item), 0);
+}
