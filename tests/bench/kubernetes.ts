@@ -1,11 +1,12 @@
 /**
  * Today's image with its defaults on real Kubernetes, beside other programs. Each gets a cluster of its own. They rest at the
- * same time; then each in turn loses an announcer. Last, each gets many Services, alone on the machine.
+ * same time; then each loses an announcer, ours also with NET_ADMIN. Last, each gets many Services, alone on the machine.
  *
  *   --beside X.yaml   another program's manifest; X.tar beside it has its images. May be repeated
+ *   --only PART       rest, failover or creation
  *   --settle N        seconds before the time at rest (300)
  *   --seconds N       at rest (120)
- *   --failovers N     (5)
+ *   --failovers N     tries for each row, of about 100 s (5)
  *   --services N      (3,000)
  */
 import { existsSync, rmSync } from "node:fs";
@@ -15,13 +16,21 @@ import { patienceMs, projectRoot } from "../cluster/harness/cluster.ts";
 import { must } from "../e2e/support/run.ts";
 import { temporaryDirectory } from "../integration/harness/temporary.ts";
 import type { Usage } from "./cost/usage.ts";
-import { Installed, type Part, type Program, parts } from "./kubernetes/installed.ts";
+import {
+  Installed,
+  type Loss,
+  type Part,
+  type Program,
+  parts,
+  requestsPerSecond,
+} from "./kubernetes/installed.ts";
 import { median, table } from "./measure.ts";
 
 const text = (value: string) => ({ type: "string", default: value }) as const;
 const { values } = parseArgs({
   options: {
     beside: { type: "string", multiple: true, default: [] },
+    only: { type: "string" },
     settle: text("300"),
     seconds: text("120"),
     failovers: text("5"),
@@ -30,6 +39,11 @@ const { values } = parseArgs({
 });
 /** A speaker that has come back takes its addresses again within this time. */
 const failbackMs = 15_000;
+/** Between the power cuts of two clusters, so that their failovers do not compete for the CPU. */
+const turnMs = 7_000;
+const partNames = ["rest", "failover", "creation"];
+if (values.only !== undefined && !partNames.includes(values.only))
+  throw new Error(`--only takes one of ${partNames.join(", ")}, not "${values.only}"`);
 
 const settle = count("settle");
 const seconds = count("seconds");
@@ -38,15 +52,22 @@ const services = count("services");
 const others = values.beside.map(other);
 const directory = temporaryDirectory("image");
 try {
-  const programs = [await ours(), ...others];
-  if (seconds > 0 || failovers > 0) await measureTogether(programs);
-  if (services > 0) await measureCreation(programs);
+  const plain = await ours();
+  const manifest = join(projectRoot, "k8s/manifests/with-net-admin");
+  const withNetAdmin = { ...plain, name: "metallb-ts with NET_ADMIN", manifest };
+  if (isWanted("rest") && seconds > 0) await measureRest([plain, ...others]);
+  if (isWanted("failover") && failovers > 0) await measureFailover([withNetAdmin, plain, ...others]);
+  if (isWanted("creation") && services > 0) await measureCreation([plain, ...others]);
 } finally {
   rmSync(directory, { recursive: true, force: true });
 }
 process.exit(0);
 
-function count(option: Exclude<keyof typeof values, "beside">): number {
+function isWanted(part: string): boolean {
+  return part === (values.only ?? part);
+}
+
+function count(option: Exclude<keyof typeof values, "beside" | "only">): number {
   if (/^\d+$/.test(values[option])) return Number(values[option]);
   throw new Error(`--${option} takes a whole number, not "${values[option]}"`);
 }
@@ -65,14 +86,6 @@ async function ours(): Promise<Program> {
   return { name: "metallb-ts", manifest, images };
 }
 
-async function measureTogether(programs: readonly Program[]): Promise<void> {
-  const all = await Promise.all(programs.map(Installed.start));
-  await Bun.sleep(settle * 1e3);
-  if (seconds > 0) await measureRest(all);
-  if (failovers > 0) await measureFailover(all);
-  for (const { cluster } of all) await cluster.remove();
-}
-
 function sum(usages: readonly Usage[], field: keyof Usage): number {
   return usages.reduce((total, usage) => total + usage[field], 0);
 }
@@ -89,7 +102,9 @@ function meter(installed: Installed, part: Part) {
   };
 }
 
-async function measureRest(all: readonly Installed[]): Promise<void> {
+async function measureRest(programs: readonly Program[]): Promise<void> {
+  const all = await Promise.all(programs.map(Installed.start));
+  await Bun.sleep(settle * 1e3);
   const meters = parts.flatMap((part) =>
     all.map((each) => ({ name: each.name, part, read: meter(each, part) })),
   );
@@ -102,19 +117,34 @@ async function measureRest(all: readonly Installed[]): Promise<void> {
       return [part, name, cpuMs / processes / seconds, ...memory];
     }),
   );
+  for (const { cluster } of all) await cluster.remove();
 }
 
-async function measureFailover(all: readonly Installed[]): Promise<void> {
-  const gaps = all.map((): number[] => []);
+/** Each try waits about 50 s for Kubernetes, so the clusters wait together. No node boots while requests are counted. */
+async function measureFailover(programs: readonly Program[]): Promise<void> {
+  const all = await Promise.all(programs.map(Installed.start));
+  const rounds: Loss[][] = [];
   for (let round = 0; round < failovers; round++) {
-    for (const [index, each] of all.entries()) gaps[index]?.push(await each.failover());
+    await Promise.all(all.map((each) => each.recover()));
     await Bun.sleep(failbackMs);
+    rounds.push(
+      await Promise.all(all.map((each, index) => Bun.sleep(index * turnMs).then(() => each.failover()))),
+    );
   }
+  const spread = (values: number[]): number[] => [median(values), Math.min(...values), Math.max(...values)];
   table(
-    `No new request is answered after the announcer's power is cut, in ms; ${failovers} times`,
-    ["", "median", "least", "most"],
-    gaps.map((ms, index) => [all[index]?.name ?? "", median(ms), Math.min(...ms), Math.max(...ms)]),
+    `The announcer loses power, with a Pod on every node and ${requestsPerSecond} new connections a second; ${failovers} times`,
+    ["", "lost requests, median", "least", "most", "first to last lost, ms, median", "least", "most"],
+    all.map(({ name }, index) => {
+      const losses = rounds.flatMap((round) => round[index] ?? []);
+      return [
+        name,
+        ...spread(losses.map(({ requests }) => requests)),
+        ...spread(losses.map(({ spanMs }) => spanMs)),
+      ];
+    }),
   );
+  for (const { cluster } of all) await cluster.remove();
 }
 
 /** Even an idle cluster takes CPU time, which would favour the program that comes last. */

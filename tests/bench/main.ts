@@ -49,7 +49,7 @@ const benches: readonly Bench[] = [
   {
     name: "kubernetes",
     description: "on real Kubernetes: at rest, a failover, and 3,000 new Services; --beside MANIFEST",
-    limitSeconds: 1_800,
+    limitSeconds: 2_700,
     lacks: () => Cluster.missing(),
   },
   {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
 import { metallb, web } from "../../cluster/harness/objects.ts";
@@ -10,6 +10,7 @@ import { type Usage, usageOf } from "../cost/usage.ts";
 /** A load balancer that reads MetalLB's resources, and has its Deployment and DaemonSet. */
 export interface Program {
   readonly name: string;
+  /** A file, or a folder with a kustomization. */
   readonly manifest: string;
   /** An archive with the images that the manifest names. */
   readonly images: string;
@@ -18,14 +19,27 @@ export interface Program {
 export const parts = ["controller", "speaker"] as const;
 export type Part = (typeof parts)[number];
 
-/** The only Pod of the Services runs here, so that a failover does not wait for Kubernetes to remove a dead one. */
-const podNode: NodeName = "node1";
+/** What a client loses in one failover. */
+export interface Loss {
+  readonly requests: number;
+  /** From the first lost request to the last. */
+  readonly spanMs: number;
+}
+
+export const requestsPerSecond = 20;
+/** kubectl takes CPU time, so it does not run while addresses move, here or in a cluster beside this one. */
+const undisturbedMs = 25_000;
+/** For kube-proxy to follow a change of the endpoints. */
+const proxyDelayMs = 3_000;
 /** One `kubectl apply` must end within the harness's time limit. */
 const batchSize = 100;
 const firstAddresses = [240, 241, 242, 243, 244].map((host) => `192.168.1.${host}`);
 
-/** One program with five layer 2 Services, on a real cluster of its own. The cluster ends with this process. */
+/** One program with five layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
 export class Installed {
+  /** The node of each failover so far. */
+  readonly #cut: NodeName[] = [];
+
   private constructor(
     readonly name: string,
     readonly cluster: Cluster,
@@ -34,18 +48,19 @@ export class Installed {
   static async start({ name, manifest, images }: Program): Promise<Installed> {
     const cluster = await Cluster.create({ keep: false });
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
-    await cluster.kubectl("apply", "-f", manifest);
+    await cluster.kubectl("apply", statSync(manifest).isDirectory() ? "-k" : "-f", manifest);
     const installed = new Installed(name, cluster);
     await installed.#untilReady();
     const objects = [
       metallb("IPAddressPool", "first", { addresses: firstAddresses.map((address) => `${address}/32`) }),
       metallb("IPAddressPool", "many", { addresses: ["10.50.0.0/16"], autoAssign: false }),
       metallb("L2Advertisement", "all", {}),
-      web(podNode),
+      ...nodes.map((node) => web(node)),
       ...firstAddresses.map((_, index) => service(`first-${index}`, "first")),
     ];
     // A webhook may refuse them until the API server has its certificate.
     await eventually("the objects are accepted", () => installed.#apply(objects), patienceMs, 1_000);
+    await installed.#untilPods(nodes.length);
     await installed.#untilAnswered();
     return installed;
   }
@@ -76,43 +91,62 @@ export class Installed {
     await eventually(`${count} Services are announced`, areWritten, 3_600_000, 5_000);
   }
 
-  /** Cuts the power of an announcer. Returns the longest time in which no new request of the client was answered. */
-  async failover(): Promise<number> {
-    const [address, node] = await eventually(
-      "another node announces",
-      () => this.#victim(),
-      patienceMs,
-      1_000,
-    );
+  /** Cuts the power of an announcer, and counts until Kubernetes has given up its Pod. The node stays off. */
+  async failover(): Promise<Loss> {
+    const [address, node] = await eventually("a node announces", () => this.#victim(), patienceMs, 1_000);
+    this.#cut.push(node);
     const cut = async (): Promise<void> => {
       await this.cluster.stop(node);
+      await Bun.sleep(undisturbedMs);
+      await this.#untilPods(nodes.length - 1);
+      await Bun.sleep(proxyDelayMs);
       await eventually(`${address} answers again`, () => this.#fetch(address), patienceMs, 500);
     };
     // The patience ends before TCP repeats a SYN.
-    const { longestGapMs } = await whilePinging(this.cluster, address, cut, {
-      everyMs: 20,
+    const {
+      failed,
+      cut: reset,
+      lossSpanMs,
+    } = await whilePinging(this.cluster, address, cut, {
+      everyMs: 1e3 / requestsPerSecond,
       patienceMs: 900,
       isQuiet: true,
     });
-    await this.cluster.start(node);
-    await eventually(
-      `the speaker of ${node} runs`,
-      () => this.usage("speaker").length === nodes.length,
-      patienceMs,
-      500,
-    );
-    await this.#untilReady();
-    return longestGapMs;
+    return { requests: failed + reset, spanMs: lossSpanMs };
   }
 
+  /** Starts the node that is off. */
+  async recover(): Promise<void> {
+    for (const node of nodes) await this.cluster.start(node);
+    await this.#untilPods(nodes.length);
+    await this.#untilReady();
+  }
+
+  /** The announcer that was cut least often, because a node that keeps failing is damped. */
   async #victim(): Promise<[string, NodeName] | undefined> {
     await this.#untilAnswered();
+    const announced: [string, NodeName][] = [];
     for (const address of firstAddresses) {
       const entry = await this.cluster.exec("client", "ip", "neighbour", "show", address);
       const node = nodes.find((each) => entry.includes(macOf(each)));
-      if (node && node !== podNode) return [address, node];
+      if (node) announced.push([address, node]);
     }
-    return undefined;
+    const cutsOf = (node: NodeName): number => this.#cut.filter((each) => each === node).length;
+    return announced.sort(([, a], [, b]) => cutsOf(a) - cutsOf(b))[0];
+  }
+
+  /** Until each of the first Services lists this many Pods as ready. */
+  async #untilPods(count: number): Promise<void> {
+    const path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
+    const areListed = async (): Promise<boolean> => {
+      const { items } = JSON.parse(await this.cluster.kubectl("get", "--raw", path));
+      const ready = items
+        .filter(({ metadata }) => metadata.name.startsWith("first-"))
+        .flatMap(({ endpoints }) => endpoints ?? [])
+        .filter(({ conditions }) => conditions.ready);
+      return ready.length === count * firstAddresses.length;
+    };
+    await eventually(`${count} Pods are ready`, areListed, patienceMs, 2_000);
   }
 
   async #untilReady(): Promise<void> {

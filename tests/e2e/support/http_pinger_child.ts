@@ -17,6 +17,8 @@ export interface Pinged {
   readonly longestGapMs: number;
   /** When the last request began that failed or was cut, epoch ms. */
   readonly lastLostAt?: number;
+  /** From the start of the first request that failed or was cut to the start of the last. */
+  readonly lossSpanMs: number;
 }
 
 const everyMs = Number(process.argv[3]);
@@ -26,8 +28,8 @@ if (import.meta.main) await main(process.argv[2] ?? "");
 
 async function main(host: string): Promise<void> {
   const answeredAt: number[] = [];
+  const lostAt: number[] = [];
   const lost = { failed: 0, cut: 0 };
-  let lastLostAt: number | undefined;
   let isEnding = false;
   void (async () => {
     for await (const _ of Bun.stdin.stream());
@@ -41,7 +43,7 @@ async function main(host: string): Promise<void> {
         if (outcome === "answered") answeredAt.push(at);
         else if (answeredAt.length > 0) {
           lost[outcome]++;
-          lastLostAt = Math.max(lastLostAt ?? 0, performance.timeOrigin + at);
+          lostAt.push(at);
         }
       }),
     );
@@ -53,8 +55,9 @@ async function main(host: string): Promise<void> {
   const pinged: Pinged = {
     answered: answeredAt.length,
     ...lost,
-    lastLostAt,
+    lastLostAt: lostAt.length === 0 ? undefined : performance.timeOrigin + Math.max(...lostAt),
     longestGapMs: Math.round(Math.max(0, ...gaps)),
+    lossSpanMs: lostAt.length === 0 ? 0 : Math.round(Math.max(...lostAt) - Math.min(...lostAt)),
   };
   console.log(JSON.stringify(pinged));
 }
