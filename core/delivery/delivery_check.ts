@@ -249,10 +249,19 @@ function stateOf(all: readonly Entry[], failure: DeliveryFailure | undefined, no
     failure,
     failedServices: inTurns(failed, ({ check }) => check.owner)
       .slice(0, failedServicesMax)
-      .flatMap(({ hold }) => hold.failure ?? []),
+      .flatMap(({ hold: { failure }, check }) =>
+        failure && isKept(check, failed) ? { ...failure, isKept: true } : (failure ?? []),
+      ),
     unanswered: silent.filter(isKnown).map(listed),
     unchecked: silent.filter((entry) => !isKnown(entry)).map(listed),
   };
+}
+
+/** Anyone can use a sharing key, so a shared address moves only if it fails for each of its namespaces. */
+function isKept({ sharing }: ServiceCheck, failed: readonly Entry[]): boolean {
+  if (!sharing) return false;
+  const sharers = failed.filter(({ check }) => check.sharing?.group === sharing.group);
+  return new Set(sharers.map(({ check }) => check.owner)).size < sharing.namespaceCount;
 }
 
 function newEntry(check: ServiceCheck, since: SteadyMs): Entry {

@@ -343,6 +343,25 @@ describe("only the Services that fail are listed, and never the node", () => {
   });
 });
 
+test.each([
+  [/^a\/s0/, [true]],
+  [/^a\//, [true, true]],
+  [/^(a\/s0|c\/)/, [true, true]],
+  [/^(a\/s0|b\/)/, [undefined, undefined]],
+])("an address of two namespaces is kept unless both fail: %p", (pattern, kept) => {
+  const sharing = { group: "192.0.2.1", namespaceCount: 2 };
+  const elsewhere = many("c", 1, { sharing: { ...sharing, group: "192.0.2.2" } });
+  const node = working([
+    ...clusterIps,
+    ...many("a", 2, { sharing }),
+    ...many("b", 1, { sharing }),
+    ...elsewhere,
+  ]);
+  node.network = dropping(pattern);
+  node.run(20_000);
+  expect(node.state.failedServices.map(({ isKept }) => isKept)).toEqual(kept);
+});
+
 describe("nothing fails in an hour", () => {
   const [lost, half, most] = [chance(0.05), chance(0.5), chance(0.8)];
   test.each<[string, Partial<ServiceCheck>, Network, boolean]>([

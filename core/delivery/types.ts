@@ -69,6 +69,8 @@ export interface ServiceCheck {
   /** Who can make it fail: its namespace. A Service that can harm no other namespace is its own owner. */
   readonly owner: string;
   readonly address: string;
+  /** Set if Services of several namespaces have one announcer with this one. `group` is their first address. */
+  readonly sharing?: { readonly group: string; readonly namespaceCount: number };
   /** The address is the cluster IP of a Service that no tenant controls. */
   readonly isClusterIp: boolean;
   /** TCP; at least one. */
@@ -104,6 +106,8 @@ export interface DeliveryFailure {
   readonly by: string;
   /** The node that passed. */
   readonly reference: string;
+  /** The address stays, because another namespace shares it and has no Service that fails. */
+  readonly isKept?: true;
 }
 
 /** A Service that answers neither through this node nor through the references. */

@@ -1,6 +1,6 @@
 import type { BgpAnnouncement, RouteChange } from "#core/bgp/routes/mod.ts";
 import { announceBgp, NodeRoutes } from "#core/bgp/routes/mod.ts";
-import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
+import type { AddressGroup, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import {
   AddressGroups,
   AllocatedAddresses,
@@ -198,6 +198,10 @@ export class Announcements {
 
   addressesOf(key: string): readonly string[] {
     return this.#groups.addressesOf(key);
+  }
+
+  groupOf(key: string): AddressGroup | undefined {
+    return this.#groups.groupOf(key);
   }
 
   holdersOf(address: string): ReadonlySet<string> {

@@ -18,7 +18,7 @@ import type { Announcements } from "../announcements.ts";
 import type { SpeakerAction } from "../events.ts";
 import { type CheckingNodes, checksOf, isCheckable } from "./check_paths.ts";
 import type { RouterPaths } from "./router_paths.ts";
-import { DeliverySample } from "./sample.ts";
+import { DeliverySample, namespaceOf } from "./sample.ts";
 import { chooseStandIn } from "./stand_in_choice.ts";
 
 /** Nodes that one update looks at, so that its cost does not grow with the cluster. */
@@ -104,6 +104,12 @@ export class Delivery {
     const failed = this.state?.failedServices.filter((each) => each.service === service) ?? [];
     if (failed.some(({ serviceAddress }) => !this.services.addressesOf(service).includes(serviceAddress)))
       this.#gapMs = 0;
+    // Nor may a failure move the address of a namespace that has just begun to share it.
+    const sharers = this.state?.failedServices.length ? this.services.groupOf(service)?.services : undefined;
+    const isMoving = this.state?.failedServices.some(
+      (each) => !each.isKept && sharers?.includes(each.service),
+    );
+    if (isMoving && this.#sharingOf(service)) this.#gapMs = 0;
   }
 
   /** Sessions have changed, or the routes that they were sent. */
@@ -120,6 +126,12 @@ export class Delivery {
     for (const failure of after ? [] : state.failedServices) {
       if (known.has(failure.service)) continue;
       known.add(failure.service);
+      if (failure.isKept) {
+        // The address moves if these fail too.
+        for (const sharer of this.services.groupOf(failure.service)?.services ?? [])
+          this.#sample.prefer(sharer);
+        this.#gapMs = Math.min(this.#gapMs, updateGapMs);
+      }
       const { address, port, reference } = failure;
       const why = reason("delivery.service-failed", { address, port, reference, nodes: this.node });
       this.#report("a Service fails the delivery check through this node", failure, why);
@@ -145,7 +157,13 @@ export class Delivery {
       failingNodes: this.#all.flatMap(({ name, hasSpeaker, facts }) =>
         name !== this.node && hasSpeaker && facts?.failsCheck ? name : [],
       ),
-      failedServices: failedServices.map(({ serviceAddress: _, ...tried }) => tried),
+      failedServices: failedServices.map(({ service, address, port, by, reference }) => ({
+        service,
+        address,
+        port,
+        by,
+        reference,
+      })),
       unanswered: unanswered.filter(isOfTenant),
       unchecked: unchecked.filter(isOfTenant),
       notForwarded: [...notForwarded],
@@ -189,7 +207,8 @@ export class Delivery {
         ({ service }) => !silent.has(service),
       );
       // Cluster IPs may never answer, and a tenant may delete its Services.
-      const both = inTurns(checks, ({ isClusterIp }) => String(isClusterIp));
+      const fair = inTurns(checks, ({ owner }) => owner);
+      const both = inTurns(fair, ({ isClusterIp }) => String(isClusterIp));
       return both.flatMap(({ askers }) => askers.map(({ target }) => target));
     };
     const { own, others } = nodes;
@@ -220,6 +239,12 @@ export class Delivery {
     return `${externalTrafficPolicy} ${[...new Set(ingress.map((address) => address.includes(":")))]}`;
   }
 
+  #sharingOf(service: string): ServiceCheck["sharing"] {
+    const { firstAddress: group = "", services = [] } = this.services.groupOf(service) ?? {};
+    const namespaceCount = new Set(services.map(namespaceOf)).size;
+    return namespaceCount > 1 ? { group, namespaceCount } : undefined;
+  }
+
   #checks(nodes: CheckingNodes): ServiceCheck[] {
     const sample = this.#sample;
     return [...this.#clusterIps, ...sample.revisions].flatMap(([service, revision]) => {
@@ -229,7 +254,8 @@ export class Delivery {
       const addresses = isClusterIp
         ? view.clusterIPs.filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
         : this.services.addressesOf(service);
-      const owner = isClusterIp ? service : sample.ownerOf(service);
+      const sharing = isClusterIp ? undefined : this.#sharingOf(service);
+      const owner = isClusterIp ? service : sharing ? namespaceOf(service) : sample.ownerOf(service);
       const pool = isClusterIp || this.routers?.isEmpty ? undefined : this.services.announced(service)?.pool;
       return checksOf({ view, endpoints }, addresses, nodes).map((check) => {
         const paths = [...check.askers, ...check.references];
@@ -239,7 +265,15 @@ export class Delivery {
         );
         const routers =
           pool === undefined ? [] : (this.routers?.of(service, pool, check.address, nodes) ?? []);
-        return { ...check, service, owner, isClusterIp, revision, ...(routers.length > 0 && { routers }) };
+        return {
+          ...check,
+          service,
+          owner,
+          isClusterIp,
+          revision,
+          ...(sharing && { sharing }),
+          ...(routers.length > 0 && { routers }),
+        };
       });
     });
   }

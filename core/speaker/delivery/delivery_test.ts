@@ -249,6 +249,27 @@ describe("the sample", () => {
     expect(speaker.standIn()?.targets).toHaveLength(2);
   });
 
+  test("names the namespaces that have one announcer, also through the other family of a Service", () => {
+    const { start, last, service } = cluster();
+    const tenant = (number, ingress) => service(number, { namespace: "tenant", ingress });
+    start(...service(1), ...tenant(2, ["10.0.0.1", "10.0.0.2"]), ...tenant(3, ["10.0.0.2"]), ...service(4));
+    const sharing = { group: "10.0.0.1", namespaceCount: 2 };
+    const found = last("check-delivery").checks.map((check) => [check.service, check.sharing]);
+    expect(Object.fromEntries(found)).toEqual({
+      "default/s1": sharing,
+      "tenant/s2": sharing,
+      "tenant/s3": sharing,
+    });
+  });
+
+  test("gives a stand-in targets of several namespaces, so that one cannot end it", () => {
+    const { speaker, start, play, service, announce } = cluster();
+    start(...[2, 3, 4].flatMap((number) => service(number, { namespace: "tenant" })));
+    play(...service(1), passed);
+    announce();
+    expect(speaker.standIn().targets.map(({ address }) => address)).toContain("10.0.0.1");
+  });
+
   test("says which Services have all their Pods on this node", () => {
     const { start, last, service } = cluster();
     start(...service(1, {}, ["node1"]), ...service(2, {}, ["node1", "node2"]));

@@ -119,6 +119,6 @@ export class DeliverySample {
   }
 }
 
-function namespaceOf(service: string): string {
+export function namespaceOf(service: string): string {
   return service.slice(0, service.indexOf("/"));
 }

@@ -44,7 +44,7 @@ export const announcementsKo = {
   "announce.service-not-delivered":
     "{node} 노드를 거치면 이 서비스가 전달 점검에 응답하지 않습니다. 다른 노드가 우선합니다",
   "delivery.service-failed":
-    '{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스만 옮깁니다. 네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
+    '{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이면 옮기지 않습니다. 네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
   "pods.on-dead-node":
     "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있고, {by} 노드가 그 파드로 요청을 보냅니다. 노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙이세요. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다",
   "pods.all-on-dead-node":

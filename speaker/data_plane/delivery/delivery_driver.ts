@@ -88,7 +88,8 @@ export class DeliveryDriver implements Timed {
     this.#reported = state;
     if (!state || Bun.deepEquals(state, before)) return;
     // The facts first: the main thread decides when it has the state.
-    const failingAddresses = [...new Set(state.failedServices.map(({ serviceAddress }) => serviceAddress))];
+    const moving = state.failedServices.filter(({ isKept }) => !isKept);
+    const failingAddresses = [...new Set(moving.map(({ serviceAddress }) => serviceAddress))];
     this.dependencies.facts.set({ failsCheck: state.failure ? true : undefined, failingAddresses }, now);
     this.dependencies.report({ type: "delivery", state });
   }

@@ -85,6 +85,14 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "hasSpeaker && (failsCheck || failingAddresses)",
     replace: "false",
   },
+  /** One namespace's failure moves an address that another shares. */
+  "moving-sharer": {
+    breaks: "moves-alone",
+    seed: 6,
+    file: "core/delivery/delivery_check.ts",
+    find: "if (!sharing) return false;",
+    replace: "return false;",
+  },
   /** One Service is enough to make a node fail. */
   "condemning-service": {
     breaks: "moves-alone",

@@ -1,5 +1,5 @@
 import { Dice, randomFrom } from "../random.ts";
-import { type Annotating, annotatings } from "./world/annotations.ts";
+import { type Annotating, annotatings, withAnnotations } from "./world/annotations.ts";
 import { apiFaultKinds } from "./world/api.ts";
 import { type Change, invalidObjects, poolStems, routers, type Settings, tenants } from "./world/changes.ts";
 import type { Fault } from "./world/faults.ts";
@@ -159,8 +159,15 @@ class Author {
     return [
       ...pools.map((name): Change => ({ set: "pool", name, to: { first: 1, last: 5 } })),
       ...this.setup().filter(({ set }) => set === "l2" || set === "bgp" || set === "peer"),
-      ...tenantServices.flatMap((name) => [this.#endpoints(name), this.#service(name)]),
+      ...tenantServices.flatMap((name) => [this.#endpoints(name), this.#tenantService(name)]),
     ];
+  }
+
+  /** Half of them can share an address with any other. */
+  #tenantService(name: string): Change {
+    const sharer = { sharingKey: "shared", isLocal: false, port: 8_000 + tenantServices.indexOf(name) };
+    const to = { ...this.#service(name).to, ...(this.dice.chance(0.5) && sharer) };
+    return { set: "service", name, to: withAnnotations(to, this.dice) };
   }
 
   flowSetup(servesFromAll: boolean): Change[] {

@@ -1,4 +1,5 @@
 import type { Action } from "../scenario.ts";
+import { namespaceOf } from "../world/changes.ts";
 import type { World } from "../world/world.ts";
 import type { Addresses } from "./addresses.ts";
 import type { Announcers } from "./announcers.ts";
@@ -7,7 +8,7 @@ import type { Announcers } from "./announcers.ts";
 const foundWithinMs = 15_000;
 
 /**
- * docs/delivery.md: a Service that fails alone moves alone. Watches an episode in which Services answer through some
+ * docs/delivery.md: a Service that fails moves no address of a namespace without a failure. Watches an episode in which Services answer through some
  * nodes only, and at most one node stops delivering. Returns the function that ends the watch.
  */
 export function watchTenants(
@@ -30,7 +31,15 @@ export function watchTenants(
     return new Set([...group].flatMap((each) => addresses.holdersOf(each)));
   };
   const faultsOf = (address: string) => faults.filter(({ service }) => sharersOf(address).has(service));
-  const untouched = addresses.all().filter((address) => faultsOf(address).length === 0);
+  const isChecked = (service: string) =>
+    operator.wanted.service.get(service)?.more?.["metallb.io/delivery-check"] !== "false";
+  const mayMove = (address: string) => {
+    const failing = faultsOf(address).flatMap(({ service }) =>
+      isChecked(service) ? namespaceOf(service) : [],
+    );
+    return [...sharersOf(address)].every((service) => failing.includes(namespaceOf(service)));
+  };
+  const untouched = addresses.all().filter((address) => !mayMove(address));
   const placeOf = (address: string) => {
     const routing = nodes.filter((node) =>
       routers.some((router) =>
@@ -43,7 +52,7 @@ export function watchTenants(
     return `answered by [${layer2}] and routed by [${bgp}]`;
   };
   const before = new Map(untouched.map((address) => [address, placeOf(address)]));
-  announcers.protectedAddresses = new Set(untouched);
+  announcers.protectedAddresses = new Set(untouched.filter((address) => faultsOf(address).length === 0));
 
   const timer = setInterval(() => {
     if (ofNodes.length > 0) return;
@@ -54,7 +63,7 @@ export function watchTenants(
     for (const address of nodes.length === 3 ? addresses.all() : []) {
       const [only, second] = faultsOf(address);
       const lastedMs = scheduler.nowMs - startedAtMs - (only?.atMs ?? 0);
-      if (!only || second || lastedMs < foundWithinMs || lastedMs > only.forMs) continue;
+      if (!only || second || !mayMove(address) || lastedMs < foundWithinMs || lastedMs > only.forMs) continue;
       const [announcer] = announcers.client.answered(address);
       const isOffered = (node: string) =>
         operator.wanted.l2

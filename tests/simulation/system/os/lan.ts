@@ -81,7 +81,7 @@ export class Lan {
   readonly firewalls = new Set<{ readonly udpPort: number; readonly isCut: Cut }>();
   readonly noises = new Set<Noise>();
   /** Addresses that answer through these nodes only. */
-  readonly filters = new Set<{ isAbout(address: string): boolean; nodes: readonly string[] }>();
+  readonly filters = new Set<{ isAbout(address: string, port: number): boolean; nodes: readonly string[] }>();
   /** Above 0: the switch drops ARP and NDP that give an address another MAC than the port's. */
   inspections = 0;
   /** Sees every ARP and NDP frame that a host sends. */
@@ -152,7 +152,8 @@ export class Lan {
     const to = this.hostAt(macToBytes(sent.destinationMac), 0);
     if (!to?.isDelivering || sent.flags === tcpFlag.reset) return;
     const address = formatAddress(addressFromBytes(sent.destination));
-    for (const { isAbout, nodes } of this.filters) if (isAbout(address) && !nodes.includes(to.name)) return;
+    for (const { isAbout, nodes } of this.filters)
+      if (isAbout(address, sent.destinationPort) && !nodes.includes(to.name)) return;
     const isSyn = sent.flags === tcpFlag.syn;
     const reply = encodeSegment({
       ...{ sourceMac: to.mac, source: sent.destination, sourcePort: sent.destinationPort },

@@ -1,6 +1,7 @@
 /** Every annotation that a user can write, with a value for the simulated cluster. A new row of the table is drawn too. */
 import { annotationsOfKind } from "#core/config/mod.ts";
-import { poolStems, routers } from "./changes.ts";
+import type { Dice } from "../../random.ts";
+import { poolStems, routers, type Settings } from "./changes.ts";
 
 export interface Annotating {
   readonly kind: string;
@@ -42,3 +43,24 @@ export const annotatings: readonly Annotating[] = [...annotationsOfKind].flatMap
           return { kind, annotation, value };
         }),
 );
+
+/** The invariants know what these do to a Service's addresses, so they are fields of its settings. */
+const fields: Readonly<Record<string, (value: string) => Partial<Settings["service"]>>> = {
+  "metallb.io/address-pool": (pool) => ({ pool }),
+  "metallb.io/loadBalancerIPs": (address) => ({ address }),
+  "metallb.io/allow-shared-ip": (sharingKey) => ({ sharingKey }),
+  "metallb.io/addresses": (count) => ({ count: Number(count) }),
+};
+
+/** A Service with any of the annotations that a tenant can write. */
+export function withAnnotations(service: Settings["service"], dice: Dice): Settings["service"] {
+  const drawn = dice.some(
+    annotatings.filter(({ kind }) => kind === "Service"),
+    0.15,
+  );
+  const annotated = { ...service, more: {} };
+  for (const { annotation, value } of drawn)
+    if (fields[annotation]) Object.assign(annotated, fields[annotation](value));
+    else annotated.more[annotation] = value;
+  return annotated.sharingKey ? { ...annotated, count: undefined } : annotated;
+}

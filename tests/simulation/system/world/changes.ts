@@ -42,6 +42,8 @@ export interface Settings {
     address?: string;
     /** Addresses of each family. */
     count?: number;
+    /** Further annotations, by their full names. */
+    more?: Record<string, string>;
   };
   endpoints: { nodes: string[] };
   node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
@@ -84,17 +86,20 @@ export function poolAddresses(name: string, { first, last }: Settings["pool"]): 
 }
 
 export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings[K]) => KubeObject } = {
-  service: (name, { families, port, isClusterIP, isLocal, sharingKey, pool, address, count }) => ({
+  service: (name, { families, port, isClusterIP, isLocal, sharingKey, pool, address, count, more }) => ({
     apiVersion: "v1",
     kind: "Service",
     metadata: {
       ...{ name, namespace: namespaceOf(name) },
-      annotations: annotations({
-        "allow-shared-ip": sharingKey,
-        "address-pool": pool,
-        loadBalancerIPs: address,
-        addresses: count?.toString(),
-      }),
+      annotations: {
+        ...more,
+        ...annotations({
+          "allow-shared-ip": sharingKey,
+          "address-pool": pool,
+          loadBalancerIPs: address,
+          addresses: count?.toString(),
+        }),
+      },
     },
     spec: {
       ...{ selector: { app: name }, ports: [{ port, protocol: "TCP" }], ipFamilies: families },

@@ -129,9 +129,10 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   },
   async "answers-through"({ api, lan, operator }, { service, nodes }, last) {
     if (!operator.wanted.service.has(service)) return;
-    const { status } = await api.server.client.get(resources.services, service, namespaceOf(service));
+    const { spec, status } = await api.server.client.get(resources.services, service, namespaceOf(service));
     const filter = {
-      isAbout: (address) => status.loadBalancer.ingress?.some(({ ip }) => ip === address),
+      isAbout: (address, port) =>
+        port === spec.ports[0].port && status.loadBalancer.ingress?.some(({ ip }) => ip === address),
       nodes,
     };
     lan.filters.add(filter);
