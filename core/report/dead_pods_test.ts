@@ -110,5 +110,7 @@ test.each([
   const { state } = running(services, { netAdmin });
   const prediction = new Prediction(state, state.after(eventOfNode(state, "node3", event)));
   while (prediction.step());
-  expect(prediction.nodeOutcome("node3").losses.map(({ percent }) => percent)).toEqual(percents);
+  const { losses, withoutPods } = prediction.nodeOutcome("node3");
+  expect(losses.map(({ percent }) => percent)).toEqual(percents);
+  expect(withoutPods).toBe(event === "fails" ? 1 : 0);
 });

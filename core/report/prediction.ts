@@ -17,7 +17,7 @@ import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove } from "./connections.ts";
-import { lossOf } from "./dead_pods.ts";
+import { lossOf, nodesWithAllPods } from "./dead_pods.ts";
 import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
@@ -199,6 +199,9 @@ export class Prediction {
       })
       .sort((a, b) => b.percent - a.percent);
     return {
+      withoutPods: this.#compared.filter(({ service }) =>
+        nodesWithAllPods(this.after, service)?.includes(node),
+      ).length,
       losing: losses.length,
       losses: losses.slice(0, servicesShown),
       map: this.map(),

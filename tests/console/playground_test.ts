@@ -109,7 +109,10 @@ describe("predictions in the console", () => {
     const answer = await console.app.request("http://console/api/v1/speakers/node1/failure", {
       headers: headers(),
     });
-    expect(await answer.json()).toEqual({ losing: 1, losses: [{ service: "default/s1", percent: 33 }] });
+    expect(await answer.json()).toMatchObject({
+      losing: 1,
+      losses: [{ service: "default/s1", percent: 33 }],
+    });
     expect(await get("/?node=node1&if=fails")).toContain(t("whatIf.losing", { count: 1, percent: 33 }));
   });
 

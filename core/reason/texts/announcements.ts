@@ -44,7 +44,7 @@ export const announcementsTexts = {
   "delivery.service-failed":
     'SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves, and not even it while a namespace that works shares its address. Check its network policies and the firewall of its endpoints. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
   "pods.on-dead-node":
-    "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and {by} sends requests to them. If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy; externalTrafficPolicy: Local always does",
+    "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and get requests through {by}. If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy; externalTrafficPolicy: Local always does",
   "pods.all-on-dead-node":
     "all ready Pods are on {nodes}, which answers nothing. If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute, so that they start elsewhere. Run Pods on several nodes",
   "pods.avoided":

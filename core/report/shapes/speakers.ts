@@ -64,6 +64,10 @@ export const speakerColumns: readonly Column<SpeakerRow>[] = [
 export const nodeFailureSchema = about(
   "What the failure of a node would cost until Kubernetes gives it up",
   v.object({
+    withoutPods: about(
+      "The number of Services with the policy Cluster that would have no ready Pod left",
+      count,
+    ),
     losing: about("The number of Services that would send some requests to its Pods", count),
     losses: about(
       "The 50 that would lose most, each with the share of its new connections that would fail",

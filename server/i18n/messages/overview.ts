@@ -125,6 +125,8 @@ export const en = {
     "{count} Service would lose its last BGP route|{count} Services would lose their last BGP route",
   "whatIf.losing":
     "{count} Service would lose up to {percent}% of its new connections|{count} Services would lose up to {percent}% of their new connections",
+  "whatIf.withoutPods":
+    "{count} Service would have no ready Pod left|{count} Services would have no ready Pod left",
   "whatIf.losing.title": "What each Service loses",
   "whatIf.losing.column": "New connections that fail",
   "whatIf.losing.why":
@@ -253,6 +255,7 @@ export const ko: Record<keyof typeof en, string> = {
   "whatIf.bgp": "서비스 {count}개는 다른 노드의 BGP 경로로 계속 연결됩니다",
   "whatIf.bgpLost": "서비스 {count}개가 마지막 BGP 경로를 잃습니다",
   "whatIf.losing": "서비스 {count}개에서 새 연결의 최대 {percent}%가 실패합니다",
+  "whatIf.withoutPods": "서비스 {count}개에 준비된 파드가 남지 않습니다",
   "whatIf.losing.title": "서비스별 실패 비율",
   "whatIf.losing.column": "실패하는 새 연결",
   "whatIf.losing.why":

@@ -83,7 +83,7 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
 }
 
 function verdicts(
-  { total, takenBy, staying, bgp, shares = [], losing, losses }: NodeOutcome,
+  { total, takenBy, staying, bgp, shares = [], withoutPods, losing, losses }: NodeOutcome,
   { t }: Words,
 ): [Tone, string][] {
   const moved = takenBy.reduce((sum, { addresses }) => sum + addresses, 0);
@@ -94,6 +94,7 @@ function verdicts(
   const all: [Tone, number, string][] = [
     ["critical", total - moved, t("whatIf.lost", { count: total - moved })],
     ["critical", bgp.lost, t("whatIf.bgpLost", { count: bgp.lost })],
+    ["critical", withoutPods, t("whatIf.withoutPods", { count: withoutPods })],
     ["warning", losing, t("whatIf.losing", { count: losing, percent: losses[0]?.percent ?? 0 })],
     ["warning", staying, t("whatIf.staying", { count: staying })],
     ["idle", shares.length, t("whatIf.shares", { count: shares.length })],
