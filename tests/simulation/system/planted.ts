@@ -88,7 +88,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   /** One namespace's failure moves an address that another shares. */
   "moving-sharer": {
     breaks: "moves-alone",
-    seed: 6,
+    seed: 36,
     file: "core/delivery/delivery_check.ts",
     find: "if (!sharing) return false;",
     replace: "return false;",
