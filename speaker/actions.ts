@@ -46,6 +46,7 @@ const handlers: {
   "set-backups": toDataPlane,
   "set-ring": toDataPlane,
   "set-gone": toDataPlane,
+  answered: toDataPlane,
   "set-bfd-sessions": toDataPlane,
   "check-delivery": toDataPlane,
   "ask-in-advance": toDataPlane,
@@ -72,6 +73,7 @@ const handlers: {
   "declare-dead": ({ node }, { gossip }) => gossip?.declareDead(node),
   "confirm-alive": ({ node }, { gossip }) => gossip?.confirmAlive(node),
   "ask-node": (action, { askNode }) => askNode(action),
+  "ask-member": ({ node }, { gossip }) => gossip?.askMember(node),
 
   "run-dhcp": ({ own, pools }, { dhcp }) => dhcp.set(own, pools),
   "check-serving": ({ checks }, { servingChecks }) => servingChecks.set(checks),

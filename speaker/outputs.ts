@@ -32,6 +32,7 @@ export function openOutputs(
   });
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));
   if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
+  gossip?.onAnswer((node) => dataPlane?.send({ do: "answered", node }));
 
   const bgpStatuses = openBgpStatuses({ ...api, options });
   const bgp = new BgpSpeaker({

@@ -88,6 +88,8 @@ export type DataPlaneAction =
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   /** All speakers that memberlist reports dead or left. */
   | { do: "set-gone"; nodes: string[] }
+  /** The speaker has answered an `ask-member`. */
+  | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
   /** The whole sample of the delivery check. */
@@ -113,7 +115,17 @@ export type DataPlaneEvent =
    */
   | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: WallMs }
   /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat. */
-  | { type: "member"; node: string; state: "alive" | "dead" | "left"; lastHeardAt: WallMs; at: WallMs }
+  | {
+      type: "member";
+      node: string;
+      state: "alive" | "dead" | "left";
+      lastHeardAt: WallMs;
+      at: WallMs;
+      /** It is dead only for the ring, and has just answered on memberlist's port. Nothing was taken over. */
+      isAnswering?: true;
+    }
+  /** This speaker's heartbeats are missing: ask it on memberlist's port. */
+  | { type: "ask-member"; node: string }
   /** All that this speaker watches and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
   /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */

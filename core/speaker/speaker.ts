@@ -315,6 +315,7 @@ export class Speaker {
 
     pods: (event, { wallMs }) => this.#setPods(event, wallMs),
     member: (event, now) => this.#setRingMember(event, now),
+    "ask-member": ({ node }) => this.#do({ do: "ask-member", node }),
     gossip: (event, now) => this.#setGossipMember(event, now),
     suspects: ({ nodes }) => this.#deadNodes.setSuspects(nodes),
     "node-answered": ({ node, target }, { steadyMs }) => this.#deadNodes.answered(node, target, steadyMs),
@@ -587,7 +588,13 @@ export class Speaker {
     );
   }
 
-  #setRingMember({ node, state, lastHeardAt, at }: EventOf<"member">, now: Moment): void {
+  #setRingMember({ node, state, lastHeardAt, at, isAnswering }: EventOf<"member">, now: Moment): void {
+    if (isAnswering) {
+      this.members.setOutsideRing(node, lastHeardAt, momentAt(at, now));
+      this.#leftRing(node);
+      this.#reviewMembers(now.steadyMs);
+      return;
+    }
     this.#log("info", memberMessages[state], { member: node, state });
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (this.members.updateFromRing(node, state, lastHeardAt, momentAt(at, now)))
@@ -623,12 +630,14 @@ export class Speaker {
 
   #reviewMembers(steadyMs: SteadyMs): void {
     this.#deadNodes.membersChanged();
-    for (const node of this.members.review(steadyMs)) {
-      this.#log("warn", "speaker is alive, but its heartbeats do not arrive", { member: node });
-      this.layer2.speakerBack(node);
-      this.#outdated.add("nodes").add("announcements");
-    }
+    for (const node of this.members.review(steadyMs)) this.#leftRing(node);
     this.#do(this.#probeRate(), { do: "publish" });
+  }
+
+  #leftRing(node: string): void {
+    this.#log("warn", "speaker is alive, but its heartbeats do not arrive", { member: node });
+    this.layer2.speakerBack(node);
+    this.#outdated.add("nodes").add("announcements");
   }
 
   /** A ring that misses heartbeats may need memberlist's verdict. */

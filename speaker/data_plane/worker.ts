@@ -132,6 +132,7 @@ const handlers: {
   },
   "set-ring": ({ peers }, now) => ring.setPeers(peers, now),
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
+  answered: ({ node }, now) => ring.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
   "check-delivery": ({ checks }, now) => delivery.setSample(checks, now),
   "ask-in-advance": ({ standIn }, now) => standIns.askInAdvance(standIn, now),

@@ -45,6 +45,7 @@ export class Gossip {
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
+  #answered: ((node: string) => void) | undefined;
   #proveAlive: (() => Promise<void>) | undefined;
   /** Set during a pause: the datagrams that have arrived since it began. */
   #unread: { bytes: Uint8Array; from: Endpoint }[] | undefined;
@@ -118,6 +119,15 @@ export class Gossip {
   /** The ring of watchers receives its heartbeats: a suspicion is delayed, and the node is asked to refute it. */
   confirmAlive(node: string): void {
     if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, this.#now()));
+  }
+
+  /** See {@link Memberlist.ask}. */
+  askMember(node: string): void {
+    if (this.#phase === "listening") this.#do(this.#machine.ask(node));
+  }
+
+  onAnswer(listener: (node: string) => void): void {
+    this.#answered = listener;
   }
 
   /**
@@ -278,6 +288,9 @@ export class Gossip {
         this.#counters.refutations++;
         this.#options.log.debug("memberlist: denied to be dead or suspect", { accuser: action.accuser });
         void this.#pauseUntilProven();
+        return;
+      case "answered":
+        this.#answered?.(action.node);
         return;
       case "exchanged":
         this.#complaints.settled(action.with.address);

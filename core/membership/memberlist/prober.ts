@@ -148,6 +148,11 @@ export class Prober {
     this.#host.send(to, this.#ping(seqNo, request.node));
   }
 
+  /** A ping whose ack belongs to no probe. */
+  unawaitedPing(node: string): Ping {
+    return this.#ping(this.#nextSeqNo(), node);
+  }
+
   #begin(now: SteadyMs): void {
     const { settings, self, nodes } = this.#host;
     // Dead members are forgotten at the end of a round, which must not take longer.

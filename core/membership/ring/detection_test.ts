@@ -288,3 +288,39 @@ test("a suspect that is no longer listed is forgotten without a verdict", () => 
   };
   expect(digestAfter(400)).toBe(digestAfter(0));
 });
+
+describe("a silent member that is asked on memberlist's port", () => {
+  /** node2 is silent from 1,000 ms on, and found dead at 1,650 ms. */
+  function answeringAt(atMs: number): TestRing {
+    const own = afterSilence(atMs - 1_000);
+    own.ring.answered("node2", own.now);
+    own.run(1_690 - atMs, own.without("node2"));
+    return own;
+  }
+
+  test("is asked from its second missing heartbeat on, and not for ever if no verdict follows", () => {
+    const asked = afterSilence(5_000, 5, "silent").actionsOf("ask-member");
+    expect(new Set(asked.map(({ node }) => node))).toEqual(new Set(["node2"]));
+    expect([asked.at(0)?.at, asked.at(-1)?.at]).toEqual([1_200, 2_900]);
+  });
+
+  test("gets the verdict at the same time if it answers; the verdict says so, and counts as no failure", () => {
+    const own = answeringAt(1_600);
+    expect(own.actionsOf("member")).toMatchObject([{ state: "dead", at: 1_650, isAnswering: true }]);
+    expect(own.sent("verdict", "node3")).toMatchObject([{ standings: [{ isAnswering: true }] }]);
+    expect(own.member("node2")?.flaps).toBe(0);
+  });
+
+  test("has failed if its last answer is old", () => {
+    const own = answeringAt(1_400);
+    expect(own.actionsOf("member").map(({ isAnswering }) => isAnswering)).toEqual([undefined]);
+    expect(own.member("node2")?.flaps).toBe(1);
+  });
+
+  test("is answering also if the verdict comes from a speaker that does not ask", () => {
+    const own = afterSilence(300);
+    own.ring.answered("node2", own.now);
+    own.receive("node3", verdictOf(reportOf("node2", { state: "dead" })));
+    expect(own.actionsOf("member")).toMatchObject([{ state: "dead", isAnswering: true }]);
+  });
+});

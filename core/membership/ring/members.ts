@@ -92,6 +92,8 @@ export class Member {
   isGoneForMemberlist = false;
   /** When another watcher last vouched for it. */
   vouchedAt: SteadyMs = -Infinity;
+  /** Until when its last answer on memberlist's port counts. It is no sign of life in the ring, and delays no verdict. */
+  answersUntil: SteadyMs = -Infinity;
   /** The members to notify first when it is found dead. */
   backups: readonly NodeId[] = [];
   lostAt: readonly SteadyMs[] = [];
@@ -131,6 +133,11 @@ export class Member {
   /** The run that our datagrams to it are addressed to. */
   get receiverBoot(): Boot {
     return this.freshBoot || this.standing?.boot || this.newRun?.boot || 0;
+  }
+
+  /** An answer may come from a new run, which has no addresses yet. */
+  isAnswering(now: SteadyMs): boolean {
+    return now < this.answersUntil && !this.newRun;
   }
 
   get lastSignAt(): SteadyMs {

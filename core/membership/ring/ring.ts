@@ -200,6 +200,13 @@ export class Ring {
     return this.#done(now);
   }
 
+  /** The answer to `ask-member`. */
+  answered(node: string, now: SteadyMs): void {
+    const { roster, timing } = this.#context;
+    const member = roster.get(node);
+    if (member) member.answersUntil = now + timing.answerValidMs;
+  }
+
   /** Handles an authenticated datagram. One from a node that is not listed is ignored. */
   receive(datagram: Datagram, now: SteadyMs): RingAction[] {
     this.#receiver.take(datagram, now);

@@ -104,14 +104,21 @@ export class Standings {
   set(member: Member, standing: Standing, now: SteadyMs, silentMs = 0): void {
     const { state: before, boot } = member.standing ?? {};
     this.#roster.setStanding(member, standing);
-    const { state } = standing;
+    const { state, isAnswering } = standing;
     // The member that reports a return or a restart received something from it lately.
     if (state === "alive" && (before !== state || boot !== standing.boot)) member.vouchedAt = now;
     if (before === state) return;
-    if (before === "alive" && state === "dead") member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
+    if (before === "alive" && state === "dead" && !isAnswering)
+      member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
     if (before === "dead" && state === "alive") this.#welcome(member, now);
     const { node, facts } = member;
-    this.#post.put({ type: "member", node, state, lastHeardAt: now - silentMs });
+    this.#post.put({
+      type: "member",
+      node,
+      state,
+      lastHeardAt: now - silentMs,
+      ...(isAnswering && { isAnswering }),
+    });
     // The user of the ring may have dropped the facts with the lost member, and the member does not send them again.
     if (state === "alive" && facts?.boot === standing.boot)
       this.#post.put({ type: "facts", node, facts: facts.bytes });
@@ -130,7 +137,9 @@ export class Standings {
     // A new run is trusted because of its heartbeats, or because members that received those report it; never because
     // of its own report.
     if (member === from && boot !== member.standing?.boot) return false;
-    const standing = { boot, incarnation, state };
+    // The one that found it dead may be of 0.3.0, or may have missed the answer.
+    const isAnswering = state === "dead" && (report.isAnswering || member.isAnswering(now));
+    const standing: Standing = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
     const isDeathOfLiving = state === "dead" && member.isAlive && member.standing?.boot === boot;
     const isHeard = now - member.heardAt < 2 * this.#timing.intervalMs;
     if (isDeathOfLiving && (isHeard || channel === "comparison")) {
@@ -215,32 +224,39 @@ export class Verdicts {
   publish(findings: readonly Finding[], now: SteadyMs): void {
     if (findings.length === 0) return;
     const { standings, news, log, self } = this.#context;
-    const reports = findings.flatMap((finding) => this.#deathReports(finding));
-    this.#notifyBackups(findings);
+    const reports = findings.flatMap((finding) => this.#deathReports(finding, now));
+    this.#notifyBackups(findings, now);
     for (const { member, accusers, hasWitness, silentMs } of findings) {
       const { standing, node, watch } = member;
       assert(
         watch.suspicion && watch.suspicion.verdictAt <= now,
         "a verdict follows an accusation and the last probes",
       );
-      if (standing) standings.set(member, { ...standing, state: "dead" }, now, silentMs);
+      if (standing) standings.set(member, deathOf(member, standing, now), now, silentMs);
       log.note({ at: now, node, by: self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
     }
     news.spread(reports);
   }
 
-  #notifyBackups(findings: readonly Finding[]): void {
+  #notifyBackups(findings: readonly Finding[], now: SteadyMs): void {
     const { roster, post } = this.#context;
     const fallen = new Set(findings.map(({ member }) => member));
     for (const finding of findings)
       for (const id of finding.member.backups) {
         const backup = roster.byId(id);
         if (backup?.isAlive && !fallen.has(backup))
-          post.send(backup, { kind: "verdict", arc: undefined, standings: this.#deathReports(finding) });
+          post.send(backup, { kind: "verdict", arc: undefined, standings: this.#deathReports(finding, now) });
       }
   }
 
-  #deathReports({ member: { id, standing, facts }, silentMs }: Finding): StandingReport[] {
-    return standing ? [{ ...standing, id, state: "dead", factsVersion: facts?.version ?? 0, silentMs }] : [];
+  #deathReports({ member, silentMs }: Finding, now: SteadyMs): StandingReport[] {
+    const { id, standing, facts } = member;
+    return standing
+      ? [{ ...deathOf(member, standing, now), id, factsVersion: facts?.version ?? 0, silentMs }]
+      : [];
   }
+}
+
+function deathOf(member: Member, standing: Standing, now: SteadyMs): Standing {
+  return { ...standing, state: "dead", ...(member.isAnswering(now) && { isAnswering: true }) };
 }

@@ -26,6 +26,11 @@ export interface Timing {
    */
   readonly settleMs: number;
   readonly witnessValidMs: number;
+  /** Between these times of silence a target is asked on memberlist's port. The end is for a verdict that lacks a witness. */
+  readonly askFromMs: number;
+  readonly askUntilMs: number;
+  /** How long its answer counts. If it fails within this time and before the verdict, memberlist has to find that. */
+  readonly answerValidMs: number;
 }
 
 export function timingOf(intervalMs: number): Timing {
@@ -41,6 +46,9 @@ export function timingOf(intervalMs: number): Timing {
     lateMs: intervalMs / 2,
     settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
     witnessValidMs: silenceMs,
+    askFromMs: 2 * intervalMs,
+    askUntilMs: 20 * intervalMs,
+    answerValidMs: 2.5 * intervalMs,
   };
 }
 

@@ -225,8 +225,12 @@ export class Watch {
 
   /** Probes the targets without a recent sign of life. */
   tick(now: SteadyMs): void {
-    for (const target of this.#targets)
-      if (now - target.lastSignAt >= this.#timing.probeMs) this.#probes.ask(target, now);
+    const { probeMs, askFromMs, askUntilMs } = this.#timing;
+    for (const target of this.#targets) {
+      if (now - target.lastSignAt >= probeMs) this.#probes.ask(target, now);
+      if (now - target.lastSignAt >= askFromMs && now - this.#silenceBegan(target) < askUntilMs)
+        this.#post.put({ type: "ask-member", node: target.node });
+    }
     this.reconsider();
   }
 

@@ -30,6 +30,8 @@ export interface Standing {
   readonly boot: Boot;
   readonly incarnation: number;
   readonly state: MemberState;
+  /** It is dead only for the ring: at the verdict it answered on memberlist's port. No part of the order, or of a digest. */
+  readonly isAnswering?: true;
 }
 
 /** A standing as it is sent to others. */
@@ -151,17 +153,22 @@ function readIds(reader: Reader): NodeId[] {
 
 const standingBytes = 27;
 
-/** Count u16, and for each: id 6 | boot 6 | incarnation 6 | facts version 6 | state u8, 0 alive | silent for, ms u16 */
+/**
+ * Count u16, and for each: id 6 | boot 6 | incarnation 6 | facts version 6 | state u8, 0 alive | silent for, ms u16.
+ * If one is answering, 6 bytes follow with a bit for each, the first in the lowest. Speakers of 0.3.0 ignore them.
+ */
 function writeStandings(writer: Writer, standings: readonly StandingReport[]): void {
   writer.u16(standings.length);
   for (const each of standings) {
     for (const value of [each.id, each.boot, each.incarnation, each.factsVersion]) writeU48(writer, value);
     writer.u8(stateOrder.indexOf(each.state)).u16(clamp(each.silentMs));
   }
+  const answering = standings.reduce((bits, { isAnswering }, at) => bits + (isAnswering ? 2 ** at : 0), 0);
+  if (answering > 0) writeU48(writer, answering);
 }
 
 function readStandings(reader: Reader): StandingReport[] {
-  return readList(reader, standingBytes, () => {
+  const standings = readList(reader, standingBytes, (): StandingReport => {
     const [id, boot, incarnation, factsVersion] = [
       readU48(reader),
       readU48(reader),
@@ -172,6 +179,10 @@ function readStandings(reader: Reader): StandingReport[] {
     if (!state) throw new BadFieldError();
     return { id, boot, incarnation, factsVersion, state, silentMs: reader.u16() };
   });
+  const answering = reader.remaining >= 6 ? readU48(reader) : 0;
+  return standings.map((each, at) =>
+    Math.floor(answering / 2 ** at) % 2 === 1 ? { ...each, isAnswering: true } : each,
+  );
 }
 
 /** A time in ms as u16. Longer times are cut to the maximum, which makes no difference to the receiver. */
@@ -385,8 +396,8 @@ export const datagramBytesMax = 1_400;
 /** Opaque bytes in facts or in a `data` message: what fits beside the longest name. */
 export const payloadBytesMax = 1_000;
 const bodyBytesMax = datagramBytesMax - proofBytes - headerBytesMax;
-/** Entries in one datagram, beside an arc and a flag. */
-export const standingsMax = Math.floor((bodyBytesMax - 15) / standingBytes);
+/** Entries in one datagram, beside an arc, a flag, their count and their bits. */
+export const standingsMax = Math.floor((bodyBytesMax - 21) / standingBytes);
 export const idsMax = Math.floor((bodyBytesMax - 2) / 6);
 
 const kindByCode = new Map(
@@ -470,6 +481,7 @@ export type RingAction =
       readonly node: string;
       readonly state: MemberState;
       readonly lastHeardAt: SteadyMs;
+      readonly isAnswering?: true;
     }
   /** A member published new facts. */
   | { readonly type: "facts"; readonly node: string; readonly facts: Uint8Array }
@@ -479,6 +491,8 @@ export type RingAction =
   | { readonly type: "flaps"; readonly count: number }
   /** Ask the default gateway whether this node's own link works, and answer with `Ring.witness()`. */
   | { readonly type: "ask-witness" }
+  /** Ask this silent member on memberlist's port, and pass an answer to `Ring.answered()`. */
+  | { readonly type: "ask-member"; readonly node: string }
   /** Sent once: every living member had the time to send something, or others vouched for it. */
   | { readonly type: "settled" };
 

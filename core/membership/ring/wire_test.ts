@@ -59,6 +59,9 @@ describe("encodeDatagram()", () => {
     expect(body({ kind: "verdict", arc: undefined, standings: [standing] })).toBe(
       `000000000001000000000000${report}`,
     );
+    expect(body({ kind: "verdict", arc: undefined, standings: [{ ...standing, isAnswering: true }] })).toBe(
+      `000000000001000000000000${report}000000000001`,
+    );
     expect(body({ kind: "standings", arc: { from: 0, to: 1 }, isReply: true, standings: [standing] })).toBe(
       `000000000000000000000001${"01"}${report}`,
     );

@@ -70,7 +70,7 @@ export interface MembersOptions {
  *
  * 1. The ring of watchers: it is seconds faster, and its heartbeats prove that the answering thread runs.
  * 2. memberlist: the only source for MetalLB's speakers, and for ours if the ring's port is blocked. A port that closes
- *    looks like a failure to the ring, but the speaker refutes its death in memberlist.
+ *    looks like a failure to the ring, but the speaker answers in memberlist: before the verdict, or by refuting it.
  * 3. Its Pod: a speaker that neither source knows is alive while its Pod is ready. Once all speakers had time to send a
  *    heartbeat and at least one was received, it is dead instead. If none was ever received, the Pods decide, so that
  *    not every node believes it is alone.
@@ -128,6 +128,12 @@ export class Members {
     this.#verdicts.set(node, { state, since, lastHeardAt });
     if (state !== "dead") this.#outsideRing.delete(node);
     return before === "dead" && this.get(node)?.state === "alive";
+  }
+
+  /** The ring found the node dead, but its speaker has just answered on memberlist's port. */
+  setOutsideRing(node: string, lastHeardAt: WallMs, since: Moment): void {
+    this.updateFromRing(node, "dead", lastHeardAt, since);
+    if (this.#gossip.has(node)) this.#outsideRing.add(node);
   }
 
   /** Applies memberlist's state of a member; returns the same as {@link updateFromRing}. */

@@ -102,8 +102,8 @@ export class StandInDriver implements Timed {
       }
       if (event.node !== this.#standIn?.request.node) return;
       if (event.state === "alive") this.#standIn.speakerBack(now);
-      // Too late: the backups have taken the addresses.
-      else if (!this.#standIn.isAccepted) this.end(now);
+      // Its speaker runs, or it is too late: the backups have taken the addresses.
+      else if (event.isAnswering || !this.#standIn.isAccepted) this.end(now);
       else if (event.state === "dead") this.#standIn.speakerFailed();
     }
   }

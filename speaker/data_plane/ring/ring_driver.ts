@@ -144,6 +144,11 @@ export class RingDriver implements Source, Timed {
     this.#carryOut(this.#ring.setGone(nodes, now), now);
   }
 
+  /** The speaker has answered on memberlist's port. */
+  answered(node: string, now: SteadyMs): void {
+    this.#ring.answered(node, now);
+  }
+
   /** Sets this node's own facts, at most 1,000 bytes. Unchanged facts have no effect. */
   setFacts(facts: Uint8Array, now: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
@@ -252,17 +257,19 @@ export class RingDriver implements Source, Timed {
   #carryOutOne(action: RingAction, now: SteadyMs): void {
     if (action.type === "send") this.#send(action.to, action.datagram, now);
     else if (action.type === "member") {
-      const { node, state } = action;
-      if (state !== "alive") for (const handler of this.#verdictHandlers) handler(node, state, now);
+      const { node, state, isAnswering } = action;
+      if (state !== "alive" && !isAnswering)
+        for (const handler of this.#verdictHandlers) handler(node, state, now);
       const at = this.#clock.now();
       const lastHeardAt = Math.round(at - (now - action.lastHeardAt));
-      this.#report({ type: "member", node, state, lastHeardAt, at });
+      this.#report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
     } else if (action.type === "facts")
       this.#report({ type: "facts", node: action.node, facts: action.facts });
     else if (action.type === "data")
       for (const handler of this.#messageHandlers) handler(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") for (const handler of this.#flapsHandlers) handler(action.count, now);
     else if (action.type === "ask-witness") this.#witness.ask(now);
+    else if (action.type === "ask-member") this.#report(action);
     else this.#report({ type: "settled", at: this.#clock.now() });
   }
 

@@ -1,6 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import { AnswerLog } from "../support/answer_log.ts";
 import { eventually } from "../support/eventually.ts";
 import { must, run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
@@ -52,15 +53,15 @@ describe.skipIf(lacking !== undefined)(
         .stdout;
     }
 
-    test("a firewall closes the ring's port: one node answers, and status names the port", async () => {
-      const { address } = await env.serve("firewalled");
+    test("a firewall closes the ring's port: the announcer alone goes on answering, and status names the port", async () => {
+      const { address, announcer } = await env.serve("firewalled");
+      const log = await AnswerLog.start(env.lan, address, 2 * patienceMs);
       await nftOnAll(closeRingPort);
       await eventually(
         "status names the port",
         async () => (await status()).includes("UDP port 7947"),
         patienceMs,
       );
-      const announcer = await onlyAnswerer(address);
       expect(await env.announced(address)).toEqual([announcer]);
       await nftOnAll(openRingPort);
       await eventually(
@@ -68,7 +69,7 @@ describe.skipIf(lacking !== undefined)(
         async () => (await status()).includes("Nothing needs attention."),
         patienceMs,
       );
-      expect(nodes).toContain(await onlyAnswerer(address));
+      expect(new Set((await log.stop()).map(({ by }) => by))).toEqual(new Set([announcer]));
     }, 180_000);
 
     test("the announcer fails with the gateway: another node answers, also the last one", async () => {

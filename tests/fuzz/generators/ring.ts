@@ -22,6 +22,7 @@ const standings = fc.array(
     factsVersion: u48,
     state: fc.constantFrom(...stateOrder),
     silentMs: u16,
+    isAnswering: fc.constantFrom(undefined, true as const),
   }),
   { maxLength: standingsMax },
 );

@@ -56,6 +56,7 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const endFlows = scenario.hasFlows && watchFlows(world, invariants.addresses, invariants.announcers.client);
   const endRequests =
     scenario.hasFlows && watchRequests(world, invariants.addresses, invariants.announcers.client);
+  invariants.announcers.isSteady = scenario.isSteady === true;
   for (const actions of scenario.episodes) {
     const [first] = actions;
     if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;

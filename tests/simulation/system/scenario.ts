@@ -19,6 +19,8 @@ export interface Scenario {
   readonly clusterIps?: "served" | "dropped";
   /** Speakers have NET_ADMIN, and clients hold connections. */
   readonly hasFlows?: boolean;
+  /** No episode may move an address. */
+  readonly isSteady?: boolean;
   /** Applied before the product starts. */
   readonly setup: readonly Change[];
   /** After each episode the cluster has to recover, and rests. */

@@ -39,6 +39,8 @@ export class Announcers {
   /** Nodes whose speaker started since the last rest. It announces nothing before the API server has answered. */
   readonly restarted = new Set<string>();
   isPaused = false;
+  /** No address may move, lack an answer or get two, even for a moment. */
+  isSteady = false;
   readonly #histories = new Map<string, History>();
 
   constructor(
@@ -103,6 +105,8 @@ export class Announcers {
     const at = names(answered.toSorted((a, b) => a.name.localeCompare(b.name))) || "no node";
     if (at !== history.traced) scheduler.trace("client", `${address} is at ${at}`);
     history.traced = at;
+    if (this.isSteady && (answered.length !== 1 || history.announcers.length > 1) && history.announcers[0])
+      scheduler.fail("stays", `${address} was at ${history.announcers[0].name}, and is at ${at}`);
     if (!this.#isOverlap(answered)) history.aloneAtMs = nowMs;
     else if (nowMs - history.aloneAtMs > overlapMaxMs)
       scheduler.fail("one-announcer", `${names(answered)} reach each other and answer for ${address}`);
