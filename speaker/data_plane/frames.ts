@@ -8,6 +8,8 @@ import { protocols } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 
 const frameBytesMax = 2_048;
+/** Frames that are read at once after a pause. It ends the reading during a flood. */
+const waitingMax = 4_096;
 
 export interface FramesUser {
   /** Another host uses an address, or probes for it. */
@@ -50,24 +52,30 @@ export class Frames {
     isProbing: boolean,
     now: SteadyMs,
   ): void {
-    const { protocol } = port;
     for (let count = 0; count < framesMax; count++) {
-      const length = port.socket.receive(this.#received);
-      if (length === 0) return;
-      if (length < 0) {
-        this.#problems.report(`Cannot receive on ${port.name}: recv: ${errnoName(-length)}`, now);
-        this.#user.broken(port);
-        return;
-      }
-      const frame = this.#received.bytes;
-      const outcome = protocol.respond(frame, length, port, this.#owned, this.#sent.bytes);
-      if (outcome === "invalid") continue;
-      port.listener?.(frame, now);
-      if (outcome !== "unanswered") this.#answer(port, outcome, now);
-      let rival = protocol.claim(frame, port, this.#owned, ownMacs);
-      if (!rival && isProbing && outcome === "unanswered")
-        rival = protocol.rivalProbe(frame, port, this.#owned, ownMacs);
-      if (rival) this.#user.conflict(rival, port, now);
+      const length = this.#receive(port, now);
+      if (length <= 0) return;
+      this.#handle(port, length, ownMacs, isProbing, now);
+    }
+  }
+
+  /** Serves the frames that arrived during a pause. Before any is answered, `claimed` gets the claims among them. */
+  catchUp(port: Port, ownMacs: readonly Uint8Array[], claimed: (rival: Rival) => void, now: SteadyMs): void {
+    const { protocol } = port;
+    const frame = this.#received.bytes;
+    const waiting: Uint8Array[] = [];
+    for (let count = 0; count < waitingMax; count++) {
+      const length = this.#receive(port, now);
+      if (length < 0) return;
+      if (length === 0) break;
+      if (protocol.respond(frame, length, port, this.#owned, this.#sent.bytes) === "invalid") continue;
+      waiting.push(frame.slice(0, length));
+      const rival = protocol.claim(frame, port, this.#owned, ownMacs);
+      if (rival) claimed(rival);
+    }
+    for (const each of waiting) {
+      frame.set(each);
+      this.#handle(port, each.length, ownMacs, true, now);
     }
   }
 
@@ -96,6 +104,35 @@ export class Frames {
   send(port: Port, frame: Uint8Array, what: string, now: SteadyMs): boolean {
     this.#sent.bytes.set(frame);
     return this.#sendWritten(port, frame.length, what, now);
+  }
+
+  /** The frame's length; 0 if there is none, and less if the port is broken. */
+  #receive(port: Port, now: SteadyMs): number {
+    const length = port.socket.receive(this.#received);
+    if (length < 0) {
+      this.#problems.report(`Cannot receive on ${port.name}: recv: ${errnoName(-length)}`, now);
+      this.#user.broken(port);
+    }
+    return length;
+  }
+
+  #handle(
+    port: Port,
+    length: number,
+    ownMacs: readonly Uint8Array[],
+    isProbing: boolean,
+    now: SteadyMs,
+  ): void {
+    const { protocol } = port;
+    const frame = this.#received.bytes;
+    const outcome = protocol.respond(frame, length, port, this.#owned, this.#sent.bytes);
+    if (outcome === "invalid") return;
+    port.listener?.(frame, now);
+    if (outcome !== "unanswered") this.#answer(port, outcome, now);
+    let rival = protocol.claim(frame, port, this.#owned, ownMacs);
+    if (!rival && isProbing && outcome === "unanswered")
+      rival = protocol.rivalProbe(frame, port, this.#owned, ownMacs);
+    if (rival) this.#user.conflict(rival, port, now);
   }
 
   #sendWritten(port: Port, length: number, what: string, now: SteadyMs): boolean {

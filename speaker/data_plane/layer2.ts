@@ -165,12 +165,27 @@ export class Layer2 implements Timed {
   }
 
   /**
-   * Other nodes may have declared this node dead and announce its addresses. It stops answering, even for requests that
-   * arrived before, until a probe gets no reply or the node that took over hands the address back.
+   * After a pause other nodes may announce this node's addresses. It probes for each and goes on answering: a busy node
+   * pauses again before its probes are over. If another host has claimed an address, or answers a probe, it stops
+   * answering, even for requests that arrived before, until a probe gets no reply or the address is handed back.
    */
-  probeAgain(now: SteadyMs): void {
+  resume(now: SteadyMs): void {
     this.#doubtUntil = now + catchUpMs;
-    for (const entry of this.#owned.values()) this.#probeAgain(entry, now);
+    for (const entry of this.#owned.values()) {
+      if (!this.#isDisputed(entry)) continue;
+      for (const port of this.#ports.all) port.schedule.stop(entry);
+      this.#probing.start(entry, now);
+    }
+    const claimed = new Set<Owned>();
+    const silence = (rival: Rival, port: Port): void => {
+      if (!this.#isDisputed(rival.entry) || isAbsentNode(rival, port)) return;
+      this.#probeAgain(rival.entry, now);
+      claimed.add(rival.entry);
+    };
+    for (const port of [...this.#ports.all])
+      this.#frames.catchUp(port, this.#ports.ownMacs, (rival) => silence(rival, port), now);
+    // Those claims may be old, so the next probe does not wait as after a conflict.
+    for (const entry of claimed) this.#probing.start(entry, now);
   }
 
   /** Handles a handover message. Requests that arrived before it are answered first. */
@@ -282,6 +297,7 @@ export class Layer2 implements Timed {
       if (this.#probing.has(entry)) this.#release(entry, to, "limit");
       return;
     }
+    this.#probing.stop(entry);
     for (const port of this.#ports.all) port.schedule.stop(entry);
     this.#handover.yieldTo(entry, to, now);
   }
@@ -357,17 +373,17 @@ export class Layer2 implements Timed {
     const mayBeTaken = this.#mayCountAsFailed(now);
     for (const entry of this.#owned.values()) {
       if (!port.carries(entry)) continue;
+      if (mayBeTaken) this.#probeAgain(entry, now);
       if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
-      else if (mayBeTaken) this.#probeAgain(entry, now);
       else if (entry.isAnswered && !this.#handover.isShared(entry)) port.schedule.start(entry, now);
     }
   }
 
   #conflict(rival: Rival, port: Port, now: SteadyMs): void {
     const { entry, mac } = rival;
-    // The absent node's old or new speaker.
-    if (entry.macs && mac === macFromBytes(announcedMac(entry, port))) return;
+    if (isAbsentNode(rival, port)) return;
     if (this.#probing.has(entry)) {
+      if (entry.isAnswered) this.#probeAgain(entry, now);
       const conflicts = this.#probing.conflict(entry, now, this.#random());
       // The host may be another speaker whose MACs are not known yet.
       if (conflicts > unknownConflictsMax || !this.#mayCountAsFailed(now))
@@ -390,4 +406,9 @@ export class Layer2 implements Timed {
       this.#frames.defend(port, entry, now);
     }
   }
+}
+
+/** This node stands in for another, and the frame is of that node's old or new speaker. */
+function isAbsentNode({ entry, mac }: Rival, port: Port): boolean {
+  return entry.macs !== undefined && mac === macFromBytes(announcedMac(entry, port));
 }

@@ -53,13 +53,10 @@ describe("an address that was taken over by the verdict of the ring", () => {
 });
 
 describe("a node that others may have found dead", () => {
-  test("answers for an address again when the node that took over hands it back", () => {
-    const { layer2, own, offer, isAnswered } = worker();
+  test("goes on answering after a pause", () => {
+    const { layer2, own, isAnswered } = worker();
     own([owned()], 0);
-    expect(isAnswered()).toBeTrue();
-    layer2.probeAgain(1_000);
-    expect(isAnswered()).toBeFalse();
-    offer("node2", 1_050);
+    layer2.resume(1_000);
     expect(isAnswered()).toBeTrue();
   });
 
@@ -79,7 +76,7 @@ describe("a node that others may have found dead", () => {
     "after a pause until 1,000 ms, answers at once for an address that comes at %d ms: %p",
     (at, isAtOnce) => {
       const { layer2, own, isAnswered } = worker();
-      layer2.probeAgain(1_000);
+      layer2.resume(1_000);
       own([owned()], at);
       expect(isAnswered()).toBe(isAtOnce);
     },
@@ -89,7 +86,7 @@ describe("a node that others may have found dead", () => {
     const { layer2, own, isAnswered } = worker();
     own([owned()], 0);
     own([owned({ yieldingTo: "node2" })], 10);
-    layer2.probeAgain(1_000);
+    layer2.resume(1_000);
     expect(isAnswered()).toBeTrue();
   });
 });

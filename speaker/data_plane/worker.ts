@@ -116,7 +116,7 @@ const loop = new Loop(
   clock,
   [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, garbage, outbox, ending],
   (now) => {
-    if (ring.isOverdue(now)) layer2.probeAgain(now);
+    if (ring.isOverdue(now)) layer2.resume(now);
   },
 );
 

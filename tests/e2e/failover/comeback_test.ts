@@ -39,6 +39,28 @@ describe.skipIf(lacking !== undefined)(
       expect(await env.lan.answerer(address)).not.toBe(announcer);
     }, 60_000);
 
+    test("a speaker that gets the CPU only for moments answers in each of them, while no other node can take over", async () => {
+      await env.deploy("lonely", { "kubernetes.io/hostname": "node1" });
+      const { address } = await env.serve("starved", { app: "lonely", policy: "Local" });
+      const pid = await env.speakerPid("node1");
+      const log = await AnswerLog.start(env.lan, address, 20_000);
+      const pausedAt = Date.now();
+      try {
+        // Each moment is shorter than the probes for an address.
+        for (let count = 0; count < 6; count++) {
+          process.kill(pid, "SIGSTOP");
+          await Bun.sleep(650);
+          process.kill(pid, "SIGCONT");
+          await Bun.sleep(100);
+        }
+      } finally {
+        process.kill(pid, "SIGCONT");
+      }
+      const answers = (await log.stop()).filter(({ atMs }) => atMs > pausedAt);
+      // Of 90 requests.
+      expect(answers.length).toBeGreaterThan(45);
+    }, 60_000);
+
     test("a returning node takes its addresses back once, whether its network or its speaker is up first", async () => {
       const served = [];
       for (const name of ["one", "two", "three", "four"]) served.push(await env.serve(name));
