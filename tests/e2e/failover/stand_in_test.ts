@@ -1,5 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { AnswerLog } from "../support/answer_log.ts";
+import { canLimitCpu, limitCpu } from "../support/cpu_limit.ts";
 import { eventually } from "../support/eventually.ts";
 import { whileHolding } from "../support/held_connections.ts";
 import { firstPool } from "../support/manifests.ts";
@@ -28,6 +30,16 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
   }, 60_000);
   afterAll(() => env?.stop());
 
+  async function standInIsAsked(by: string): Promise<void> {
+    await eventually("a stand-in is asked in advance", async () => {
+      const log = await env.speakerLog(by);
+      return log
+        .match(/(a|no) stand-in is asked in advance/g)
+        ?.at(-1)
+        ?.startsWith("a");
+    });
+  }
+
   test("a killed speaker cuts no connection, and new clients are answered until it is back", async () => {
     const { address, announcer } = await env.serve("killed", { families: "RequireDualStack" });
     const others = ["node1", "node2", "node3"].filter((node) => node !== announcer);
@@ -37,13 +49,7 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
         new RegExp(`^metallb_speaker_standing_in.*absent="${announcer}".* 1$`, "m").test(text),
       );
     };
-    await eventually("a stand-in is asked in advance", async () => {
-      const log = await env.speakerLog(announcer);
-      return log
-        .match(/(a|no) stand-in is asked in advance/g)
-        ?.at(-1)
-        ?.startsWith("a");
-    });
+    await standInIsAsked(announcer);
     const held = await whileHolding(env.lan, [address], 20, async () => {
       await env.cluster.control({ verb: "kill", part: "speaker", node: announcer });
       await eventually("another speaker stands in", hasStandIn);
@@ -74,5 +80,26 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
       expect(await env.lan.nft("list counter netdev switch dropped")).toContain("packets 2 ");
     },
     60_000,
+  );
+
+  test.skipIf(!canLimitCpu())(
+    `a CPU limit of 100m cuts no connection, and with busy loops beside the speaker its address is still answered${canLimitCpu() ? "" : " (the kernel lacks a writable CPU cgroup)"}`,
+    async () => {
+      const { address, announcer } = await env.serve("busy");
+      const pid = await env.speakerPid(announcer);
+      await standInIsAsked(announcer);
+      const held = await whileHolding(env.lan, [address], 20, async () => {
+        await using _ = limitCpu(pid, 100, 0);
+        await Bun.sleep(2_000);
+      });
+      expect(held[address]).toMatchObject({ connections: 20, cut: 0 });
+      // The others may lose it now, and after the third time flap damping moves the address.
+      await using _ = limitCpu(pid, 100, 20);
+      const log = await AnswerLog.start(env.lan, address, 5_000);
+      await Bun.sleep(5_000);
+      // Of 100 requests.
+      expect((await log.stop()).length).toBeGreaterThan(50);
+    },
+    90_000,
   );
 });
