@@ -9,6 +9,8 @@ import type { Version } from "./status.ts";
 
 /** What tests replace: the clock, the connection to the API server, the data plane, the kernel. */
 export interface SpeakerDependencies {
+  /** Ends the process at once, so that the kubelet starts it again. */
+  exit?: () => void;
   clock?: Clock;
   connect?: typeof connectKubernetes;
   dataPlaneOf?: typeof openDataPlane;

@@ -5,6 +5,7 @@ import {
   ApiContact,
   connectKubernetes,
   EventRecorder,
+  onAnyChange,
   speakerSelector,
   systemClock,
   watchForSpeaker,
@@ -15,7 +16,7 @@ import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel/mod.ts";
 import { Prober } from "./layer2/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
-import { openMemberlist, ringSecret } from "./members/mod.ts";
+import { openMemberlist, ringSecret, watchOwnAddress } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
@@ -62,6 +63,14 @@ export async function runSpeaker(
   const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);
+  const changedAddress = watchOwnAddress(options.nodeName, options.memberlistAddress);
+  onAnyChange(cluster.speakers, () => {
+    const address = gossip && changedAddress(cluster.speakers.values());
+    if (!address) return;
+    // It hears no other speaker any more, and would answer for addresses that they have taken over.
+    log.error("the node has another address; the speaker ends, to be started again with it", { address });
+    dependencies.exit?.();
+  });
 
   const startedAt = clock.now();
   const served = await serveSpeaker(connection, {

@@ -171,7 +171,7 @@ export function speakerCommand(version: string): Command {
         const { options, findings } = speakerStart(flags, version);
         warnOf(command, [...findings, ...withoutEffect(command, process.env)]);
         const { runSpeaker } = await import("#speaker/mod.ts");
-        const running = await runSpeaker(options);
+        const running = await runSpeaker(options, { exit: () => process.exit(1) });
         stopOnSignal(() => running.stop());
       }),
     );

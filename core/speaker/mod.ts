@@ -21,6 +21,6 @@ export type {
   SpeakerEvent,
 } from "./events.ts";
 export { History } from "./history.ts";
-export type { GossipMember, Members } from "./members/members.ts";
+export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
 export type { FoundAreas, FoundLinks, KernelArea, NetAdminSettings } from "./part.ts";
 export { type KernelTables, Speaker } from "./speaker.ts";

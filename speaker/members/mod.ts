@@ -15,6 +15,7 @@ export type { Complaint, ComplaintCode } from "./complaints.ts";
 export { Gossip } from "./gossip.ts";
 export { gossipKey } from "./key.ts";
 export { openMemberlist } from "./open.ts";
+export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";
 export { gossipSettings, settingsFile } from "./settings.ts";
 export type { GossipChange, GossipOptions, GossipState } from "./types.ts";
