@@ -71,7 +71,10 @@ export class Memberlist {
         this.#outbox.open("ping", endpointOf(node), encodeMessage(ping), timeoutMs),
       failed: (node, incarnation, now) =>
         this.#roster.suspect({ type: "suspect", incarnation, node: node.name, from: name }, now),
-      answeredOverTcpOnly: (node) => void this.#actions.push({ type: "tcp-only", node: node.name }),
+      answeredOverTcpOnly: (node, now) => {
+        this.#actions.push({ type: "tcp-only", node: node.name });
+        this.#syncSoon(now);
+      },
     });
   }
 
@@ -295,6 +298,16 @@ export class Memberlist {
     const misfit = incompatible(nodes, this.#roster.nodes);
     if (misfit) this.#actions.push({ type: "incompatible", ...misfit });
     else this.#roster.merge(nodes, now);
+  }
+
+  /**
+   * Behind a firewall that admits nothing, this node learns of an accusation only in an exchange that it has opened. The
+   * others would declare it dead between two regular ones, while it goes on answering for its addresses.
+   */
+  #syncSoon(now: SteadyMs): void {
+    const { probeIntervalMs } = this.#options.settings;
+    const waitMs = pushPullIntervalMs(probeIntervalMs, this.#roster.nodes.size) - probeIntervalMs;
+    if (this.#nextSyncAt !== Infinity) this.#nextSyncAt = Math.min(this.#nextSyncAt, now + waitMs);
   }
 
   #sync(): void {

@@ -16,7 +16,7 @@ export interface ProberHost {
   pingByTcp(node: Node, ping: Ping, timeoutMs: number): void;
   /** No answer in any way; `incarnation` is from the start of the probe. */
   failed(node: Node, incarnation: number, now: SteadyMs): void;
-  answeredOverTcpOnly(node: Node): void;
+  answeredOverTcpOnly(node: Node, now: SteadyMs): void;
 }
 
 interface Probe {
@@ -200,7 +200,7 @@ export class Prober {
   #conclude(probe: Probe, now: SteadyMs): void {
     if (probe.tcpAnswered) {
       this.#succeed(now);
-      this.#host.answeredOverTcpOnly(probe.node);
+      this.#host.answeredOverTcpOnly(probe.node, now);
       return;
     }
     this.#end(now);
