@@ -19,6 +19,7 @@ import {
   addressesOnNodes,
   avoidsDeadNodes,
   clusterOf,
+  cutOffSpeakers,
   deadNodes,
   silentSpeakers,
   unansweringNodes,
@@ -67,13 +68,16 @@ export function publishedReports(state: ClusterState, by: string): string {
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   const untold = deadNodes(state);
   const unproven = new Set(unansweringNodes(state));
+  const cutOff = new Set(cutOffSpeakers(state));
   const all = state.speakers.all().flatMap((speaker): [string, PublishedSpeaker][] => {
     const { pod, node, state: last } = speaker;
     if (!speaker.silent) {
       if (!last) return [];
       // One witness is enough for each node that is down. But a speaker avoids only the nodes that it finds dead itself.
       const members = last.members.filter((member) => {
-        const isWitness = member.state === "dead" && untold.delete(member.node);
+        // A speaker that is cut off is recognised by the reports of both sides.
+        const isCutOff = cutOff.has(node) || cutOff.has(member.node);
+        const isWitness = member.state === "dead" && (untold.delete(member.node) || isCutOff);
         return (member.isNodeDead && (unproven.delete(member.node) || avoidsDeadNodes(last))) || isWitness;
       });
       return [[pod.name, summaryOf(state, { ...last, members })]];

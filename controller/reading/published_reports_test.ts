@@ -33,3 +33,13 @@ test("the evidence of a death is published once, and for each speaker that acts 
 test.each([undefined, "", "{", "{}", "H4sI"])("the annotation %p holds no reports", (text) =>
   expect(parsePublishedReports(text)).toBeUndefined(),
 );
+
+test("a speaker that is cut off can be recognised from the published reports", () => {
+  const dead = (...nodes) => nodes.map((node) => ({ node, address: "", state: "dead", since: 0 }));
+  const cluster = new TestCluster();
+  const lost = { node1: dead("node3"), node2: dead("node3"), node3: dead("node1", "node2") };
+  for (const [node, members] of Object.entries(lost)) cluster.speaker(node, { members });
+  const { speakers } = parsePublishedReports(publishedReports(cluster.state, "controller-1"));
+  for (const [node, members] of Object.entries(lost))
+    expect(speakers[`speaker-${node}`].state.members).toEqual(members);
+});

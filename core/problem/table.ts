@@ -82,6 +82,14 @@ const rows = {
     needsSpeakers: true,
     remedy: undefined,
   },
+  "ring.cut-off": {
+    ...fault,
+    kind: "ring-blocked",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    remedy: undefined,
+  },
   "delivery.failed": {
     ...fault,
     kind: "node-not-delivering",

@@ -98,6 +98,7 @@ export type {
 } from "./shapes/shadow.ts";
 export type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 export {
+  cutOffSpeakers,
   deadNodes,
   membership,
   sessionRows,

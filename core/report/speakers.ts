@@ -105,6 +105,21 @@ export function deadNodes(state: ClusterState): Set<string> {
   return silent.intersection(new Set(lost.map(({ node }) => node)));
 }
 
+/**
+ * Speakers that answer, but have lost most others that answer, and were lost by them. Both sides must say so: the last
+ * report of a node that has just failed names no failure.
+ */
+export function cutOffSpeakers({ speakers }: ClusterState): string[] {
+  const lost = new Map(
+    speakers.announcers.states().map(({ node, members }): [string, Set<string>] => {
+      return [node, new Set(members.flatMap((member) => (member.state === "dead" ? member.node : [])))];
+    }),
+  );
+  const isCutOff = (node: string, others: Set<string>): boolean =>
+    [...others].filter((other) => lost.get(other)?.has(node)).length * 2 > lost.size - 1;
+  return [...lost].flatMap(([node, others]) => (isCutOff(node, others) ? node : [])).sort(compareNames);
+}
+
 /** Nodes whose speaker's Pod is ready, as it is behind a firewall. MetalLB's speakers never answer, and are left out. */
 export function nodesWithReadyPod(state: ClusterState): Set<string> {
   const { living } = clusterOf(state);

@@ -102,7 +102,9 @@ export const announcementsTexts = {
   "speaker.ready-but-silent":
     "its Pod is ready, so a firewall on the node may be the cause. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947",
   "ring.blocked":
-    "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s; open the port between all nodes",
+    "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s; open the port between all nodes. Check memberlist's port too, by default TCP and UDP 7946",
+  "ring.cut-off":
+    "the speaker of node {node} runs, but it and most other speakers take each other for failed, so two nodes may answer for one address. By default speakers need TCP and UDP 7946 and UDP 7947 between all nodes",
   "move.first": "announced for the first time",
   "move.node-lost": "node {from} stopped answering",
   "move.left": "the speaker on node {from} was stopped",

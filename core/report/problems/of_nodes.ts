@@ -15,7 +15,14 @@ import { lossOf, unansweringNodes, whyLost } from "../dead_pods.ts";
 import { failingNodes, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
 import { addressesOnNodes, whyConflict } from "../expected.ts";
 import { whyNotPassing } from "../shares.ts";
-import { deadNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
+import {
+  cutOffSpeakers,
+  deadNodes,
+  membership,
+  namedNodes,
+  nodesWithReadyPod,
+  silentSpeakers,
+} from "../speakers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
 import { unreachableServices } from "./reach.ts";
 
@@ -75,6 +82,7 @@ function ofSpeakers(state: ClusterState): Detected[] {
       return { code: "speaker.silent", subject: node(name), why, text, since };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
+    ...cutOffSpeakers(state).map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
 }
 

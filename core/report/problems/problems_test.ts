@@ -73,6 +73,16 @@ describe("one problem for each cause", () => {
     expect(lines(cluster)).toEqual(["session-down tor 1 0/1/0", "no-graceful-restart other 1"]);
   });
 
+  test("a speaker is cut off only if it has lost the others too", () => {
+    const dead = (...nodes) => nodes.map((node) => ({ node, address: "", state: "dead", since: 0 }));
+    const cutOff = (lostByNode3) =>
+      problemsOf(running([], 0, (node) => ({ members: node === "node3" ? lostByNode3 : dead("node3") })))
+        .filter(({ code }) => code === "ring.cut-off")
+        .map(({ subject }) => subject);
+    expect(cutOff(dead("node1", "node2"))).toEqual(["node3"]);
+    expect(cutOff([])).toEqual([]);
+  });
+
   test("a node that is down explains its sessions", () => {
     const members = [{ node: "node3", address: "", state: "dead", since: 0 }];
     const cluster = running([routed, bgp, peer()], 0, (node) => ({ members, sessions: [session({ node })] }));

@@ -104,7 +104,9 @@ export const announcementsKo = {
   "speaker.ready-but-silent":
     "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
   "ring.blocked":
-    "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요",
+    "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다. 모든 노드 사이에 이 포트를 여세요. memberlist의 포트(기본값은 TCP와 UDP 7946)도 확인하세요",
+  "ring.cut-off":
+    "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다. 기본 설정에서는 모든 노드 사이에 TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
   "move.first": "처음으로 광고했습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",
   "move.left": "{from} 노드의 스피커가 중지되었습니다",

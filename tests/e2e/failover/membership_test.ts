@@ -14,6 +14,8 @@ const patienceMs = 60_000;
 const closeRingPort = `add table inet firewall
 add chain inet firewall input { type filter hook input priority 0; }
 add rule inet firewall input udp dport 7947 drop`;
+const closeBothPorts = `${closeRingPort}
+add rule inet firewall input meta l4proto { tcp, udp } th dport 7946 drop`;
 const openRingPort = "add table inet firewall; delete table inet firewall";
 
 describe.skipIf(lacking !== undefined)(
@@ -72,6 +74,17 @@ describe.skipIf(lacking !== undefined)(
       expect(new Set((await log.stop()).map(({ by }) => by))).toEqual(new Set([announcer]));
     }, 180_000);
 
+    test("a node admits neither port: it alone answers for its address, and status names both ports", async () => {
+      const { address, announcer } = await env.serve("walled");
+      await must(env.lan.command(announcer, "nft", closeBothPorts));
+      await eventually("status names both ports", async () => /7947.*7946/.test(await status()), patienceMs);
+      await onlyAnswerer(address);
+      const log = await AnswerLog.start(env.lan, address, patienceMs);
+      // Longer than memberlist needs to suspect the node and to give it up.
+      await Bun.sleep(8_000);
+      expect(new Set((await log.stop()).map(({ by }) => by))).toEqual(new Set([announcer]));
+    }, 180_000);
+
     test("the announcer fails with the gateway: another node answers, also the last one", async () => {
       const { address, announcer } = await env.serve("routerless");
       await disconnect("router");
@@ -81,5 +94,29 @@ describe.skipIf(lacking !== undefined)(
       const third = await onlyAnswerer(address);
       expect([announcer, second, third].sort()).toEqual(nodes);
     }, 180_000);
+
+    test("a speaker whose Pod gets another address ends, so that it is started again", async () => {
+      const selector = [
+        "-n",
+        "metallb-system",
+        "-l",
+        "component=speaker",
+        "--field-selector=spec.nodeName=node3",
+      ];
+      const pod = (await env.cluster.kubectl("get", "pods", ...selector, "-o", "name")).trim();
+      const patch = JSON.stringify({ status: { podIP: "192.168.1.23", podIPs: [{ ip: "192.168.1.23" }] } });
+      await env.cluster.kubectl(
+        "patch",
+        "-n",
+        "metallb-system",
+        pod,
+        "--subresource=status",
+        "--type=merge",
+        "-p",
+        patch,
+      );
+      await eventually("the speaker has ended", async () => (await env.metrics("node3")) === "");
+      expect(await env.speakerLog("node3")).toContain("the node has another address");
+    }, 60_000);
   },
 );
