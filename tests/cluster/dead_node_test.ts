@@ -7,7 +7,7 @@ import { ask, during, forgetUnanswered, nextHopsFor, until } from "./harness/cli
 import { proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
+import { audit, cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
 
 /** More tries than one for each case: `MLBT_TRIES=5 ./run test all cluster/dead_node`. */
 const tries = Number(process.env.MLBT_TRIES ?? 1);
@@ -121,6 +121,8 @@ onCluster("a dead node's Pods", () => {
             )) === "0\n";
           expect([await answersFrom("router"), await answersFrom("client")]).toEqual([true, false]);
         } finally {
+          // An API server that starts refuses requests until it has read the roles.
+          if (api === "without") await audit.intend(/: 403 /);
           await cluster.startAll();
         }
       },
