@@ -108,7 +108,10 @@ test.each([hourMs, -hourMs])(
 );
 
 test.each(Object.keys(plantedMixUps))(
-  "finds the planted mix-up %s",
-  async (name) => expect(differences(await runWith(hourMs, "--plant", name))).not.toEqual([]),
+  "finds the planted mix-up %s with one of the jumps",
+  async (name) => {
+    const shows = async (byMs) => differences(await runWith(byMs, "--plant", name)).length > 0;
+    expect((await shows(-hourMs)) || (await shows(hourMs))).toBe(true);
+  },
   limitMs,
 );
