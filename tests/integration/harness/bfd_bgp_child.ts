@@ -10,7 +10,7 @@ import type { SpeakerAction } from "#core/speaker/mod.ts";
 import { BgpSpeaker } from "#speaker/bgp/mod.ts";
 import { peerSettings } from "#speaker/bgp/peer_settings.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
-import { kernelTables } from "#speaker/kernel_tables.ts";
+import { kernelTables } from "#speaker/kernel/mod.ts";
 import type { BfdBgpCommand, BfdBgpState } from "./bfd_bgp_speaker.ts";
 
 const log: string[] = [];
