@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import type { AddressChange } from "#core/cluster/address_record.ts";
+import type { AddressChange } from "#core/cluster/shapes/address_record.ts";
 import { reason } from "#core/reason/mod.ts";
 import { History } from "./history.ts";
 

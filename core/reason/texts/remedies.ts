@@ -1,4 +1,4 @@
-/** What a remedy does, as the label of a button (core/report/remedies.ts). */
+/** What a remedy does, as the label of a button (core/report/problems/remedies.ts). */
 export const remediesTexts = {
   "remedy.edit": "Edit",
   "remedy.add-addresses": "Add addresses",
