@@ -1,3 +1,6 @@
+/** A program that a test needs has failed, so that waiting longer is useless. */
+export class HelperFailed extends Error {}
+
 /**
  * Calls `probe` until it returns something other than undefined or false, and returns that; throws with the
  * last answer or error at the time limit. Only for external systems, never for our own state.
@@ -16,6 +19,7 @@ export async function eventually<T>(
       if (answer !== undefined && answer !== false) return answer;
       last = answer;
     } catch (error) {
+      if (error instanceof HelperFailed) throw error;
       last = error;
     }
     if (performance.now() > deadline) {
