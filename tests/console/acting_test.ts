@@ -231,16 +231,28 @@ describe("writing in the console", () => {
   });
 
   test("a preview names the Services that would move and changes nothing; applying it does", async () => {
-    const change = annotation("address-pool", "other");
+    await cluster.service("moving", { "metallb.io/address-pool": "first" });
+    const address = await eventually(
+      "it has an address",
+      10_000,
+      async () => (await cluster.addressesOf("moving"))[0],
+    );
+    await eventually("the console knows it", 10_000, async () =>
+      JSON.stringify(await cluster.console("services")).includes(`"${address}"`),
+    );
+    const change = annotate({ ...web, name: "moving" }, { "metallb.io/address-pool": "other" });
     const preview = await send("/preview", { change: JSON.stringify(change) }, "services");
     const html = await preview.clone().text();
-    expect(html).toContain("192.0.2.0");
+    expect(html).toContain(address);
     expect(html).toContain("192.0.2.16");
-    expect(await cluster.addressesOf("web")).toEqual(["192.0.2.0"]);
+    expect(await cluster.addressesOf("moving")).toEqual([address]);
     const done = await send("/apply", await previewed(preview), "services");
-    expect([done.status, done.headers.get("Location")]).toEqual([303, "/services/default/web?done=replace"]);
-    await eventually("web has moved", 10_000, async () =>
-      (await cluster.addressesOf("web")).includes("192.0.2.16"),
+    expect([done.status, done.headers.get("Location")]).toEqual([
+      303,
+      "/services/default/moving?done=replace",
+    ]);
+    await eventually("it has moved", 10_000, async () =>
+      (await cluster.addressesOf("moving")).includes("192.0.2.16"),
     );
   });
 
@@ -259,25 +271,26 @@ describe("writing in the console", () => {
   });
 
   test("an object of Argo CD has YAML to copy and no button", async () => {
+    await cluster.pool("synced", ["192.0.2.32/28"]);
     await cluster.client.patch(
       resources.ipAddressPools,
-      { name: "first", namespace: ownNamespace },
+      { name: "synced", namespace: ownNamespace },
       "merge",
       {
         metadata: {
-          annotations: { "argocd.argoproj.io/tracking-id": "edge:metallb.io/IPAddressPool:x/first" },
+          annotations: { "argocd.argoproj.io/tracking-id": "edge:metallb.io/IPAddressPool:x/synced" },
         },
       },
     );
-    const spec = { addresses: ["192.0.2.0/29"] };
+    const spec = { addresses: ["192.0.2.32/29"] };
     const change = {
       what: "replace",
-      target: { kind: "IPAddressPool", name: "first" },
-      text: text("IPAddressPool", "first", spec),
+      target: { kind: "IPAddressPool", name: "synced" },
+      text: text("IPAddressPool", "synced", spec),
     };
     const html = await (await send("/preview", { change: JSON.stringify(change) }, "network")).text();
     expect(html).toContain(t("owner.title", { by: "Argo CD" }));
-    expect(html).toContain("192.0.2.0/29");
+    expect(html).toContain("192.0.2.32/29");
     expect(html).not.toContain('action="/apply"');
   });
 

@@ -1,5 +1,5 @@
 /** The console's forms in Chromium, on a running controller. With MLBT_SCREENSHOTS it keeps pictures in .artifacts/forms. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
@@ -45,6 +45,11 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
       }
       cluster.api.addToken("admin", { username: "admin", groups: ["system:masters"] });
       await page.goto(`${origin}/login?token=admin`);
+    });
+    afterEach(async () => {
+      await browser.context.clearCookies({ name: "metallb_language" });
+      await cluster.client.remove(resources.ipAddressPools, "many", ownNamespace).catch(() => {});
+      expect(errors.splice(0), "no script has failed").toEqual([]);
     });
     afterAll(() => cluster?.stop());
 
@@ -110,7 +115,6 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
         expect(await page.locator(`#field-${field}-error`).textContent()).toMatch(/[가-힣]/);
       }
       await judge("korean");
-      await browser.context.clearCookies({ name: "metallb_language" });
     });
 
     test("a name that is taken is an error of the name", async () => {
@@ -232,7 +236,5 @@ describe.skipIf(noBrowser !== undefined).each([true, false])(
       await page.goBack();
       await eventually("the input is back", 15_000, async () => (await pin.inputValue()) === "192.0.2.14");
     });
-
-    test("no script has failed", () => expect(errors).toEqual([]));
   },
 );

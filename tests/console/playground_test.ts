@@ -1,6 +1,6 @@
 /** Predictions by a real controller, which writes nothing for them. */
 
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { layer2Page } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import type { ApiServer } from "#sandbox/api_server/mod.ts";
@@ -15,15 +15,20 @@ describe("predictions in the console", () => {
   let api: ApiServer;
   let console: Awaited<ReturnType<typeof openRealConsole>>;
   let cookie: string;
-  beforeAll(async () => {
+  beforeEach(async () => {
     api = await fillCluster(size);
     console = await openRealConsole(api, size, size.services);
     const login = await console.app.request(`http://console/login?token=${realToken}`);
     cookie = login.headers.getSetCookie().join("; ");
   });
-  afterAll(() => {
+  afterEach(async () => {
+    const { items } = await api.client.list(resources.services);
     console.stop();
     api.close();
+    expect(
+      items.map(({ metadata }) => metadata.name),
+      "nothing was written",
+    ).not.toContain("new");
   });
 
   const headers = () => ({ Cookie: cookie, Origin: "http://console" });
@@ -114,10 +119,5 @@ describe("predictions in the console", () => {
       losses: [{ service: "default/s1", percent: 33 }],
     });
     expect(await get("/?node=node1&if=fails")).toContain(t("whatIf.losing", { count: 1, percent: 33 }));
-  });
-
-  test("nothing was written", async () => {
-    const { items } = await api.client.list(resources.services);
-    expect(items.map(({ metadata }) => metadata.name)).not.toContain("new");
   });
 });

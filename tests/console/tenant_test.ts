@@ -1,5 +1,5 @@
 /** Every route of the console, as a tenant. Every name that the tenant may not see contains the mark. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { annotate } from "#server/ports.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
@@ -61,6 +61,9 @@ describe("a tenant", () => {
 
   beforeAll(async () => {
     routes = await registeredRoutes();
+  });
+  // The sweep over all routes also applies the changes.
+  beforeEach(async () => {
     cluster = await TestCluster.start();
     const { client, api } = cluster;
     for (const name of ["shop", foreign.namespace]) await cluster.ensureNamespace(name);
@@ -106,7 +109,7 @@ describe("a tenant", () => {
       );
     }
   });
-  afterAll(() => cluster?.stop());
+  afterEach(() => cluster?.stop());
 
   async function ask(user: string, path: string, form?: Record<string, string>, more = {}): Promise<string> {
     const origin = `http://127.0.0.1:${cluster.controller?.port}`;
@@ -168,7 +171,6 @@ describe("a tenant", () => {
     expect(await page("other-key")).toContain('not "mine"');
   });
 
-  // Last, because it also applies the changes.
   test("finds no foreign name on any route", async () => {
     expect(routes.length).toBeGreaterThan(50);
     const inOrder = routes.toSorted((a, b) => Number(a.path === "/apply") - Number(b.path === "/apply"));
