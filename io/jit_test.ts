@@ -35,6 +35,9 @@ test("Bun compiles a hot function only after the thread has become busy", async 
   const script = `
     import { noInline, numberOfDFGCompiles } from "bun:jsc";
     import { compileOnlyWhileBusy } from "./jit.ts";
+    let tick;
+    globalThis.setInterval = (callback) => ({ unref: () => (tick = callback) });
+    performance.now = () => 0;
     compileOnlyWhileBusy();
     const hot = (value) => value * 2 + 1;
     noInline(hot);
@@ -44,8 +47,8 @@ test("Bun compiles a hot function only after the thread has become busy", async 
     };
     console.log(isCompiled());
     const bytes = new Uint8Array(1e6);
-    while (process.threadCpuUsage().user < 1_500_000) Bun.SHA256.hash(bytes);
-    await Bun.sleep(2_100);
+    while (process.threadCpuUsage().user < 1_300_000) Bun.SHA256.hash(bytes);
+    tick();
     console.log(isCompiled());`;
   const environment = { ...process.env, BUN_JSC_useConcurrentJIT: "0" };
   const output = await Bun.$`${process.execPath} --eval ${script}`

@@ -250,6 +250,21 @@ describe("architecture", () => {
     expect(broken).toEqual([]);
   });
 
+  test("unit tests neither sleep nor measure on the real clock", async () => {
+    const sleeps = /\bBun\.(sleep|nanoseconds)|\bAtomics\.wait|\bhrtime\b|\bFastClock\b|timers\/promises/;
+    // A timeout of 0 only lets the event loop turn.
+    const needsFakeTimers = /\bsetTimeout\((?!.*, 0\))|\bsetInterval\(|\bperformance\.now\(/;
+    const paths = filesOfRooms("**/*_test.{ts,tsx}");
+    const broken: string[] = [];
+    for (const path of paths) {
+      const text = await Bun.file(join(import.meta.dir, "..", path)).text();
+      if (sleeps.test(text) || (needsFakeTimers.test(text) && !text.includes("useFakeTimers(")))
+        broken.push(path);
+    }
+    expect(paths.length).toBeGreaterThan(100);
+    expect(broken).toEqual([]);
+  });
+
   test("every type name in core is unique", () => {
     const files = new Map<string, string[]>();
     for (const { path, code } of sources.filter((source) => source.path.startsWith("core/"))) {
@@ -301,13 +316,19 @@ interface Source {
   loads: string[];
 }
 
+function filesOfRooms(pattern: string): string[] {
+  const glob = new Bun.Glob(pattern);
+  return Object.keys(arrows)
+    .filter((room) => room !== "main.ts")
+    .flatMap((room) =>
+      [...glob.scanSync({ cwd: join(import.meta.dir, "..", room) })].map((path) => `${room}/${path}`),
+    );
+}
+
 async function loadSources(): Promise<Source[]> {
   const root = join(import.meta.dir, "..");
   const found: Source[] = [];
-  const glob = new Bun.Glob("**/*.{ts,tsx}");
-  const paths = Object.keys(arrows).flatMap((room) =>
-    room === "main.ts" ? [] : [...glob.scanSync({ cwd: join(root, room) })].map((path) => `${room}/${path}`),
-  );
+  const paths = filesOfRooms("**/*.{ts,tsx}");
   if (await Bun.file(join(root, "main.ts")).exists()) paths.push("main.ts");
   for (const path of paths.sort()) {
     if (/_test\.tsx?$/.test(path)) continue;

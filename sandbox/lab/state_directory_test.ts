@@ -39,9 +39,8 @@ function sleeper(environment: Record<string, string> = {}): {
   identity: ProcessIdentity;
 } {
   const child = Bun.spawn(["sleep", "60"], { env: { ...process.env, ...environment } });
-  const deadline = performance.now() + 5000;
   // Until exec(2) has finished, the child still has our own command line and environment.
-  while (performance.now() < deadline) {
+  for (let attempt = 0; attempt < 1_000_000; attempt++) {
     const identity = identify(child.pid);
     if (identity?.command === "sleep 60") return { child, identity };
   }

@@ -128,7 +128,8 @@ test("timers still run while handlers cause new events without end", async () =>
     return undefined;
   });
   queue.add("a");
-  await new Promise<void>((resolve) => setTimeout(resolve, 5));
+  await turn();
+  await new Promise<void>((resolve) => setTimeout(resolve, 0));
   isStopped = true;
   expect(handled).toBeGreaterThan(0);
   expect(handled).toBeLessThan(1_000_000);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { settle } from "#k8s/testing/mod.ts";
 import { HeldConfiguration } from "./held_configuration.ts";
 
 type Kind = "pools" | "l2" | "bgp";
@@ -19,7 +20,7 @@ function start(defined: Set<Kind> | undefined) {
   /** The objects in force once every question is answered. */
   const settled = async (now: number) => {
     take(now);
-    await Bun.sleep(0);
+    await settle();
     return take(now);
   };
   return { held, live, take, settled, changes };
@@ -32,7 +33,7 @@ describe("HeldConfiguration", () => {
     live.pools = named("q");
     live.l2 = [];
     expect(take(1)).toEqual(["pools:q,p", "l2:l", "bgp:b"]);
-    await Bun.sleep(0);
+    await settle();
     expect(changes).toHaveLength(2);
     expect(take(1)).toEqual(["pools:q", "l2:", "bgp:b"]);
     live.pools = [];

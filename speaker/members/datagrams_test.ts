@@ -11,11 +11,6 @@ async function deadPort(): Promise<number> {
   return port;
 }
 
-/** Blocks for long enough that the kernel receives the ICMP error, without a turn of the event loop. */
-function spin(ms: number): void {
-  for (const end = performance.now() + ms; performance.now() < end; );
-}
-
 test("a peer that is gone costs no datagram to a peer that lives (ECONNREFUSED on Bun)", async () => {
   const dead = { address: "127.0.0.1", port: await deadPort() };
   let received = 0;
@@ -27,7 +22,7 @@ test("a peer that is gone costs no datagram to a peer that lives (ECONNREFUSED o
   const living = { address: "127.0.0.1", port: receiver.port };
   for (let round = 0; round < 50; round++) {
     expect(sender.send(Uint8Array.of(1), dead)).toBeUndefined();
-    spin(0.3);
+    // On loopback the ICMP error has arrived when send() returns.
     expect(sender.send(Uint8Array.of(2), living)).toBeUndefined();
   }
   await all.promise;

@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, describe, expect, test } from "bun:test";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import { ringSecret } from "./ring_secret.ts";
 const folder = mkdtempSync(join(tmpdir(), "mlbt-secret-"));
 const namespace = "metallb-system";
 const at = { secretKeyPath: folder };
+afterEach(() => rmSync(join(folder, "secretkey"), { force: true }));
 afterAll(() => rmSync(folder, { recursive: true }));
 const text = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
@@ -32,7 +33,7 @@ describe("ringSecret()", () => {
         found = text(secret);
       },
     );
-    while (log.lines.length === 0) await Bun.sleep(1);
+    while (log.lines.length === 0) await settle();
     await clock.advance(120_000);
     expect(found).toBe("nothing yet");
     expect(log.lines[0]).toContain("waiting for the speakers' secret");

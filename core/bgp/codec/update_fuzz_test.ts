@@ -220,20 +220,41 @@ describe("UPDATEs with several damaged parts", () => {
     );
   });
 
-  test.each([
-    ["attributes of no octet", Array.from({ length: 21_000 }, () => [0xc0, 200, 0]).flat(), []],
+  /** The thread's own CPU time, to which other programs add nothing. The least of three leaves out the compiler's. */
+  function decodingCost(bytes: Uint8Array): number {
+    const costs = [1, 2, 3].map(() => {
+      const before = process.threadCpuUsage();
+      for (let count = 1; ; count++) {
+        outcome(bytes, { fourOctetAs: true, isExternal: true });
+        const { user, system } = process.threadCpuUsage(before);
+        if (user + system > 20_000) return (user + system) / count;
+      }
+    });
+    return Math.min(...costs);
+  }
+
+  const repeated = (count: number, octets: number[]): number[] => new Array(count).fill(octets).flat();
+
+  test.each<[string, number, (count: number) => [attributes: number[], routes: number[]]]>([
+    ["attributes of no octet", 21_000, (count) => [repeated(count, [0xc0, 200, 0]), []]],
     [
       "AS_PATH segments",
-      bytesOf({ code: 2, flags: 0x50, value: new Array(10_000).fill([2, 1, ...asn]).flat() }),
-      [],
+      10_000,
+      (count) => [bytesOf({ code: 2, flags: 0x50, value: repeated(count, [2, 1, ...asn]) }), []],
     ],
-    ["prefixes of no octet", [1, 2, 3].flatMap((code) => bytesOf(partOf(code))), new Array(65_000).fill(0)],
-  ])("65,535 octets of %s take no longer than reading them", (_, attributes, routes) => {
-    const bytes = framed(2, [0, 0, ...wide(attributes.length), ...attributes, ...routes]);
-    expect(bytes.length).toBeLessThanOrEqual(65_535);
-    const startedAt = performance.now();
-    outcome(bytes, { fourOctetAs: true, isExternal: true });
-    // Takes some milliseconds; it would take seconds if the cost were quadratic.
-    expect(performance.now() - startedAt).toBeLessThan(4_000);
+    [
+      "prefixes of no octet",
+      65_000,
+      (count) => [[1, 2, 3].flatMap((code) => bytesOf(partOf(code))), repeated(count, [0])],
+    ],
+  ])("the cost of %s is linear, up to 65,535 octets", (_, countMax, fieldsOf) => {
+    const [small, full] = [countMax / 200, countMax].map((count) => {
+      const [attributes, routes] = fieldsOf(count);
+      const bytes = framed(2, [0, 0, ...wide(attributes.length), ...attributes, ...routes]);
+      expect(bytes.length).toBeLessThanOrEqual(65_535);
+      return decodingCost(bytes) / count;
+    });
+    // About 1 if it is linear, and up to 200 if it is quadratic.
+    expect(full / small).toBeLessThan(15);
   });
 });
