@@ -3,7 +3,7 @@ import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer } from "./harness/bgp_speaker.ts";
 import { Bird } from "./harness/bird.ts";
 import { eventually } from "./harness/eventually.ts";
-import { cannotRun } from "./harness/netns_pair.ts";
+import { cannotRun, run } from "./harness/netns_pair.ts";
 
 const reason = cannotRun("bird");
 const group = reason ? `peer options against BIRD: skipped, ${reason}` : "peer options against BIRD";
@@ -40,6 +40,14 @@ async function start(config: string, ...peers: ChildPeer[]): Promise<void> {
   await startRouter(config);
   await lab.startSpeaker(peers, [{ first: "192.168.1.240", count: 1 }]);
 }
+
+const keepalives = (name: string, count: number) =>
+  eventually(
+    `${count} KEEPALIVEs`,
+    async () => (await lab.metrics(name)).sent.keepalives >= count,
+    30_000,
+    100,
+  );
 
 describe.skipIf(reason !== undefined)(group, () => {
   test("a source address of this node is used; another one is ignored with a warning", async () => {
@@ -81,30 +89,30 @@ describe.skipIf(reason !== undefined)(group, () => {
       { ...six, holdTimeMs: 3_000 },
     );
     await Promise.all([lab.established("four"), lab.established("six")]);
-    await Bun.sleep(4_000);
+    await keepalives("six", 5);
     expect(await lab.session("four")).toMatchObject({ state: "Established", holdTimeMs: 0, flaps: 0 });
     expect((await lab.metrics("four")).sent.keepalives).toBe(1);
-    expect((await lab.metrics("six")).sent.keepalives).toBeGreaterThanOrEqual(4);
     expect(await lab.router.ask("show protocols all four")).toContain("Hold timer:       0.000/0");
   });
 
   test("keepaliveTime can be below a third of the hold time", async () => {
-    await start(configuration(), { ...four, holdTimeMs: 9_000, keepaliveTimeMs: 500 });
+    await start(configuration(), { ...four, holdTimeMs: 9_000, keepaliveTimeMs: 100 });
     await lab.established("four");
-    await Bun.sleep(2_000);
-    expect((await lab.metrics("four")).sent.keepalives).toBeGreaterThanOrEqual(4);
-    expect(await lab.session("four")).toMatchObject({ holdTimeMs: 9_000, keepaliveTimeMs: 500 });
+    // At a third of the hold time they would take a minute.
+    await keepalives("four", 20);
+    expect(await lab.session("four")).toMatchObject({ holdTimeMs: 9_000, keepaliveTimeMs: 100 });
   });
 
-  test("connectTime limits the pause between attempts: a router that starts late is connected within it", async () => {
-    await lab.startSpeaker([{ ...four, connectTimeMs: 1_000 }]);
+  test("connectTime limits the pause between attempts, and a router that starts late is connected", async () => {
+    const count = ["ip", "netns", "exec", lab.namespace("speaker"), "nstat", "-asjz", "TcpActiveOpens"];
+    const attempts = (): number => JSON.parse(run(...count)).kernel.TcpActiveOpens;
+    const before = attempts();
+    await lab.startSpeaker([{ ...four, connectTimeMs: 200 }]);
     await lab.trouble("ECONNREFUSED", "four");
-    // Without the limit the pauses would be 4 s by now.
-    await Bun.sleep(4_500);
+    // Without the limit the pauses double up to 10 s, and these attempts take two minutes.
+    await eventually("twenty attempts", () => attempts() >= before + 20, 30_000, 200);
     await startRouter(configuration());
-    const started = performance.now();
     await lab.established("four");
-    expect(performance.now() - started).toBeLessThan(4_000);
   });
 
   test("routerID is the identifier that the router sees; over IPv6 the default comes from the node's name", async () => {
