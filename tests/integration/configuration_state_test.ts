@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { parse } from "yaml";
 import { type RunningController, runController } from "#controller/mod.ts";
 import {
   connectKubernetes,
@@ -34,47 +33,8 @@ const speakers: RunningSpeaker[] = [];
 
 const folder = `${import.meta.dir}/../../k8s/crds`;
 async function install(to: KubeClient, file: string): Promise<void> {
-  await to.create(definitions, parse(await Bun.file(`${folder}/${file}`).text()) as KubeObject);
+  await to.create(definitions, Bun.YAML.parse(await Bun.file(`${folder}/${file}`).text()) as KubeObject);
 }
-
-/** The controller and the speakers of two nodes, on an API with the product's own schemas. */
-beforeAll(async () => {
-  cluster = await ApiOnLoopback.start();
-  const kubeconfig = join(cluster.directory, "kubeconfig");
-  ({ client } = await connectKubernetes({ kubeconfig, userAgent: "integration-test" }));
-  for (const file of new Bun.Glob("*s.yaml").scanSync({ cwd: folder })) await install(client, file);
-  await create(resources.namespaces, { metadata: { name: namespace } });
-  for (const name of ["node0", "node1"]) {
-    await create(resources.nodes, { metadata: { name, labels: { "kubernetes.io/hostname": name } } });
-  }
-  const common = { kubeconfig, namespace, loadBalancerClass: "", logLevel: "none", version: "test" } as const;
-  for (const name of ["controller-0", "speaker-node0", "speaker-node1"]) {
-    const labels = { app: "metallb", component: name.split("-")[0] as string };
-    const spec = { containers: [{ name: "metallb", image: "metallb" }] };
-    await create(resources.pods, { metadata: { name, namespace, labels }, spec });
-  }
-  controller = await runController({ ...common, hostname: "127.0.0.1", port: 0, podName: "controller-0" });
-  for (const nodeName of ["node0", "node1"]) {
-    speakers.push(
-      await runSpeaker({
-        ...common,
-        nodeName,
-        podName: `speaker-${nodeName}`,
-        host: "127.0.0.1",
-        port: 0,
-        memberlistAddress: "127.0.0.1",
-        memberlistPort: 7946,
-        ignoreExcludeLabel: false,
-        recordOnly: true,
-      }),
-    );
-  }
-});
-
-afterAll(async () => {
-  await Promise.all([controller?.stop(), ...speakers.map((speaker) => speaker.stop())]);
-  await cluster?.stop();
-});
 
 function create(resource: ResourceType, body: KubeObject): Promise<KubeObject> {
   const apiVersion = resource.group ? `${resource.group}/${resource.version}` : resource.version;
@@ -107,8 +67,53 @@ const tor = { myASN: 64512, peerASN: 64513, peerAddress: "192.0.2.1" };
 const at = (peerAddress: string) => ({ ...tor, peerAddress });
 
 describe("ConfigurationState", () => {
-  test("each component reports Valid, with MetalLB's names, labels, conditions, managers and owners", async () => {
+  /** The controller and the speakers of two nodes, on an API with the product's own schemas. */
+  beforeEach(async () => {
+    cluster = await ApiOnLoopback.start();
+    const kubeconfig = join(cluster.directory, "kubeconfig");
+    ({ client } = await connectKubernetes({ kubeconfig, userAgent: "integration-test" }));
+    for (const file of new Bun.Glob("*s.yaml").scanSync({ cwd: folder })) await install(client, file);
+    await create(resources.namespaces, { metadata: { name: namespace } });
+    for (const name of ["node0", "node1"]) {
+      await create(resources.nodes, { metadata: { name, labels: { "kubernetes.io/hostname": name } } });
+    }
+    const common = {
+      kubeconfig,
+      namespace,
+      loadBalancerClass: "",
+      logLevel: "none",
+      version: "test",
+    } as const;
+    for (const name of ["controller-0", "speaker-node0", "speaker-node1"]) {
+      const labels = { app: "metallb", component: name.split("-")[0] as string };
+      const spec = { containers: [{ name: "metallb", image: "metallb" }] };
+      await create(resources.pods, { metadata: { name, namespace, labels }, spec });
+    }
+    controller = await runController({ ...common, hostname: "127.0.0.1", port: 0, podName: "controller-0" });
+    for (const nodeName of ["node0", "node1"]) {
+      speakers.push(
+        await runSpeaker({
+          ...common,
+          nodeName,
+          podName: `speaker-${nodeName}`,
+          host: "127.0.0.1",
+          port: 0,
+          memberlistAddress: "127.0.0.1",
+          memberlistPort: 7946,
+          ignoreExcludeLabel: false,
+          recordOnly: true,
+        }),
+      );
+    }
     await results(valid);
+  });
+
+  afterEach(async () => {
+    await Promise.all([controller?.stop(), ...speakers.splice(0).map((speaker) => speaker.stop())]);
+    await cluster?.stop();
+  });
+
+  test("each component reports Valid, with MetalLB's names, labels, conditions, managers and owners", async () => {
     const expected = [
       ["controller", "controller-0", { "metallb.io/component-type": "controller" }, "poolReconciler"],
       [

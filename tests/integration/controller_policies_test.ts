@@ -1,16 +1,17 @@
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import type { PoolDetail, ServiceDetail } from "#server/mod.ts";
-import { eventually, ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
+import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
+import { eventually } from "./harness/eventually.ts";
 
 let cluster: TestCluster;
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await TestCluster.start();
   await cluster.startController();
 });
 
-afterAll(() => cluster.stop());
+afterEach(() => cluster.stop());
 
 const named = (annotations: Record<string, string>) =>
   Object.fromEntries(Object.entries(annotations).map(([key, value]) => [`metallb.io/${key}`, value]));
@@ -23,7 +24,7 @@ async function pool(name: string, addresses: string[], annotations: Record<strin
     metadata: { name, namespace: ownNamespace, annotations: named(annotations) },
     spec: { addresses, autoAssign: false },
   });
-  await eventually(`pool ${name} is in force`, 1_000, () => cells(name).catch(() => undefined));
+  await eventually(`pool ${name} is in force`, () => cells(name).catch(() => undefined));
 }
 
 function annotate(name: string, annotations: Record<string, string>) {
@@ -36,12 +37,12 @@ const service = (name: string, poolName: string, more: Record<string, string> = 
 
 const remove = (name: string) => cluster.client.remove(resources.services, name, "default");
 
-function assigned(name: string, limitMs = 1_000): Promise<string> {
-  return eventually(`${name} has an address`, limitMs, async () => (await cluster.addressesOf(name))[0]);
+function assigned(name: string): Promise<string> {
+  return eventually(`${name} has an address`, async () => (await cluster.addressesOf(name))[0]);
 }
 
 function waitForEvent(name: string, text: string): Promise<string> {
-  return eventually(`an event of ${name} says ${text}`, 5_000, async () => {
+  return eventually(`an event of ${name} says ${text}`, async () => {
     const events = await cluster.eventsOf(name);
     return events.find(({ message }) => message.includes(text))?.message;
   });
@@ -55,22 +56,40 @@ async function poolAnnotation(name: string, key: string): Promise<string | undef
   return metadata.annotations?.[`metallb.io/${key}`];
 }
 
+/** Serves Services from pools with several policies, and returns a function that reads their addresses. */
+async function serveFour(): Promise<() => Promise<string[]>> {
+  await pool("kept", ["10.2.0.1-10.2.0.2"], { reservations: "default/db=10.2.0.2" });
+  await pool("own", ["10.3.0.1-10.3.0.2"], {});
+  await pool("small", ["10.5.0.0/28"], { "quota-per-namespace": "default=1" });
+  const pools = { db: "kept", other: "kept", mine: "own", limited: "small" };
+  for (const [name, poolName] of Object.entries(pools)) {
+    await service(name, poolName);
+    await assigned(name);
+  }
+  return async () => (await Promise.all(Object.keys(pools).map((name) => cluster.addressesOf(name)))).flat();
+}
+
 describe("pool policies on a sandbox API", () => {
   test("cool-down: a waiting Service gets the address when the time is over, and not before", async () => {
-    await pool("cool", ["10.1.0.1/32"], { "reuse-after": "1500ms" });
-    await service("cool-a", "cool");
-    await assigned("cool-a");
-    await service("cool-b", "cool");
-    await waitForEvent("cool-b", "has no free IPv4 address");
-    await remove("cool-a");
+    for (const [name, range, time] of [
+      ["long", "10.1.0.2/32", "1h"],
+      ["short", "10.1.0.1/32", "1500ms"],
+    ]) {
+      await pool(name, [range], { "reuse-after": time });
+      await service(`${name}-a`, name);
+      await assigned(`${name}-a`);
+      await service(`${name}-b`, name);
+      await waitForEvent(`${name}-b`, "has no free IPv4 address");
+    }
+    await remove("long-a");
     const freedAt = performance.now();
-    await eventually("the map shows it", 1_000, async () => (await cells("cool"))[0]?.state === "cooling");
-    expect(await cluster.metric("metallb_allocator_addresses_cooling")).toMatchObject({ '{pool="cool"}': 1 });
-    expect(await cluster.addressesOf("cool-b")).toEqual([]);
-    expect(await assigned("cool-b", 3_000)).toBe("10.1.0.1");
-    const waitedMs = performance.now() - freedAt;
-    console.log(`served ${Math.round(waitedMs)} ms after it was freed, of 1500`);
-    expect(waitedMs).toBeGreaterThan(1_400);
+    await remove("short-a");
+    expect(await assigned("short-b")).toBe("10.1.0.1");
+    expect(performance.now() - freedAt).toBeGreaterThan(1_400);
+
+    expect((await cells("long"))[0]?.state).toBe("cooling");
+    expect(await cluster.metric("metallb_allocator_addresses_cooling")).toMatchObject({ '{pool="long"}': 1 });
+    expect(await cluster.addressesOf("long-b")).toEqual([]);
   });
 
   test("a reservation survives deletion and re-creation of the Service, and a stopped controller", async () => {
@@ -85,7 +104,7 @@ describe("pool policies on a sandbox API", () => {
     await cluster.stopController();
     await cluster.startController();
     await service("db", "kept");
-    expect(await assigned("db", 3_000)).toBe("10.2.0.2");
+    expect(await assigned("db")).toBe("10.2.0.2");
     expect(await cluster.addressesOf("third")).toEqual([]);
   });
 
@@ -95,7 +114,7 @@ describe("pool policies on a sandbox API", () => {
     const versions = recordVersions(cluster.client, resources.ipAddressPools, resourceVersion);
     await service("mine", "own", { "metallb.io/reserve": "true" });
     expect(await assigned("mine")).toBe("10.3.0.1");
-    await eventually("it is written down", 2_000, async () => {
+    await eventually("it is written down", async () => {
       return (await poolAnnotation("own", "reserved-by-services")) === "default/mine=10.3.0.1";
     });
     await Bun.sleep(1_200);
@@ -107,19 +126,20 @@ describe("pool policies on a sandbox API", () => {
     await remove("mine");
     await service("theirs", "own");
     await cluster.startController();
-    expect(await assigned("theirs", 3_000)).toBe("10.3.0.2");
+    expect(await assigned("theirs")).toBe("10.3.0.2");
     expect((await cells("own"))[0]).toMatchObject({
       state: "reserved",
       reservedFor: [{ namespace: "default", name: "mine" }],
     });
     await service("mine", "own");
     expect(await assigned("mine")).toBe("10.3.0.1");
-    await eventually("it is crossed out", 2_000, async () => {
+    await eventually("it is crossed out", async () => {
       return (await poolAnnotation("own", "reserved-by-services")) === undefined;
     });
   });
 
   test("keep: Services outside a smaller pool keep their addresses and are marked once, also after a restart", async () => {
+    await pool("stays", ["10.4.1.1/32"], {});
     await pool("shrinks", ["10.4.0.1-10.4.0.2"], { "on-removal": "keep" });
     await service("first", "shrinks");
     await assigned("first");
@@ -139,8 +159,8 @@ describe("pool policies on a sandbox API", () => {
     await cluster.stopController();
     await cluster.client.remove(resources.ipAddressPools, "shrinks", ownNamespace);
     await cluster.startController();
-    await service("probe", "cool");
-    await waitForEvent("probe", "has no free IPv4 address");
+    await service("probe", "stays");
+    await assigned("probe");
     for (const [name, address] of [
       ["first", "10.4.0.1"],
       ["second", "10.4.0.2"],
@@ -169,13 +189,13 @@ describe("pool policies on a sandbox API", () => {
     await pool("holes", ["10.6.0.0/29"], { "exclude-addresses": "10.6.0.0,10.6.0.7" });
     await service("after-hole", "holes");
     expect(await assigned("after-hole")).toBe("10.6.0.1");
-    await eventually("the counters", 2_000, async () => {
+    await eventually("the counters", async () => {
       const object = await cluster.client.get(resources.ipAddressPools, "holes", ownNamespace);
       const status = object.status as { availableIPv4?: number } | undefined;
       return status?.availableIPv4 === 5;
     });
     await annotate("holes", { "exclude-addresses": "10.7.0.1" });
-    await eventually("the rejection", 1_000, async () => {
+    await eventually("the rejection", async () => {
       const [event] = (await cluster.eventsOf("holes")).filter(
         ({ reason }) => reason === "ConfigurationRejected",
       );
@@ -185,18 +205,17 @@ describe("pool policies on a sandbox API", () => {
   });
 
   test("all pools are lost with their CRD, and every Service keeps its address until they are restored", async () => {
+    const addresses = await serveFour();
     const { items } = await cluster.client.list(resources.ipAddressPools);
     const definitionName = "ipaddresspools.metallb.io";
     const definition = await cluster.client.get(resources.customResourceDefinitions, definitionName);
-    const before = await Promise.all(
-      ["db", "other", "mine", "beyond"].map((name) => cluster.addressesOf(name)),
-    );
-    expect(before.flat()).toHaveLength(4);
+    const before = await addresses();
+    expect(before).toHaveLength(4);
     await cluster.client.remove(resources.customResourceDefinitions, definitionName);
-    await eventually("the alarm", 1_000, async () => {
+    await eventually("the alarm", async () => {
       return Object.values(await cluster.metric("metallb_allocator_holding_bool"))[0] === 1;
     });
-    await eventually("the event", 1_000, async () => {
+    await eventually("the event", async () => {
       const events = await cluster.eventsOf(ownNamespace);
       return events.some(({ reason }) => reason === "AllPoolsVanished");
     });
@@ -208,7 +227,7 @@ describe("pool policies on a sandbox API", () => {
     });
     await cluster.stopController();
     await cluster.startController();
-    await eventually("the alarm after a restart", 3_000, async () => {
+    await eventually("the alarm after a restart", async () => {
       return Object.values(await cluster.metric("metallb_allocator_holding_bool"))[0] === 1;
     });
     for (const { metadata, spec, apiVersion, kind } of items) {
@@ -220,25 +239,21 @@ describe("pool policies on a sandbox API", () => {
         spec,
       });
     }
-    await eventually("the end of the alarm", 1_000, async () => {
+    await eventually("the end of the alarm", async () => {
       return Object.values(await cluster.metric("metallb_allocator_holding_bool"))[0] === 0;
     });
     await Bun.sleep(300);
-    const after = await Promise.all(
-      ["db", "other", "mine", "beyond"].map((name) => cluster.addressesOf(name)),
-    );
+    const after = await addresses();
     expect(after).toEqual(before);
   }, 60_000);
 
   test("deleting a pool on purpose frees its Services' addresses, also for the last pool", async () => {
+    const addresses = await serveFour();
     const { items } = await cluster.client.list(resources.ipAddressPools);
     for (const { metadata } of items) {
       await cluster.client.remove(resources.ipAddressPools, metadata.name, ownNamespace);
     }
-    await eventually("no Service has an address", 2_000, async () => {
-      const names = ["db", "other", "mine", "beyond"];
-      return (await Promise.all(names.map((name) => cluster.addressesOf(name)))).flat().length === 0;
-    });
+    await eventually("no Service has an address", async () => (await addresses()).length === 0);
     expect(Object.values(await cluster.metric("metallb_allocator_holding_bool"))).toEqual([0]);
   }, 60_000);
 });

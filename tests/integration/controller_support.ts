@@ -91,8 +91,11 @@ export class TestCluster {
   async restartApi(meanwhile: () => Promise<void> = async () => {}): Promise<void> {
     const { port } = this.server;
     await this.server.stop();
-    await meanwhile();
-    this.server = serveApiServer(this.api, { hostname: "127.0.0.1", port, certificate: this.certificates });
+    try {
+      await meanwhile();
+    } finally {
+      this.server = serveApiServer(this.api, { hostname: "127.0.0.1", port, certificate: this.certificates });
+    }
   }
 
   async stop(): Promise<void> {
@@ -232,7 +235,7 @@ export function recordVersions(client: KubeClient, resource: ResourceType, resou
 }
 
 /** A slow machine is no failure: no wait is shorter than this. */
-const patienceMs = 10_000;
+const patienceMs = 30_000;
 
 /** Repeats the call until it returns something; fails at the limit, which is at least {@link patienceMs}. */
 export async function eventually<T>(

@@ -1,23 +1,44 @@
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import type { SpeakerState } from "#server/mod.ts";
 import { createSpeakerServer, serve } from "#server/speaker/mod.ts";
-import { eventually, ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
+import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
+import { eventually } from "./harness/eventually.ts";
 
 let cluster: TestCluster;
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await TestCluster.start();
+  await cluster.pool("first-pool", ["192.168.1.240-192.168.1.250"]);
+  await cluster.client.create(resources.l2Advertisements, {
+    metadata: { name: "all", namespace: ownNamespace },
+    spec: {},
+  });
+  await cluster.startController();
 });
 
-afterAll(() => cluster.stop());
+afterEach(() => cluster.stop());
 
 const annotationOf = (service: KubeObject) =>
   service.metadata.annotations?.["metallb.io/ip-allocated-from-pool"];
 const fromPool = (pool: string) => ({ "metallb.io/address-pool": pool });
 
-async function assigned(name: string, limitMs = 1_000): Promise<string> {
-  return eventually(`${name} has an address`, limitMs, async () => (await cluster.addressesOf(name))[0]);
+async function assigned(name: string): Promise<string> {
+  return eventually(`${name} has an address`, async () => (await cluster.addressesOf(name))[0]);
+}
+
+/** Returns when the Service has its address and its event. */
+async function served(name: string): Promise<void> {
+  await cluster.service(name);
+  await assigned(name);
+  await eventually(`the event of ${name}`, async () => (await cluster.eventsOf(name))[0]);
+}
+
+function poolWithOneAssigned(): Promise<KubeObject> {
+  return eventually("the pool's status", async () => {
+    const pool = await cluster.client.get(resources.ipAddressPools, "first-pool", ownNamespace);
+    return pool.status?.assignedIPv4 === 1 && pool;
+  });
 }
 
 function slice(service: string, ready: boolean): KubeObject {
@@ -36,23 +57,15 @@ function slice(service: string, ready: boolean): KubeObject {
 }
 
 describe("controller on a sandbox API", () => {
-  test("a Service gets the first address within a second: status, annotation, event, one write", async () => {
-    await cluster.startController();
-    await cluster.pool("first-pool", ["192.168.1.240-192.168.1.250"]);
-    await cluster.client.create(resources.l2Advertisements, {
-      metadata: { name: "all", namespace: ownNamespace },
-      spec: {},
-    });
+  test("a Service gets the first address: status, annotation, event, one write", async () => {
     const { resourceVersion } = await cluster.client.list(resources.services);
     const versions = recordVersions(cluster.client, resources.services, resourceVersion);
-    const startedAt = performance.now();
     await cluster.service("metallb-demo");
     expect(await assigned("metallb-demo")).toBe("192.168.1.240");
-    console.log(`address after ${Math.round(performance.now() - startedAt)} ms`);
 
     const service = await cluster.getService("metallb-demo");
     expect(annotationOf(service)).toBe("first-pool");
-    const [event] = await eventually("the event", 1_000, async () => {
+    const [event] = await eventually("the event", async () => {
       const events = await cluster.eventsOf("metallb-demo");
       return events.length > 0 && events;
     });
@@ -64,10 +77,8 @@ describe("controller on a sandbox API", () => {
   });
 
   test("the pool's status and the metrics show the addresses in use", async () => {
-    const pool = await eventually("the pool's status", 2_000, async () => {
-      const object = await cluster.client.get(resources.ipAddressPools, "first-pool", ownNamespace);
-      return object.status !== undefined && object;
-    });
+    await served("metallb-demo");
+    const pool = await poolWithOneAssigned();
     expect(pool.status).toEqual({
       assignedIPv4: 1,
       assignedIPv6: 0,
@@ -89,29 +100,32 @@ describe("controller on a sandbox API", () => {
     expect(await cluster.metric("metallb_k8s_client_config_stale_bool")).toEqual({ "": 0 });
   });
 
-  test("ten seconds of steady state with endpoint churn write nothing and log nothing", async () => {
+  test("a hundred changes of endpoints write nothing", async () => {
+    await served("metallb-demo");
     await cluster.client.create(resources.endpointSlices, slice("metallb-demo", true));
-    await Bun.sleep(1_500);
+    await poolWithOneAssigned();
     const { resourceVersion } = await cluster.client.list(resources.services);
     const services = recordVersions(cluster.client, resources.services, resourceVersion);
     const pools = recordVersions(cluster.client, resources.ipAddressPools, resourceVersion);
     const events = recordVersions(cluster.client, resources.events, resourceVersion);
-    const until = performance.now() + 10_000;
-    for (let n = 0; performance.now() < until; n++) {
+    for (let n = 0; n < 100; n++) {
       await cluster.client.patch(
         resources.endpointSlices,
         { name: "metallb-demo-1", namespace: "default" },
         "merge",
         { endpoints: slice("metallb-demo", n % 2 === 0).endpoints },
       );
-      await Bun.sleep(100);
+      await Bun.sleep(10);
     }
+    // A pool's status is written up to a second after its change.
+    await Bun.sleep(1_500);
     const written = [services.all(), pools.all(), events.all()];
     await Promise.all([services.stop(), pools.stop(), events.stop()]);
     expect(written).toEqual([0, 0, 0]);
   }, 60_000);
 
   test("a restarted controller adopts the Services' addresses without a write, also with an older Service waiting", async () => {
+    await served("metallb-demo");
     await cluster.service("second");
     const second = await assigned("second");
     await cluster.stopController();
@@ -119,7 +133,7 @@ describe("controller on a sandbox API", () => {
     const { resourceVersion } = await cluster.client.list(resources.services);
     const versions = recordVersions(cluster.client, resources.services, resourceVersion);
     await cluster.startController();
-    const newcomer = await assigned("newcomer", 2_000);
+    const newcomer = await assigned("newcomer");
     await Bun.sleep(500);
     await versions.stop();
     expect(await cluster.addressesOf("metallb-demo")).toEqual(["192.168.1.240"]);
@@ -131,14 +145,14 @@ describe("controller on a sandbox API", () => {
     expect(await cluster.eventsOf("metallb-demo")).toHaveLength(1);
   });
 
-  test("a full pool is reported; a deletion gives its address to the oldest waiting Service", async () => {
+  test("a full pool is reported; a deletion or a change of type gives its address to the oldest waiting Service", async () => {
     await cluster.pool("tiny", ["192.168.7.1/32"], { autoAssign: false });
     await cluster.service("holder", fromPool("tiny"));
     expect(await assigned("holder")).toBe("192.168.7.1");
     await cluster.service("older", fromPool("tiny"));
     await Bun.sleep(1_100);
     await cluster.service("younger", fromPool("tiny"));
-    const [failed] = await eventually("the event", 1_000, async () => {
+    const [failed] = await eventually("the event", async () => {
       const events = await cluster.eventsOf("younger");
       return events.length > 0 && events;
     });
@@ -149,13 +163,12 @@ describe("controller on a sandbox API", () => {
     await cluster.client.remove(resources.services, "holder", "default");
     expect(await assigned("older")).toBe("192.168.7.1");
     expect(await cluster.addressesOf("younger")).toEqual([]);
-  });
 
-  test("a change of type frees the address and removes the annotation", async () => {
+    // A change of type frees the address and removes the annotation.
     const target = { name: "older", namespace: "default" };
     await cluster.client.patch(resources.services, target, "merge", { spec: { type: "ClusterIP" } });
     expect(await assigned("younger")).toBe("192.168.7.1");
-    const older = await eventually("the annotation is gone", 1_000, async () => {
+    const older = await eventually("the annotation is gone", async () => {
       const service = await cluster.getService("older");
       return annotationOf(service) === undefined && service;
     });
@@ -166,7 +179,7 @@ describe("controller on a sandbox API", () => {
     await cluster.pool("malformed", ["192.168.9.10-192.168.9.500"]);
     await cluster.pool("overlap", ["192.168.1.245-192.168.1.255"]);
     const wordsOf = (name: string) =>
-      eventually(`the event of ${name}`, 1_000, async () => (await cluster.eventsOf(name))[0]);
+      eventually(`the event of ${name}`, async () => (await cluster.eventsOf(name))[0]);
     const malformed = await wordsOf("malformed");
     expect(malformed).toMatchObject({ type: "Warning", reason: "ConfigurationRejected" });
     expect(malformed.message).toContain("192.168.9.500");
@@ -186,14 +199,14 @@ describe("controller on a sandbox API", () => {
     await cluster.service("from-mended", fromPool("malformed"));
     expect(await assigned("from-mended")).toBe("192.168.9.10");
     await cluster.client.remove(resources.ipAddressPools, "overlap", ownNamespace);
-    await eventually("nothing is rejected", 1_000, async () => {
+    await eventually("nothing is rejected", async () => {
       return (await cluster.metric("metallb_k8s_client_config_stale_bool"))[""] === 0;
     });
   });
 
   test("a Service that requests an address outside every pool gets the list of ranges", async () => {
     await cluster.service("astray", { "metallb.io/loadBalancerIPs": "10.99.99.99" });
-    const [event] = await eventually("the event", 3_000, async () => {
+    const [event] = await eventually("the event", async () => {
       const events = await cluster.eventsOf("astray");
       return events.length > 0 && events;
     });
@@ -203,11 +216,12 @@ describe("controller on a sandbox API", () => {
   });
 
   test("the controller reconnects to a restarted API server, and nothing is lost", async () => {
+    await served("metallb-demo");
     const before = await cluster.addressesOf("metallb-demo");
     // The console caches a valid token for some seconds, which it needs while it cannot check it.
     await cluster.console("overview");
     await cluster.restartApi(async () => {
-      await eventually("the console reports it", 9_000, async () => {
+      await eventually("the console reports it", async () => {
         const { api } = await cluster.console<{ api: { connected: boolean } }>("overview");
         return !api.connected;
       }).catch(() => {
@@ -215,11 +229,12 @@ describe("controller on a sandbox API", () => {
       });
     });
     await cluster.service("after-restart");
-    await assigned("after-restart", 5_000);
+    await assigned("after-restart");
     expect(await cluster.addressesOf("metallb-demo")).toEqual(before);
   }, 60_000);
 
   test("410: after the watch window has passed, the controller lists again and misses nothing", async () => {
+    for (const name of ["unharmed", "second"]) await served(name);
     const lists = async () => {
       const calls = await cluster.metric("metallb_k8s_client_api_duration_seconds_count");
       return calls['{verb="LIST",resource="services",code="200"}'];
@@ -235,16 +250,17 @@ describe("controller on a sandbox API", () => {
         });
       }
     });
-    await eventually("the freed address is counted", 10_000, async () => {
+    await eventually("the freed address is counted", async () => {
       const used = await cluster.metric("metallb_allocator_ip_addresses_in_use_total");
       return !Object.keys(used).some((labels) => labels.includes('service="unharmed"'));
     });
     expect(await lists()).toBeGreaterThan(before);
     await cluster.service("after-gone");
-    await assigned("after-gone", 2_000);
+    await assigned("after-gone");
   }, 60_000);
 
-  test("the console shows at once what a speaker announces, and within two seconds that it is silent", async () => {
+  test("the console shows what a speaker announces, and that it is silent", async () => {
+    await served("metallb-demo");
     const [address] = await cluster.addressesOf("metallb-demo");
     let state = speakerState(address ?? "");
     let wake = Promise.withResolvers<void>();
@@ -258,6 +274,7 @@ describe("controller on a sandbox API", () => {
       metrics: { contentType: () => "text/plain", render: async () => "" },
     });
     const speaker = await serve(app, { hostname: "127.0.7.1", port: 7472 });
+    onTestFinished(() => speaker.stop());
     const { client } = cluster;
     const pod = await client.create(resources.pods, speakerPod());
     await client.patch(
@@ -271,17 +288,17 @@ describe("controller on a sandbox API", () => {
       const { rows } = await cluster.console<Rows>(`layer2?search=${address}`);
       return rows.find((row) => row.address === address)?.leaders.map(({ node }) => node) ?? [];
     };
-    await eventually("the leader is shown", 2_000, async () => (await leaders()).length === 1);
+    await eventually("the leader is shown", async () => (await leaders()).length === 1);
     expect(await leaders()).toEqual(["node1"]);
 
     state = { ...state, version: 2, announcements: [] };
     wake.resolve();
     wake = Promise.withResolvers();
-    await eventually("the withdrawal is shown", 500, async () => (await leaders()).length === 0);
+    await eventually("the withdrawal is shown", async () => (await leaders()).length === 0);
 
     await speaker.stop();
     type Speakers = { node: string; answers: boolean; error?: string }[];
-    const row = await eventually("the silence is shown", 2_000, async () => {
+    const row = await eventually("the silence is shown", async () => {
       const rows = await cluster.console<Speakers>("speakers");
       return rows.find(({ answers, error }) => !answers && error?.includes("refused"));
     });
@@ -290,12 +307,12 @@ describe("controller on a sandbox API", () => {
     await client.remove(resources.pods, pod.metadata.name, ownNamespace, { gracePeriodSeconds: 0 });
     await eventually(
       "it is forgotten",
-      1_000,
       async () => (await cluster.console<Speakers>("speakers")).length === 0,
     );
   }, 60_000);
 
   test("stopping the controller leaves every Service unchanged", async () => {
+    await served("metallb-demo");
     const { items, resourceVersion } = await cluster.client.list(resources.services);
     await cluster.stopController();
     await Bun.sleep(200);

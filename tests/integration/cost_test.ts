@@ -1,16 +1,17 @@
 /** What a controller and a speaker ask of the API server, counted on virtual time. `bun run bench rest scale` has the times. */
-import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
+import { afterEach, beforeEach, expect, test } from "bun:test";
 import type { ServiceDetail } from "#core/report/mod.ts";
 import { defaultLeaseMs, resources } from "#k8s/mod.ts";
 import { Accounts } from "../simulation/virtual/accounts.ts";
 import { ownNamespace, VirtualCluster } from "../simulation/virtual/mod.ts";
 
-const cluster = new VirtualCluster();
+let cluster: VirtualCluster;
 const names = Array.from({ length: 300 }, (_, index) => `waiting-${index}`);
 let requests: string[] = [];
 let consolePort = 0;
 
-beforeAll(async () => {
+beforeEach(async () => {
+  cluster = new VirtualCluster();
   await cluster.prepare();
   await cluster.pool("pool", "10.0.0.0/31");
   await cluster.advertise();
@@ -27,11 +28,10 @@ beforeAll(async () => {
   consolePort = (await cluster.startController({ leaderElection: { leaseMs: defaultLeaseMs } })).port;
   await cluster.startSpeaker();
   await cluster.pass(30);
-}, 60_000);
-beforeEach(() => {
   requests = [];
-});
-afterAll(() => cluster.stop());
+}, 60_000);
+
+afterEach(() => cluster.stop());
 
 const count = (start: string): number => requests.filter((request) => request.startsWith(start)).length;
 const besideLease = (): string[] => requests.filter((request) => request !== "controller PATCH leases");
@@ -40,6 +40,13 @@ async function eventsOf(name: string): Promise<string[]> {
   const url = `http://127.0.0.1:${consolePort}/api/v1/services/default/${name}`;
   const response = await fetch(url, { headers: { Authorization: "Bearer admin" } });
   return ((await response.json()) as ServiceDetail).events.map(({ reason }) => reason).sort();
+}
+
+async function serveForty(): Promise<void> {
+  await cluster.pool("more", "10.1.0.0/23");
+  for (const name of names.slice(0, 40)) await cluster.serve(name);
+  await cluster.pass(30);
+  requests = [];
 }
 
 test("a new Service costs its status, the pool's status, a ServiceL2Status and two events", async () => {
@@ -81,6 +88,8 @@ test("a ServiceL2Status of another node makes no speaker decide", async () => {
 });
 
 test("when many Services wait, statuses are written before events, and no event or history entry is lost", async () => {
+  await cluster.serve("second");
+  await cluster.pass(1);
   for (const name of names) await cluster.serve(name);
   await cluster.pass(10);
   requests = [];
@@ -97,6 +106,7 @@ test("when many Services wait, statuses are written before events, and no event 
 });
 
 test("the controller keeps only the events of 32 Services that were looked at, for five minutes", async () => {
+  await serveForty();
   const { openWatches } = cluster.api;
   expect(await eventsOf("first")).toEqual(["IPAllocated", "nodeAssigned"]);
   await cluster.client.create(resources.events, {
@@ -115,6 +125,7 @@ test("the controller keeps only the events of 32 Services that were looked at, f
 });
 
 test("at rest only the Lease and watches are renewed: at most 40 requests in five minutes with three nodes", async () => {
+  await serveForty();
   await cluster.pass(3_600);
   expect(besideLease().filter((request) => !request.includes("WATCH"))).toEqual([]);
   expect(count("speaker WATCH")).toBeGreaterThan(0);
