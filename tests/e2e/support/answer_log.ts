@@ -1,3 +1,5 @@
+import { type SharedProcess, spawnShared, timedOut } from "../../integration/harness/shared_process.ts";
+import { untilListening } from "../../integration/harness/tcpdump.ts";
 import type { ClusterLan } from "./lan.ts";
 
 export interface Answer {
@@ -10,10 +12,10 @@ export interface Answer {
 /** Sends an ARP request for an address 20 times a second, and records which station answers. */
 export class AnswerLog {
   readonly #lan: ClusterLan;
-  readonly #children: readonly Bun.Subprocess<"ignore", "pipe", "ignore">[];
+  readonly #children: readonly SharedProcess<"ignore", "pipe", "ignore">[];
   readonly #output: Promise<string>;
 
-  private constructor(lan: ClusterLan, children: readonly Bun.Subprocess<"ignore", "pipe", "ignore">[]) {
+  private constructor(lan: ClusterLan, children: readonly SharedProcess<"ignore", "pipe", "ignore">[]) {
     this.#lan = lan;
     this.#children = children;
     this.#output = new Response(children[0]?.stdout).text();
@@ -21,13 +23,17 @@ export class AnswerLog {
 
   /** For at most `limitMs`. */
   static async start(lan: ClusterLan, address: string, limitMs: number): Promise<AnswerLog> {
-    const spawn = (...argv: string[]) =>
-      Bun.spawn(lan.command("client", ...argv), { stdin: "ignore", stdout: "pipe", stderr: "ignore" });
     const filter = `arp[6:2] = 2 and src host ${address}`;
-    const tcpdump = spawn("tcpdump", "-l", "-n", "-e", "-tt", "--immediate-mode", "-i", "eth0", filter);
-    await Bun.sleep(500);
-    const count = `${Math.ceil(limitMs / 50)}`;
-    const arping = spawn("arping", "-q", "-c", count, "-W", "0.05", "-i", "eth0", address);
+    // As another user it would outlive a test process that crashes.
+    const capture = ["tcpdump", "-Z", "root", "-lnett", "--immediate-mode", "-i", "eth0", filter];
+    const tcpdump = spawnShared(lan.command("client", ...capture), { stderr: "ignore" });
+    await untilListening(tcpdump);
+    const ask = ["timeout", `${limitMs / 1_000}`, "arping", "-q", "-W", "0.05", "-i", "eth0", address];
+    const arping = spawnShared(
+      lan.command("client", ...ask),
+      { stderr: "ignore", mayEndWith: [timedOut] },
+      "TERM",
+    );
     return new AnswerLog(lan, [tcpdump, arping]);
   }
 

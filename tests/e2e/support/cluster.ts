@@ -77,10 +77,7 @@ export class TestCluster {
     try {
       await eventually(
         "the sandbox prints its login URL",
-        () => {
-          if (cluster.#process.exitCode !== null) throw new Error(`The sandbox ended:\n${cluster.output}`);
-          return /\/login\?token=/.test(cluster.#output);
-        },
+        () => /\/login\?token=/.test(cluster.#output),
         60_000,
       );
     } catch (error) {
@@ -186,12 +183,10 @@ export class TestCluster {
 
   async stop(): Promise<void> {
     for (const cleanup of this.#cleanups.splice(0)) await cleanup();
-    if (this.#process.exitCode === null) {
-      this.signal("SIGINT");
-      const timer = setTimeout(() => this.signal("SIGKILL"), 15_000);
-      await this.#process.exited;
-      clearTimeout(timer);
-    }
+    this.signal("SIGINT");
+    const timer = setTimeout(() => this.signal("SIGKILL"), 15_000);
+    await this.#process.exited;
+    clearTimeout(timer);
     if (existsSync(this.stateDirectory)) rmSync(this.stateDirectory, { recursive: true, force: true });
   }
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { spawnShared } from "../../integration/harness/shared_process.ts";
+import { spawnShared, timedOut } from "../../integration/harness/shared_process.ts";
 import type { TestCluster } from "./cluster.ts";
 import { eventually } from "./eventually.ts";
 import { ClusterLan } from "./lan.ts";
@@ -49,6 +49,7 @@ export async function startDhcpServer(
     {
       env: { ...process.env, ...Object.fromEntries(folders) },
       stdout: "ignore",
+      mayEndWith: [timedOut],
     },
     "TERM",
   );

@@ -1,9 +1,11 @@
-/** A program that a test needs has failed, so that waiting longer is useless. */
-export class HelperFailed extends Error {}
+import { HelperFailed, unlessHelperFails } from "./helper_failure.ts";
+
+export { HelperFailed };
 
 /**
  * Calls `probe` until it returns something other than undefined or false, and returns that; throws with the
- * last answer or error at the time limit. Only for external systems, never for our own state.
+ * last answer or error at the time limit, and at once if a helper program fails.
+ * Only for external systems, never for our own state.
  */
 export async function eventually<T>(
   what: string,
@@ -15,7 +17,7 @@ export async function eventually<T>(
   let last: unknown;
   for (;;) {
     try {
-      const answer = await probe();
+      const answer = await unlessHelperFails(probe);
       if (answer !== undefined && answer !== false) return answer;
       last = answer;
     } catch (error) {
@@ -27,6 +29,6 @@ export async function eventually<T>(
         `Waited ${timeoutMs} ms in vain: ${what}. Last: ${last instanceof Error ? last.message : last}`,
       );
     }
-    await Bun.sleep(everyMs);
+    await unlessHelperFails(() => Bun.sleep(everyMs));
   }
 }

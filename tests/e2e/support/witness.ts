@@ -1,4 +1,6 @@
 import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
+import { untilListening } from "../../integration/harness/tcpdump.ts";
+import { unlessHelperFails } from "./helper_failure.ts";
 
 /** Identifies stations by the Ethernet address of a frame, and runs programs at them. */
 export interface WitnessedLan {
@@ -18,7 +20,7 @@ export interface Announcement {
 export class Witness {
   readonly #lan: WitnessedLan;
   readonly #seen: Announcement[] = [];
-  readonly #tcpdump: SharedProcess<"ignore", "pipe", "pipe">;
+  readonly #tcpdump: SharedProcess<"ignore", "pipe", "ignore">;
   readonly #waiting = new Set<() => void>();
 
   private constructor(lan: WitnessedLan, station: string) {
@@ -27,14 +29,14 @@ export class Witness {
     this.#tcpdump = spawnShared(lan.command(station, ...argv), {
       stdin: "ignore",
       stdout: "pipe",
-      stderr: "pipe",
+      stderr: "ignore",
     });
     void this.#read();
   }
 
   static async start(lan: WitnessedLan, station: string): Promise<Witness> {
     const witness = new Witness(lan, station);
-    await witness.#listening();
+    await untilListening(witness.#tcpdump);
     return witness;
   }
 
@@ -49,7 +51,7 @@ export class Witness {
       const found = this.since(sinceMs).find(fits);
       const leftMs = deadline - performance.now();
       if (found || leftMs <= 0) return found;
-      await this.#next(leftMs);
+      await unlessHelperFails(() => this.#next(leftMs));
     }
   }
 
@@ -71,20 +73,6 @@ export class Witness {
       clearTimeout(timer);
       this.#waiting.delete(resolve);
     });
-  }
-
-  async #listening(): Promise<void> {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const read = async () => {
-      let output = "";
-      for await (const bytes of this.#tcpdump.stderr) {
-        output += new TextDecoder().decode(bytes);
-        if (output.includes("listening on")) resolve();
-      }
-      reject(new Error(`tcpdump did not start: ${output}`));
-    };
-    void read();
-    await promise;
   }
 
   async #read(): Promise<void> {

@@ -19,7 +19,9 @@ import {
   stationNamed,
 } from "#sandbox/lab/mod.ts";
 import { startWorkload } from "#sandbox/workload/mod.ts";
+import { throwIfRefused, unlessHelperFails } from "../../e2e/support/helper_failure.ts";
 import { type SharedProcess, spawnShared } from "./shared_process.ts";
+import { untilListening } from "./tcpdump.ts";
 import { isAlive } from "./temporary.ts";
 
 const prefix = "mlbt-agent-";
@@ -156,11 +158,7 @@ export class AgentLab {
     this.#agents.set(nodeName, child);
     const started = Promise.withResolvers<void>();
     void this.#listen(nodeName, child.stdout, started.resolve);
-    const died = child.exited.then((code) =>
-      Promise.reject(new Error(`agent of ${nodeName}: exit code ${code}`)),
-    );
-    await Promise.race([started.promise, died]);
-    died.catch(() => {});
+    await unlessHelperFails(() => started.promise);
   }
 
   /** SIGKILL: its addresses and rules stay. */
@@ -179,26 +177,21 @@ export class AgentLab {
       new Response(child.stdout).text(),
       new Response(child.stderr).text(),
     ]);
+    throwIfRefused(command, exitCode, stderr);
     return { exitCode, stdout, stderr };
   }
 
   /** Frames that a station receives, by tcpdump with link-level addresses; resolves once it captures. */
   async capture(station: string, filter: string): Promise<{ stop(): Promise<string[]> }> {
     const inside = ["ip", "netns", "exec", stationNamed(this.plan, station).namespace];
-    const child = Bun.spawn([...inside, "tcpdump", "-letnni", "eth0", "--immediate-mode", filter], {
+    const child = spawnShared([...inside, "tcpdump", "-letnni", "eth0", "--immediate-mode", filter], {
       stdin: "ignore",
       stdout: "pipe",
-      stderr: "pipe",
+      stderr: "ignore",
       env: { PATH: process.env.PATH ?? "", [markerVariable]: this.plan.id },
     });
     const frames = new Response(child.stdout).text();
-    const reader = child.stderr.getReader();
-    for (let startup = ""; !startup.includes("listening on"); ) {
-      const { value, done } = await reader.read();
-      if (done) throw new Error(`tcpdump does not listen: ${startup}`);
-      startup += new TextDecoder().decode(value);
-    }
-    reader.releaseLock();
+    await untilListening(child);
     return {
       async stop() {
         // Frames on their way to the capture buffer still count.

@@ -1,5 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { eventually } from "../../e2e/support/eventually.ts";
 import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
@@ -22,18 +23,12 @@ export class Bird {
   /** Resolves when it answers. */
   static async start(namespace: string, configuration: string): Promise<Bird> {
     const bird = new Bird(namespace, configuration);
-    const deadline = performance.now() + 5_000;
-    for (;;) {
-      try {
-        await bird.ask("show status");
-        return bird;
-      } catch (error) {
-        if (performance.now() > deadline) {
-          await bird.end();
-          throw error;
-        }
-        await Bun.sleep(5);
-      }
+    try {
+      await eventually("BIRD answers", () => bird.ask("show status"), 30_000, 5);
+      return bird;
+    } catch (error) {
+      await bird.end();
+      throw error;
     }
   }
 

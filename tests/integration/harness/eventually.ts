@@ -1,4 +1,6 @@
-/** Calls a function until it returns something true; throws with the last result at the time limit. */
+import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
+
+/** Calls a function until it returns something true; throws at the time limit, and at once if a helper program fails. */
 export async function eventually<Value>(
   what: string,
   look: () => Value | Promise<Value>,
@@ -7,9 +9,9 @@ export async function eventually<Value>(
 ): Promise<NonNullable<Value>> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const value = await look();
+    const value = await unlessHelperFails(look);
     if (value) return value;
     if (performance.now() > deadline) throw new Error(`${what}: not within ${timeoutMs} ms`);
-    await Bun.sleep(pauseMs);
+    await unlessHelperFails(() => Bun.sleep(pauseMs));
   }
 }

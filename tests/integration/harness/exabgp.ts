@@ -1,5 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
 interface Update {
@@ -29,7 +30,7 @@ export interface ExaPath {
  */
 export class ExaBgp {
   readonly #directory = temporaryDirectory("exabgp");
-  readonly #child: Bun.Subprocess;
+  readonly #child: SharedProcess;
 
   /** `neighbors` are the sections of its configuration after the process, which is named `heard`. */
   constructor(namespace: string, neighbors: string) {
@@ -44,7 +45,7 @@ export class ExaBgp {
     // Another user could not write the file, and with its log disabled no session comes up.
     const settings = ["daemon.user=root", "daemon.drop=false", "api.cli=false", "api.ack=false"];
     const env = settings.map((setting) => `exabgp.${setting}`);
-    this.#child = Bun.spawn(
+    this.#child = spawnShared(
       ["ip", "netns", "exec", namespace, "env", ...env, "exabgp", file("exabgp.conf")],
       {
         stdin: "ignore",

@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { L2Lan } from "./l2_lan.ts";
+import { spawnShared } from "./shared_process.ts";
+import { untilListening } from "./tcpdump.ts";
 
 const fileHeaderBytes = 24;
 const recordHeaderBytes = 16;
@@ -27,7 +29,7 @@ export class FrameRecorder {
       this.#file,
       ...filter.split(" "),
     ];
-    this.#process = Bun.spawn(lan.command(station, ...argv), { stdout: "ignore", stderr: "pipe" });
+    this.#process = spawnShared(lan.command(station, ...argv), { stdout: "ignore", stderr: "ignore" });
   }
 
   get #file(): string {
@@ -36,23 +38,8 @@ export class FrameRecorder {
 
   static async start(lan: L2Lan, station: string, filter: string): Promise<FrameRecorder> {
     const recorder = new FrameRecorder(lan, station, filter);
-    await recorder.#listening();
+    await untilListening(recorder.#process);
     return recorder;
-  }
-
-  /** Standard error is read to the end, because tcpdump ends if it cannot write there. */
-  #listening(): Promise<void> {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const read = async () => {
-      let output = "";
-      for await (const bytes of this.#process.stderr) {
-        output += new TextDecoder().decode(bytes);
-        if (output.includes("listening on")) resolve();
-      }
-      reject(new Error(`tcpdump did not start: ${output}`));
-    };
-    void read();
-    return promise;
   }
 
   /** All frames so far; the recording ends. */

@@ -1,7 +1,9 @@
 import { chownSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { lastLines, watchDaemon } from "../../e2e/support/helper_failure.ts";
 import { BgpdVty } from "./bgpd_vty.ts";
 import { run } from "./netns_pair.ts";
+import { isRunning } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
 /**
@@ -11,6 +13,9 @@ import { temporaryDirectory } from "./temporary.ts";
 export class Frr {
   readonly #directory = temporaryDirectory("frr");
   readonly #pids: number[] = [];
+  readonly #watch = watchDaemon(() =>
+    this.#pids.every(isRunning) ? undefined : `A daemon of FRR ended:\n${lastLines(this.log())}`,
+  );
 
   private constructor() {}
 
@@ -71,17 +76,10 @@ export class Frr {
   }
 
   async end(): Promise<void> {
+    this.#watch[Symbol.dispose]();
     const pids = this.#pids.splice(0);
-    for (const pid of pids) process.kill(pid, "SIGKILL");
-    for (const pid of pids) while (await isRunning(pid)) await Bun.sleep(5);
+    for (const pid of pids.filter(isRunning)) process.kill(pid, "SIGKILL");
+    for (const pid of pids) while (isRunning(pid)) await Bun.sleep(5);
     rmSync(this.#directory, { recursive: true, force: true });
   }
-}
-
-/** A finished process stays listed as a zombie until init, the parent of a daemon, collects it. */
-async function isRunning(pid: number): Promise<boolean> {
-  const stat = await Bun.file(`/proc/${pid}/stat`)
-    .text()
-    .catch(() => "");
-  return stat !== "" && !stat.slice(stat.lastIndexOf(")") + 2).startsWith("Z");
 }

@@ -1,7 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../e2e/support/eventually.ts";
 import { run } from "./netns_pair.ts";
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
 interface Path {
@@ -14,14 +15,14 @@ interface Path {
 export class GoBgp {
   readonly #directory = temporaryDirectory("gobgp");
   readonly #namespace: string;
-  readonly #child: Bun.Subprocess;
+  readonly #child: SharedProcess;
 
   private constructor(namespace: string, configuration: string) {
     this.#namespace = namespace;
     const file = join(this.#directory, "gobgpd.toml");
     writeFileSync(file, configuration);
     const options = ["-f", file, "--api-hosts", "127.0.0.1:50051", "--pprof-disable"];
-    this.#child = Bun.spawn(["ip", "netns", "exec", namespace, "gobgpd", ...options], {
+    this.#child = spawnShared(["ip", "netns", "exec", namespace, "gobgpd", ...options], {
       stdout: "ignore",
       stderr: "ignore",
     });
@@ -30,13 +31,7 @@ export class GoBgp {
   /** Resolves when it answers. */
   static async start(namespace: string, configuration: string): Promise<GoBgp> {
     const gobgp = new GoBgp(namespace, configuration);
-    await eventually("GoBGP answers", () => {
-      try {
-        return gobgp.ask("global");
-      } catch {
-        return undefined;
-      }
-    });
+    await eventually("GoBGP answers", () => gobgp.ask("global") !== "");
     return gobgp;
   }
 

@@ -1,4 +1,5 @@
 import { run, runTolerant } from "#sandbox/lab/mod.ts";
+import { throwIfRefused } from "../../e2e/support/helper_failure.ts";
 import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /** Options of arping: a busy machine may answer this late. */
@@ -80,18 +81,24 @@ export class L2Lan {
   /** The MAC of each answer to this many requests, and of each announcement. It waits 50 ms after each request. */
   arping(from: string, address: string, count = 3, ...options: string[]): string[] {
     const argv = ["arping", "-r", "-c", String(count), "-W", "0.05", "-I", "eth0", ...options, address];
-    return runTolerant(this.command(from, ...argv)).stdout.match(/[0-9a-f]{2}(:[0-9a-f]{2}){5}/g) ?? [];
+    return this.#ask(from, argv).match(/[0-9a-f]{2}(:[0-9a-f]{2}){5}/g) ?? [];
   }
 
   /** The MAC of each answer to this many solicitations of the kernel's neighbour discovery. */
   ndisc6(from: string, address: string, count = 1): string[] {
     const argv = ["ndisc6", "-m", "-n", "-r", "1", "-w", "400", address, "eth0"];
     return Array.from({ length: count }, () => {
-      const { stdout } = runTolerant(this.command(from, ...argv));
-      return stdout.match(/(?<=link-layer address: )[0-9a-f:]+/gi) ?? [];
+      return this.#ask(from, argv).match(/(?<=link-layer address: )[0-9a-f:]+/gi) ?? [];
     })
       .flat()
       .map((mac) => mac.toLowerCase());
+  }
+
+  /** The output of a program that also fails if nothing answers. */
+  #ask(from: string, argv: string[]): string {
+    const { exitCode, stdout, stderr } = runTolerant(this.command(from, ...argv));
+    throwIfRefused(argv, exitCode, stderr);
+    return stdout;
   }
 
   /** Sends frames unchanged. */

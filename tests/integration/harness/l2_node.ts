@@ -1,4 +1,5 @@
 import type { DataPlaneAction, DataPlaneEvent } from "#core/speaker/mod.ts";
+import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
 import type { L2Lan } from "./l2_lan.ts";
 import { spawnShared } from "./shared_process.ts";
 
@@ -61,7 +62,7 @@ export class L2Node {
         throw new Error(
           `${this.name}: no such "${type}" within ${timeoutMs} ms: ${JSON.stringify(this.reports.slice(after))}`,
         );
-      await this.#next(leftMs);
+      await unlessHelperFails(() => this.#next(leftMs));
     }
   }
 

@@ -1,4 +1,6 @@
+import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
 import type { L2Lan } from "./l2_lan.ts";
+import { spawnShared } from "./shared_process.ts";
 
 export interface Pings {
   asked: number;
@@ -16,7 +18,7 @@ export class L2Pinger {
 
   private constructor(lan: L2Lan, from: string, address: string) {
     const facts = [`${lan.index(from)}`, lan.mac(from), address];
-    this.#process = Bun.spawn(lan.command(from, "bun", child, ...facts), {
+    this.#process = spawnShared(lan.command(from, "bun", child, ...facts), {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "inherit",
@@ -27,7 +29,8 @@ export class L2Pinger {
   /** Resolves once its first request was answered. */
   static async start(lan: L2Lan, from: string, address: string): Promise<L2Pinger> {
     const pinger = new L2Pinger(lan, from, address);
-    await pinger.#output.next();
+    const { done } = await unlessHelperFails(() => pinger.#output.next());
+    if (done) await unlessHelperFails(() => pinger.#process.exited);
     return pinger;
   }
 

@@ -1,3 +1,4 @@
+import { HelperFailed } from "../../e2e/support/helper_failure.ts";
 import { type SharedProcess, spawnShared } from "./shared_process.ts";
 
 /** A script of ours inside a network namespace that answers each JSON line with one JSON line. */
@@ -23,11 +24,18 @@ export class LineProcess {
   }
 
   async ask(question: unknown): Promise<unknown> {
-    this.#child.stdin.write(`${JSON.stringify(question)}\n`);
-    await this.#child.stdin.flush();
+    if (this.#child.exitCode === null) {
+      this.#child.stdin.write(`${JSON.stringify(question)}\n`);
+      await this.#child.stdin.flush();
+    }
     const { value, done } = await this.#lines.next();
-    if (done) throw new Error(`${this.#script} ended at ${JSON.stringify(question).slice(0, 100)}`);
-    return JSON.parse(value);
+    if (!done) return JSON.parse(value);
+    const code = await this.#child.exited;
+    await this.end();
+    const asked = JSON.stringify(question).slice(0, 100);
+    throw new HelperFailed(
+      `${this.#script} ended with exit code ${code} at ${asked}:\n${this.#child.lastWords()}`,
+    );
   }
 
   async end(): Promise<void> {

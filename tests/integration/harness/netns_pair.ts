@@ -1,8 +1,10 @@
+import { starting, throwIfRefused } from "../../e2e/support/helper_failure.ts";
 import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /** Runs a program to its end; throws with its output if it fails. */
 export function run(...command: string[]): string {
-  const { exitCode, stdout, stderr } = Bun.spawnSync(command);
+  const { exitCode, stdout, stderr } = starting(command, () => Bun.spawnSync(command));
+  throwIfRefused(command, exitCode, stderr.toString());
   if (exitCode !== 0) throw new Error(`${command.join(" ")}: exit ${exitCode}: ${stderr.toString().trim()}`);
   return stdout.toString();
 }

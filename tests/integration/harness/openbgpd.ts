@@ -1,7 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../e2e/support/eventually.ts";
 import { run } from "./netns_pair.ts";
+import { type SharedProcess, spawnShared } from "./shared_process.ts";
 import { temporaryDirectory } from "./temporary.ts";
 
 /** A path of `bgpctl -j show rib detail`, as far as tests need it. */
@@ -29,29 +30,27 @@ export interface OpenBgpdNeighbor {
  */
 export class OpenBgpd {
   readonly #directory = temporaryDirectory("openbgpd");
-  readonly #child: Bun.Subprocess;
+  readonly #child: SharedProcess;
 
   private constructor(namespace: string, configuration: string) {
     const file = join(this.#directory, "bgpd.conf");
     // Without fib-update it would set routes of the namespace; it refuses files that others can read.
     writeFileSync(file, `socket "${this.#socket}"\nfib-update no\n${configuration}`, { mode: 0o600 });
-    const script = `mount -t tmpfs none /run && mkdir -m755 /run/openbgpd && exec /usr/sbin/bgpd -d -f ${file} 2>${this.#directory}/log`;
-    this.#child = Bun.spawn(["ip", "netns", "exec", namespace, "sh", "-c", script], {
-      stdout: "ignore",
-      stderr: "inherit",
-    });
+    const script = `mount -t tmpfs none /run && mkdir -m755 /run/openbgpd && exec /usr/sbin/bgpd -d -f ${file}`;
+    this.#child = spawnShared(
+      ["ip", "netns", "exec", namespace, "sh", "-c", script],
+      {
+        stdout: "ignore",
+        stderr: "ignore",
+      },
+      "TERM",
+    );
   }
 
   /** Resolves when it answers. */
   static async start(namespace: string, configuration: string): Promise<OpenBgpd> {
     const router = new OpenBgpd(namespace, configuration);
-    await eventually("OpenBGPD answers", () => {
-      try {
-        return router.neighbors().length > 0;
-      } catch {
-        return false;
-      }
-    });
+    await eventually("OpenBGPD answers", () => router.neighbors().length > 0);
     return router;
   }
 

@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import { HelperFailed, reportFailure, withdrawFailure } from "../../e2e/support/helper_failure.ts";
+import { LastWords } from "./last_words.ts";
 
 type Input = Bun.SpawnOptions.Writable;
 type Output = Bun.SpawnOptions.Readable;
@@ -10,7 +12,22 @@ export type SharedProcess<
 > = Pick<
   Bun.Subprocess<In, Out, Err>,
   "pid" | "stdin" | "stdout" | "stderr" | "exited" | "exitCode" | "kill"
->;
+> & {
+  /** The end of its standard error, and of its standard output unless that is piped. */
+  lastWords(): string;
+};
+
+interface Ending {
+  /** The exit codes with which it may end by itself. Default: 0 if its input is a pipe, or else none. */
+  mayEndWith?: readonly number[];
+}
+
+/** The exit code of timeout(1). */
+export const timedOut = 124;
+
+const survivedSignals: unknown[] = ["SIGSTOP", "SIGCONT", "SIGHUP"];
+/** A child of the command may keep its output open. */
+const lastWordsWaitMs = 200;
 
 /** The shell's own stderr is discarded, or it would add "Killed" to the command's. */
 const script = 'trap : TERM; exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); exit';
@@ -18,7 +35,8 @@ const script = 'trap : TERM; exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); exit'
 /**
  * `Bun.spawn` for a process that several tests share. When a test times out, `bun test` sends SIGTERM to all its
  * children, also to those of beforeAll. A shell takes that signal in the command's place, and has its exit code.
- * When the test process ends, the command gets `lastSignal`.
+ * When the test process ends, the command gets `lastSignal`. If the command ends without `kill`, the running
+ * wait throws its exit code and last words.
  */
 export function spawnShared<
   const In extends Input = "ignore",
@@ -26,23 +44,48 @@ export function spawnShared<
   const Err extends Output = "inherit",
 >(
   command: readonly string[],
-  options: Bun.SpawnOptions.OptionsObject<In, Out, Err>,
+  options: Bun.SpawnOptions.OptionsObject<In, Out, Err> & Ending,
   lastSignal: "TERM" | "KILL" = "KILL",
 ): SharedProcess<In, Out, Err> {
   const inShell = ["setpriv", "--pdeathsig", "KILL", "sh", "-c", script, "sh"];
-  const shell = Bun.spawn([...inShell, "setpriv", "--pdeathsig", lastSignal, ...command], options);
+  const [input, out = "pipe", err = "inherit"] = options.stdio ?? [
+    options.stdin,
+    options.stdout,
+    options.stderr,
+  ];
+  const { mayEndWith = input === "pipe" ? [0] : [] } = options;
+  const output = out === "pipe" ? undefined : new LastWords(out, process.stdout);
+  const errors = new LastWords(err, process.stderr);
+  const shell = Bun.spawn([...inShell, "setpriv", "--pdeathsig", lastSignal, ...command], {
+    ...options,
+    stdio: [input ?? "ignore", output?.option ?? out, errors.option],
+  });
   const pid = childOf(shell.pid) ?? shell.pid;
-  const { stdin, stdout, stderr, exited } = shell;
+  const lastWords = () => [...new Set([output?.text, errors.text])].filter(Boolean).join("\n");
+  let isNeeded = true;
+  let failure: HelperFailed | undefined;
+  const exited = shell.exited.then(async (code) => {
+    if (!isNeeded || mayEndWith.includes(code)) return code;
+    await Promise.race([Promise.all([output?.complete, errors.complete]), Bun.sleep(lastWordsWaitMs)]);
+    failure = new HelperFailed(`${command.join(" ")} ended with exit code ${code}:\n${lastWords()}`);
+    if (isNeeded) reportFailure(failure);
+    return code;
+  });
   return {
     pid,
-    stdin,
-    stdout,
-    stderr,
+    stdin: shell.stdin,
+    stdout: output ? output.follow(shell.stdout) : shell.stdout,
+    stderr: errors.follow(shell.stderr),
+    lastWords,
     exited,
     get exitCode() {
       return shell.exitCode;
     },
     kill(signal = "SIGTERM") {
+      if (!survivedSignals.includes(signal)) {
+        isNeeded = false;
+        withdrawFailure(failure);
+      }
       if (shell.exitCode !== null || shell.signalCode !== null) return;
       try {
         process.kill(pid, signal);

@@ -31,7 +31,7 @@ describe("a process that tests share", () => {
   });
 
   test("has the exit code of a command that ends at once", async () => {
-    const child = spawnShared(["false"], {});
+    const child = spawnShared(["false"], { mayEndWith: [1] });
     expect(await child.exited).toBe(1);
   });
 });
