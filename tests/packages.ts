@@ -4,78 +4,23 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { provideCondaPrograms } from "./packages/conda.ts";
-import { kubectlDirectory, provideKubectl } from "./packages/kubectl.ts";
-
-const packages = [
-  {
-    name: "iproute2",
-    program: "ip",
-    use: "network namespaces: the sandbox's LAN, integration and end-to-end tests",
-  },
-  { name: "nftables", program: "nft", use: "what kube-proxy does on the sandbox's nodes, end-to-end tests" },
-  { name: "bird2", program: "bird", use: "the sandbox's router, BGP tests" },
-  { name: "frr", program: "vtysh", use: "BGP tests against FRR" },
-  { name: "gobgpd", program: "gobgpd", use: "BGP tests against GoBGP" },
-  { name: "exabgp", program: "exabgp", use: "BGP tests against ExaBGP" },
-  { name: "openbgpd", program: "bgpctl", use: "BGP tests against OpenBGPD" },
-  { name: "arping", program: "arping", use: "ARP tests" },
-  { name: "iputils-ping", program: "ping", use: "the test that an address answers ping" },
-  { name: "arp-scan", program: "arp-scan", use: "ARP tests" },
-  { name: "python3-scapy", program: "scapy3", use: "tests that send malformed frames" },
-  { name: "ndisc6", program: "ndisc6", use: "NDP tests" },
-  { name: "dnsmasq-base", program: "dnsmasq", use: "DHCP tests" },
-  { name: "kea-dhcp4-server", program: "kea-dhcp4", use: "DHCP tests" },
-  { name: "keepalived", program: "keepalived", use: "the failover benchmark, to be compared with" },
-  { name: "iperf3", program: "iperf3", use: "the traffic benchmark" },
-  { name: "tcpdump", program: "tcpdump", use: "tests that look at frames" },
-  { name: "socat", program: "socat", use: "the test of replies through a tunnel" },
-  { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },
-  { name: "curl", program: "curl", use: "end-to-end tests" },
-  { name: "prometheus", program: "prometheus", use: "tests of a real scrape, of alerts and of queries" },
-  { name: "chromium", program: "chromium", use: "the console's tests" },
-  { name: "containerd", program: "containerd", use: "the nodes of the real cluster" },
-  { name: "runc", program: "runc", use: "the nodes of the real cluster" },
-  {
-    name: "containernetworking-plugins",
-    program: "/usr/lib/cni/bridge",
-    use: "the real cluster's Pod network",
-  },
-  { name: "iptables", program: "iptables", use: "kube-proxy" },
-  { name: "conntrack", program: "conntrack", use: "kube-proxy, the connections of a drained node" },
-  { name: "nginx", program: "nginx", use: "a proxy before the console, the real cluster's workload" },
-  { name: "socat", program: "socat", use: "kubectl from this machine to the real cluster" },
-  { name: "docker-registry", program: "docker-registry", use: "tests of a release" },
-  { name: "skopeo", program: "skopeo", use: "./run release" },
-  { name: "busybox-static", program: "busybox", use: "booting the guest kernel, a shell in a Pod" },
-  { name: "ipset", program: "ipset", use: "kube-proxy in IPVS mode" },
-  { name: "ipvsadm", program: "ipvsadm", use: "tests of IPVS" },
-  { name: "wireguard-tools", program: "wg", use: "the test of InternalIPs on WireGuard" },
-  ...["gcc", "make", "flex", "bison", "bc"].map((name) => ({
-    name,
-    program: name,
-    use: "the guest's modules",
-  })),
-  { name: "libc6-dev", program: "gencat", use: "the guest's modules" },
-  { name: "xz-utils", program: "xz", use: "the guest's modules" },
-  { name: "qemu-user", program: "qemu-x86_64", use: "the tests of the oldest CPUs that run the image" },
-] as const;
+import { extendPath, find, replaceWrongPrograms, unpackProgram } from "./packages/replace.ts";
+import { type Package, packages } from "./packages/table.ts";
 
 /** `./run sandbox` needs these for its LAN, its router, or its client. */
-const forSandbox = ["iproute2", "nftables", "conntrack", "bird2", "curl"];
+const forSandbox = ["iproute2", "nftables", "conntrack", "bird2", "curl", "kubectl"];
 
 const policyFile = "/usr/sbin/policy-rc.d";
 const policyMark = "# Written by metallb-ts while it installs test packages.";
 
-const find = (program: string) => Bun.which(program, { PATH: process.env.PATH ?? "" });
 const isDebian = (): boolean => find("apt-get") !== null && find("dpkg") !== null;
 
-/** Installs missing packages if it may; returns a sentence for each that is still missing. */
+/**
+ * Installs missing packages if it may; returns a sentence for each that is still missing. Throws if a program is the wrong
+ * one and cannot be replaced.
+ */
 export function preparePackages(wanted: readonly string[] = packages.map(({ name }) => name)): string[] {
   const notes = provideDebianPrograms(wanted);
-  if (!find("kubectl")) {
-    const trouble = isDebian() ? installKubectl() : "no Debian to take it from";
-    if (trouble) notes.push(`kubectl 1.32 or newer, for end-to-end tests: ${trouble}`);
-  }
   if (wanted !== forSandbox) notes.push(...provideCondaPrograms());
   if (process.getuid?.() !== 0) notes.push("root, for network namespaces: tests that need them are skipped");
   return notes;
@@ -90,31 +35,31 @@ export function prepareQuickPackages(): string[] {
 }
 
 function provideDebianPrograms(wanted: readonly string[]): string[] {
-  process.env.PATH = [kubectlDirectory, process.env.PATH, "/usr/local/sbin", "/usr/sbin", "/sbin"].join(":");
-  const missing = () => packages.filter(({ name, program }) => wanted.includes(name) && !find(program));
+  extendPath();
+  const rows = packages.filter(({ name }) => wanted.includes(name));
+  const missing = () => rows.filter(({ program }) => !find(program));
   const mayInstall = missing().length > 0 && isDebian() && process.getuid?.() === 0;
-  const notes = mayInstall ? installPackages(missing().map(({ name }) => name)) : [];
-  return [
-    ...notes,
-    ...missing().map(({ name, program, use }) => `${program}, for ${use}: apt-get install ${name}`),
-  ];
-}
-
-function installPackages(names: string[]): string[] {
-  console.log(`Installing ${names.join(" ")} …`);
-  return withoutStartingServices(() => {
-    const install = () => apt(["install", "-y", "-qq", "--no-install-recommends", ...names]);
-    if (install() === undefined) return [];
-    apt(["update", "-qq"]);
-    const trouble = install();
-    return trouble === undefined ? [] : [`apt-get install ${names.join(" ")} failed: ${trouble}`];
+  const troubles = mayInstall ? withoutStartingServices(() => installPackages(missing())) : new Map();
+  for (const row of missing())
+    if (row.suite || (mayInstall && row.right)) troubles.set(row.name, unpackProgram(row));
+  replaceWrongPrograms(rows);
+  return missing().map(({ name, program, use }) => {
+    const trouble = troubles.get(name);
+    return `${program}, for ${use}: apt-get install ${name}${trouble ? ` (${trouble})` : ""}`;
   });
 }
 
-/** From Debian 13 on it is a package like any other. */
-function installKubectl(): string | undefined {
-  const isInstalled = process.getuid?.() === 0 && apt(["install", "-y", "-qq", "kubectl"]) === undefined;
-  return isInstalled ? undefined : provideKubectl();
+/** Returns the errors by package. One that conflicts with a package of the user's is left out. */
+function installPackages(rows: readonly Package[]): Map<string, string | undefined> {
+  const install = (...some: Package[]) =>
+    apt(["install", "-y", "-qq", "--no-remove", "--no-install-recommends", ...some.map(({ name }) => name)]);
+  console.log(`Installing ${rows.map(({ name }) => name).join(" ")} …`);
+  const ofThisRelease = rows.filter(({ suite }) => !suite);
+  if (install(...ofThisRelease) !== undefined) {
+    apt(["update", "-qq"]);
+    install(...ofThisRelease);
+  }
+  return new Map(rows.filter(({ program }) => !find(program)).map((row) => [row.name, install(row)]));
 }
 
 /** The last error line of apt-get, or undefined on success. */
@@ -140,7 +85,9 @@ function withoutStartingServices<Result>(action: () => Result): Result {
   }
 }
 
-if (import.meta.main) {
+if (import.meta.main && process.argv[2] === "soak") {
+  for (const note of provideDebianPrograms([...forSandbox, "arping"])) console.log(note);
+} else if (import.meta.main) {
   const notes = process.argv[2] === "sandbox" ? preparePackages(forSandbox) : preparePackages();
   for (const note of notes) console.log(note);
   const kubectl = find("kubectl");

@@ -1,6 +1,9 @@
-/** The programs that Debian lacks. They come from PATH, or in pinned versions from conda-forge into `.tools/conda`. */
+/** The programs that Debian lacks. They come from conda-forge into `.tools/conda`, unless PATH has a version that fits. */
+
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { type Right, version, whatIsWrong } from "./recognise.ts";
+import { find } from "./replace.ts";
 
 const root = resolve(import.meta.dir, "../../.tools/conda");
 
@@ -10,11 +13,18 @@ interface Source {
   /** The file's name, if it is not the key. */
   readonly file?: string;
   /** Whether a file on PATH is the wanted one. */
-  readonly accepts?: (path: string) => boolean;
+  readonly right: Right;
 }
 
-const server = { pin: "kubernetes-server=1.34.3" };
-const node = { pin: "kubernetes-node=1.34.3" };
+const kubernetes = version("1.34.x", "--version");
+const server = { pin: "kubernetes-server=1.34.3", right: kubernetes };
+const node = { pin: "kubernetes-node=1.34.3", right: kubernetes };
+const seventh = version("7.x", "--version");
+/** The build of conda-forge does not know its version. */
+const oauth2Proxy: Right = {
+  ...seventh,
+  accepts: (answer) => answer.startsWith("oauth2-proxy undefined") || seventh.accepts(answer),
+};
 
 const sources = {
   "kube-apiserver": server,
@@ -22,44 +32,59 @@ const sources = {
   "kube-scheduler": server,
   kubelet: node,
   "kube-proxy": node,
-  etcd: { pin: "etcd=3.4.16" },
-  etcdctl: { pin: "etcd=3.4.16" },
+  etcd: { pin: "etcd=3.4.16", right: version("3.4 - 3.5", "--version") },
+  etcdctl: { pin: "etcd=3.4.16", right: version("3.4 - 3.5", "version") },
   helm3: helm("3.19.0"),
   helm4: helm("4.2.0"),
-  "oauth2-proxy": { pin: "oauth2-proxy=7.15.1" },
-  actionlint: { pin: "actionlint=1.7.12" },
+  "oauth2-proxy": { pin: "oauth2-proxy=7.15.1", right: oauth2Proxy },
+  actionlint: { pin: "actionlint=1.7.12", right: version("^1.7", "--version") },
 } satisfies Record<string, Source>;
 
 export type CondaProgram = keyof typeof sources;
 
-function helm(version: string): Source {
-  const accepts = (path: string): boolean =>
-    Bun.spawnSync([path, "version", "--short"]).stdout.toString().startsWith(`v${version[0]}.`);
-  return { pin: `kubernetes-helm=${version}`, file: "helm", accepts };
+function helm(pinned: string): Source {
+  return {
+    pin: `kubernetes-helm=${pinned}`,
+    file: "helm",
+    right: version(`${pinned[0]}.x`, "version", "--short"),
+  };
 }
 
 const prefixOf = (pin: string): string => join(root, pin.replace("=", "-"));
 
 /** The program's path, or undefined if `./run packages` could not provide it. */
 export function condaProgram(name: CondaProgram): string | undefined {
-  const { pin, file = name, accepts = () => true }: Source = sources[name];
-  const onPath = Bun.which(file, { PATH: process.env.PATH ?? "" });
-  if (onPath !== null && accepts(onPath)) return onPath;
+  const { pin, file = name, right }: Source = sources[name];
   const installed = join(prefixOf(pin), "bin", file);
-  return existsSync(installed) ? installed : undefined;
+  if (existsSync(installed)) return installed;
+  const onPath = find(file);
+  return onPath && !whatIsWrong(onPath, right) ? onPath : undefined;
 }
 
-/** Installs what is missing, if there is a micromamba. Returns a sentence for each package that is still missing. */
+/**
+ * Installs what is missing, if there is a micromamba. Returns a sentence for each reason that programs are still missing.
+ * Throws if PATH has one of them in a wrong version; Helm's other major version is not wrong.
+ */
 export function provideCondaPrograms(wanted = Object.keys(sources) as CondaProgram[]): string[] {
   const missing = wanted.filter((name) => !condaProgram(name));
-  return [...Map.groupBy(missing, (name) => sources[name].pin)].flatMap(([pin, names]) => {
-    const trouble = install(pin);
-    return trouble === undefined ? [] : [`${names.join(", ")} (${pin} of conda-forge): ${trouble}`];
-  });
+  const pins = new Set(missing.map((name) => sources[name].pin));
+  const troubles = new Map([...pins].map((pin) => [pin, install(pin)]));
+  const troubleOf = (name: CondaProgram) => troubles.get(sources[name].pin);
+  const left = missing.filter(troubleOf);
+  const notes = [...Map.groupBy(left, troubleOf)].map(
+    ([trouble, names]) => `${names.join(", ")}: ${trouble}`,
+  );
+  const wrong = left.flatMap((name) => (find(name) && whatIsWrong(find(name), sources[name].right)) || []);
+  if (wrong.length > 0) throw new Error([...wrong, ...notes].join("\n"));
+  return notes;
 }
 
+const withoutMicromamba =
+  "put micromamba on PATH and run this again, which fetches them from conda-forge into .tools. It is one file and needs " +
+  "no root: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html";
+
 function install(pin: string): string | undefined {
-  if (!Bun.which("micromamba")) return "put it on PATH, or install micromamba";
+  if (!Bun.which("micromamba")) return withoutMicromamba;
   console.log(`Installing ${pin} …`);
   // An interrupted installation must not look complete. These programs do not depend on their prefix.
   const unfinished = `${prefixOf(pin)}.part`;
@@ -70,7 +95,7 @@ function install(pin: string): string | undefined {
     ["micromamba", "create", ...options, ...channel, "--prefix", unfinished, pin],
     { stdout: "ignore" },
   );
-  if (!success) return `micromamba failed: ${stderr.toString().trim().split("\n").at(-1)}`;
+  if (!success) return `micromamba could not install ${pin}: ${stderr.toString().trim().split("\n").at(-1)}`;
   renameSync(unfinished, prefixOf(pin));
   return undefined;
 }

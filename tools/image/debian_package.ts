@@ -13,16 +13,21 @@ export interface DebianPackage {
 const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 /**
- * Downloads a package from this machine's Debian mirror and unpacks it into a directory. apt verifies it with Debian's keyring
- * and uses lists and a cache of its own: nothing on the machine changes, and root is not needed. Returns what went wrong, or
- * undefined.
+ * Downloads a package from this machine's Debian mirror and unpacks it into a directory. apt verifies it with Debian's keyring.
+ * Nothing on the machine changes, and root is not needed. Returns what went wrong, or undefined.
  */
 export function unpackDebianPackage(wanted: DebianPackage, directory: string): string | undefined {
   const { name, suite = codename(), architecture } = wanted;
   return unpack({ suite, architecture }, ["download", `${name}/${suite}`], () => directory);
 }
 
-/** The same for packages and all that they depend on. Each gets a folder that is named after its file, with `DEBIAN/control`. */
+/** The libraries that apt would add to this machine with a package. */
+export function missingLibraries(name: string): string[] {
+  const plan = outputOf(["apt-get", "install", "--simulate", "--no-install-recommends", name]);
+  return plan.match(/(?<=^Inst )lib\S+(?= \()/gm) ?? [];
+}
+
+/** Unpacks packages and all that they depend on. Each gets a folder that is named after its file, with `DEBIAN/control`. */
 export function unpackWithDependencies(
   names: readonly string[],
   architecture: string,
@@ -33,7 +38,7 @@ export function unpackWithDependencies(
 }
 
 export function hasDebianMirror(): boolean {
-  return Bun.which("apt-get") !== null && debianMirror(codename()) !== undefined;
+  return Bun.which("apt-get") !== null && debianMirror() !== undefined;
 }
 
 /** A field of os-release(5); empty if this machine has none. */
@@ -46,7 +51,7 @@ function codename(): string {
 }
 
 function unpack(source: Source, verb: string[], directoryOf: (file: string) => string): string | undefined {
-  const mirror = debianMirror(codename());
+  const mirror = debianMirror();
   if (!mirror) return "no Debian mirror among the machine's package sources";
   const folder = mkdtempSync(join(tmpdir(), "debian-package-"));
   try {
@@ -74,6 +79,9 @@ function fetchInto(
   { suite, architecture }: Source,
   download: string[],
 ): string | undefined {
+  // The machine's own lists save fetching them, unless they are out of date.
+  const isOwn = suite === codename() && !architecture;
+  if (isOwn && download[0] === "download" && !run(["apt-get", "-q", ...download], folder)) return undefined;
   for (const path of ["lists/partial", "cache/archives/partial"])
     mkdirSync(join(folder, path), { recursive: true });
   writeFileSync(join(folder, "status"), "");
@@ -100,8 +108,16 @@ function fetchInto(
   return undefined;
 }
 
+/** Kept, because each start of apt may take seconds. */
+let knownMirror: string | undefined;
+
+function debianMirror(): string | undefined {
+  knownMirror ??= findMirror(codename());
+  return knownMirror;
+}
+
 /** The Debian mirror that this machine uses, as apt reads it from its sources. */
-function debianMirror(codename: string): string | undefined {
+function findMirror(codename: string): string | undefined {
   const format = "$(SITE)|$(CODENAME)|$(COMPONENT)";
   return outputOf(["apt-get", "indextargets", "--format", format, "Created-By: Packages"])
     .split("\n")
