@@ -195,7 +195,10 @@ class Session {
 
   #update({ withdrawn, routes, endOfRib }: Update): void {
     const isInternal = this.router.asn === clusterAsn;
-    for (const prefix of withdrawn) this.routes.delete(prefix);
+    for (const prefix of withdrawn) {
+      this.routes.delete(prefix);
+      this.#node.lan.scheduler.trace("router", `${this.#node.name} withdraws ${prefix}`);
+    }
     for (const route of routes) {
       demand(
         route.asPath.join() === (isInternal ? "" : `${clusterAsn}`),

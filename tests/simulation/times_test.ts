@@ -1,0 +1,85 @@
+// @lane background
+/** How soon things happen. Tests on the real clock judge only that they do. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { electionOrder } from "../e2e/support/election_order.ts";
+import { limitMs, simCommand } from "./sim_command.ts";
+import type { Action } from "./system/scenario.ts";
+import { formatScenario } from "./system/scenario_file.ts";
+import { poolAddresses } from "./system/world/changes.ts";
+
+setDefaultTimeout(limitMs);
+const { sim, folder } = simCommand();
+const all = ["node1", "node2", "node3"];
+const range = { first: 1, last: 1 };
+const [first, second, third] = electionOrder(poolAddresses("lan", range)[0][0], all);
+
+const podsOn = (...nodes: string[]) => ({ set: "endpoints", name: "web", to: { nodes } });
+const service = (more = {}) => ({
+  set: "service",
+  name: "web",
+  to: { families: ["IPv4"], port: 80, pool: "lan", ...more },
+});
+const layer2 = (more = {}) => ({ set: "l2", name: "l2", to: { pools: ["lan"], ...more } });
+
+/** Plays one action. Returns the pattern's group for each later line of the trace, and the time since the action. */
+async function after(setup: object[], action: Partial<Action>, pattern = /client \S+ is at (.*)/) {
+  const file = join(folder, "times.yaml");
+  const scenario = {
+    ...{ seed: 1, nodes: all.length, controllers: 1, restMs: 1_000 },
+    setup: [{ set: "pool", name: "lan", to: range }, ...setup],
+    episodes: [[{ atMs: 10_000, ...action }]],
+  };
+  writeFileSync(file, formatScenario(scenario));
+  const { output } = await sim("--trace", "--no-shrink", "--replay", file);
+  expect(output).toContain("1 played, 0 failed");
+  const lines = output.slice(output.search(/^.* operator \{"atMs"/m)).split("\n");
+  return lines
+    .filter((line) => pattern.test(line))
+    .map((line) => ({
+      what: pattern.exec(line)[1],
+      ms: 1_000 * (Number.parseFloat(line) - Number.parseFloat(lines[0])),
+    }));
+}
+
+test("a new Service has its address within a second", async () => {
+  const [write] = await after([layer2(), podsOn(first)], service(), /(services\/web\/status)/);
+  expect(write.ms).toBeLessThan(1_000);
+});
+
+test("an address follows the only Pod within 3 s, also if kube-proxy cannot be asked, and is always answered", async () => {
+  const answers = await after([layer2(), podsOn(first), service({ isLocal: true })], podsOn(second));
+  expect(answers.map(({ what }) => what)).not.toContain("no node");
+  expect(answers.at(-1).what).toBe(second);
+  expect(answers.at(-1).ms).toBeLessThan(3_000);
+});
+
+test("a node with a new Pod takes the address when the endpoint delay is over", async () => {
+  const setup = [layer2({ endpointDelay: "4s" }), podsOn(third), service({ isLocal: true })];
+  const answers = await after(setup, podsOn(first, third));
+  expect(answers.find(({ what }) => what.includes(first)).ms).toBeWithin(4_000, 4_500);
+});
+
+test("a node that is back takes the address when the failback time is over", async () => {
+  const forMs = 3_000;
+  const answers = await after([layer2({ failback: "6s" }), podsOn(...all), service()], {
+    fault: "reboot",
+    node: first,
+    forMs,
+  });
+  // Speakers tell each other whole seconds.
+  expect(answers.find(({ what }) => what.includes(first)).ms - forMs).toBeWithin(5_000, 7_500);
+});
+
+test("every node withdraws the route within a second after the Service is deleted", async () => {
+  const bgp = { set: "bgp", name: "bgp", to: { pools: ["lan"] } };
+  const peer = { set: "peer", name: "external", to: { holdSeconds: 90 } };
+  const withdrawals = await after(
+    [bgp, peer, podsOn(first), service()],
+    { set: "service", name: "web" },
+    /router (\S+) withdraws/,
+  );
+  expect(withdrawals.map(({ what }) => what).sort()).toEqual(all);
+  expect(withdrawals.at(-1).ms).toBeLessThan(1_000);
+});
