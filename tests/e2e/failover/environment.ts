@@ -1,4 +1,6 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { missing, TestCluster } from "../support/cluster.ts";
+import { electionOrder } from "../support/election_order.ts";
 import { eventually } from "../support/eventually.ts";
 import { ClusterLan } from "../support/lan.ts";
 import { firstPool, l2Advertisement } from "../support/manifests.ts";
@@ -28,6 +30,22 @@ export interface ServiceOptions {
   families?: "RequireDualStack";
 }
 
+/** For a Service whose election this one of three nodes wins. Failures of a node add up, so each test takes another. */
+export function wonBy(node: string): ServiceOptions {
+  const address = Array.from({ length: 11 }, (_, at) => `192.168.1.${250 - at}`).find(
+    (each) => electionOrder(each, ["node1", "node2", "node3"])[0] === node,
+  );
+  return { annotations: { "metallb.io/loadBalancerIPs": address } };
+}
+
+/** Starts the speakers and the controller that a test has killed. */
+export async function startEnded(cluster: TestCluster): Promise<void> {
+  for (const { name: node, processes } of (await cluster.status()).stations)
+    for (const { name: part, state } of processes)
+      if (state === "ended")
+        await cluster.control({ verb: "start", part, ...(part !== "controller" && { node }) });
+}
+
 /** A sandbox with a pool, an advertisement and one witness, shared by the tests of a file. */
 export class FailoverEnvironment {
   readonly lan: ClusterLan;
@@ -44,8 +62,7 @@ export class FailoverEnvironment {
     const cluster = await TestCluster.start({ flags: ["--nodes", `${nodes}`, ...flags] });
     const witness = await Witness.start(new ClusterLan(cluster, nodes), "client");
     const env = new FailoverEnvironment(cluster, witness, nodes);
-    await cluster.apply(firstPool);
-    await cluster.apply(l2Advertisement);
+    await cluster.apply(`${firstPool}---${l2Advertisement}`);
     await env.deploy("demo", {});
     return env;
   }
@@ -110,6 +127,39 @@ export class FailoverEnvironment {
     });
   }
 
+  /** Until the node answers for a Service that only it may announce. By then it has decided about all older ones. */
+  async untilDecided(node: string): Promise<void> {
+    await this.deploy(node, { "kubernetes.io/hostname": node });
+    await this.serve(`on-${node}`, { app: node, policy: "Local" });
+  }
+
+  /** Until the ServiceL2Status names the node, which makes it the incumbent. */
+  async untilRecorded(service: string, node: string): Promise<void> {
+    const path = `-o=jsonpath={.items[?(@.status.serviceName=="${service}")].status.node}`;
+    await eventually(
+      `the status of ${service} names ${node}`,
+      async () => (await this.cluster.kubectl("get", "servicel2statuses", "-A", path)).trim() === node,
+    );
+  }
+
+  /** Until every speaker is ready, and sees the others. */
+  async untilSettled(): Promise<void> {
+    for (const node of (await this.#speakers()).keys())
+      await eventually(`the speaker of ${node} is ready`, async () => {
+        const { ok } = await this.cluster.get(`speaker-${node}`, "/readyz");
+        return ok && (await this.state(node)).members.every(({ state }) => state === "alive");
+      });
+  }
+
+  async state(node: string): Promise<SpeakerState> {
+    return (await this.cluster.get(`speaker-${node}`, "/api/v1/state")).json();
+  }
+
+  /** Whether the node announces the address, is about to, or did a moment ago. */
+  async hasClaimed(node: string, address: string): Promise<boolean> {
+    return (await this.state(node)).addresses.some((record) => record.address === address);
+  }
+
   announced(address: string): Promise<string[]> {
     return announced(this.cluster, address);
   }
@@ -129,7 +179,7 @@ export class FailoverEnvironment {
   /** Cleans up after a test, also a failed one: links up, speakers running, its Services deleted. */
   async cleanUp(): Promise<void> {
     this.cluster.freeze(false);
-    await this.cluster.kubectl("delete", "service", "-l", "temporary", "--ignore-not-found");
+    await this.cluster.kubectl("delete", "service", "-A", "-l", "temporary", "--ignore-not-found");
     for (const { role, port } of this.lan.stations)
       if (role === "node") await this.lan.bridge("link", "set", port, "master", "br0", "up");
     for (const [node, { state }] of await this.#speakers())
