@@ -1,5 +1,5 @@
 /** The history of changes and their Undo, on a running controller with a history file and a real API server. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runController } from "#controller/mod.ts";
@@ -23,7 +23,7 @@ describe("the history of changes", () => {
   let origin: string;
   const cookies = new Map<string, string>();
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     cluster = await TestCluster.start();
     const { client, api } = cluster;
     await client.create(resources.nodes, { metadata: { name: "node1" } });
@@ -61,7 +61,7 @@ describe("the history of changes", () => {
       );
     }
   });
-  afterAll(() => cluster?.stop());
+  afterEach(() => cluster?.stop());
 
   function post(path: string, form: Record<string, string>) {
     const headers = { Origin: origin, Cookie: path === "/login" ? "" : cookies.get("the-admin") };
@@ -112,7 +112,7 @@ describe("the history of changes", () => {
     expect(await edits()).toEqual([]);
   });
 
-  test("Undo reverts the fields of one change, and keeps later changes and the controller's records", async () => {
+  test("Undo reverts only the fields of one change, and brings back a deleted pool, whose entry names the outages", async () => {
     const addresses = ["192.0.2.0/28", "192.0.2.32/28"];
     const target = { kind: "IPAddressPool", name: "first" };
     const change = JSON.stringify({ what: "patch", target, patch: { spec: { addresses } } });
@@ -147,9 +147,7 @@ describe("the history of changes", () => {
     });
     const again = (await entries("group=configuration")).map((entry) => entry.includes("Changed again"));
     expect(again).toEqual([false, false, true]);
-  });
 
-  test("a deleted pool names the Services that lost their address, and Undo brings it back", async () => {
     const before = await stored(pools, "first");
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
     const [outage] = await eventually("the outage", 10_000, async () => (await edits())[0].outages);
@@ -173,7 +171,10 @@ describe("the history of changes", () => {
     await expect(stored(pools, "brief")).rejects.toThrow("not found");
   });
 
-  test("drain, pin and move have their user, and can be undone", async () => {
+  test("drain, pin and move have their user and can be undone; a tenant sees only its Services' changes, without users", async () => {
+    await recorded(() => cluster.pool("brief", ["198.51.100.0/28"], { autoAssign: false }));
+    await recorded(() => cluster.client.remove(pools, "brief", ownNamespace));
+    await recorded(() => patch(pools, "first", { metadata: { labels: { team: "shop" } } }, "kubectl-label"));
     const drain = {
       what: "patch",
       target: { kind: "Node", name: "node1" },
@@ -202,9 +203,9 @@ describe("the history of changes", () => {
     );
     const undrained = await recorded(async () => undo((await entries("group=drained"))[0]));
     expect(undrained).toMatchObject({ kind: "undrained", user: "the-admin", manager: "metallb-console" });
-  });
 
-  test("a tenant sees the changes of its Services, without who made them, and no other change", async () => {
+    await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
+    await eventually("the outage", 10_000, async () => (await edits())[0].outages);
     const text = await get("/history", "tenant");
     expect(seen(text)).toMatch(/Pinned default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
     const all =
