@@ -95,3 +95,45 @@ metadata:
   annotations:
     metallb.io/addresses: "3"
 spec: { type: LoadBalancer, ports: [{ port: 80 }] }
+---
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: mail
+  namespace: metallb-system
+  annotations:
+    metallb.io/allow-egress: "true"
+    metallb.io/return-via: 10.20.0.1
+spec: { addresses: [10.20.0.32/28] }
+---
+apiVersion: metallb.io/v1beta1
+kind: BGPAdvertisement
+metadata:
+  name: mail
+  namespace: metallb-system
+  annotations:
+    metallb.io/as-path-prepend: "2"
+    metallb.io/med: "50"
+    metallb.io/weight-by-endpoints: "true"
+spec: { ipAddressPools: [mail] }
+---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: edge
+  namespace: metallb-system
+  annotations:
+    metallb.io/accept-routes: 10.0.0.0/8 le 24
+    metallb.io/accept-routes-limit: "100"
+spec: { myASN: 64500, peerASN: 64502, peerAddress: 10.20.0.1 }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: mail
+  annotations:
+    metallb.io/egress: "true"
+    metallb.io/egress-to: 192.0.2.0/24
+    metallb.io/serve-from: all-nodes
+    metallb.io/delivery-check: "false"
+spec: { type: LoadBalancer, loadBalancerIP: 10.20.0.33, selector: { app: mail }, ports: [{ port: 25 }] }

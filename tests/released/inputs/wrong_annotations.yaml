@@ -72,3 +72,45 @@ metadata:
   annotations:
     metallb.io/addresses: wrong
 spec: { type: LoadBalancer, ports: [{ port: 80 }] }
+---
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata:
+  name: mail
+  namespace: metallb-system
+  annotations:
+    metallb.io/allow-egress: wrong
+    metallb.io/return-via: wrong
+spec: { addresses: [10.20.0.32/28] }
+---
+apiVersion: metallb.io/v1beta1
+kind: BGPAdvertisement
+metadata:
+  name: mail
+  namespace: metallb-system
+  annotations:
+    metallb.io/as-path-prepend: wrong
+    metallb.io/med: wrong
+    metallb.io/weight-by-endpoints: wrong
+spec: { ipAddressPools: [mail] }
+---
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata:
+  name: edge
+  namespace: metallb-system
+  annotations:
+    metallb.io/accept-routes: wrong
+    metallb.io/accept-routes-limit: wrong
+spec: { myASN: 64500, peerASN: 64502, peerAddress: 10.20.0.1 }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: mail
+  annotations:
+    metallb.io/egress: wrong
+    metallb.io/egress-to: wrong
+    metallb.io/serve-from: wrong
+    metallb.io/delivery-check: wrong
+spec: { type: LoadBalancer, loadBalancerIP: 10.20.0.33, selector: { app: mail }, ports: [{ port: 25 }] }
