@@ -2703,7 +2703,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.4.0
+        image: localhost/metallb-ts:0.5.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -2840,7 +2840,7 @@ spec:
           value: memberlist
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
-        image: localhost/metallb-ts:0.4.0
+        image: localhost/metallb-ts:0.5.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
