@@ -3,16 +3,20 @@ import { Command, InvalidArgumentError } from "commander";
 import { Cluster } from "./cluster/harness/cluster.ts";
 import { preparePackages, prepareQuickPackages } from "./packages.ts";
 import { playLanes } from "./run_all/lanes.ts";
+import { Progress } from "./run_all/progress.ts";
 import { withSkipsAsFailures } from "./run_all/report.ts";
 import { isRun, type Run } from "./run_all/runs.ts";
 import { runStage, type Stage, type StageResult } from "./run_all/stage.ts";
 import { type Shard, stagesOf } from "./run_all/stages.ts";
-import { resultLine, summary } from "./run_all/summary.ts";
+import { resultLine, stageList, summary } from "./run_all/summary.ts";
+import { saveTimes } from "./run_all/times.ts";
 
 interface Flags {
   repeat: number;
   shard?: Shard;
   list?: boolean;
+  shuffle?: boolean;
+  saveTimes?: boolean;
 }
 
 const program = new Command("./run test")
@@ -25,45 +29,64 @@ all     for a release: every test in every combination`,
   .argument("[words...]", "a run, then texts: only the stages whose path contains one of them")
   .option("--repeat <count>", "play every stage this many times", parseCount, 1)
   .option("--shard <n/total>", "play only this share of the stages, for parallel jobs", parseShard)
-  .option("--list", "print the stages, and play none")
+  .option("--list", "print the stages with their usual times, and play none")
+  .option("--shuffle", "play the tests of each stage in a random order")
+  .option("--save-times", "keep the times of this run as the usual ones")
   .action(main);
 await program.parseAsync();
 
-async function main(words: string[], { repeat, shard, list }: Flags): Promise<void> {
+async function main(words: string[], flags: Flags): Promise<void> {
+  const { repeat, shard, list, shuffle } = flags;
   const [first = ""] = words;
   const run: Run = isRun(first) ? first : "change";
   const texts = isRun(first) ? words.slice(1) : words;
   const once = stagesOf(run, texts, shard);
   if (once.length === 0) program.error(`No stage of this run has "${texts.join('" or "')}" in its path.`);
-  if (list) return console.log(once.map(({ name, lane }) => `${lane.padEnd(10)} ${name}`).join("\n"));
+  if (list) return console.log(stageList(once));
 
   const startMs = performance.now();
-  const missing = run === "quick" ? prepareQuickPackages() : preparePackages();
+  const missing = await Promise.try(run === "quick" ? prepareQuickPackages : preparePackages).catch((error) =>
+    program.error(error.message),
+  );
+  const clusterLacks = once.some(({ lane }) => lane === "cluster") ? Cluster.missing() : undefined;
   const stages = Array.from({ length: repeat }, (_, round) =>
-    once.map((stage) => (repeat > 1 ? { ...stage, name: `${stage.name} #${round + 1}` } : stage)),
+    once.map((stage) => ({
+      ...stage,
+      name: repeat > 1 ? `${stage.name} #${round + 1}` : stage.name,
+      argv: shuffle && stage.argv[0] === "test" ? [...stage.argv, "--randomize"] : stage.argv,
+    })),
   ).flat();
   const interrupted = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interrupted.abort());
   const results: StageResult[] = [];
+  const progress = new Progress(stages);
+  console.log(`${progress.text(0)} The stages' output is in .artifacts/test.`);
   let cluster: Cluster | undefined;
 
   await playLanes(stages, interrupted.signal, async (stage: Stage) => {
     // If it does not start, the stage tries again and reports why.
-    if (stage.lane === "cluster" && !Cluster.missing())
-      cluster ??= await Cluster.ofRun().catch(() => undefined);
+    if (stage.lane === "cluster" && !clusterLacks) cluster ??= await Cluster.ofRun().catch(() => undefined);
     const env = { MLBT_RUN: run, ...cluster?.variables };
+    progress.start(stage, performance.now());
     const ran = await runStage(stage, env, interrupted.signal);
     const result = process.env.CI === "true" ? withSkipsAsFailures(ran) : ran;
     results.push(result);
     if (result.failures.length > 0) console.log(`\n── ${result.name} ──\n${result.output.trim()}\n`);
-    console.log(resultLine(result));
+    progress.end(stage, performance.now());
+    console.log(progress.text(performance.now()), resultLine(result));
     // An idle cluster would take CPU time from the remaining stages.
     if (stage === stages.findLast(({ lane }) => lane === "cluster") && !cluster?.isKept)
       await cluster?.remove();
   });
 
+  if (flags.saveTimes)
+    saveTimes(
+      results,
+      run,
+      stagesOf("all").map(({ name }) => name),
+    );
   const notStarted = stages.length - results.length;
-  console.log(summary({ results, missing, notStarted, tookMs: performance.now() - startMs }));
+  console.log(summary({ results, missing, clusterLacks, notStarted, tookMs: performance.now() - startMs }));
   process.exit(notStarted > 0 || results.some(({ failures }) => failures.length > 0) ? 1 : 0);
 }
 

@@ -26,3 +26,14 @@ export async function playLanes(
   };
   await Promise.all(workers.map(work));
 }
+
+/** How long {@link playLanes} takes if each stage takes its usual time. */
+export function durationMs(stages: readonly Pick<Stage, "lane" | "usualMs">[]): number {
+  const busy = workers.map((lanes) => ({ lanes, untilMs: 0 }));
+  const commonLast = stages.toSorted((a, b) => Number(a.lane === "common") - Number(b.lane === "common"));
+  for (const { lane, usualMs } of commonLast) {
+    const [first] = busy.filter(({ lanes }) => lanes.includes(lane)).sort((a, b) => a.untilMs - b.untilMs);
+    first.untilMs += usualMs;
+  }
+  return Math.max(...busy.map(({ untilMs }) => untilMs));
+}

@@ -9,6 +9,9 @@ export function isRun(word: string): word is Run {
 /** The run that this test process is part of. */
 export const currentRun: Run = runs.find((run) => run === process.env.MLBT_RUN) ?? "change";
 
+/** For the tests of a file that only `./run test all` has. */
+export const isAll: boolean = currentRun === "all";
+
 /** Every choice in `./run test all`. The shorter runs take one, and the next one for the next `turn`. */
 export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Run = currentRun): Choice[] {
   return choices.filter((_, at) => run === "all" || at === turn % choices.length);
@@ -32,6 +35,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/e2e/console_{alive,return_via}_test.ts", "all"],
   ["tests/e2e/failover/{links,loss,partition,comeback,sessions,membership}_test.ts", "all"],
   ["tests/cluster/api/{chart_job,conflicts,etcd_restore,other_writer}_test.ts", "all"],
+  ["tests/cluster/{release,install}_test.ts", "all"],
   ["tests/integration/{release,arm64}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 

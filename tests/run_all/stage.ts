@@ -18,6 +18,7 @@ export interface Stage {
   /** The arguments of `bun`. */
   readonly argv: readonly string[];
   readonly lane: Lane;
+  readonly usualMs: number;
   readonly limitMs: number;
 }
 

@@ -62,3 +62,18 @@ test("the summary lists the ten slowest stages, and what an interruption left ou
   expect(text).toContain("3 stages, because the run was interrupted");
   expect(text).toEndWith("\n12 passed, 0 failed, 0 skipped");
 });
+
+test("the last lines say that real Kubernetes did not run, and how to get it", () => {
+  const skippedNames = Array.from({ length: 50 }, (_, at) => `test ${at}`);
+  const results = [{ name: "cluster", passed: 0, failures: [], skipped: 50, skippedNames }];
+  const text = summary({
+    results,
+    missing: ["etcd: install micromamba"],
+    clusterLacks: "etcd",
+    notStarted: 0,
+    tookMs: 0,
+  });
+  expect(text.split("\n").slice(-5).join(" ")).toMatch(
+    /install micromamba +No test ran on the real Kubernetes cluster: it needs etcd/,
+  );
+});

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isInRun, type Run } from "./runs.ts";
 import type { Lane, Stage } from "./stage.ts";
+import { usualMsOf } from "./times.ts";
 
 export interface Shard {
   /** From 1. */
@@ -19,17 +20,23 @@ const limitsMs: Record<Lane, number> = {
   background: 60 * 60_000,
 };
 
-/** The nodes must pull the release, so they must not have its layers from another test. */
-const firstFile = "tests/cluster/release_test.ts";
+/** In this order the cluster needs the fewest installations. Its other files follow, and install the product themselves. */
+const firstFiles = [
+  // The nodes must pull the release, so they must not have its layers from another test.
+  "release",
+  ...["first_address", "traffic", "delivery", "api_address"],
+  // With NET_ADMIN.
+  ...["counters", "egress", "return_path", "all_nodes", "faults"],
+].map((name) => `tests/cluster/${name}_test.ts`);
 
 export function testFiles(): string[] {
   const folders = readdirSync(root, { withFileTypes: true }).filter(
     (entry) => entry.isDirectory() && !/^(\.|node_modules$|dist$)/.test(entry.name),
   );
-  return folders
+  const files = folders
     .flatMap(({ name }) => [...new Bun.Glob(`${name}/**/*_test.{ts,tsx}`).scanSync(root)])
-    .filter((file) => !file.startsWith("tests/bench/"))
-    .sort((a, b) => Number(b === firstFile) - Number(a === firstFile) || (a < b ? -1 : 1));
+    .filter((file) => !file.startsWith("tests/bench/"));
+  return [...new Set([...firstFiles, ...files.sort()])];
 }
 
 /** A file names its lane in a line of its own: `// @lane quiet: it measures a failover`. */
@@ -55,7 +62,7 @@ export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard)
       isWanted(name),
     ),
     ...[...groups].map(([name, paths]) => tests(name, paths)),
-  ];
+  ].map((stage) => ({ ...stage, usualMs: usualMsOf(stage.name, run) }));
   // Sorted by lane, every shard gets its share of the long stages.
   return shard === undefined
     ? stages
@@ -64,11 +71,11 @@ export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard)
         .filter((_, at) => at % shard.total === shard.number - 1);
 }
 
-function check(name: string, ...argv: string[]): Stage {
+function check(name: string, ...argv: string[]): Omit<Stage, "usualMs"> {
   return { name, argv: ["x", ...argv], lane: "common", limitMs: limitsMs.common };
 }
 
-function tests(name: string, paths: readonly string[]): Stage {
+function tests(name: string, paths: readonly string[]): Omit<Stage, "usualMs"> {
   const lane = paths[0] === name ? laneOf(readFileSync(join(root, name), "utf8")) : "common";
   const argv = ["test", "--timeout", "180000", ...paths.map((path) => `./${path}`)];
   return { name, argv, lane, limitMs: limitsMs[lane] };
