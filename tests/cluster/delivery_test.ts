@@ -1,24 +1,28 @@
 // @lane cluster
 /** docs/delivery.md: only a node that delivers announces, only what fails moves, and a speaker's restart moves nothing. */
-import { beforeAll, describe, expect, test } from "bun:test";
+import { beforeEach, describe, expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../e2e/support/eventually.ts";
-import { inTurn } from "../run_all/runs.ts";
+import { inTurn, isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
   during,
+  expectNoCut,
   holding,
   neighbourFor,
   nextHopsFor,
   until,
+  untilSaid,
 } from "./harness/client.ts";
 import { patienceMs } from "./harness/cluster.ts";
 import { configureRouter, proxyModes } from "./harness/configuration.ts";
-import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, macOf, nodes, podCidrsOf } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
+import { untilRolledOut } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { afterTest, cluster, runDuringTest, system, terminal } from "./harness/shared.ts";
 
 /** Every advertisement prefers it. It has no Pod of the Services with the policy Cluster, which no node could reach. */
 const victim = "node3";
@@ -38,8 +42,8 @@ const ofPool = (wanted: string) =>
   services.flatMap(({ name, pool }) => (pool === wanted && addresses.get(name)) || []);
 const all = () => [...ofPool("layer2"), ...ofPool("bgp")];
 
+const notDelivering = "--field-selector=reason=nodeNotDelivering";
 const onVictim = (script: string) => cluster.exec(victim, "bash", "-ec", script);
-const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
 const status = async () => (await terminal().tryRun("metallb status")).stdout;
 const moves = async () =>
   (await system("logs", "-l", "component=speaker", "--tail=-1")).match(/"address moved"/g)?.length ?? 0;
@@ -108,6 +112,8 @@ const faults: { name: string; inject(): Promise<unknown>; mend: string; only?: s
   },
 ];
 
+const [forwarding, , firewall] = faults;
+
 /** One request to each address, all at once. */
 function isServed(wanted: readonly string[]): Promise<boolean> {
   const urls = wanted.map((address) => `http://${address.includes(":") ? `[${address}]` : address}/`);
@@ -159,288 +165,264 @@ async function untilOnVictim(): Promise<void> {
   await until("every address is served", () => isServed(all()));
 }
 
-/** A new speaker has no earlier failures, each of which doubles the time until its addresses return. */
-async function replaceSpeaker(): Promise<void> {
-  await system("delete", "pod", "-l", "component=speaker", `--field-selector=spec.nodeName=${victim}`);
-  await until("the new speaker is ready", () =>
-    system("wait", "pod", "-l", "component=speaker", "--for=condition=Ready"),
-  );
+/** Returns the function that mends the fault. The test's end does so too. */
+async function inject(fault: (typeof faults)[number]): Promise<() => Promise<unknown>> {
+  let mended: Promise<unknown> | undefined;
+  const mend = () => (mended ??= onVictim(fault.mend));
+  afterTest(mend);
+  cluster.setNote("fault", fault.name);
+  await fault.inject();
+  return mend;
 }
 
-onCluster("the delivery check", () => {
-  test("the product is installed without NET_ADMIN, and the preferred node announces", async () => {
-    await provideImage();
-    // A controller on the victim could not publish what `metallb status` reads.
-    await cluster.kubectl("cordon", victim);
-    await terminal().run(step("kubectl", "k8s/manifests"));
-    await untilRolledOut();
-    await cluster.kubectl("uncordon", victim);
-    const peer = { myASN: 64500, peerASN: 64501, enableGracefulRestart: true };
-    await apply(
-      metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
-      metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
-      metallb("L2Advertisement", "layer2", {
-        ipAddressPools: ["layer2"],
-        preferredNodeSelectors: [{ weight: 1, preference }],
-      }),
-      metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
-      ...families.map((family) =>
-        metallb("BGPPeer", family, { ...peer, peerAddress: addressesOf("router")[family] }),
-      ),
-      web("node1", { cluster: "yes", local: "yes" }),
-      web("node2", { cluster: "yes" }),
-      web(victim, { local: "yes" }),
-      ...[...services, single, third].map(({ name, pool, policy, selector }) =>
-        dualStackService(name, { "metallb.io/address-pool": pool }, policy, selector),
-      ),
-    );
-    for (const { name } of [...services, single]) addresses.set(name, await addressesOfService(name));
-    await untilOnVictim();
-    expect(new Set(all()).size).toBe(8);
-  });
+const objects = [
+  metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
+  metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
+  metallb("L2Advertisement", "layer2", {
+    ipAddressPools: ["layer2"],
+    preferredNodeSelectors: [{ weight: 1, preference }],
+  }),
+  metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
+  ...routerPeers({ enableGracefulRestart: true }),
+  web("node1", { cluster: "yes", local: "yes" }),
+  web("node2", { cluster: "yes" }),
+  web(victim, { local: "yes" }),
+  ...[...services, single, third].map(({ name, pool, policy, selector }) =>
+    dualStackService(name, { "metallb.io/address-pool": pool }, policy, selector),
+  ),
+];
 
-  describe.each([...proxyModes])("kube-proxy in %s mode", (mode) => {
-    const inThisMode = <Case>(cases: readonly Case[]) =>
-      cases.filter((_, turn) => inTurn(proxyModes, turn).includes(mode));
+async function untilHealthy(): Promise<void> {
+  for (const { name } of [...services, single]) addresses.set(name, await addressesOfService(name));
+  expect(new Set(all()).size).toBe(8);
+  await untilOnVictim();
+}
 
-    beforeAll(async () => {
-      await cluster.setProxyMode(mode);
-      // A node is without rules for a moment, and may fail the check for that.
-      await Bun.sleep(3_000);
+for (const mode of inTurn(proxyModes, 0).reverse())
+  onCluster("the delivery check", { rights: "default", objects, proxyMode: mode }, () => {
+    beforeEach(untilHealthy);
+
+    test("a rolling update of the speakers cuts no busy connection", async () => {
+      const held = [...all(), ...(addresses.get(single.name) ?? [])];
+      const results = await holding(held, isAll ? 1_000 : 20, async () => {
+        await system("rollout", "restart", "daemonset/speaker");
+        let isOver = false;
+        // So the client has to ask for the addresses while their speaker is away.
+        const forgetting = (async () => {
+          for (; !isOver; await Bun.sleep(1_000))
+            await cluster.exec("client", "ip", "neighbour", "flush", "all");
+        })();
+        await untilRolledOut().finally(() => (isOver = true));
+        await forgetting;
+      });
+      expectNoCut("update", results);
     });
 
-    test.each(inThisMode(["a rolling update"]))(
-      "%s of the speakers cuts none of 1,000 busy connections to each address",
-      async () => {
-        await untilOnVictim();
-        const held = [...all(), ...(addresses.get(single.name) ?? [])];
-        const results = await holding(held, 1_000, async () => {
-          await system("rollout", "restart", "daemonset/speaker");
-          let isOver = false;
-          // So the client has to ask for the addresses while their speaker is away.
-          const forgetting = (async () => {
-            for (; !isOver; await Bun.sleep(1_000))
-              await cluster.exec("client", "ip", "neighbour", "flush", "all");
-          })();
-          await untilRolledOut().finally(() => (isOver = true));
-          await forgetting;
-        });
-        console.log(
-          `${mode}, update: longest stall ${Math.max(...Object.values(results).map(({ longestStallMs }) => longestStallMs))} ms`,
-        );
-        for (const address of held)
-          expect(results[address], address).toMatchObject({ connections: 1_000, cut: 0 });
-      },
-    );
-
-    test.each(inThisMode(faults))(
+    test.each(inTurn(faults, faults.indexOf(firewall)))(
       "other nodes serve every address when $name",
-      async ({ name, inject, mend, only = undefined }) => {
+      async (fault) => {
+        const { name, only } = fault;
         const moving = (pool: string) =>
           ofPool(pool).filter(
             (address) => only?.some((one) => addresses.get(one)?.includes(address)) ?? true,
           );
+        await cluster.kubectl("delete", "events", notDelivering);
+        const mend = await inject(fault);
+        const injectedAt = performance.now();
+        await eventually(
+          "other nodes serve",
+          async () =>
+            (await isAvoided(moving("bgp"))) && (await isServed(all())) && hasLeft(moving("layer2")),
+          30_000,
+          20,
+        );
+        console.log(`${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`);
+        for (const address of ofPool("layer2"))
+          if (!moving("layer2").includes(address)) expect(await neighbourFor(address), address).toBe(victim);
+        const named = only ? `get no answer through ${victim},` : `node ${victim} does not deliver traffic`;
+        await untilSaid("status", named);
+        if (fault !== firewall) return;
+        const event = /node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/;
+        await until("an event names the node and what was tried", async () =>
+          event.test(await cluster.kubectl("get", "events", notDelivering)),
+        );
+        await mend();
         await untilOnVictim();
-        try {
-          await inject();
-          const injectedAt = performance.now();
-          await eventually(
-            "other nodes serve",
-            async () =>
-              (await isAvoided(moving("bgp"))) && (await isServed(all())) && hasLeft(moving("layer2")),
-            30_000,
-            20,
-          );
-          console.log(
-            `${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`,
-          );
-          for (const address of ofPool("layer2"))
-            if (!moving("layer2").includes(address))
-              expect(await neighbourFor(address), address).toBe(victim);
-          const named = only ? `get no answer through ${victim},` : `node ${victim} does not deliver traffic`;
-          await until("status names the node", async () => (await status()).includes(named));
-        } finally {
-          await onVictim(mend);
-        }
-        if (name === faults[0]?.name) await untilOnVictim();
-        await replaceSpeaker();
       },
     );
   });
 
-  test("an event names the node and what was tried", async () => {
-    const events = await cluster.kubectl("get", "events", "--field-selector=reason=nodeNotDelivering");
-    expect(events).toMatch(/node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/);
-  });
+if (isAll)
+  onCluster("the delivery check in other clusters", { rights: "default", objects }, () => {
+    beforeEach(async () => {
+      await untilHealthy();
+      cluster.setNote("fault", "a test of the delivery check");
+    });
 
-  test("a node in another subnet is checked by its node port", async () => {
-    const { ipv4, ipv6 } = addressesOf(victim);
-    const renumber = ([from4, from6]: number[], [to4, to6]: number[]) =>
-      onVictim(`ip address add ${ipv4}/${to4} dev eth0; ip address delete ${ipv4}/${from4} dev eth0
+    test("a node in another subnet is checked by its node port", async () => {
+      const { ipv4, ipv6 } = addressesOf(victim);
+      const renumber = ([from4, from6]: number[], [to4, to6]: number[]) =>
+        onVictim(`ip address add ${ipv4}/${to4} dev eth0; ip address delete ${ipv4}/${from4} dev eth0
         ip address delete ${ipv6}/${from6} dev eth0; ip address add ${ipv6}/${to6} dev eth0\n${restoreRoutes}`);
-    const [, , firewall] = faults;
-    await untilOnVictim();
-    const before = await moves();
-    await renumber([24, 64], [23, 63]);
-    try {
+      const before = await moves();
+      await renumber([24, 64], [23, 63]);
+      afterTest(() => renumber([23, 63], [24, 64]));
       await Bun.sleep(3_000);
       expect(await moves()).toBe(before);
-      await firewall?.inject();
-      const tried = /SYNs from node node[12] to (192.168.1.13|fd00:1::13), port 3\d{4} /;
-      await until("status names the node port", async () => tried.test(await status())).finally(() =>
-        onVictim(firewall?.mend ?? ""),
-      );
-    } finally {
-      await renumber([23, 63], [24, 64]);
-    }
-    await replaceSpeaker();
-  });
-
-  test("nothing moves with 5 % loss, an overloaded Pod or an application that refuses; a finding names the Service", async () => {
-    await untilOnVictim();
-    const before = await moves();
-    const lossy =
-      "table netdev loss { chain packets { type filter hook ingress device eth0 priority 0; numgen random mod 20 0 drop; }; }";
-    const [local = ""] = addresses.get("layer2-local") ?? [];
-    const refuse = (targetPort: number) =>
-      cluster.kubectl(
-        "patch",
-        "service",
-        "layer2-cluster",
-        "-p",
-        JSON.stringify({ spec: { ports: [{ port: 80, targetPort }] } }),
-      );
-    const signalPod = (signal: string) =>
-      onVictim(`kill -${signal} $(grep -lx nginx /proc/[0-9]*/comm | cut -d/ -f3)`);
-    try {
-      await signalPod("STOP");
-      // Fills the Pod's queue of connections, after which its kernel drops every SYN.
-      await cluster.exec(
-        "client",
-        "sh",
-        "-c",
-        `timeout 5 bash -c 'for _ in $(seq 5000); do : <>/dev/tcp/${local}/80; done' || true`,
-      );
-      await refuse(81);
-      for (const node of nodes) await cluster.exec(node, "nft", lossy);
-      await until("status names both Services", async () => {
-        const text = await status();
-        return ["layer2-local", "layer2-cluster"].every((name) =>
-          new RegExp(`${name}.*does not accept connections`).test(text),
-        );
-      });
-      expect(await moves()).toBe(before);
-      expect(await nextHopsFor(addresses.get("bgp-local")?.[0] ?? "")).toEqual(["node1", victim]);
-    } finally {
-      await signalPod("CONT");
-      await refuse(80);
-      for (const node of nodes)
-        await cluster.exec(node, "nft", "add table netdev loss; delete table netdev loss");
-    }
-  });
-
-  describe("another namespace", () => {
-    /** With this prefix the next test file removes it. */
-    const namespace = "metallb-tenant";
-    const tenant = (...args: string[]) => cluster.kubectl("-n", namespace, ...args);
-    const at = {
-      db1: "192.168.1.224",
-      db2: "192.168.1.225",
-      shop: "192.168.1.226",
-      sticky: "192.168.1.227",
-      gateway: "192.168.1.228",
-    };
-    const service = (name: keyof typeof at, spec: object) => ({
-      ...{ apiVersion: "v1", kind: "Service", metadata: { name, namespace } },
-      spec: { type: "LoadBalancer", loadBalancerIP: at[name], ports: [{ port: 80 }], ...spec },
+      await inject(firewall);
+      await untilSaid("status", /SYNs from node node[12] to (192.168.1.13|fd00:1::13), port 3\d{4} /);
     });
-    /** A server on the router, whose firewall admits one node. */
-    const outside = (name: "db1" | "db2", port: number) => [
-      service(name, { ports: [{ port: 80, targetPort: port }] }),
-      {
-        ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4" },
-        metadata: { name, namespace, labels: { "kubernetes.io/service-name": name } },
-        ...{ ports: [{ name: "", port }], endpoints: [{ addresses: [addressesOf("router").ipv4] }] },
-      },
-    ];
-    const untilOn = (address: string, fits: (node?: string) => boolean) =>
-      until(`${address} is served by the right node`, async () => {
-        await cluster.exec("client", "ip", "neighbour", "flush", "to", address);
-        return (await isServed([address])) && fits(await neighbourFor(address));
+
+    test("nothing moves with 5 % loss, an overloaded Pod or an application that refuses; a finding names the Service", async () => {
+      const before = await moves();
+      const lossy =
+        "table netdev loss { chain packets { type filter hook ingress device eth0 priority 0; numgen random mod 20 0 drop; }; }";
+      const [local = ""] = addresses.get("layer2-local") ?? [];
+      const refuse = (targetPort: number) =>
+        cluster.kubectl(
+          "patch",
+          "service",
+          "layer2-cluster",
+          "-p",
+          JSON.stringify({ spec: { ports: [{ port: 80, targetPort }] } }),
+        );
+      const signalPod = (signal: string) =>
+        onVictim(`kill -${signal} $(grep -lx nginx /proc/[0-9]*/comm | cut -d/ -f3)`);
+      try {
+        await signalPod("STOP");
+        // Fills the Pod's queue of connections, after which its kernel drops every SYN.
+        await cluster.exec(
+          "client",
+          "sh",
+          "-c",
+          `timeout 5 bash -c 'for _ in $(seq 5000); do : <>/dev/tcp/${local}/80; done' || true`,
+        );
+        await refuse(81);
+        for (const node of nodes) await cluster.exec(node, "nft", lossy);
+        await until("status names both Services", async () => {
+          const text = await status();
+          return ["layer2-local", "layer2-cluster"].every((name) =>
+            new RegExp(`${name}.*does not accept connections`).test(text),
+          );
+        });
+        expect(await moves()).toBe(before);
+        expect(await nextHopsFor(addresses.get("bgp-local")?.[0] ?? "")).toEqual(["node1", victim]);
+      } finally {
+        await signalPod("CONT");
+        await refuse(80);
+        for (const node of nodes)
+          await cluster.exec(node, "nft", "add table netdev loss; delete table netdev loss");
+      }
+    });
+
+    describe("another namespace", () => {
+      const namespace = "metallb-tenant";
+      const tenant = (...args: string[]) => cluster.kubectl("-n", namespace, ...args);
+      const at = {
+        db1: "192.168.1.224",
+        db2: "192.168.1.225",
+        shop: "192.168.1.226",
+        sticky: "192.168.1.227",
+        gateway: "192.168.1.228",
+      };
+      const service = (name: keyof typeof at, spec: object) => ({
+        ...{ apiVersion: "v1", kind: "Service", metadata: { name, namespace } },
+        spec: { type: "LoadBalancer", loadBalancerIP: at[name], ports: [{ port: 80 }], ...spec },
+      });
+      /** A server on the router, whose firewall admits one node. */
+      const outside = (name: "db1" | "db2", port: number) => [
+        service(name, { ports: [{ port: 80, targetPort: port }] }),
+        {
+          ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4" },
+          metadata: { name, namespace, labels: { "kubernetes.io/service-name": name } },
+          ...{ ports: [{ name: "", port }], endpoints: [{ addresses: [addressesOf("router").ipv4] }] },
+        },
+      ];
+      const untilOn = (address: string, fits: (node?: string) => boolean) =>
+        until(`${address} is served by the right node`, async () => {
+          await cluster.exec("client", "ip", "neighbour", "flush", "to", address);
+          return (await isServed([address])) && fits(await neighbourFor(address));
+        });
+
+      beforeEach(async () => {
+        afterTest(() => cluster.kubectl("delete", "--ignore-not-found", "namespace", namespace));
+        afterTest(() => cluster.exec("router", "nft", "add table ip db; delete table ip db"));
+        const server =
+          "for (const port of [5431, 5432]) Bun.serve({ port, fetch: () => new Response('db') })";
+        await runDuringTest("db", "router", [process.execPath, "-e", server]);
+        const admitted = podNodes.map(
+          (node, index) => `tcp dport ${5431 + index} ip saddr != ${addressesOf(node).ipv4} drop;`,
+        );
+        await cluster.exec(
+          "router",
+          "nft",
+          `table ip db { chain packets { type filter hook input priority 0; ${admitted.join(" ")} }; }`,
+        );
+        await apply(
+          { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+          metallb("IPAddressPool", "tenant", { addresses: ["192.168.1.224/29"], autoAssign: false }),
+          metallb("L2Advertisement", "tenant", {
+            ipAddressPools: ["tenant"],
+            preferredNodeSelectors: [{ weight: 1, preference }],
+          }),
+          metallb("BGPAdvertisement", "tenant", { ipAddressPools: ["tenant"] }),
+        );
       });
 
-    test("cuts none of 1,000 busy connections while it creates, breaks and deletes Services", async () => {
-      await untilOnVictim();
-      const server = "for (const port of [5431, 5432]) Bun.serve({ port, fetch: () => new Response('db') })";
-      await cluster.startDaemon("db", "router", [process.execPath, "-e", server]);
-      const admitted = podNodes.map(
-        (node, index) => `tcp dport ${5431 + index} ip saddr != ${addressesOf(node).ipv4} drop;`,
-      );
-      await cluster.exec(
-        "router",
-        "nft",
-        `table ip db { chain packets { type filter hook input priority 0; ${admitted.join(" ")} }; }`,
-      );
-      await apply(
-        { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
-        metallb("IPAddressPool", "tenant", { addresses: ["192.168.1.224/29"], autoAssign: false }),
-        metallb("L2Advertisement", "tenant", {
-          ipAddressPools: ["tenant"],
-          preferredNodeSelectors: [{ weight: 1, preference }],
-        }),
-        metallb("BGPAdvertisement", "tenant", { ipAddressPools: ["tenant"] }),
-      );
-      const held = services.flatMap(({ name }) => addresses.get(name)?.[0] ?? []);
-      const results = await holding(held, 250, async () => {
-        await apply(
-          ...(["node1", victim] as const).map((node) => ({
-            ...web(node),
-            metadata: { name: node, namespace },
-          })),
-          ...outside("db1", 5431),
-          ...outside("db2", 5432),
-          service("shop", { selector: { node: victim } }),
-          service("sticky", { selector: { app: "web" }, sessionAffinity: "ClientIP" }),
-          service("gateway", {
-            selector: { app: "web" },
-            ports: [
-              { name: "closed", port: 81 },
-              { name: "open", port: 80 },
-            ],
-          }),
-        );
+      test("cuts none of 1,000 busy connections while it creates, breaks and deletes Services", async () => {
+        afterTest(() => onVictim("nft 'add table ip world; delete table ip world'"));
+        const held = services.flatMap(({ name }) => addresses.get(name)?.[0] ?? []);
+        const results = await holding(held, 250, async () => {
+          await apply(
+            ...(["node1", victim] as const).map((node) => ({
+              ...web(node),
+              metadata: { name: node, namespace },
+            })),
+            ...outside("db1", 5431),
+            ...outside("db2", 5432),
+            service("shop", { selector: { node: victim } }),
+            service("sticky", { selector: { app: "web" }, sessionAffinity: "ClientIP" }),
+            service("gateway", {
+              selector: { app: "web" },
+              ports: [
+                { name: "closed", port: 81 },
+                { name: "open", port: 80 },
+              ],
+            }),
+          );
+          await untilOn(at.db1, (node) => node === "node1");
+          await untilOn(at.db2, (node) => node === "node2");
+          await until("only one node routes it", async () => (await nextHopsFor(at.db1)).join() === "node1");
+          await untilOn(at.shop, (node) => node === victim);
+          // As a policy that admits the world, but not the nodes, does with Cilium.
+          const fromNodes = `ip saddr { ${podNodes.map((node) => addressesOf(node).ipv4)} } ip daddr { ${at.shop}, ${at.gateway} } drop`;
+          await onVictim(
+            `nft 'table ip world { chain packets { type filter hook prerouting priority -150; ${fromNodes}; }; }'`,
+          );
+          for (const address of [at.shop, at.gateway]) await untilOn(address, (node) => node !== victim);
+          await tenant("delete", "pods", "--all", "--wait=false");
+          await until("status names the Services", async () =>
+            /tenant\/\w+.*Only this Service moves/s.test(await status()),
+          );
+          await tenant("delete", "services", "shop", "sticky", "gateway");
+          await onVictim("nft delete table ip world");
+        });
+        for (const address of held)
+          expect(results[address], address).toMatchObject({ connections: 250, cut: 0 });
+        expect(await status()).not.toContain("does not deliver traffic");
+        for (const address of ofPool("bgp")) expect(await nextHopsFor(address)).toContain(victim);
+      });
+
+      test("takes no protection away, and neither does it matter that no other Service can be checked", async () => {
+        await apply(...outside("db1", 5431), ...outside("db2", 5432));
         await untilOn(at.db1, (node) => node === "node1");
         await untilOn(at.db2, (node) => node === "node2");
-        await until("only one node routes it", async () => (await nextHopsFor(at.db1)).join() === "node1");
-        await untilOn(at.shop, (node) => node === victim);
-        // As a policy that admits the world, but not the nodes, does with Cilium.
-        const fromNodes = `ip saddr { ${podNodes.map((node) => addressesOf(node).ipv4)} } ip daddr { ${at.shop}, ${at.gateway} } drop`;
-        await onVictim(
-          `nft 'table ip world { chain packets { type filter hook prerouting priority -150; ${fromNodes}; }; }'`,
-        );
-        for (const address of [at.shop, at.gateway]) await untilOn(address, (node) => node !== victim);
-        await tenant("delete", "pods", "--all", "--wait=false");
-        await until("status names the Services", async () =>
-          /tenant\/\w+.*Only this Service moves/s.test(await status()),
-        );
-        await tenant("delete", "services", "shop", "sticky", "gateway");
-        await onVictim("nft delete table ip world");
-      });
-      for (const address of held)
-        expect(results[address], address).toMatchObject({ connections: 250, cut: 0 });
-      expect(await status()).not.toContain("does not deliver traffic");
-      for (const address of ofPool("bgp")) expect(await nextHopsFor(address)).toContain(victim);
-    });
-
-    test("takes no protection away, and neither does it matter that no other Service can be checked", async () => {
-      const [forwarding] = faults;
-      await cluster.kubectl("annotate", "services", "--all", "metallb.io/delivery-check=false");
-      await cluster.kubectl("annotate", "service", "kubernetes", "metallb.io/delivery-check-");
-      try {
+        await cluster.kubectl("annotate", "services", "--all", "metallb.io/delivery-check=false");
+        await cluster.kubectl("annotate", "service", "kubernetes", "metallb.io/delivery-check-");
         await untilOnVictim();
         // The cluster IP counts once it has answered again after the change.
         await Bun.sleep(3_000);
-        await forwarding?.inject();
+        await inject(forwarding);
         const injectedAt = performance.now();
         await eventually("other nodes serve", async () => (await isAvoided()) && isServed(all()), 30_000, 20);
         console.log(
@@ -449,61 +431,52 @@ onCluster("the delivery check", () => {
         await until("status names a cluster IP", async () =>
           /to 10\.96\.\d+\.\d+, port 443 /.test(await status()),
         );
+      });
+    });
+
+    test("a node that goes down after its speaker has stopped loses its addresses, and takes none before its proxy works", async () => {
+      const waits = join(cluster.state, victim, "proxy-waits");
+      const watched = addresses.get("layer2-cluster") ?? [];
+      const absent = () =>
+        system("get", "servicel2statuses", "-o=jsonpath={..annotations.metallb\\.io/stands-in-for}");
+      afterTest(
+        () =>
+          cluster.isRunning(victim) &&
+          onVictim("kill -CONT $(cat /run/kubelet.pid); nft 'add table ip api; delete table ip api'"),
+      );
+      await onVictim(
+        "kill -STOP $(cat /run/kubelet.pid); kill $(grep -lx metallb /proc/[0-9]*/comm | cut -d/ -f3)",
+      );
+      await until("another speaker stands in", async () => (await absent()).includes(victim));
+      writeFileSync(waits, "");
+      try {
+        await cluster.stop(victim);
+        await until("other nodes serve", () => isServed(ofPool("layer2")));
+        const results = await during(watched, async () => {
+          await cluster.start(victim);
+          // Without this its speaker would not even reach the API server.
+          const api = `ip daddr 10.96.0.1 tcp dport 443 dnat to ${addressesOf("control").ipv4}:6443`;
+          await until("the node has booted", () =>
+            onVictim(
+              `nft 'table ip api { chain out { type nat hook output priority -150; ${api}; }; }'`,
+            ).then(() => true),
+          );
+          await until("status names the node", async () =>
+            (await status()).includes(`node ${victim} does not deliver traffic`),
+          );
+        });
+        for (const address of watched) expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });
       } finally {
-        await onVictim(forwarding?.mend ?? "");
-        await cluster.kubectl("annotate", "services", "--all", "metallb.io/delivery-check-");
-        await tenant("delete", "services,deployments", "--all");
-        await cluster.stop("db");
-        await cluster.exec("router", "nft", "delete table ip db");
+        rmSync(waits);
       }
-      await replaceSpeaker();
+      await untilOnVictim();
+    });
+
+    test("a finding names a router that does not agree to graceful restart", async () => {
+      const finding =
+        /BGPPeer ipv4 asks for graceful restart, but the router did not agree with node1, node2, node3/;
+      expect(await status()).not.toContain("graceful restart");
+      await runDuringTest("router", "router", configureRouter(cluster.state, "graceful restart off;"));
+      await untilSaid("status", finding);
     });
   });
-
-  test("a node that goes down after its speaker has stopped loses its addresses, and takes none before its proxy works", async () => {
-    await untilOnVictim();
-    const waits = join(cluster.state, victim, "proxy-waits");
-    const watched = addresses.get("layer2-cluster") ?? [];
-    const absent = () =>
-      system("get", "servicel2statuses", "-o=jsonpath={..annotations.metallb\\.io/stands-in-for}");
-    await onVictim(
-      "kill -STOP $(cat /run/kubelet.pid); kill $(grep -lx metallb /proc/[0-9]*/comm | cut -d/ -f3)",
-    );
-    await until("another speaker stands in", async () => (await absent()).includes(victim));
-    writeFileSync(waits, "");
-    try {
-      await cluster.stop(victim);
-      await until("other nodes serve", () => isServed(ofPool("layer2")));
-      const results = await during(watched, async () => {
-        await cluster.start(victim);
-        // Without this its speaker would not even reach the API server.
-        const api = `ip daddr 10.96.0.1 tcp dport 443 dnat to ${addressesOf("control").ipv4}:6443`;
-        await until("the node has booted", () =>
-          onVictim(`nft 'table ip api { chain out { type nat hook output priority -150; ${api}; }; }'`).then(
-            () => true,
-          ),
-        );
-        await until("status names the node", async () =>
-          (await status()).includes(`node ${victim} does not deliver traffic`),
-        );
-      });
-      for (const address of watched) expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });
-    } finally {
-      rmSync(waits);
-    }
-    await untilOnVictim();
-  });
-
-  test("a finding names a router that does not agree to graceful restart", async () => {
-    const finding =
-      /BGPPeer ipv4 asks for graceful restart, but the router did not agree with node1, node2, node3/;
-    expect(await status()).not.toContain("graceful restart");
-    await cluster.stop("router");
-    try {
-      await cluster.startDaemon("router", "router", configureRouter(cluster.state, "graceful restart off;"));
-      await until("status names the router", async () => finding.test(await status()));
-    } finally {
-      await cluster.stop("router");
-    }
-  });
-});

@@ -9,7 +9,7 @@ test.each(["README", "docs/start", "docs/installation"])("%s has the same comman
   expect(commandsOf(`${page}.ko.md`)).toEqual(commandsOf(`${page}.md`));
 });
 
-// traffic_test.ts builds the image with the README's commands, so start_test.ts need not do it again.
+// harness/product.ts builds the image with the README's commands, so start_test.ts need not do it again.
 test.each([
   ["Try it", "Try it"],
   ["Prepare the cluster", "Install it"],

@@ -1,12 +1,13 @@
 // @lane cluster
 /** A release goes to a registry in the cluster's network. The nodes pull it, installed by the docs' commands. */
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { currentRun } from "../run_all/runs.ts";
 import { until, untilAnswered } from "./harness/client.ts";
 import { registryHost } from "./harness/plan.ts";
-import { cluster, onCluster, step, terminal, untilRolledOut } from "./harness/shared.ts";
+import { untilRolledOut } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { cluster, step, terminal } from "./harness/shared.ts";
 import type { Terminal } from "./harness/terminal.ts";
 
 /** Nodes of a kept cluster must not have the tag already. */
@@ -51,59 +52,41 @@ function releasedImage(): string | undefined {
   )?.[1];
 }
 
-onCluster(
-  "a release by Helm",
-  () => {
-    test("./run release pushes it", async () => {
-      admin = terminal({ variables: { REGISTRY: registry } });
-      await startRegistry();
-      // Other platforms need downloads, and this network has no way out.
-      const platform = `linux/${process.arch === "arm64" ? "arm64" : "amd64"}`;
-      await admin.run(
-        `${step("Image", "./run release").trim()} --platform ${platform} --allow-dirty --output dist`,
-      );
-      expect(releasedImage()).toStartWith(`${registry}/metallb-ts`);
-    });
+onCluster("a release", { lacking }, () => {
+  beforeAll(async () => {
+    admin = terminal({ variables: { REGISTRY: registry } });
+    await startRegistry();
+    // Other platforms need downloads, and this network has no way out.
+    const platform = `linux/${process.arch === "arm64" ? "arm64" : "amd64"}`;
+    await admin.run(
+      `${step("Image", "./run release").trim()} --platform ${platform} --allow-dirty --output dist`,
+    );
+    expect(releasedImage()).toStartWith(`${registry}/metallb-ts`);
+  });
 
-    test("helm install oci:// ends with Services that answer at layer 2 and over BGP", async () => {
-      await admin.run(step("Helm", "create namespace") + step("Helm", "oci://"));
-      await expectExamplesAnswer();
-      expect(await images()).toEqual([releasedImage()]);
-    });
+  test("Services answer after helm install oci://, an upgrade and a rollback, and its metallb command says so", async () => {
+    await admin.run(step("Helm", "create namespace") + step("Helm", "oci://"));
+    await expectExamplesAnswer();
+    expect(await images()).toEqual([releasedImage()]);
 
-    test("helm upgrade and helm rollback keep them answering", async () => {
-      await admin.run(`${step("Upgrade and rollback", "helm upgrade").trim()} --set controller.replicas=2`);
-      await admin.run(step("Upgrade and rollback", "helm rollback"));
-      expect(await admin.run("helm history metallb -n metallb-system")).toContain("Rollback to 1");
-      await expectExamplesAnswer();
-    });
+    await admin.run(`${step("Upgrade and rollback", "helm upgrade").trim()} --set controller.replicas=2`);
+    await admin.run(step("Upgrade and rollback", "helm rollback"));
+    expect(await admin.run("helm history metallb -n metallb-system")).toContain("Rollback to 1");
+    await expectExamplesAnswer();
 
-    test("the metallb command of the release runs, also as kubectl metallb", async () => {
-      await admin.run(step("The metallb command"));
-      const isGreen = async () => (await admin.run("kubectl metallb status")).includes("reachable 2,");
-      await until("both Services are announced", isGreen);
-      expect(await admin.run("head -c 4 $(command -v metallb)")).toEndWith("ELF");
-    });
-  },
-  lacking,
-);
+    await admin.run(step("The metallb command"));
+    const isGreen = async () => (await admin.run("kubectl metallb status")).includes("reachable 2,");
+    await until("both Services are announced", isGreen);
+    expect(await admin.run("head -c 4 $(command -v metallb)")).toEndWith("ELF");
+  });
 
-// install_test.ts and first_address_test.ts install the same manifests from a checkout.
-if (currentRun === "all")
-  onCluster(
-    "a release by kubectl",
-    () => {
-      test("its manifests install the image by digest", async () => {
-        await admin.run(step("kubectl", "dist/"));
-        await expectExamplesAnswer();
-        expect(await images()).toEqual([releasedImage()]);
-      });
+  test("its manifests install the image by digest, and kustomize by its tag", async () => {
+    await admin.run(step("kubectl", "dist/"));
+    await expectExamplesAnswer();
+    expect(await images()).toEqual([releasedImage()]);
 
-      test("kustomize takes the image from the registry by its tag", async () => {
-        await admin.run(step("kustomize", "my-metallb"));
-        await expectExamplesAnswer();
-        expect(await images()).toEqual([await admin.run('printf %s "$REGISTRY/metallb-ts:$VERSION"')]);
-      });
-    },
-    lacking,
-  );
+    await admin.run(step("kustomize", "my-metallb"));
+    await expectExamplesAnswer();
+    expect(await images()).toEqual([await admin.run('printf %s "$REGISTRY/metallb-ts:$VERSION"')]);
+  });
+});

@@ -1,23 +1,16 @@
 // @lane cluster
 /** docs/several_networks.md: replies find their way back to a client behind a second network. */
-import { afterAll, describe, expect, test } from "bun:test";
+import { beforeEach, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { whileHolding } from "../e2e/support/held_connections.ts";
-import { inTurn } from "../run_all/runs.ts";
-import {
-  call,
-  from as fromSource,
-  podWith,
-  setMasquerade,
-  sourcesOf,
-  startServer,
-  stopServer,
-} from "./harness/calls.ts";
-import { until } from "./harness/client.ts";
+import { inTurn, isAll } from "../run_all/runs.ts";
+import { call, from, masquerade, podWith, sourcesOf, startServer } from "./harness/calls.ts";
+import { until, untilSaid } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { webImage } from "./harness/images.ts";
-import { apply, metallb, web } from "./harness/objects.ts";
+import { allBut, apply, drain, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
+import { replaceSpeakers, uninstall } from "./harness/product.ts";
 import {
   addSecondNetwork,
   edge,
@@ -28,7 +21,8 @@ import {
   startEdgeRouter,
   stopEdgeRouter,
 } from "./harness/second_network.ts";
-import { cluster, onCluster, provideImage, terminal, uninstall, untilRolledOut } from "./harness/shared.ts";
+import { onCluster, type Setup } from "./harness/setup.ts";
+import { afterTest, cluster, runDuringTest, system, terminal } from "./harness/shared.ts";
 
 const gateways = `${edge.ipv4},${edge.ipv6}`;
 const pools = { second: ["10.20.0.20", "fd00:20::20"], routed: ["203.0.113.20", "fd00:113::20"] };
@@ -71,26 +65,25 @@ const onHost = {
   metadata: { name: "on-host", labels: { node: "node2" } },
   spec: { nodeName: "node2", hostNetwork: true, containers: [{ name: "web", image: webImage }] },
 };
-const nodeSelectors = [
-  { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node3"] }] },
-];
+const nodeSelectors = allBut("node3");
 const peers = (router: string): object[] =>
   Object.entries(edge).map(([family, peerAddress]) =>
     metallb("BGPPeer", `${router.toLowerCase()}-${family}`, { myASN: 64500, peerASN: 64502, peerAddress }),
   );
 
-const own = (...args: string[]): Promise<string> => cluster.kubectl("-n", "metallb-system", ...args);
 const returnVia = (pool: string, value?: string): Promise<string> =>
-  own("annotate", "--overwrite", "ipaddresspool", pool, `metallb.io/return-via${value ? `=${value}` : "-"}`);
+  system(
+    "annotate",
+    "--overwrite",
+    "ipaddresspool",
+    pool,
+    `metallb.io/return-via${value ? `=${value}` : "-"}`,
+  );
 const onNodes = async (script: string): Promise<string> =>
   (await Promise.all(nodes.map((node) => shellOn(node, script)))).join("");
 const installed = (): Promise<string> =>
   onNodes(`for ip in 'ip -4' 'ip -6'; do $ip rule; $ip route show table all; done | grep 'proto 109' || true
     nft list tables | grep metallb_return || true`);
-const untilSaid = (command: string, text: string): Promise<boolean> =>
-  until(`${command} says "${text}"`, async () =>
-    (await terminal().tryRun(`metallb ${command}`)).stdout.includes(text),
-  );
 
 /** The addresses for which the command succeeds. They are tried at once. */
 async function succeeding(
@@ -104,13 +97,13 @@ async function succeeding(
 }
 
 type Run = (script: string) => Promise<string>;
-const from =
+const on =
   (namespace: string): Run =>
   (script) =>
     shellOn(namespace, script);
 
 /** Ten connections to each, so that every path of the router is used. */
-const answering = (addresses: string[], run: Run = from("remote")): Promise<string[]> =>
+const answering = (addresses: string[], run: Run = on("remote")): Promise<string[]> =>
   succeeding(
     addresses,
     (address) =>
@@ -128,7 +121,7 @@ const untilErrorsArrive = (): Promise<boolean> =>
   until("ICMP errors arrive", async () => {
     const refused = (address: string): string =>
       `echo | socat -t 2 - 'UDP:${host(address)}:9' 2>&1 | grep refused`;
-    expect(await succeeding(everyAddress, refused, from("remote"))).toEqual(everyAddress);
+    expect(await succeeding(everyAddress, refused, on("remote"))).toEqual(everyAddress);
     return true;
   });
 
@@ -138,77 +131,69 @@ async function annotate(): Promise<void> {
   await untilAnswering(everyAddress);
 }
 
-async function unannotate(): Promise<void> {
-  for (const pool of Object.keys(pools)) await returnVia(pool);
-  await until("nothing is left on the nodes", async () => (await installed()) === "");
-}
+const untilNothingInstalled = () =>
+  until("nothing is left on the nodes", async () => (await installed()) === "");
 
 const setRpFilter = (value: number): Promise<string> =>
   onNodes(`sysctl -qw net.ipv4.conf.all.rp_filter=${value}`);
 
-onCluster(
-  "nodes with two networks",
-  () => {
-    afterAll(async () => {
-      await setRpFilter(0);
-      await removeSecondNetwork();
+/** FRR takes BIRD's place on the edge. */
+async function changeToFrr(): Promise<void> {
+  await system("delete", "bgppeers", "--all");
+  await stopEdgeRouter();
+  await startEdgeRouter("FRR");
+  await apply(...peers("FRR"));
+}
+
+const setup: Setup = {
+  rights: "NET_ADMIN",
+  objects: [
+    ...Object.entries(pools).map(([name, starts]) =>
+      metallb("IPAddressPool", name, { addresses: starts.map((start) => `${start}0-${start}9`) }),
+    ),
+    metallb("L2Advertisement", "second", { ipAddressPools: ["second"], nodeSelectors }),
+    metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"], nodeSelectors }),
+    ...[web("node1"), onHost, web("node3"), ...services],
+  ],
+  lacking: existsSync("/usr/lib/frr/bgpd") ? undefined : "FRR",
+};
+
+/** Until the firewalls are on, replies take the default route and arrive. */
+async function addNetworkAndFirewalls(): Promise<void> {
+  afterTest(() => setRpFilter(0).then(removeSecondNetwork));
+  await addSecondNetwork();
+  await startEdgeRouter("BIRD");
+  await apply(...peers("BIRD"));
+  await untilNothingInstalled();
+  await untilAnswering(everyAddress);
+  for (const name of ["router", "edge"] as const) await setFirewall(name, true);
+}
+
+for (const proxyMode of inTurn(proxyModes, 0).reverse())
+  onCluster("nodes with two networks", { ...setup, proxyMode }, () => {
+    beforeEach(addNetworkAndFirewalls);
+
+    test("behind stateful firewalls, requests fail without return-via and succeed with it", async () => {
+      await untilAnswering(everyAddress, on("edge"));
+      expect(await answering(everyAddress)).toEqual([]);
+      await annotate();
+      await untilErrorsArrive();
+
+      // A node, a Pod and a host of the second network get their replies directly.
+      const inPod: Run = (script) =>
+        cluster.exec(
+          "node1",
+          "sh",
+          "-c",
+          'ip netns exec "$(ls /run/netns | grep -m1 cni-)" bash -c "$0"',
+          script,
+        );
+      const anywhere = addressesIn("second").slice(0, 2);
+      for (const run of [on("node2"), inPod, on("edge")]) await untilAnswering(anywhere, run);
     });
 
-    test("without a firewall, replies take the default route and arrive", async () => {
-      await removeSecondNetwork();
-      await setRpFilter(0);
-      await addSecondNetwork();
-      await startEdgeRouter("BIRD");
-      await provideImage();
-      await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
-      await untilRolledOut();
-      await apply(
-        ...Object.entries(pools).map(([name, starts]) =>
-          metallb("IPAddressPool", name, { addresses: starts.map((start) => `${start}0-${start}9`) }),
-        ),
-        metallb("L2Advertisement", "second", { ipAddressPools: ["second"], nodeSelectors }),
-        metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"], nodeSelectors }),
-        ...peers("BIRD"),
-        ...[web("node1"), onHost, web("node3"), ...services],
-      );
-      await untilAnswering(everyAddress);
-      for (const name of ["router", "edge"] as const) await setFirewall(name, true);
-    });
-
-    test("the API server refuses a wrong value", async () => {
-      await until("the webhook answers", () =>
-        returnVia("second", "10.20.0").then(
-          () => false,
-          (error) => `${error}`.includes('write "peer", or one gateway for each family'),
-        ),
-      );
-    });
-
-    describe.each(inTurn(proxyModes, 1))("kube-proxy in %s mode", (mode) => {
-      test("behind stateful firewalls, requests fail without return-via and succeed with it", async () => {
-        await cluster.setProxyMode(mode);
-        await unannotate();
-        await untilAnswering(everyAddress, from("edge"));
-        expect(await answering(everyAddress)).toEqual([]);
-        await annotate();
-        await untilErrorsArrive();
-      });
-
-      test("a node, a Pod and a host of the second network get their replies directly", async () => {
-        const inPod: Run = (script) =>
-          cluster.exec(
-            "node1",
-            "sh",
-            "-c",
-            'ip netns exec "$(ls /run/netns | grep -m1 cni-)" bash -c "$0"',
-            script,
-          );
-        const anywhere = addressesIn("second").slice(0, 2);
-        for (const run of [from("node2"), inPod, from("edge")]) await untilAnswering(anywhere, run);
-      });
-
-      test("strict rp_filter drops requests without return-via, and a finding says so", async () => {
-        await unannotate();
+    if (isAll)
+      test("strict rp_filter drops requests without return-via, as a finding says; with it they pass, and keep their DSCP", async () => {
         await setFirewall("router", false);
         await setRpFilter(1);
         expect(await answering(everyAddress)).toEqual(everyAddress.filter(isIpv6));
@@ -218,9 +203,7 @@ onCluster(
         );
         await untilSaid("status", "requests from the router arrive on eth1 and are dropped");
         await setFirewall("router", true);
-      });
 
-      test("with it they pass, and keep their DSCP", async () => {
         await annotate();
         await untilErrorsArrive();
         const table = (chains: string): string =>
@@ -238,8 +221,20 @@ onCluster(
           await onNodes("nft delete table ip test");
           await shellOn("remote", "nft delete table ip test");
         }
-        await setRpFilter(0);
       });
+  });
+
+if (isAll)
+  onCluster("return-via", setup, () => {
+    beforeEach(() => addNetworkAndFirewalls().then(annotate));
+
+    test("the API server refuses a wrong value", async () => {
+      await until("the webhook answers", () =>
+        returnVia("second", "10.20.0").then(
+          () => false,
+          (error) => `${error}`.includes('write "peer", or one gateway for each family'),
+        ),
+      );
     });
 
     test("with strict rp_filter, connections survive a drain", async () => {
@@ -253,13 +248,12 @@ onCluster(
       const command = (_: string, ...argv: string[]): string[] =>
         cluster.command("router", "nsenter", "--net=/run/netns/remote", ...argv);
       const held = await whileHolding({ command }, addresses, 50, async () => {
-        await cluster.kubectl("annotate", "node", first, "metallb.io/drain=true");
+        await drain(first);
         for (const [at, address] of addresses.entries())
           await until(`${address} moves`, async () => (await macOf(address)) !== macs[at]);
         await untilAnswering(addresses);
-      }).finally(() => cluster.kubectl("annotate", "node", first, "metallb.io/drain-"));
+      });
       expect(Object.values(held)).toMatchObject(addresses.map(() => ({ connections: 50, cut: 0 })));
-      await setRpFilter(0);
     });
 
     test.each([
@@ -270,21 +264,14 @@ onCluster(
       const [ipv4 = "", ipv6 = ""] = pools[pool].map((start) => `${start}${at}`);
       const pod = await podWith(`node=${node}`);
       await setRpFilter(1);
-      await setMasquerade(true);
+      await masquerade();
       await startServer("remote");
-      try {
-        await own("annotate", "ipaddresspool", pool, "metallb.io/allow-egress=true");
-        await cluster.kubectl("annotate", "service", `${pool}-${node}`, "metallb.io/egress=true");
-        await until("the server sees the Service's address", async () => {
-          expect(sourcesOf(await call(pod, remote))).toEqual(fromSource({ ipv4, ipv6 }));
-          return true;
-        });
-      } finally {
-        await cluster.kubectl("annotate", "service", `${pool}-${node}`, "metallb.io/egress-");
-        await stopServer("remote");
-        await setMasquerade(false);
-        await setRpFilter(0);
-      }
+      await system("annotate", "ipaddresspool", pool, "metallb.io/allow-egress=true");
+      await cluster.kubectl("annotate", "service", `${pool}-${node}`, "metallb.io/egress=true");
+      await until("the server sees the Service's address", async () => {
+        expect(sourcesOf(await call(pod, remote))).toEqual(from({ ipv4, ipv6 }));
+        return true;
+      });
     });
 
     test("what another program removes comes back, also after the interface was down", async () => {
@@ -301,7 +288,8 @@ onCluster(
     });
 
     test("a restart of all speakers changes no route and no rule", async () => {
-      await cluster.startDaemon("monitor", "router", [
+      const monitor = `monitor-${Date.now()}`;
+      await runDuringTest(monitor, "router", [
         "ip",
         "netns",
         "exec",
@@ -311,32 +299,25 @@ onCluster(
         "route",
         "rule",
       ]);
-      try {
-        await own("delete", "pods", "-l", "component=speaker");
-        await untilRolledOut();
-        await untilAnswering(everyAddress);
-        await untilSaid(
-          "explain default/routed-node1",
-          `replies leave by ${edge.ipv4} (bird-ipv4) on node1, node2`,
-        );
-        await shellOn("node1", "ip rule add priority 77 table 77; ip rule delete priority 77");
-        const log = await until("the monitor shows a change", async () => {
-          const text = await Bun.file(`${cluster.state}/logs/monitor.log`).text();
-          return text.includes("Deleted 77:") && text;
-        });
-        expect(log).not.toContain("proto 109");
-      } finally {
-        await cluster.stop("monitor");
-      }
+      await replaceSpeakers();
+      await untilAnswering(everyAddress);
+      await untilSaid(
+        "explain default/routed-node1",
+        `replies leave by ${edge.ipv4} (bird-ipv4) on node1, node2`,
+      );
+      await shellOn("node1", "ip rule add priority 77 table 77; ip rule delete priority 77");
+      const log = await until("the monitor shows a change", async () => {
+        const text = await Bun.file(`${cluster.state}/logs/${monitor}.log`).text();
+        return text.includes("Deleted 77:") && text;
+      });
+      expect(log).not.toContain("proto 109");
     });
 
     test("peer follows the sessions, also with FRR", async () => {
       await returnVia("second");
       await stopEdgeRouter();
-      await until("no session, no rule", async () => (await installed()) === "");
-      await own("delete", "bgppeers", "--all");
-      await startEdgeRouter("FRR");
-      await apply(...peers("FRR"));
+      await untilNothingInstalled();
+      await changeToFrr();
       await untilAnswering(addressesIn("routed"));
       expect(await answering(addressesIn("second"))).toEqual([]);
     });
@@ -345,7 +326,7 @@ onCluster(
       await returnVia("second", "10.20.0.2,fd00:20::2");
       for (const gateway of ["10.20.0.2", "fd00:20::2"])
         await untilSaid("status", `the gateway ${gateway} of metallb.io/return-via does not answer`);
-      await untilAnswering(addressesIn("second"), from("edge"));
+      await untilAnswering(addressesIn("second"), on("edge"));
       await returnVia("second", `${edge.ipv4},fe80::1%eth1`);
       await shellOn("edge", "ip address add fe80::1/64 dev services");
       await untilAnswering(everyAddress);
@@ -355,24 +336,23 @@ onCluster(
       );
     });
 
-    test("routes that are accepted from the router also show the way back", async () => {
-      await unannotate();
+    test("routes that are accepted from the router also show the way back, and an uninstall leaves nothing", async () => {
+      for (const pool of Object.keys(pools)) await returnVia(pool);
+      await untilNothingInstalled();
+      await changeToFrr();
+      await untilAnswering(everyAddress, on("edge"));
       expect(await answering(everyAddress)).toEqual([]);
       const patch = {
         metadata: { annotations: { "metallb.io/accept-routes": "172.30.0.0/24, fd00:30::/64" } },
         spec: { enableGracefulRestart: true },
       };
-      await own("patch", "bgppeer", "frr-ipv4", "frr-ipv6", "--type=merge", "-p", JSON.stringify(patch));
+      await system("patch", "bgppeer", "frr-ipv4", "frr-ipv6", "--type=merge", "-p", JSON.stringify(patch));
       await untilAnswering(everyAddress);
-    });
 
-    test("an uninstall leaves nothing on the nodes", async () => {
       await returnVia("second", gateways);
       await until("the rules are there", async () => (await installed()).includes("metallb_return"));
       expect(await installed()).toMatch(/172\.30\.0\.0\/24 .*proto 109/);
       await uninstall(terminal(), "kubectl delete -k k8s/manifests/with-net-admin");
-      await until("nothing is left", async () => (await installed()) === "");
+      await untilNothingInstalled();
     });
-  },
-  existsSync("/usr/lib/frr/bgpd") ? undefined : "FRR",
-);
+  });

@@ -3,11 +3,13 @@
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { addressesOfService, neighbourFor, nextHopsFor, until } from "./harness/client.ts";
+import { addressesOfService, neighbourFor, until, untilRoutedTo } from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
 import { documented } from "./harness/docs.ts";
 import { addressesOf, nodes } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, terminal, uninstall } from "./harness/shared.ts";
+import { expectNothingLeft, provideImage, uninstall } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { cluster, runDuringTest, terminal } from "./harness/shared.ts";
 
 const page = "docs/start.md";
 const step = (heading: string, text?: string) => documented(page, heading, text);
@@ -19,55 +21,45 @@ async function expectServiceAnswersAt(address: string): Promise<void> {
   expect(await addressesOfService("metallb-demo")).toEqual([address]);
 }
 
-/** Runs the work while the router has nothing but the page's configuration. */
-async function withDocumentedRouter(work: () => Promise<void>): Promise<void> {
+/** Gives the router nothing but the page's configuration. */
+async function startDocumentedRouter(): Promise<void> {
   const [, configuration] =
     readFileSync(join(projectRoot, page), "utf8").match(/^```bird\n(.*?)^```/ms) ?? [];
   expect(configuration).toBeString();
   const file = join(cluster.state, "start-bird.conf");
   writeFileSync(file, `log stderr all;\n${configuration}`);
-  await cluster.stop("router");
-  try {
-    await cluster.startDaemon("router", "router", ["bird", "-f", "-c", file, "-s", "/run/bird.ctl"]);
-    await work();
-  } finally {
-    await cluster.stop("router");
-    await cluster.start("router");
-  }
+  await runDuringTest("router", "router", ["bird", "-f", "-c", file, "-s", "/run/bird.ctl"]);
 }
 
-onCluster("getting started", () => {
-  test("one helm install and one Service give an answer at layer 2, and explain knows it", async () => {
-    const address = "192.168.1.240";
+onCluster("getting started", {}, () => {
+  test("Helm gives a first address at layer 2, refuses a wrong value, changes to BGP, and uninstalls", async () => {
+    const announced = "192.168.1.240";
     await provideImage();
     await terminal().run(step("At layer 2"));
-    await expectServiceAnswersAt(address);
-    expect(await neighbourFor(address)).toBeOneOf([...nodes]);
+    await expectServiceAnswersAt(announced);
+    expect(await neighbourFor(announced)).toBeOneOf([...nodes]);
     const explain = () => terminal().run(step("Create a Service", "explain"));
-    expect(await until("explain finds no fault", explain)).toContain(address);
-  });
+    expect(await until("explain finds no fault", explain)).toContain(announced);
 
-  test("a wrong value fails an upgrade with the webhook's words", async () => {
     const wrong = terminal({ variables: { ADDRESSES: "banana" } });
     const { code, stderr } = await wrong.tryRun(asUpgrade(step("At layer 2")));
     expect(stderr).toMatch(/IPAddressPool first-pool: spec.addresses\[0\]: \S+banana\S+ is neither a CIDR/);
     expect(code).toBe(1);
-  });
 
-  test("a first address answers over BGP, through every node", async () => {
-    const address = "203.0.113.10";
-    const variables = { ROUTER: addressesOf("router").ipv4, ADDRESSES: `${address}-203.0.113.20` };
+    const routed = "203.0.113.10";
+    const variables = { ROUTER: addressesOf("router").ipv4, ADDRESSES: `${routed}-203.0.113.20` };
     await terminal().run(step("Create a Service", "kubectl delete"));
-    await withDocumentedRouter(async () => {
-      // The upgrade deletes the first pool, so the Service gets its address from the new one.
-      await terminal({ variables }).run(asUpgrade(step("Over BGP"), "--set speaker.netAdmin=true"));
-      await expectServiceAnswersAt(address);
-      await until("the router has every node", async () => `${await nextHopsFor(address)}` === `${nodes}`);
-      // Speakers that end in order remove their tables and routes, which later files would find.
-      await uninstall(terminal(), "helm uninstall metallb -n metallb-system --wait");
-      expect(await cluster.kubectl("get", "ipaddresspools", "-A", "-o=name")).toBe(
-        "ipaddresspool.metallb.io/bgp-pool\n",
-      );
-    });
+    await startDocumentedRouter();
+    // The upgrade deletes the first pool, so the Service gets its address from the new one.
+    await terminal({ variables }).run(asUpgrade(step("Over BGP"), "--set speaker.netAdmin=true"));
+    await expectServiceAnswersAt(routed);
+    await untilRoutedTo(3, [routed]);
+
+    await uninstall(terminal(), "helm uninstall metallb -n metallb-system --wait");
+    expect(await cluster.kubectl("get", "ipaddresspools", "-A", "-o=name")).toBe(
+      "ipaddresspool.metallb.io/bgp-pool\n",
+    );
+    await terminal().run(documented("docs/installation.md", "Uninstall", "metallb cleanup"));
+    await expectNothingLeft(terminal());
   });
 });

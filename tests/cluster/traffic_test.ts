@@ -1,6 +1,6 @@
 // @lane cluster
-import { describe, expect, test } from "bun:test";
-import { currentRun } from "../run_all/runs.ts";
+import { beforeEach, expect, test } from "bun:test";
+import { inTurn, isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -9,12 +9,13 @@ import {
   nextHopsFor,
   until,
   untilAnswered,
+  untilSaid,
 } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
-import { documented } from "./harness/docs.ts";
-import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
-import { audit, cluster, onCluster, provideImage, terminal, untilRolledOut } from "./harness/shared.ts";
+import { onCluster } from "./harness/setup.ts";
+import { audit, cluster, system } from "./harness/shared.ts";
 
 const withPods: NodeName[] = ["node1", "node2"];
 const families = ["ipv4", "ipv6"] as const;
@@ -28,104 +29,84 @@ const all = () => [...addresses.values()].flat();
 const service = ({ name, protocol, policy }: (typeof services)[number]) =>
   dualStackService(name, { "metallb.io/address-pool": protocol }, policy, { app: "web" });
 
-onCluster("traffic on real nodes", () => {
-  test("the README's commands install the product, and dual-stack Services get addresses", async () => {
-    const commands = documented("README.md", "Install it");
-    // Building and loading the image again takes a minute.
-    if (currentRun !== "all") await provideImage();
-    await terminal().run(currentRun === "all" ? commands : commands.slice(commands.indexOf("kubectl")));
-    await untilRolledOut();
-    const peer = { myASN: 64500, peerASN: 64501, bfdProfile: "router" };
-    await apply(
-      metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
-      metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
-      metallb("L2Advertisement", "layer2", { ipAddressPools: ["layer2"] }),
-      metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
-      // Slow enough for a router that shares its CPU with other tests.
-      metallb("BFDProfile", "router", { receiveInterval: 1000, transmitInterval: 1000, detectMultiplier: 5 }),
-      ...families.map((family) =>
-        metallb("BGPPeer", family, { ...peer, peerAddress: addressesOf("router")[family] }),
-      ),
-      ...withPods.map((node) => web(node)),
-      ...services.map(service),
-    );
-    for (const node of withPods) await cluster.kubectl("rollout", "status", `deployment/${node}`);
-    for (const { name } of services) addresses.set(name, await addressesOfService(name));
-    expect(new Set(all()).size).toBe(8);
-  });
+const objects = [
+  metallb("IPAddressPool", "layer2", { addresses: ["192.168.1.240/29", "fd00:1::240/125"] }),
+  metallb("IPAddressPool", "bgp", { addresses: ["203.0.113.8/29", "2001:db8::8/125"] }),
+  metallb("L2Advertisement", "layer2", { ipAddressPools: ["layer2"] }),
+  metallb("BGPAdvertisement", "bgp", { ipAddressPools: ["bgp"] }),
+  // Slow enough for a router that shares its CPU with other tests.
+  metallb("BFDProfile", "router", { receiveInterval: 1000, transmitInterval: 1000, detectMultiplier: 5 }),
+  ...routerPeers({ bfdProfile: "router" }),
+  ...withPods.map((node) => web(node)),
+  ...services.map(service),
+];
 
-  describe.each([...proxyModes].reverse())("kube-proxy in %s mode", (mode) => {
-    test.each(services.flatMap((one) => families.map((family) => ({ ...one, family }))))(
-      "$protocol, policy $policy, $family",
-      async ({ name, protocol, policy, family }) => {
-        await cluster.setProxyMode(mode);
-        const address = addresses.get(name)?.[families.indexOf(family)] ?? "";
-        const candidates = policy === "Local" ? withPods : [...nodes];
-        if (protocol === "bgp")
-          await until(
-            "the routes are there",
-            async () => `${await nextHopsFor(address)}` === `${candidates}`,
-          );
-        await until(`${address} is served as its policy says`, async () => {
-          const answers = await ask(address, 40);
-          const answering = [...new Set(answers.map(({ pod }) => pod.split("-")[0]))].sort();
-          const isOneNode = protocol === "layer2" && policy === "Local";
-          expect(answering).toEqual(isOneNode ? [await neighbourFor(address)] : withPods);
-          // Only the policy Local keeps the client's address.
-          const keepsSource = answers.map(({ source }) => source === addressesOf("client")[family]);
-          expect(new Set(keepsSource)).toEqual(new Set([policy === "Local"]));
-          return true;
-        });
-      },
-    );
-  });
-
-  test("accept-routes without NET_ADMIN is a finding, and the addresses stay announced", async () => {
-    const annotate = (change: string) =>
-      cluster.kubectl(
-        "-n",
-        "metallb-system",
-        "annotate",
-        "bgppeer",
-        "ipv4",
-        `metallb.io/accept-routes${change}`,
-      );
-    await annotate("=172.30.0.0/16 le 24");
-    await until("status says so", async () =>
-      (await terminal().tryRun("metallb status")).stdout.includes(
-        "runs without --net-admin, so it installs no route",
-      ),
-    );
-    for (const address of all()) await untilAnswered(address);
-    await annotate("-");
-  });
-
-  test("while the API server is away every request is answered, and afterwards a new Service is", async () => {
-    const watched = [...(addresses.get("layer2-local") ?? []), ...(addresses.get("bgp-cluster") ?? [])];
-    const results = await during(watched, async () => {
-      // With leader election the controller manager ends by itself. If it went on, it would give up all nodes.
-      await cluster.stop("kube-controller-manager");
-      await cluster.stop("kube-apiserver");
-      // Longer than the controller's Lease.
-      await Bun.sleep(35_000);
-      await cluster.exec("client", "ip", "neighbour", "flush", "all");
-      for (const address of all()) await ask(address);
-      // An API server that starts refuses requests until it has read the roles.
-      await audit.intend(/: 403 /);
-      await cluster.startAll();
-      await apply(service({ name: "late", protocol: "layer2", policy: "Cluster" }));
-      await addressesOfService("late");
-    });
-    // kube-proxy would wait for up to two minutes before it watches again.
-    await cluster.restartProxies();
-    for (const address of await addressesOfService("late")) await untilAnswered(address);
-    for (const address of watched) {
-      expect(results[address]?.answered).toBeGreaterThan(0);
-      expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });
+async function expectServedByPolicy(): Promise<void> {
+  for (const { name } of services) addresses.set(name, await addressesOfService(name));
+  expect(new Set(all()).size).toBe(8);
+  for (const { name, protocol, policy } of services)
+    for (const family of families) {
+      const address = addresses.get(name)?.[families.indexOf(family)] ?? "";
+      const candidates = policy === "Local" ? withPods : [...nodes];
+      if (protocol === "bgp")
+        await until("the routes are there", async () => `${await nextHopsFor(address)}` === `${candidates}`);
+      await until(`${address} is served as its policy says`, async () => {
+        const answers = await ask(address, 40);
+        const answering = [...new Set(answers.map(({ pod }) => pod.split("-")[0]))].sort();
+        const isOneNode = protocol === "layer2" && policy === "Local";
+        expect(answering).toEqual(isOneNode ? [await neighbourFor(address)] : withPods);
+        // Only the policy Local keeps the client's address.
+        const keepsSource = answers.map(({ source }) => source === addressesOf("client")[family]);
+        expect(new Set(keepsSource)).toEqual(new Set([policy === "Local"]));
+        return true;
+      });
     }
-    const restarts = "-o=jsonpath={.items[*].status.containerStatuses[*].restartCount}";
-    expect(await cluster.kubectl("-n", "metallb-system", "get", "pods", restarts)).toBe("0 0 0 0");
+}
+
+for (const proxyMode of inTurn(proxyModes, 0).reverse())
+  onCluster("traffic on real nodes", { rights: "default", objects, proxyMode }, () => {
+    test("layer 2 and BGP serve both families as each traffic policy says", expectServedByPolicy);
   });
+
+onCluster("traffic without NET_ADMIN", { rights: "default", objects }, () => {
+  beforeEach(expectServedByPolicy);
+
+  if (isAll)
+    test("accept-routes without NET_ADMIN is a finding, and the addresses stay announced", async () => {
+      await system("annotate", "bgppeer", "ipv4", "metallb.io/accept-routes=172.30.0.0/16 le 24");
+      await untilSaid("status", "runs without --net-admin, so it installs no route");
+      for (const address of all()) await untilAnswered(address);
+    });
+
+  if (isAll)
+    test("while the API server is away every request is answered, and afterwards a new Service is", async () => {
+      const restarts = () =>
+        system("get", "pods", "-o=jsonpath={.items[*].status.containerStatuses[*].restartCount}");
+      const restartsBefore = await restarts();
+      const watched = [...(addresses.get("layer2-local") ?? []), ...(addresses.get("bgp-cluster") ?? [])];
+      const results = await during(watched, async () => {
+        // With leader election the controller manager ends by itself. If it went on, it would give up all nodes.
+        await cluster.stop("kube-controller-manager");
+        await cluster.stop("kube-apiserver");
+        // Longer than the controller's Lease.
+        await Bun.sleep(35_000);
+        await cluster.exec("client", "ip", "neighbour", "flush", "all");
+        for (const address of all()) await ask(address);
+        // An API server that starts refuses requests until it has read the roles.
+        await audit.intend(/: 403 /);
+        await cluster.startAll();
+        await apply(service({ name: "late", protocol: "layer2", policy: "Cluster" }));
+        await addressesOfService("late");
+      });
+      // kube-proxy would wait for up to two minutes before it watches again.
+      await cluster.restartProxies();
+      for (const address of await addressesOfService("late")) await untilAnswered(address);
+      for (const address of watched) {
+        expect(results[address]?.answered).toBeGreaterThan(0);
+        expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });
+      }
+      expect(await restarts()).toBe(restartsBefore);
+    });
 
   test("after the announcer's power is cut the other nodes answer, and it announces again after its boot", async () => {
     const local = addresses.get("layer2-local") ?? [];

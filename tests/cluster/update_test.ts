@@ -1,11 +1,13 @@
 // @lane cluster
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { basename } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { holdConnections } from "../e2e/support/held_connections.ts";
 import { checkOutRelease, missingHistory, releases, todaysTree } from "../released/release.ts";
+import { isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -16,10 +18,11 @@ import {
   until,
   untilAnswered,
 } from "./harness/client.ts";
-import { documented } from "./harness/docs.ts";
-import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { apply, drain, dualStackService, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
-import { cluster, onCluster, provideImage, step, terminal, untilRolledOut } from "./harness/shared.ts";
+import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { cluster, step, terminal } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
 const addresses = new Map<string, string>();
@@ -66,41 +69,39 @@ async function changeVersion(script: string, version: string): Promise<void> {
   }
 }
 
-onCluster(
-  `an update from ${previous.slice(0, 8)}`,
-  () => {
-    let oldVersion: string;
-    afterAll(() => tree && rmSync(tree, { recursive: true }));
+onCluster(`an update from ${previous.slice(0, 8)}`, { lacking: missingHistory() }, () => {
+  let oldVersion: string;
+  afterAll(() => tree && rmSync(tree, { recursive: true }));
 
-    test("that release serves the examples, installed by its own README", async () => {
-      tree = await checkOutRelease(previous);
-      oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
-      // Its image takes Debian's programs from there, because the client cannot download them.
-      mkdirSync(`${tree}/.tools`);
-      for (const platform of parsePlatforms()) {
-        const name = `nftables-conntrack-iproute2-${platform.architecture}`;
-        symlinkSync(await debianPrograms(platform), `${tree}/.tools/${name}`);
-      }
-      // Its ./run would download the development tools.
-      const builder = `${tree}/tools/image/build.ts`;
-      const install = documented(`${tree}/README.md`, "Install it").replace("./run image", `bun ${builder}`);
-      await terminal({ tree }).run(install);
-      await untilRolledOut();
-      await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml -f docs/examples/bgp.yaml");
-      for (const name of ["metallb-demo", "metallb-demo-bgp"]) await remember(name);
-    });
+  beforeAll(async () => {
+    tree = await checkOutRelease(previous);
+    oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
+    // Its image takes Debian's programs from there, because the client cannot download them.
+    mkdirSync(`${tree}/.tools`);
+    for (const platform of parsePlatforms()) {
+      const programs = await debianPrograms(platform);
+      symlinkSync(programs, `${tree}/.tools/${basename(programs)}`);
+    }
+    // Its ./run would download the development tools.
+    const builder = `${tree}/tools/image/build.ts`;
+    await terminal({ tree }).run(readmeSteps(tree).loadImage.replace("./run image", `bun ${builder}`));
+    await provideImage();
+  });
 
-    test("the update refuses no connection and changes no address", async () => {
-      await provideImage();
-      await changeVersion(step("kubectl", "k8s/manifests"), manifest.version);
-      await addService("after-update");
-    });
+  test("installed by its own README, the update and the way back refuse no connection and change no address", async () => {
+    await terminal({ tree }).run(readmeSteps(tree).install);
+    await untilRolledOut();
+    await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml -f docs/examples/bgp.yaml");
+    for (const name of ["metallb-demo", "metallb-demo-bgp"]) await remember(name);
 
-    test("nor does the way back", async () => {
-      await changeVersion(step("Upgrade and rollback", "rollout undo"), oldVersion);
-      await addService("after-rollback");
-    });
+    await changeVersion(step("kubectl", "k8s/manifests"), manifest.version);
+    await addService("after-update");
 
+    await changeVersion(step("Upgrade and rollback", "rollout undo"), oldVersion);
+    await addService("after-rollback");
+  });
+
+  if (isAll)
     test("with NET_ADMIN, both ways keep the connections of a moved address, and of one that every node serves", async () => {
       const install = async (from: string) => {
         await cluster.kubectl("apply", "-k", `${from}/k8s/manifests/with-net-admin`);
@@ -127,19 +128,13 @@ onCluster(
       await forgetUnanswered();
       await using held = await holdConnections(cluster, [...moved, ...shared], 200);
       const first = await neighbourFor(moved[0]);
-      await cluster.kubectl("annotate", "node", first, "metallb.io/drain=true");
-      try {
-        await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
-        for (const version of [todaysTree, tree]) {
-          await install(version);
-          for (const address of shared)
-            await until("two nodes serve", async () => (await podsAt(address)) === 2);
-        }
-        expect(Object.values(await held.end()).map(({ cut }) => cut)).toEqual([0, 0, 0, 0]);
-      } finally {
-        await cluster.kubectl("annotate", "node", first, "metallb.io/drain-");
+      await drain(first);
+      await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
+      for (const version of [todaysTree, tree]) {
+        await install(version);
+        for (const address of shared)
+          await until("two nodes serve", async () => (await podsAt(address)) === 2);
       }
+      expect(Object.values(await held.end()).map(({ cut }) => cut)).toEqual([0, 0, 0, 0]);
     });
-  },
-  missingHistory(),
-);
+});

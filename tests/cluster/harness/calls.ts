@@ -1,10 +1,12 @@
 /** Calls from Pods to a server outside the cluster, which says what source it sees. */
+import { expect } from "bun:test";
 import { join } from "node:path";
+import { holdConnections } from "../../e2e/support/held_connections.ts";
 import { must } from "../../e2e/support/run.ts";
 import type { Call, Request } from "./calls_child.ts";
-import { until } from "./client.ts";
-import { type ByFamily, type NodeName, nodes } from "./plan.ts";
-import { cluster } from "./shared.ts";
+import { expectNoCut, until } from "./client.ts";
+import { addressesOf, type ByFamily, type NodeName, nodes } from "./plan.ts";
+import { afterTest, cluster, runDuringTest } from "./shared.ts";
 
 const child = [process.execPath, join(import.meta.dir, "calls_child.ts")];
 
@@ -28,11 +30,9 @@ export function podWith(labels: string): Promise<Pod> {
   });
 }
 
-/** In the network namespace of that name, until {@link stopServer}. */
-export async function startServer(namespace: string): Promise<void> {
-  // An interrupted run leaves its server on a kept cluster.
-  await stopServer(namespace);
-  await cluster.startDaemon(`server-${namespace}`, "router", [
+/** In the network namespace of that name, until the test ends. */
+export function startServer(namespace: string): Promise<void> {
+  return runDuringTest(`server-${namespace}`, "router", [
     "ip",
     "netns",
     "exec",
@@ -40,10 +40,6 @@ export async function startServer(namespace: string): Promise<void> {
     ...child,
     "serve",
   ]);
-}
-
-export function stopServer(namespace: string): Promise<void> {
-  return cluster.stop(`server-${namespace}`);
 }
 
 export async function requestsWith(namespace: string, query: string): Promise<Request[]> {
@@ -65,8 +61,45 @@ export function from({ ipv4, ipv6 }: ByFamily): string[] {
   return [ipv4, ipv6].flatMap((source) => [`tcp ${source}`, `udp ${source}`]);
 }
 
-/** The rule with which a Pod network gives its Pods the node's address. */
-export async function setMasquerade(isOn: boolean): Promise<void> {
+/** The server on the client, which is outside the cluster. */
+export const outside: ByFamily = addressesOf("client");
+
+export async function expectSources(
+  pods: readonly Pod[],
+  sourceOf: (pod: Pod) => ByFamily,
+  udpPort = 0,
+): Promise<true> {
+  const calls = await Promise.all(pods.map((pod) => call(pod, outside, udpPort)));
+  expect(calls.map(sourcesOf)).toEqual(pods.map((pod) => from(sourceOf(pod))));
+  return true;
+}
+
+export function untilSources(...args: Parameters<typeof expectSources>): Promise<true> {
+  return until("the server sees the right sources", () => expectSources(...args));
+}
+
+/** Keeps `count` busy connections in each family from each Pod to the server during the work. None may be cut. */
+export async function expectCallsSurvive(
+  pods: readonly Pod[],
+  count: number,
+  work: () => Promise<unknown>,
+): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const hold = (pod: Pod) =>
+    holdConnections({ command: (_, ...argv) => pod.command(...argv) }, Object.values(outside), count);
+  const holders = await Promise.all(pods.map(async (pod) => stack.use(await hold(pod))));
+  await work();
+  const results = await Promise.all(holders.map((each) => each.end()));
+  for (const [at, { node }] of pods.entries()) expectNoCut(`calls from ${node}`, results[at]);
+}
+
+/** The rule with which a Pod network gives its Pods the node's address, until the test ends. */
+export function masquerade(): Promise<void> {
+  afterTest(() => setMasquerade(false));
+  return setMasquerade(true);
+}
+
+async function setMasquerade(isOn: boolean): Promise<void> {
   const rules = [
     "type nat hook postrouting priority srcnat",
     "ip saddr 10.244.0.0/16 ip daddr != 10.244.0.0/16 masquerade",

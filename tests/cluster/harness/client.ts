@@ -1,11 +1,12 @@
 /** What the client and the router see. */
+import { expect } from "bun:test";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { type Held, whileHolding } from "../../e2e/support/held_connections.ts";
 import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import type { Pinged } from "../../e2e/support/http_pinger_child.ts";
 import { patienceMs } from "./cluster.ts";
 import { addressesOf, macOf, type NodeName, nodes } from "./plan.ts";
-import { cluster } from "./shared.ts";
+import { cluster, terminal } from "./shared.ts";
 
 export interface Answer {
   readonly pod: string;
@@ -13,8 +14,33 @@ export interface Answer {
   readonly source: string;
 }
 
-export function until<T>(what: string, probe: () => Promise<T | undefined | false>): Promise<T> {
-  return eventually(what, probe, patienceMs / 2, 250);
+/** A wait of this length is printed, to show where a file's time goes. */
+const longWaitMs = 3_000;
+
+export async function until<T>(
+  what: string,
+  probe: () => Promise<T | undefined | false>,
+  everyMs = 250,
+): Promise<T> {
+  const checked = (): ReturnType<typeof probe> => {
+    cluster.checkDaemons();
+    return probe();
+  };
+  const startMs = performance.now();
+  const answer = await eventually(what, checked, patienceMs / 2, everyMs);
+  const tookMs = performance.now() - startMs;
+  if (tookMs > longWaitMs) console.log(`waited ${Math.round(tookMs / 1_000)} s until ${what}`);
+  return answer;
+}
+
+/** Waits until a command of `metallb` prints the text. It is tried seldom, because it costs CPU time. */
+export async function untilSaid(command: string, text: string | RegExp): Promise<void> {
+  const isSaid = async (): Promise<true> => {
+    const { stdout, stderr } = await terminal().tryRun(`metallb ${command}`);
+    if (typeof text === "string" ? stdout.includes(text) : text.test(stdout)) return true;
+    throw new Error(stdout + stderr);
+  };
+  await until(`${command} says ${text}`, isSaid, 1_000);
 }
 
 /** Requests that must all be answered, each on a connection of its own. */
@@ -61,6 +87,12 @@ export async function nextHopsFor(address: string): Promise<NodeName[]> {
   return nodes.filter((node) => route.includes(`via ${addressesOf(node)[family]} `));
 }
 
+export function untilRoutedTo(count: number, addresses: readonly string[]): Promise<true> {
+  return until(`the router has ${count} next hops for ${addresses}`, async () =>
+    (await Promise.all(addresses.map(nextHopsFor))).every(({ length }) => length === count),
+  );
+}
+
 /** New connections to each address during the work. The patience covers a busy machine and a repeated SYN. */
 export async function during(
   addresses: string[],
@@ -100,4 +132,14 @@ export async function holding(
 ): Promise<Record<string, Held>> {
   await forgetUnanswered();
   return await whileHolding(cluster, addresses, count, work);
+}
+
+export function expectNoCut(what: string, results: Record<string, Held>): void {
+  const held = Object.entries(results);
+  console.log(`${what}: longest stall ${Math.max(...held.map(([, each]) => each.longestStallMs))} ms`);
+  expect(held).not.toBeEmpty();
+  expect(
+    held.flatMap(([address, { cut }]) => (cut > 0 ? `${address}: ${cut} cut` : [])),
+    what,
+  ).toEqual([]);
 }

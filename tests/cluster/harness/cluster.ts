@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually, HelperFailed } from "../../e2e/support/eventually.ts";
 import { must } from "../../e2e/support/run.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { condaProgram } from "../../packages/conda.ts";
@@ -17,6 +17,12 @@ const controlPlane = ["etcd", "kube-apiserver", "kube-controller-manager", "kube
 /** What can be stopped and started. */
 export const parts = ["router", ...controlPlane, ...nodes] as const;
 export type Part = (typeof parts)[number];
+
+/**
+ * What one test file leaves for the next. `image`: the nodes have the checkout's image. `rights`: the product is installed
+ * with these, and unchanged. `fault`: the speakers have seen one, and may still avoid a node for it.
+ */
+export type Note = "image" | "rights" | "fault";
 
 const keptState = join(tmpdir(), `mlbt-kept-cluster-${Bun.hash(projectRoot).toString(36)}`);
 const sharedVariable = "MLBT_CLUSTER";
@@ -63,7 +69,8 @@ export class Cluster {
     const state = process.env[sharedVariable];
     if (state) return new Cluster(state);
     const cluster = Cluster.kept() ?? (await Cluster.create({ keep: false }));
-    rmSync(cluster.imageMark, { force: true });
+    // The checkout may have changed since the last run.
+    for (const note of ["image", "rights"] as const) cluster.setNote(note, "");
     return cluster;
   }
 
@@ -112,9 +119,12 @@ export class Cluster {
     return { [sharedVariable]: this.state };
   }
 
-  /** A file that exists once this run has loaded the checkout's image on the nodes. */
-  get imageMark(): string {
-    return join(this.state, "has-image");
+  note(name: Note): string | undefined {
+    return this.#read(`${name}.note`);
+  }
+
+  setNote(name: Note, text: string): void {
+    writeFileSync(join(this.state, `${name}.note`), text);
   }
 
   get isKept(): boolean {
@@ -123,7 +133,7 @@ export class Cluster {
 
   async remove(): Promise<void> {
     process.kill(Number(this.#pidOf("site")), "SIGKILL");
-    await this.#until("the cluster ends", () => !existsSync(this.state));
+    await eventually("the cluster ends", () => !existsSync(this.state), patienceMs);
   }
 
   get kubeconfig(): string {
@@ -146,12 +156,17 @@ export class Cluster {
   }
 
   apply(manifest: string): Promise<string> {
-    const command = this.command("client", ...this.#kubectl, "apply", "-f", "-");
+    return this.kubectlWith(manifest, "apply");
+  }
+
+  kubectlWith(manifest: string, ...args: string[]): Promise<string> {
+    const command = this.command("client", ...this.#kubectl, ...args, "-f", "-");
     return must(command, { input: manifest, timeoutMs: patienceMs });
   }
 
   /** Starts what does not run, and waits for the nodes. */
   async startAll(): Promise<void> {
+    if (parts.every((part) => this.isRunning(part))) return;
     for (const part of parts) await this.start(part);
     const ready = ["wait", "--for=condition=Ready", ...nodes.map((node) => `node/${node}`)];
     await this.#until("the nodes are ready", () => this.kubectl(...ready));
@@ -159,7 +174,19 @@ export class Cluster {
   }
 
   isRunning(name: string): boolean {
-    return this.#pidOf(name) !== undefined;
+    return this.#pidOf(name) !== undefined && this.#read(`${name}.exit`) === undefined;
+  }
+
+  /** Throws, once, if a program has ended that nobody stopped. */
+  checkDaemons(): void {
+    for (const file of readdirSync(this.state)) {
+      const code = file.endsWith(".exit") && this.#read(file);
+      if (!code) continue;
+      const name = basename(file, ".exit");
+      this.#forget(name);
+      const lastLines = this.#read(`logs/${name}.log`)?.split("\n").slice(-7) ?? [];
+      throw new HelperFailed([`${name} ended with exit code ${code}:`, ...lastLines].join("\n"));
+    }
   }
 
   async start(part: Part): Promise<void> {
@@ -190,14 +217,16 @@ export class Cluster {
   async stop(name: string): Promise<void> {
     const pid = this.#pidOf(name);
     if (pid === undefined) return;
+    this.#forget(name);
+    if (isNode(name)) this.setNote("fault", `${name} lost power`);
     const kill = `kill -KILL ${pid} || true; while [ -e /proc/${pid} ]; do sleep 0.05; done`;
     await this.onSwitch(isNode(name) ? `ip link delete ${name}; ${kill}; ip netns delete ${name}` : kill);
-    rmSync(this.#pidFile(name));
   }
 
   async setProxyMode(mode: ProxyMode): Promise<void> {
     if (readFileSync(join(this.state, "kube-proxy.json"), "utf8").includes(`"${mode}"`)) return;
     configureProxy(this.state, mode);
+    this.setNote("fault", "kube-proxy changed its mode");
     // It removes the rules of the other mode when it starts.
     await this.restartProxies();
     for (const node of nodes) {
@@ -207,7 +236,7 @@ export class Cluster {
   }
 
   async restartProxies(): Promise<void> {
-    for (const node of nodes)
+    for (const node of nodes.filter((each) => this.isRunning(each)))
       await this.#until(`kube-proxy on ${node} ends`, () =>
         this.exec(node, "sh", "-c", "kill $(cat /run/kube-proxy.pid)"),
       );
@@ -231,7 +260,10 @@ export class Cluster {
 
   async #detach(name: string, enter: string[], argv: string[]): Promise<void> {
     const log = openSync(join(this.state, "logs", `${name}.log`), "a");
-    const command = [...enter, "setsid", "--fork", ...argv];
+    this.#forget(name);
+    // The file is opened first, so that a program that was stopped writes to one that is deleted.
+    const notingExit = ["sh", "-c", 'exec 9>"$0"; "$@" 9>&-; echo $? >&9', join(this.state, `${name}.exit`)];
+    const command = [...enter, "setsid", "--fork", ...notingExit, ...argv];
     await Bun.spawn(command, { stdio: ["ignore", log, log], env: process.env }).exited;
     await this.#until(`${name} starts`, () => this.isRunning(name), 50);
   }
@@ -261,7 +293,10 @@ export class Cluster {
   #until<T>(what: string, probe: () => T | false | Promise<T | false>, everyMs = 500): Promise<T> {
     return eventually(
       `${what} (logs: ${this.state}/logs, later .artifacts/cluster)`,
-      probe,
+      () => {
+        this.checkDaemons();
+        return probe();
+      },
       patienceMs,
       everyMs,
     );
@@ -278,7 +313,15 @@ export class Cluster {
   }
 
   #pidOf(name: string): string | undefined {
-    const file = this.#pidFile(name);
+    return this.#read(`${name}.pid`);
+  }
+
+  #forget(name: string): void {
+    for (const kind of ["pid", "exit"]) rmSync(join(this.state, `${name}.${kind}`), { force: true });
+  }
+
+  #read(name: string): string | undefined {
+    const file = join(this.state, name);
     return (existsSync(file) && readFileSync(file, "utf8").trim()) || undefined;
   }
 }

@@ -1,15 +1,41 @@
 /** Manifests that several tests apply. */
 import { webImage } from "./images.ts";
-import type { NodeName } from "./plan.ts";
-import { cluster } from "./shared.ts";
+import { addressesOf, type NodeName } from "./plan.ts";
+import { afterTest, cluster } from "./shared.ts";
 
 export function apply(...items: object[]): Promise<string> {
-  return cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  return cluster.apply(listOf(items));
 }
 
-export function metallb(kind: string, name: string, spec: object): object {
+export function listOf(items: readonly object[]): string {
+  return JSON.stringify({ apiVersion: "v1", kind: "List", items });
+}
+
+/** Until {@link endDrain} or the test's end. */
+export function drain(node: NodeName): Promise<string> {
+  afterTest(() => endDrain(node));
+  return cluster.kubectl("annotate", "node", node, "metallb.io/drain=true");
+}
+
+export function endDrain(node: NodeName): Promise<string> {
+  return cluster.kubectl("annotate", "node", node, "metallb.io/drain-");
+}
+
+export function metallb(kind: string, name: string, spec: object, annotations?: object): object {
   const apiVersion = kind === "BGPPeer" ? "metallb.io/v1beta2" : "metallb.io/v1beta1";
-  return { apiVersion, kind, metadata: { name, namespace: "metallb-system" }, spec };
+  return { apiVersion, kind, metadata: { name, namespace: "metallb-system", annotations }, spec };
+}
+
+/** The peers `ipv4` and `ipv6`. */
+export function routerPeers(spec: object = {}): object[] {
+  return Object.entries(addressesOf("router")).map(([family, peerAddress]) =>
+    metallb("BGPPeer", family, { myASN: 64500, peerASN: 64501, peerAddress, ...spec }),
+  );
+}
+
+/** An advertisement's `nodeSelectors`. */
+export function allBut(node: NodeName): object[] {
+  return [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: [node] }] }];
 }
 
 /** One Pod on the node, with the labels `app: web`, `node` and the given ones. */
@@ -34,6 +60,7 @@ export function dualStackService(
   annotations: object,
   policy: string,
   selector: object,
+  spec: object = {},
 ): object {
   return {
     apiVersion: "v1",
@@ -45,6 +72,7 @@ export function dualStackService(
       externalTrafficPolicy: policy,
       selector,
       ports: [{ port: 80 }],
+      ...spec,
     },
   };
 }

@@ -86,15 +86,19 @@ async function withConflict(admin: Terminal, check: () => Promise<unknown>): Pro
 }
 
 function untilStatus(admin: Terminal, exitCode: number, text: string): Promise<true> {
-  return until("status says the usual", async () => {
-    const { code, stdout } = await admin.tryRun("metallb status");
-    // These names differ, and with them the columns' widths.
-    const said = stdout
-      .replaceAll(/(?<=\S) +/g, " ")
-      .replaceAll(/\S*speaker-\w{5}\b/g, "POD")
-      .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT");
-    expect(said).toBe(text);
-    expect(code).toBe(exitCode);
-    return true;
-  });
+  return until(
+    "status says the usual",
+    async () => {
+      const { code, stdout } = await admin.tryRun("metallb status");
+      // These names differ, and with them the columns' widths.
+      const said = stdout
+        .replaceAll(/(?<=\S) +/g, " ")
+        .replaceAll(/\S*speaker-\w{5}\b/g, "POD")
+        .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT");
+      expect(said).toBe(text);
+      expect(code).toBe(exitCode);
+      return true;
+    },
+    1_000,
+  );
 }

@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Finished, must, run } from "../../e2e/support/run.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { metallbCommand } from "../../program.ts";
 import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
 import { nodes } from "./plan.ts";
 
@@ -28,7 +29,7 @@ export class Terminal {
     for (const folder of ["k8s", "docs"]) symlinkSync(join(tree, folder), join(this.directory, folder));
     symlinkSync(condaProgram(helm) ?? helm, join(bin, "helm"));
     script(join(this.directory, "run"), `exec "${tree}/run" "$@"`);
-    script(join(bin, "metallb"), `exec bun "${tree}/main.ts" "$@"`);
+    script(join(bin, "metallb"), `exec "${metallbCommand.join('" "')}" "$@"`);
     script(
       join(bin, "ctr"),
       `for node in ${nodes.join(" ")}; do

@@ -1,0 +1,205 @@
+// @lane cluster
+/** With NET_ADMIN, each fault meets the clients of docs/connections.md, all_nodes.md, dead_nodes.md and egress.md at once. */
+import { beforeEach, expect, test } from "bun:test";
+import { holdConnections } from "../e2e/support/held_connections.ts";
+import { inTurn, isAll } from "../run_all/runs.ts";
+import {
+  expectCallsSurvive,
+  expectSources,
+  masquerade,
+  type Pod,
+  podWith,
+  startServer,
+  untilSources,
+} from "./harness/calls.ts";
+import {
+  ask,
+  expectNoCut,
+  forgetConnections,
+  holding,
+  until,
+  untilRoutedTo,
+  untilSaid,
+} from "./harness/client.ts";
+import { proxyModes } from "./harness/configuration.ts";
+import {
+  addressesIn,
+  everyFeature,
+  routed,
+  services,
+  untilAnnouncedBy,
+  untilHealthy,
+  untilPodsAnswer,
+  untilServedBy,
+  withAnyPod,
+} from "./harness/every_feature.ts";
+import { allBut, apply, drain, endDrain, metallb } from "./harness/objects.ts";
+import { type Machine, type NodeName, nodes } from "./harness/plan.ts";
+import { uninstall, untilRolledOut } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { afterTest, audit, cluster, system, terminal } from "./harness/shared.ts";
+
+/** To each address; a Service has two. The three Pods together open as many to the server outside. */
+const connections = isAll ? 500 : 60;
+const calls = Math.ceil(connections / 3);
+const kept = addressesIn(["single", "shared", "shared-bgp"], "local", "far");
+const [ipv4, ipv6] = services["single-any"].addresses;
+const egressSource = () => ({ ipv4, ipv6 });
+let pods: Pod[];
+
+const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
+const untilNoTable = (name: string) =>
+  until(
+    `no node has a table ${name}`,
+    async () => !`${await Promise.all(nodes.map(tablesOf))}`.includes(name),
+  );
+
+/** The client and the Pods keep busy connections during the work. */
+function expectAllSurvive(what: string, callers: Pod[], work: () => Promise<unknown>): Promise<void> {
+  return expectCallsSurvive(callers, calls, async () =>
+    expectNoCut(what, await holding(kept, connections, work)),
+  );
+}
+
+/** The address of each of the client's open connections in the node's conntrack. */
+async function servedOn(node: NodeName): Promise<string[]> {
+  const script = "for family in ipv4 ipv6; do conntrack -L -f $family -p tcp --state ESTABLISHED; done";
+  const targets =
+    (await cluster.exec(node, "sh", "-c", script)).match(/(?<=ESTABLISHED src=\S+ dst=)\S+/g) ?? [];
+  return targets.filter((address) => kept.includes(address));
+}
+
+function isAdmitted(from: Machine): Promise<boolean> {
+  const url = `http://${services.guarded.addresses[0]}/?[1-10]`;
+  return cluster.exec(from, "curl", "-sfm2", "--noproxy", "*", "--fail-early", url).then(
+    () => true,
+    () => false,
+  );
+}
+
+for (const proxyMode of inTurn(proxyModes, 1))
+  onCluster("faults with NET_ADMIN", { ...everyFeature, proxyMode }, () => {
+    beforeEach(async () => {
+      await masquerade();
+      await startServer("client");
+      await untilHealthy();
+      pods = await Promise.all(nodes.map((node) => podWith(`node=${node}`)));
+      await untilSources(pods, egressSource);
+      await forgetConnections("--dport 80");
+    });
+
+    test("two drains, a changed advertisement and their ends cut nothing", () =>
+      expectAllSurvive("drain", pods, async () => {
+        const advertise = (nodeSelectors: object[]) =>
+          apply(metallb("L2Advertisement", "single", { ipAddressPools: ["single"], nodeSelectors }));
+        const { length: own } = await servedOn("node1");
+        await drain("node1");
+        await untilServedBy("node2", "node3");
+        await expectSources(pods, egressSource);
+        await using later = await holdConnections(cluster, kept, 10);
+        await advertise(allBut("node2"));
+        await untilAnnouncedBy("node3");
+        await untilSaid("status", `drained, connections: ${own} `);
+        await drain("node2");
+        await untilServedBy("node3");
+        await advertise([]);
+        await endDrain("node2");
+        await untilServedBy("node2", "node3");
+        await endDrain("node1");
+        await untilServedBy(...nodes);
+        expectNoCut("opened during the drain", await later.end());
+      }));
+
+    test("a restart of all speakers cuts nothing, and no call has another source", () =>
+      expectAllSurvive("restart", pods, async () => {
+        await system("rollout", "restart", "daemonset/speaker");
+        let isOver = false;
+        const restarting = untilRolledOut().finally(() => (isOver = true));
+        afterTest(() => restarting);
+        for (; !isOver; await Bun.sleep(300)) await expectSources(pods, egressSource);
+        await untilRoutedTo(3, routed);
+        await untilServedBy(...nodes);
+      }));
+
+    test.each(
+      inTurn(
+        [
+          { api: "with", back: "its return" },
+          { api: "without", back: "a new node" },
+        ],
+        0,
+      ),
+    )(
+      "$api the API server, a power cut costs only that node's connections, and $back cuts none",
+      async ({ api, back }) => {
+        const survivors = pods.slice(1);
+        // So Kubernetes never gives the node's Pod up, and only the speakers can keep requests from it.
+        await cluster.stop("kube-controller-manager");
+        if (api === "without") await cluster.stop("kube-apiserver");
+        await expectCallsSurvive(survivors, calls, async () => {
+          await using held = await holdConnections(
+            cluster,
+            addressesIn(["shared", "shared-bgp"], "local", "far"),
+            connections,
+          );
+          const own = await servedOn("node1");
+          await cluster.stop("node1");
+          await untilRoutedTo(2, routed);
+          await untilServedBy("node2", "node3");
+          await untilPodsAnswer(withAnyPod, "node2", "node3");
+          await untilSources(survivors, egressSource);
+          for (const [address, { cut }] of Object.entries(await held.end())) {
+            console.log(`power cut, ${address}: ${cut} cut`);
+            expect(cut, address).toBe(own.filter((each) => each === address).length);
+            expect(cut, address).toBeLessThan(connections * 0.65);
+          }
+        });
+        expect([await isAdmitted("router"), await isAdmitted("client")]).toEqual([true, false]);
+        for (const address of withAnyPod) await ask(address, 40);
+
+        // An API server that starts refuses requests until it has read the roles.
+        if (api === "without") await audit.intend(/: 403 /);
+        await cluster.start("kube-apiserver");
+        // kube-proxy would wait for up to two minutes before it watches again.
+        if (api === "without") await cluster.restartProxies();
+        if (back === "a new node") await cluster.kubectl("delete", "node", "node1");
+        expectNoCut(back, await holding(kept, connections, () => cluster.startAll().then(untilHealthy)));
+        await untilNoTable("dead_pods");
+      },
+    );
+  });
+
+onCluster("speakers with NET_ADMIN", { ...everyFeature, proxyMode: "iptables" }, () => {
+  beforeEach(untilHealthy);
+
+  if (isAll)
+    test("one that is killed, and one that hangs, lead to no rule for dead Pods and no reset", async () => {
+      cluster.setNote("fault", "speakers fell silent");
+      const signal = (node: NodeName, name: string) =>
+        cluster.exec(node, "pkill", name, "-f", "^/usr/bin/metallb speaker");
+      afterTest(() => signal("node3", "-CONT"));
+      await using held = await holdConnections(cluster, services["shared-any"].addresses, 60);
+      for (const [node, name] of [
+        ["node2", "-KILL"],
+        ["node3", "-STOP"],
+      ]) {
+        await signal(node, name);
+        for (let look = 0; look < 10; look++)
+          expect(await Bun.sleep(200).then(() => tablesOf("node1"))).not.toContain("dead_pods");
+        if (name === "-STOP") await signal(node, "-CONT");
+        await until(
+          "the speaker is back",
+          async () => (await terminal().tryRun("metallb status")).code === 0,
+        );
+      }
+      expectNoCut("silent speakers", await held.end());
+    });
+
+  test("an uninstall during a move leaves no table on any node", async () => {
+    await drain("node1");
+    await untilServedBy("node2", "node3");
+    expect(await tablesOf("node2")).toContain("table ip6 metallb");
+    await uninstall(terminal(), "kubectl delete --wait=false -k k8s/manifests/with-net-admin");
+    await untilNoTable("metallb");
+  });
+});
