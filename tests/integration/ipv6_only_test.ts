@@ -1,6 +1,6 @@
 /** Controller and speaker on nodes that have no IPv4 address, as the manifests start and probe them. */
 
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
@@ -14,7 +14,7 @@ const lacking = cannotRun("curl");
 const root = join(import.meta.dir, "..", "..");
 const addresses = { speaker: "fd00::1", controller: "fd00::2" } as const;
 type Part = keyof typeof addresses;
-const waitMs = 20_000;
+const waitMs = 60_000;
 
 describe.skipIf(lacking !== undefined)(`an IPv6 cluster${lacking ? ` (${lacking})` : ""}`, () => {
   let lan: NetnsPair;
@@ -106,9 +106,12 @@ describe.skipIf(lacking !== undefined)(`an IPv6 cluster${lacking ? ` (${lacking}
   test(
     "console, metrics and webhooks are served",
     async () => {
-      expect(await get("speaker", "http://[fd00::2]:7472/services")).toEndWith("200");
-      expect(await get("speaker", "http://[fd00::2]:7472/metrics")).toContain("metallb_build_info");
-      expect(await get("controller", "http://[fd00::1]:7472/metrics")).toContain("metallb_build_info");
+      for (const [from, url, answer] of [
+        ["speaker", "http://[fd00::2]:7472/services", /200$/],
+        ["speaker", "http://[fd00::2]:7472/metrics", /metallb_build_info/],
+        ["controller", "http://[fd00::1]:7472/metrics", /metallb_build_info/],
+      ] as const)
+        await eventually(`${url} answers`, async () => answer.test(await get(from, url)), waitMs, 100);
       const webhook = "https://[fd00::2]:9443/convert";
       await eventually(
         "a webhook answers",

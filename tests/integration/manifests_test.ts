@@ -41,7 +41,7 @@ describe.skipIf(!hasKubectl)(`k8s/manifests${hasKubectl ? "" : " (needs kubectl)
     return { container, service: spec.template.spec.serviceAccountName };
   }
 
-  test("kubectl apply -k installs native in one run, and a second run changes nothing", async () => {
+  test("kubectl apply -k installs native in one run, and neither a second run nor the single file changes anything", async () => {
     const first = await cluster.run(`apply -k ${join(manifests, "native")}`);
     expect(first).toContain("deployment.apps/controller created");
     expect(first).toContain("daemonset.apps/speaker created");
@@ -58,25 +58,19 @@ describe.skipIf(!hasKubectl)(`k8s/manifests${hasKubectl ? "" : " (needs kubectl)
     expect(await cluster.run("get deployment/controller daemonset/speaker -n metallb-system -o name")).toBe(
       "deployment.apps/controller\ndaemonset.apps/speaker\n",
     );
-  }, 60_000);
 
-  test("native can also be applied on the server's side", async () => {
+    // Native can also be applied on the server's side.
     const applied = await cluster.run(
       `apply --server-side --force-conflicts -k ${join(manifests, "native")}`,
     );
     expect(applied).toContain("daemonset.apps/speaker serverside-applied");
-  }, 60_000);
 
-  test("the single file has the same objects, and applying it over native changes nothing", async () => {
-    const versions = () =>
-      cluster.run(
-        "get crds,deployments,daemonsets,clusterroles -A -o jsonpath={.items[*].metadata.resourceVersion}",
-      );
+    // The single file has the same objects, and applying it over native changes nothing.
     await cluster.run(`apply -k ${join(manifests, "native")}`);
-    const before = await versions();
+    const native = await versions();
     await cluster.run(`apply -f ${join(manifests, "rendered", "metallb-native.yaml")}`);
-    expect(await versions()).toBe(before);
-  }, 60_000);
+    expect(await versions()).toBe(native);
+  }, 180_000);
 
   test.each(Object.entries(renderedFiles))("rendered/%s is fresh", async (file, overlay) => {
     const stored = await Bun.file(join(manifests, "rendered", file)).text();

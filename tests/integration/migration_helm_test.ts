@@ -77,20 +77,13 @@ describe.skipIf(needs !== "").each([...helms])(`an upgrade from MetalLB by %s${n
   }, 180_000);
   afterAll(() => plane?.[Symbol.asyncDispose]());
 
-  test.each([
-    ["", "would delete the DaemonSet metallb-frr-k8s"],
-    ["--reuse-values", "--reuse-values keeps the defaults of MetalLB's chart"],
-  ])(
-    "a plain upgrade %s stops",
-    async (flag, message) => {
-      await expect(shell(`helm -n metallb-system upgrade metallb k8s/chart ${flag}`)).rejects.toThrow(
-        message,
-      );
-    },
-    60_000,
-  );
+  test("a plain upgrade stops; with the page's commands frr-k8s stays until the last node has moved, and the values carry over", async () => {
+    const plain = "helm -n metallb-system upgrade metallb k8s/chart";
+    await expect(shell(plain)).rejects.toThrow("would delete the DaemonSet metallb-frr-k8s");
+    await expect(shell(`${plain} --reuse-values`)).rejects.toThrow(
+      "--reuse-values keeps the defaults of MetalLB's chart",
+    );
 
-  test("frr-k8s stays until the last node has moved, and the values carry over", async () => {
     const [before = "", after = ""] = commands;
     await shell(before);
     expect(await ofFrr()).toMatch(/metallb-frr-k8s\n.*frr-k8s-cert/);

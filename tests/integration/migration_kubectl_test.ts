@@ -38,39 +38,36 @@ describe.skipIf(!hasKubectl)(`the migration's manifests${hasKubectl ? "" : " (ne
   });
   afterAll(() => cluster?.stop());
 
-  test("a shadow is installed beside MetalLB, and the webhooks' Service does not select its Pods", async () => {
+  test("shadow, controller, speakers, rollback and the removal of the old rights work in that order", async () => {
+    // The webhooks' Service does not select the shadow's Pods.
     await cluster.run(`apply -f ${overlay}/shadow.yaml`);
     const labels = await cluster.run(
       `-n ${namespace} get deployment/metallb-shadow -o jsonpath='{.spec.template.metadata.labels}'`,
     );
     expect(JSON.parse(labels)).toEqual({ app: "metallb-shadow" });
     expect(await imageOf("deployment/controller")).toBe("quay.io/metallb/controller:v0.15.3");
-  });
 
-  test("the first step replaces the controller and leaves the speakers with their rights", async () => {
+    // The first step replaces the controller and leaves the speakers with their rights.
     await cluster.run(`apply -k ${overlay} -l component!=speaker`);
     expect(await imageOf("deployment/controller")).toContain("metallb-ts");
     expect(await imageOf("daemonset/speaker")).toBe("quay.io/metallb/speaker:v0.15.3");
     // Rights that only MetalLB's speaker uses.
     expect(await maySpeaker("watch", "namespaces")).toBe(true);
     expect(await maySpeaker("list", "configmaps", namespace)).toBe(true);
-  });
 
-  test("the second step replaces the DaemonSet, and each Pod only once it is deleted", async () => {
+    // The second step replaces the DaemonSet, and each Pod only once it is deleted.
     await cluster.run(`apply -k ${overlay}`);
     expect(await imageOf("daemonset/speaker")).toContain("metallb-ts");
     const strategy = await cluster.run(
       `-n ${namespace} get daemonset/speaker -o jsonpath='{.spec.updateStrategy.type}'`,
     );
     expect(strategy).toBe("OnDelete");
-  });
 
-  test("rollback: kubectl replace restores MetalLB's DaemonSet", async () => {
+    // Rollback: kubectl replace restores MetalLB's DaemonSet.
     await cluster.run("replace -f -", JSON.stringify(metallbSpeaker()));
     expect(await imageOf("daemonset/speaker")).toBe("quay.io/metallb/speaker:v0.15.3");
-  });
 
-  test("the last step removes the rights of MetalLB's speakers", async () => {
+    // The last step removes the rights of MetalLB's speakers.
     await cluster.run(`delete -f ${overlay}/rights.yaml`);
     expect(await maySpeaker("watch", "namespaces")).toBe(false);
     expect(await maySpeaker("watch", "nodes")).toBe(true);

@@ -3,12 +3,11 @@
  * `check upgrade`, the shadow, the takeover, the rollback (docs/migration.md). The test does what MetalLB's
  * own programs would do; none of them runs.
  */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { checkUpgrade } from "#cli/check/upgrade/check_upgrade.ts";
 import { type Finding, severityOf } from "#cli/check/upgrade/finding.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
-import { resources } from "#k8s/mod.ts";
 import { eventually } from "./controller_support.ts";
 import { MetallbCluster, namespace, nodes } from "./migration_support.ts";
 
@@ -26,7 +25,7 @@ const codes = (findings: readonly Finding[]) => findings.map(({ code }) => code)
 const verbsOf = (user: string) =>
   [...new Set(cluster.requests.filter((one) => one.user === user).map(({ verb }) => verb))].sort();
 
-beforeAll(async () => {
+beforeEach(async () => {
   cluster = await MetallbCluster.start();
   // As MetalLB assigned them: not the lowest, and one from a pool with restrictions.
   for (const [name, ip, pool] of [
@@ -39,7 +38,7 @@ beforeAll(async () => {
   }
 });
 
-afterAll(() => cluster?.stop());
+afterEach(() => cluster?.stop());
 
 describe("metallb check upgrade", () => {
   test("nothing needs action, and only get and list are used", async () => {
@@ -92,6 +91,7 @@ describe("metallb controller --shadow", () => {
     // It has the rights of the example's Roles, which allow no write.
     await cluster.applyRights(`${import.meta.dir}/../../docs/examples/migration/shadow.yaml`);
     const account = await cluster.account(shadowUser);
+    await cluster.account("admin", ["system:masters"]);
     const before = await cluster.versions();
     const shadow = await cluster.controller(account, {
       isShadow: true,
@@ -162,9 +162,6 @@ describe("metallb controller --shadow", () => {
 
     expect(await cluster.versions()).toEqual(planted);
     await shadow.stop();
-    for (const name of ["stray", "elsewhere"])
-      await cluster.admin.remove(resources.services, name, "default");
-    await cluster.admin.remove(resources.serviceL2Statuses, "l2-elsewhere", namespace);
 
     // The API server checks the rights of each visitor; every other request was a read.
     const reviews = ["tokenreviews", "subjectaccessreviews"];

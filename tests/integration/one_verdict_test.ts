@@ -1,9 +1,10 @@
 /**
  * `metallb check`, the webhook and a running controller agree on every object that the unit tests of the
- * configuration create. Those tests run first, because they produce the objects.
+ * configuration create.
  */
 
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { join } from "node:path";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import { systemClock } from "#clock/mod.ts";
 import { Admission } from "#controller/webhooks/admission.ts";
@@ -11,18 +12,6 @@ import { TestCluster as Known } from "#core/cluster/testing/mod.ts";
 import type { Resource } from "#core/config/mod.ts";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
-import { objectsMade } from "../../core/config/testing/fixtures.ts";
-import "../../core/config/check_advertisement_test.ts";
-import "../../core/config/community_test.ts";
-import "../../core/config/l2_policy_test.ts";
-import "../../core/config/lint/lint_test.ts";
-import "../../core/config/parse_advertisement_test.ts";
-import "../../core/config/parse_password_test.ts";
-import "../../core/config/parse_peer_test.ts";
-import "../../core/config/parse_pool_test.ts";
-import "../../core/config/peer_annotations_test.ts";
-import "../../core/config/pool_policy_test.ts";
-import "../../core/config/rejections_test.ts";
 import { eventually, ownNamespace as namespace, TestCluster } from "./controller_support.ts";
 
 const resourceOf: Readonly<Record<string, ResourceType>> = Object.fromEntries(
@@ -47,6 +36,35 @@ beforeAll(async () => {
   await cluster.startController();
 });
 afterAll(() => cluster?.stop());
+
+const unitTests = [
+  "check_advertisement",
+  "community",
+  "l2_policy",
+  "lint/lint",
+  "parse_advertisement",
+  "parse_password",
+  "parse_peer",
+  "parse_pool",
+  "peer_annotations",
+  "pool_policy",
+  "rejections",
+];
+
+/** The tests run in a process of their own, so that no filter or order of this one leaves any out. */
+async function objectsOfUnitTests(): Promise<Resource[]> {
+  const root = join(import.meta.dir, "..", "..");
+  const preload = join(cluster.directory, "preload.ts");
+  await Bun.write(
+    preload,
+    `import { afterAll } from "bun:test";
+    import { objectsMade } from ${JSON.stringify(join(root, "core/config/testing/fixtures.ts"))};
+    afterAll(() => Bun.write(import.meta.dir + "/objects.json", JSON.stringify(objectsMade)));`,
+  );
+  const files = unitTests.map((name) => `./core/config/${name}_test.ts`);
+  await Bun.$`${process.execPath} test --timeout 120000 --preload ${preload} ${files}`.cwd(root).quiet();
+  return Bun.file(join(cluster.directory, "objects.json")).json();
+}
 
 /** As it would be applied. */
 function manifestOf({ kind, metadata, spec }: Resource, name = metadata.name): KubeObject {
@@ -100,6 +118,7 @@ async function controllerIssues(object: KubeObject, turn: number): Promise<strin
 }
 
 test("check, webhook and controller agree on every object of the unit tests", async () => {
+  const objectsMade = await objectsOfUnitTests();
   const objects = new Map(objectsMade.map((made) => [JSON.stringify(manifestOf(made, "x")), made]));
   expect(objects.size).toBeGreaterThan(150);
   const differences: object[] = [];

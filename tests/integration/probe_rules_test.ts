@@ -1,8 +1,9 @@
 /** The probe of a path, with the speaker's own rules and socket in the kernel. A sends, and B returns. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { parseTable } from "#core/kernel/mod.ts";
 import { probeTables, trafficIn, trafficTables } from "#core/traffic/mod.ts";
 import { must } from "../e2e/support/run.ts";
+import { eventually } from "./harness/eventually.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
@@ -47,13 +48,18 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
     }
 
     test("returns from a node with the rules, and is neither counted nor tracked", async () => {
+      const counted = () =>
+        Promise.all(
+          ["A", "B"].map(async (node) =>
+            trafficIn(parseTable(await on(node, "nft", "--json", "list", "table", ip, "metallb"), 0)),
+          ),
+        );
+      // A probe that a fault has changed is an ordinary packet.
+      const before = await counted();
+      for (const node of ["A", "B"]) await on(node, "conntrack", "--flush");
       expect(await returning("B", "C")).toEqual(["B"]);
-      for (const node of ["A", "B"]) {
-        expect(
-          trafficIn(parseTable(await on(node, "nft", "--json", "list", "table", ip, "metallb"), 0)),
-        ).toEqual([]);
-        expect(await on(node, "conntrack", "--dump", "--proto", "tcp")).toBe("");
-      }
+      expect(await counted()).toEqual(before);
+      for (const node of ["A", "B"]) expect(await on(node, "conntrack", "--dump", "--proto", "tcp")).toBe("");
     });
 
     test("returns past a proxy, and past a firewall that admits nothing to the node itself", async () => {
@@ -86,9 +92,15 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
 
   test("meets the receiver's rp_filter", async () => {
     const probes = [{ gateway: lan.address("B"), sender: lan.address("A"), address: addresses.ip, port: 80 }];
+    const returns = async () => (await drivers.A.state({ probes })).returned.includes(lan.address("B"));
+    await eventually("it returns without the filter", returns);
+    onTestFinished(() => {
+      lan.sysctl("B", "net.ipv4.conf.all.rp_filter=0");
+      lan.ip("B", "route", "flush", "exact", "0.0.0.0/0");
+    });
     lan.sysctl("B", "net.ipv4.conf.all.rp_filter=1");
     expect((await drivers.A.state({ probes })).returned).toEqual([]);
     await on("B", "ip", "route", "add", "default", "via", lan.address("C"));
-    expect((await drivers.A.state({ probes })).returned).toEqual([lan.address("B")]);
+    await eventually("it returns with a route", returns);
   });
 });

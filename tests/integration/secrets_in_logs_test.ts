@@ -78,7 +78,7 @@ function secret(name: string, type: string, password: string) {
   });
 }
 
-test("passwords, keys and tokens are in no log line, metric, state, status or event", async () => {
+test("passwords, keys and tokens are in no log line, metric, state, status or event, and each log line is JSON", async () => {
   const socket = { unix: join(cluster.directory, "speaker.sock") };
   const ask = (path: string) =>
     fetch(`http://speaker${path}`, { ...socket, headers: { Authorization: `Bearer ${apiToken}` } })
@@ -118,9 +118,8 @@ test("passwords, keys and tokens are in no log line, metric, state, status or ev
   for (const text of [log, state, states, events, metrics]) {
     for (const each of [...secrets, key, atob(key), apiToken]) expect(text).not.toContain(each);
   }
-}, 60_000);
 
-test("each log line is one JSON object with MetalLB's keys", async () => {
+  // Each log line is one JSON object with MetalLB's keys.
   const lines = log.trimEnd().split("\n");
   expect(lines.length).toBeGreaterThan(5);
   for (const line of lines) {

@@ -1,5 +1,5 @@
 /** /metrics over HTTPS for the service accounts of a cluster: the API authenticates and authorizes them. */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { X509Certificate } from "node:crypto";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -175,10 +175,10 @@ describe("metrics over HTTPS", () => {
     expect(await (await scrape(tokens.scraper)).text()).toContain(
       `metallb_tls_certificate_not_after_seconds{use="metrics"} ${ends}\n`,
     );
+    onTestFinished(() => Bun.write(join(folder, "tls.key"), renewed.keyPem));
     await Bun.write(join(folder, "tls.key"), authority.keyPem);
     await Bun.sleep(150);
     expect((await scrape(tokens.scraper)).status).toBe(200);
-    await renew();
   });
 
   /** The certificate that the server sends. */
