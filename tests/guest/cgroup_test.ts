@@ -1,7 +1,8 @@
 // @lane quiet
 /** A node of tests/cluster on cgroup v2, which this machine may not have. */
+
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Cluster, patienceMs, projectRoot } from "../cluster/harness/cluster.ts";
 import { configureNode } from "../cluster/harness/configuration.ts";
@@ -9,7 +10,8 @@ import { webImage, writeBaseImages } from "../cluster/harness/images.ts";
 import { addressesOf } from "../cluster/harness/plan.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { condaProgram } from "../packages/conda.ts";
-import { guestRoot, missingForGuest, provideKernel } from "./harness/kernel.ts";
+import { bootGuest } from "./harness/guest.ts";
+import { missingForGuest, provideKernel } from "./harness/kernel.ts";
 
 const lacking = missingForGuest() ?? Cluster.missing();
 setDefaultTimeout(3 * patienceMs);
@@ -21,8 +23,6 @@ ip link set eth0 up
 ip address add ${addressesOf("node1").ipv4}/24 dev eth0
 ip address add ${addressesOf("node1").ipv6}/64 dev eth0
 ip route add default via ${addressesOf("router").ipv4}
-ln -sf xtables-legacy-multi /usr/sbin/iptables
-ln -sf xtables-legacy-multi /usr/sbin/ip6tables
 modprobe -a bridge veth
 # An overlay cannot write to the host's files.
 cp -a ${state}/node1 /run/node1
@@ -45,6 +45,7 @@ exec ${condaProgram("kubelet")} "$@"`;
 
 describe.skipIf(lacking !== undefined)(`on cgroup v2${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: Cluster;
+  let watch: Disposable;
   const file = (name: string): string => join(cluster.state, name);
 
   beforeAll(async () => {
@@ -57,16 +58,12 @@ describe.skipIf(lacking !== undefined)(`on cgroup v2${lacking ? ` (needs ${lacki
     writeFileSync(file("kubelet"), kubelet, { mode: 0o755 });
     writeFileSync(file("start.sh"), script(cluster.state));
     writeFileSync(file("power_cut.sh"), `touch /run/was-cut; kill -KILL $(<${file("node1.pid")})`);
-    const boot = [
-      join(import.meta.dir, "harness/boot.sh"),
-      guestRoot,
-      cluster.state,
-      file("start.sh"),
-      "tap",
-    ];
-    await cluster.startDaemon("guest", "switch", ["bash", ...boot]);
+    watch = await bootGuest(cluster, file("start.sh"), "tap");
   });
-  afterAll(() => cluster?.remove());
+  afterAll(() => {
+    watch?.[Symbol.dispose]();
+    return cluster?.remove();
+  });
 
   async function expectPodToAnswer(name: string): Promise<void> {
     const spec = {
@@ -76,16 +73,14 @@ describe.skipIf(lacking !== undefined)(`on cgroup v2${lacking ? ` (needs ${lacki
     };
     await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }));
     const ask = async (): Promise<string> => {
-      if (existsSync(file("status"))) return readFileSync(file("logs/guest.log"), "utf8");
       const address = await cluster.kubectl("get", "pod", name, "-o=jsonpath={.status.podIP}");
       return cluster.exec("control", "curl", "-sf", "--noproxy", "*", "-m", "3", `http://${address}`);
     };
     expect(await eventually(`the Pod ${name} answers`, ask, 2 * patienceMs, 2_000)).toStartWith(`${name} `);
   }
 
-  test("a node runs a Pod", () => expectPodToAnswer("first"));
-
-  test("and again after a power cut", async () => {
+  test("a node runs a Pod, and again after a power cut", async () => {
+    await expectPodToAnswer("first");
     const firstProcess = readFileSync(file("node1.pid"), "utf8");
     await cluster.exec("client", "socat", "-u", "/dev/null", `TCP:${addressesOf("node1").ipv4}:2222`);
     await cluster.kubectl("delete", "pod", "first", "--force");

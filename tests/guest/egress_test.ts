@@ -1,6 +1,6 @@
 // @lane quiet
 /** Egress with kube-proxy in IPVS mode. Each node has the address on `kube-ipvs0`, and must not keep another's replies. */
-import { beforeAll, expect, test } from "bun:test";
+import { beforeAll, expect, onTestFinished, test } from "bun:test";
 import { addressesOf, nodes } from "../cluster/harness/plan.ts";
 import { inGuest, lab, until } from "./harness/lab.ts";
 
@@ -29,6 +29,7 @@ inGuest("on Debian's kernel, with IPVS and egress", { withModules: true }, () =>
     await annotate("service", "mail", "metallb.io/egress=true");
     await lab.setProxy({ mode: "ipvs", ipvs: { strictARP: true, syncPeriod: "1h" } });
     await lab.startSpeakers("--net-admin");
+    for (const address of mail) await lab.untilAnswered(address);
   });
 
   test("a server sees the Service's address from the Pod of each node, and its replies arrive", async () => {
@@ -51,6 +52,10 @@ inGuest("on Debian's kernel, with IPVS and egress", { withModules: true }, () =>
 
   test("replies arrive after a drain of the announcer", async () => {
     const announcer = await lab.announcerOf(mail[0]);
+    onTestFinished(async () => {
+      await annotate("node", announcer, "metallb.io/drain-");
+      await until("the address is back", async () => (await lab.announcerOf(mail[0])) === announcer);
+    });
     await annotate("node", announcer, "metallb.io/drain=true");
     await lab.announcerOf(mail[0], announcer);
     await expectAllPodsToCallOut();

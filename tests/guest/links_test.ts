@@ -1,6 +1,6 @@
 // @lane quiet
 /** Less usual interfaces: a loopback with a Service's address, a VRF, and a bond in mode balance-alb. */
-import { beforeAll, expect, test } from "bun:test";
+import { beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { patienceMs } from "../cluster/harness/cluster.ts";
 import { macOf, nodes } from "../cluster/harness/plan.ts";
 import { run } from "../e2e/support/run.ts";
@@ -9,53 +9,63 @@ import { inGuest, lab, until } from "./harness/lab.ts";
 const web = ["192.168.1.200", "fd00:1::200"];
 const second = ["192.168.2.200", "fd00:2::200"];
 
-const onNodes = (script: string) => lab.run(`for node in ${nodes.join(" ")}; do ${script}; done`);
-
 inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
   beforeAll(async () => {
-    await lab.wire("vrf");
+    await lab.wire("plain");
     await lab.serve("web", web);
-    await lab.setProxy({ mode: "iptables" });
-    await lab.startSpeakers();
-    await lab.untilAnswered(web[0]);
-  });
-
-  test("one node answers in a VRF, and with the routes of docs/layer2.md every Pod serves", async () => {
-    const routes = [
-      ...["unreachable 0.0.0.0/0 table 100 metric 9999", "unreachable ::/0 table 100 metric 9999"],
-      ...["throw 10.244.0.0/16 table 100", "throw fd00:10:244::/48 table 100"],
-      ...["192.168.2.0/24 dev red", "fd00:2::/64 dev red"],
-    ];
-    await onNodes(routes.map((route) => `on $node ip route add ${route}`).join("; "));
     await lab.serve("second", second);
-    await lab.announcerOf(second[0]);
-    for (const address of second) expect(await lab.untilAnswered(address, 40)).toEqual(new Set(nodes));
-    await lab.untilProblems();
-    await until("both are proven", async () => (await lab.metallb("status")).stdout.includes("answering: 2"));
+    await lab.setProxy({ mode: "iptables" });
   });
 
-  test("an address of another subnet is not answered in the VRF", async () => {
-    const arping = lab.cluster.command("client", "arping", "-r", "-c", "2", "-i", "eth1", web[0]);
-    expect(await run(arping)).toMatchObject({ code: 1, stdout: "" });
-  });
+  describe("with a VRF", () => {
+    beforeAll(async () => {
+      await lab.wire("vrf");
+      const routes = [
+        ...["unreachable 0.0.0.0/0 table 100 metric 9999", "unreachable ::/0 table 100 metric 9999"],
+        ...["throw 10.244.0.0/16 table 100", "throw fd00:10:244::/48 table 100"],
+        ...["192.168.2.0/24 dev red", "fd00:2::/64 dev red"],
+      ];
+      await lab.onNodes(routes.map((route) => `on $node ip route add ${route}`).join("; "));
+      await lab.startSpeakers();
+      await lab.untilAnswered(web[0]);
+    });
 
-  test("an address on the loopbacks is a problem while arp_ignore of its link allows answers", async () => {
-    const announcer = await lab.announcerOf(web[0]);
-    await onNodes(web.map((address) => `on $node ip address add ${address} dev lo`).join("; "));
-    await onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=1");
-    expect(new Set(await lab.answerers(web[0]))).toEqual(new Set(nodes));
-    expect(await lab.untilProblems("conflict.arp-ignore")).toContain(
-      `such as ${web[0]}, are on the interface lo`,
-    );
+    test("one node answers in a VRF, and with the routes of docs/layer2.md every Pod serves", async () => {
+      await lab.announcerOf(second[0]);
+      for (const address of second) expect(await lab.untilAnswered(address, 40)).toEqual(new Set(nodes));
+      await lab.untilProblems();
+      await until("both are proven", async () =>
+        (await lab.metallb("status")).stdout.includes("answering: 2"),
+      );
+    });
 
-    await onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=0 net.ipv4.conf.eth0.arp_ignore=1");
-    expect(await lab.announcerOf(web[0])).toBe(announcer);
-    await lab.untilProblems();
-    await onNodes(web.map((address) => `on $node ip address flush dev lo to ${address}`).join("; "));
+    test("an address of another subnet is not answered in the VRF", async () => {
+      const arping = lab.cluster.command("client", "arping", "-r", "-c", "2", "-i", "eth1", web[0]);
+      expect(await run(arping)).toMatchObject({ code: 1, stdout: "" });
+    });
+
+    test("an address on the loopbacks is a problem while arp_ignore of its link allows answers", async () => {
+      onTestFinished(async () => {
+        await lab.onNodes(web.map((address) => `on $node ip address flush dev lo to ${address}`).join("; "));
+        await lab.onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth0,eth1}.arp_ignore=0");
+      });
+      const announcer = await lab.announcerOf(web[0]);
+      await lab.onNodes(web.map((address) => `on $node ip address add ${address} dev lo`).join("; "));
+      await lab.onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=1");
+      expect(new Set(await lab.answerers(web[0]))).toEqual(new Set(nodes));
+      expect(await lab.untilProblems("conflict.arp-ignore")).toContain(
+        `such as ${web[0]}, are on the interface lo`,
+      );
+
+      await lab.onNodes(
+        "on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=0 net.ipv4.conf.eth0.arp_ignore=1",
+      );
+      expect(await lab.announcerOf(web[0])).toBe(announcer);
+      await lab.untilProblems();
+    });
   });
 
   test("balance-alb: frames of another node's bond members are no conflict, and a host's are", async () => {
-    await lab.run("stop TERM speaker{1,2,3}");
     await lab.wire("bond balance-alb");
     await lab.startSpeakers();
     for (const address of [...web, ...second]) await lab.untilAnswered(address);

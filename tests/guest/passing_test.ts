@@ -31,19 +31,14 @@ async function untilAllServe(addresses: string[]): Promise<void> {
     await until(`all Pods answer on ${address}`, async () => (await lab.untilAnswered(address)).size === 3);
 }
 
-async function startSpeakers(): Promise<void> {
+/** Each test begins with new links and new speakers. */
+async function rewire(wiring: Wiring): Promise<void> {
+  await lab.wire(wiring);
   await lab.startSpeakers("--net-admin");
   for (const node of nodes)
     for (const table of ["metallb", "metallb_paths"])
       await until(`${node} has its rules`, () => lab.run(`on ${node} nft list table ip6 ${table}`));
   await untilAllServe(web);
-}
-
-/** Nodes are rewired one by one, which running speakers would rightly take for faults. */
-async function rewire(wiring: Wiring): Promise<void> {
-  await lab.run("stop TERM speaker{1,2,3}");
-  await lab.wire(wiring);
-  await startSpeakers();
 }
 
 async function expectDrainToKeepFlows(round: string): Promise<void> {
@@ -70,13 +65,20 @@ inGuest("on Debian's kernel, with NET_ADMIN", { withModules: true }, () => {
     await lab.serve("local", local, { externalTrafficPolicy: "Local" });
     await lab.serve("shared", shared);
     await lab.setProxy({ mode: "ipvs", ipvs: { strictARP: true, syncPeriod: "1h" } });
-    await startSpeakers();
   });
-  afterEach(() => annotate("node", "--all", "metallb.io/drain-"));
+  afterEach(async () => {
+    await annotate("node", "--all", "metallb.io/drain-");
+    // The guest needs longer for these tables than a move waits.
+    await annotate("service", "shared", "local", "metallb.io/serve-from-");
+  });
 
-  test("IPVS: a drain keeps TCP connections and UDP flows", () => expectDrainToKeepFlows("ipvs"));
+  test("IPVS: a drain keeps TCP connections and UDP flows", async () => {
+    await rewire("plain");
+    await expectDrainToKeepFlows("ipvs");
+  });
 
   test("IPVS: requests avoid a dead node's Pod, and its connections are reset", async () => {
+    await rewire("plain");
     const announcer = await announcerOf(web[0]);
     const dead = nodes.find((node) => node !== announcer);
     const open = Object.entries(await answers(web, "dead")).filter(([key]) => key.includes(" tcp "));
@@ -94,7 +96,6 @@ inGuest("on Debian's kernel, with NET_ADMIN", { withModules: true }, () => {
     await expectDrainToKeepFlows("wireguard");
   });
 
-  // Last, because the guest needs longer for these tables than a move waits.
   test("IPVS: every node serves, also fragments and ICMP errors", async () => {
     await rewire("plain");
     await annotate("service", "shared", "local", "metallb.io/serve-from=all-nodes");

@@ -25,7 +25,10 @@ mount --bind $root/lib/modules usr/lib/modules
 ln -sf $(command -v busybox) usr/sbin/modprobe
 mount -t hostfs -o $work work .$work
 pivot_root . run/old
-export PATH="$PATH" HOME=/root
+# This kernel may lack nftables, whichever iptables the machine prefers.
+mkdir /legacy
+for name in $(echo ip{,6}tables{,-save,-restore}); do ln -s $(command -v xtables-legacy-multi) /legacy/\$name; done
+export PATH="/legacy:$PATH" HOME=/root
 modprobe ipv6
 ip link set lo up
 # WireGuard works in kernel threads. Beside busy programs of their own priority, its packets wait for many seconds.
@@ -47,4 +50,5 @@ core=${own[38]}
 TMPDIR=/dev/shm taskset -c "$core" nice -n -10 timeout 3600 "$root/usr/bin/linux.uml" mem=3G uml_dir="$work" umid=guest quiet \
   root=/dev/root rootfstype=hostfs ro init="$work/init" con=null con1=null,fd:3 "${devices[@]}" \
   </dev/null 3> >(tr -d '\r') >"$work/kernel.log" 2>&1 || true
+[ -e "$work/status" ] || tail "$work/kernel.log" >&2
 exit "$(cat "$work/status" 2>/dev/null || echo 125)"

@@ -4,10 +4,16 @@ numbers=(1 2 3)
 
 on() { nsenter "--net=/run/netns/$1" "${@:2}"; }
 
-# start NAME NAMESPACE COMMAND…
+# start NAME NAMESPACE COMMAND…: if it ends without stop, Cluster.checkDaemons finds its exit code.
 start() {
-  nsenter "--net=/run/netns/$2" setsid env --default-signal "${@:3}" </dev/null >>"$WORK/logs/$1.log" 2>&1 &
-  echo $! >"/run/$1.pid"
+  (
+    set +e
+    nsenter "--net=/run/netns/$2" setsid env --default-signal "${@:3}" &
+    echo $! >"/run/$1.pid"
+    wait $!
+    code=$?
+    ! grep -qsx $! "/run/$1.pid" || echo $code >"$WORK/$1.exit"
+  ) </dev/null >>"$WORK/logs/$1.log" 2>&1 &
 }
 
 # stop SIGNAL NAME…
@@ -23,8 +29,7 @@ stop() {
 }
 
 build_site() {
-  local name at
-  for name in ip{,6}tables{,-save,-restore}; do ln -sf xtables-legacy-multi "/usr/sbin/$name"; done
+  local at
   modprobe bonding max_bonds=0
   modprobe dummy numdummies=0
   # The modules that were built later do not name the ones that they need.
@@ -60,7 +65,7 @@ address add fd00:10:244:1$1::2/64 dev eth0 nodad
 route add default via 10.244.1$1.1
 route add default via fd00:10:244:1$1::1
 END
-  start "pod$1" "pod$1" sh -c "(echo '{\"do\":\"serve\",\"name\":\"node$1\"}'; sleep infinity) | $BUN $POD"
+  start "pod$1" "pod$1" bash -c "exec $BUN $POD < <(echo '{\"do\":\"serve\",\"name\":\"node$1\"}'; sleep infinity)"
 }
 
 # wire plain | wireguard | vrf | bond MODE: connects the nodes anew, while their programs run.

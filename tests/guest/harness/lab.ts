@@ -1,16 +1,19 @@
 /** Real kube-proxy and our speakers on the guest's kernel. The API server, the controller and the client run outside it. */
+
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { compileProgram } from "#tools/image/build.ts";
 import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
 import { missingPrograms } from "../../cluster/harness/control_plane.ts";
 import { addressesOf, type NodeName, nodes, podCidrsOf } from "../../cluster/harness/plan.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
+import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
 import { type Finished, run } from "../../e2e/support/run.ts";
 import { LineProcess } from "../../integration/harness/line_process.ts";
 import { condaProgram } from "../../packages/conda.ts";
-import { guestRoot, missingForGuest, provideKernel } from "./kernel.ts";
+import { bootGuest } from "./guest.ts";
+import { missingForGuest, provideKernel } from "./kernel.ts";
 
 export type Wiring = "plain" | "wireguard" | "vrf" | "bond active-backup" | "bond balance-alb";
 
@@ -22,7 +25,7 @@ const shell = "192.168.1.2:2222";
 /** Set before the first test of {@link inGuest}. */
 export let lab: Lab;
 
-/** Tests that build on each other. `withModules`: they need nftables or WireGuard. */
+/** Tests that share a guest. `withModules`: they need nftables or WireGuard. */
 export function inGuest(title: string, options: { withModules: boolean }, body: () => void): void {
   const lacking =
     missingForGuest(
@@ -45,11 +48,12 @@ export function inGuest(title: string, options: { withModules: boolean }, body: 
 }
 
 export function until<T>(what: string, probe: () => Promise<T | undefined | false>): Promise<T> {
-  return eventually(what, probe, patienceMs, 2_000);
+  return eventually(what, probe, patienceMs, 1_000);
 }
 
 export class Lab {
   #client: LineProcess;
+  #watch: Disposable;
   #flows = 0;
   #internal = "192.168.1.1";
 
@@ -75,6 +79,7 @@ export class Lab {
   }
 
   async remove(): Promise<void> {
+    this.#watch?.[Symbol.dispose]();
     await this.#client?.end();
     await this.cluster.remove();
   }
@@ -90,14 +95,19 @@ export class Lab {
       "-",
       `TCP:${shell},connect-timeout=3`,
     );
-    const { stdout, stderr } = await run(socat, { input, timeoutMs: patienceMs });
+    const { stdout, stderr } = await unlessHelperFails(() => run(socat, { input, timeoutMs: patienceMs }));
     if (!stdout.endsWith("status 0\n"))
       throw new Error(`In the guest, "${script}" failed:\n${stdout}${stderr}`);
     return stdout.slice(0, -"status 0\n".length);
   }
 
+  onNodes(script: string): Promise<string> {
+    return this.run(`for node in ${nodes.join(" ")}; do ${script}; done`);
+  }
+
+  /** Stops the speakers. Nodes are rewired one by one, which they would rightly take for faults. */
   async wire(wiring: Wiring): Promise<void> {
-    await this.run(`wire ${wiring}`);
+    await this.run(`stop TERM speaker{1,2,3}; wire ${wiring}`);
     await this.cluster.exec("client", "ip", "neighbour", "flush", "all");
     await this.cluster.exec("control", "ip", "neighbour", "flush", "all");
     const isTunnel = wiring === "wireguard";
@@ -152,9 +162,7 @@ export class Lab {
   async startSpeakers(...flags: string[]): Promise<void> {
     await this.run(`speakers ${this.#internal} ${flags.join(" ")}`);
     const ready = "on $node busybox wget -qO- http://127.0.0.1:17472/readyz";
-    await until("the speakers are ready", () =>
-      this.run(`for node in ${nodes.join(" ")}; do ${ready}; done; echo`),
-    );
+    await until("the speakers are ready", () => this.onNodes(ready));
   }
 
   apply(...items: object[]): Promise<string> {
@@ -294,10 +302,8 @@ export class Lab {
     writeFileSync(this.#file("inside.sh"), lines.join("") + readFileSync(join(import.meta.dir, "inside.sh")));
     const serve = `exec socat TCP-LISTEN:2222,fork,reuseaddr,bind=192.168.1.2 EXEC:"env --default-signal bash",nofork`;
     writeFileSync(this.#file("start.sh"), `set -e; . ${this.#file("inside.sh")}; build_site; ${serve}`);
-    const boot = ["bash", join(import.meta.dir, "boot.sh"), guestRoot, cluster.state, this.#file("start.sh")];
-    await cluster.startDaemon("guest", "switch", [...boot, "lan-tap", "second-tap"]);
-    await until("the guest has booted", async () => existsSync(this.#file("status")) || this.run("echo"));
-    if (existsSync(this.#file("status"))) throw new Error(readFileSync(this.#file("logs/guest.log"), "utf8"));
+    this.#watch = await bootGuest(cluster, this.#file("start.sh"), "lan-tap", "second-tap");
+    await until("the guest has booted", () => this.run("echo"));
   }
 
   /** The manifests, and the objects that kubelets would keep. */
