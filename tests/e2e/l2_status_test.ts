@@ -1,13 +1,12 @@
 // @lane quiet
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import type { Overview, SpeakerDetail } from "#server/mod.ts";
-import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
+import { FailoverEnvironment, lacking } from "./failover/environment.ts";
+import { type TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
-import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
-import { announced, leaderOf, macOf, serviceEvents } from "./support/observe.ts";
+import { announced, leaderOf, serviceEvents } from "./support/observe.ts";
 import { run } from "./support/run.ts";
 
-const lacking = missing("curl", "arping");
 const vip = "192.168.1.240";
 const nodes = ["node1", "node2", "node3"];
 
@@ -24,25 +23,37 @@ interface StatusObject {
 describe.skipIf(lacking !== undefined)(
   `layer 2 status and events${lacking ? ` (needs ${lacking})` : ""}`,
   () => {
+    let env: FailoverEnvironment;
+    let count = 0;
+    /** Each test has its own, because events outlive a Service. */
+    let service: string;
     let cluster: TestCluster;
     let cookie: string;
     let leader: string;
 
     beforeAll(async () => {
-      cluster = await TestCluster.start({ flags: withoutStandIns });
+      env = await FailoverEnvironment.start(3, withoutStandIns);
+      ({ cluster } = env);
       const answer = await fetch(cluster.loginUrl, { redirect: "manual" });
       cookie = answer.headers
         .getSetCookie()
         .map((one) => one.split(";")[0])
         .join("; ");
-      for (const manifest of [firstPool, l2Advertisement, demo]) await cluster.apply(manifest);
-      leader = await eventually("a node announces", () => leaderOf(cluster, vip), 30_000);
     }, 120_000);
-    afterAll(() => cluster?.stop());
+    beforeEach(async () => {
+      await env.untilSettled();
+      service = `web-${++count}`;
+      leader = (await env.serve(service, { annotations: { "metallb.io/loadBalancerIPs": vip } })).announcer;
+      await onlyStatusOf(leader);
+    }, 120_000);
+    afterEach(() => env.cleanUp(), 60_000);
+    afterAll(() => env?.stop());
 
     const statuses = async (): Promise<StatusObject[]> => {
       const { items } = await cluster.json("get", "servicel2statuses", "-n", "metallb-system");
-      return items as StatusObject[];
+      return (items as StatusObject[]).filter(
+        ({ metadata }) => metadata.labels["metallb.io/service-name"] === service,
+      );
     };
     const onlyStatusOf = (node: string) =>
       eventually(
@@ -59,7 +70,7 @@ describe.skipIf(lacking !== undefined)(
       return (await answer.json()) as Answer;
     };
     const assigned = async (node: string) =>
-      (await serviceEvents(cluster, "metallb-demo")).filter(
+      (await serviceEvents(cluster, service)).filter(
         ({ reason, message }) => reason === "nodeAssigned" && message.includes(`"${node}"`),
       ) as { count?: number }[];
 
@@ -68,13 +79,13 @@ describe.skipIf(lacking !== undefined)(
       expect(found.metadata.name).toMatch(/^l2-[a-z0-9]{5}$/);
       expect(found.metadata.labels).toMatchObject({
         "metallb.io/node": leader,
-        "metallb.io/service-name": "metallb-demo",
+        "metallb.io/service-name": service,
         "metallb.io/service-namespace": "default",
       });
       expect(found.metadata.ownerReferences).toMatchObject([{ kind: "Pod" }]);
       expect(found.status).toEqual({
         node: leader,
-        serviceName: "metallb-demo",
+        serviceName: service,
         serviceNamespace: "default",
       });
       const table = await cluster.kubectl("get", "servicel2statuses", "-n", "metallb-system");
@@ -87,18 +98,18 @@ describe.skipIf(lacking !== undefined)(
     }, 60_000);
 
     test("nothing is written while nothing changes: no status, no event", async () => {
-      const before = [await statuses(), await serviceEvents(cluster, "metallb-demo")];
+      await eventually("nodeAssigned is there", async () => (await assigned(leader)).length > 0);
+      const before = [await statuses(), await serviceEvents(cluster, service)];
       // Acts like another controller that rewrites objects without a real change.
       for (let round = 0; round < 3; round++)
-        await cluster.kubectl(
-          "annotate",
-          "service",
-          "metallb-demo",
-          `example.com/touched=${round}`,
-          "--overwrite",
-        );
-      await Bun.sleep(3_000);
-      expect([await statuses(), await serviceEvents(cluster, "metallb-demo")]).toEqual(before);
+        await cluster.kubectl("annotate", "service", service, `example.com/touched=${round}`, "--overwrite");
+      await env.untilDecided(leader);
+      await env.untilRecorded(`on-${leader}`, leader);
+      await eventually(
+        "a later event is written",
+        async () => (await env.events(`on-${leader}`, "nodeAssigned")).length > 0,
+      );
+      expect([await statuses(), await serviceEvents(cluster, service)]).toEqual(before);
     }, 60_000);
 
     test("a deleted status object is written again, and a leftover one is removed", async () => {
@@ -110,7 +121,7 @@ kind: ServiceL2Status
 metadata:
   name: l2-stale
   namespace: metallb-system
-  labels: { metallb.io/node: ${other}, metallb.io/service-name: metallb-demo, metallb.io/service-namespace: default }
+  labels: { metallb.io/node: ${other}, metallb.io/service-name: ${service}, metallb.io/service-namespace: default }
 `);
       await cluster.kubectl("delete", "servicel2status", "-n", "metallb-system", own?.metadata.name ?? "");
       const found = await onlyStatusOf(leader);
@@ -119,15 +130,15 @@ metadata:
     }, 60_000);
 
     test("another host with the address causes an event, a metric and a console alarm, with both MACs", async () => {
-      const client = await macOf(cluster, "client");
-      const own = await macOf(cluster, leader);
+      const client = env.lan.station("client").mac;
+      const own = env.lan.station(leader).mac;
       await cluster.exec("client", ["ip", "address", "add", `${vip}/32`, "dev", "eth0"]);
       try {
         // The host answers requests for the address, and the announcer receives the answers.
         await cluster.exec("client", ["arping", "-c", "1", "-U", "-i", "eth0", "-S", vip, vip]);
         await cluster.exec("router", ["arping", "-c", "2", "-i", "eth0", vip]);
         const event = await eventually("the conflict is an event", async () =>
-          (await serviceEvents(cluster, "metallb-demo")).find(({ reason }) => reason === "addressConflict"),
+          (await serviceEvents(cluster, service)).find(({ reason }) => reason === "addressConflict"),
         );
         for (const word of [vip, client, own, leader]) expect(event.message).toContain(word);
         expect(event.type).toBe("Warning");
@@ -146,8 +157,8 @@ metadata:
       }
     }, 60_000);
 
-    test("after a takeover there is one status and one series, the new announcer's, and two events", async () => {
-      await cluster.sandbox("kill", "speaker", leader);
+    test("after a takeover there is one status and one series, the new announcer's, and two events; status and series end with the Service", async () => {
+      await cluster.control({ verb: "kill", part: "speaker", node: leader });
       const next = await eventually(
         "another node announces",
         async () => {
@@ -159,17 +170,15 @@ metadata:
       await onlyStatusOf(next);
       expect(await announced(cluster, vip)).toEqual([next]);
       const lost = await eventually("the loss is reported", async () =>
-        (await serviceEvents(cluster, "metallb-demo")).find(({ reason }) => reason === "announcerLost"),
+        (await serviceEvents(cluster, service)).find(({ reason }) => reason === "announcerLost"),
       );
       expect(lost).toMatchObject({ type: "Warning" });
       expect(lost.message).toContain(`node "${leader}" stopped answering: node "${next}" announces ${vip}`);
       await eventually("nodeAssigned names the new one", async () => (await assigned(next)).length === 1);
       const { stdout } = await speakerMetrics(next);
       expect(stdout).toContain("metallb_speaker_takeover_duration_seconds_count 1");
-    }, 60_000);
 
-    test("deleting the Service removes its status and its series", async () => {
-      await cluster.kubectl("delete", "service", "metallb-demo");
+      await cluster.kubectl("delete", "service", service);
       await eventually("no status is left", async () => (await statuses()).length === 0, 30_000);
       // The traffic counters go when the speaker next reads them from the kernel.
       for (const node of nodes)

@@ -3,7 +3,7 @@
  * Steering and routes from the router, in the sandbox with two routers: its own BIRD, and FRR on the client. The client's
  * kernel has FRR's routes, and it stands for remote networks by addresses on its loopback.
  */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { Frr } from "../integration/harness/frr.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
@@ -91,6 +91,15 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     await cluster.kubectl("rollout", "status", `deployment/${node}`, "--timeout=60s");
   }
 
+  const on = (node) => ({ nodeSelectors: [{ matchLabels: { "kubernetes.io/hostname": node } }] });
+  const advertise = (name, node, annotations) =>
+    apply({
+      apiVersion: "metallb.io/v1beta1",
+      kind: "BGPAdvertisement",
+      metadata: { name, namespace: "metallb-system", annotations },
+      spec: on(node),
+    });
+
   beforeAll(async () => {
     cluster = await TestCluster.start();
     lan = new ClusterLan(cluster, 3);
@@ -129,11 +138,14 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
   });
 
   test("with weights, 1 and 3 Pods on two nodes get 25 and 75 % of 2,000 connections from FRR", async () => {
+    await own("delete", "bgpadvertisements", "--all");
+    await cluster.apply(bgp);
+    await deploy("node2", 3);
     await annotate("bgpadvertisement", "bgp", "weight-by-endpoints=true");
     await untilWeighted(3);
     // BIRD shows the community as integers: the floats 125,000 and 375,000 bytes per second.
-    expect(await birdc("show", "route", "all")).toMatch(
-      /(?=.*0x4, 64500, 1207182336)(?=.*0x4, 64500, 1219959552)/s,
+    await eventually("BIRD has both weights", async () =>
+      /(?=.*0x4, 64500, 1207182336)(?=.*0x4, 64500, 1219959552)/s.test(await birdc("show", "route", "all")),
     );
     const { stdout } = await lan.run(
       "client",
@@ -155,14 +167,6 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     ["as-path-prepend=2", /BGP.as_path: 64500 64500 64500\n/, /64500 64500 64500/],
     ["med=50", /BGP.med: 50\n/, /metric 50/],
   ])("%s makes a node the backup at both routers", async (pair, atBird, atFrr) => {
-    const on = (node) => ({ nodeSelectors: [{ matchLabels: { "kubernetes.io/hostname": node } }] });
-    const advertise = (name, node, annotations) =>
-      apply({
-        apiVersion: "metallb.io/v1beta1",
-        kind: "BGPAdvertisement",
-        metadata: { name, namespace: "metallb-system", annotations },
-        spec: on(node),
-      });
     await own("delete", "bgpadvertisements", "--all");
     await advertise("backup", "node1", Object.fromEntries([`metallb.io/${pair}`.split("=")]));
     await advertise("main", "node2", {});
@@ -182,7 +186,12 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     await eventually("the backup serves", () => isServedBy("node1"));
   });
 
-  test("a node installs nothing by default, and with accept-routes the replies find the client", async () => {
+  /** A node installs nothing by default, and with accept-routes the replies find the client. */
+  async function acceptFromFrr(): Promise<void> {
+    await eventually("node1 has received FRR's routes", async () => {
+      const { sessions } = await (await cluster.get("speaker-node1", "/api/v1/state")).json();
+      return sessions.find(({ peer }) => peer === "frr").prefixesReceived >= 6;
+    });
     expect([await installed(), await answered("client", "--interface", "172.30.1.1")]).toEqual(["", ""]);
     await annotate(
       "bgppeer",
@@ -191,9 +200,10 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     );
     await answersFrom("172.30.1.1");
     expect((await installed()).match(/^\S+/gm)).toEqual(["172.30.1.0/24", "172.30.9.0/24"]);
-  });
+  }
 
-  test("the map counts the Pods, and the peer's page lists what is installed and refused, and why", async () => {
+  /** The map counts the Pods, and the peer's page lists what is installed and refused, and why. */
+  async function readConsole(): Promise<void> {
     const login = await fetch(cluster.loginUrl, { redirect: "manual" });
     const headers = {
       Cookie: login.headers
@@ -217,9 +227,10 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
       expect(expected.filter((line) => !text.includes(line))).toEqual([]);
       return true;
     });
-  });
+  }
 
-  test("BIRD's routes are installed too, and equal ones get both next hops", async () => {
+  /** BIRD's routes are installed too, and equal ones get both next hops. */
+  async function acceptFromBird(): Promise<void> {
     const [file] = new Bun.Glob("**/bird.conf").scanSync({ cwd: cluster.stateDirectory, absolute: true });
     const exports = `export filter { if source != RTS_STATIC then reject; if net = 172.30.2.0/24 then bgp_next_hop = ${frrAt}; accept; };`;
     const routes =
@@ -235,9 +246,10 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     await eventually("two next hops", async () =>
       new RegExp(`172.30.9.0/24.*\\n.*via ${birdAt} .*\\n.*via ${frrAt} `).test(await installed()),
     );
-  });
+  }
 
-  test("a removed route returns, and a route of somebody else wins and is left alone", async () => {
+  /** A removed route returns, and a route of somebody else wins and is left alone. */
+  async function disturbTable(): Promise<void> {
     await lan.run("node1", "ip", "route", "del", "172.30.1.0/24");
     await lan.run("node1", "ip", "route", "add", "172.30.9.0/24", "via", birdAt);
     await eventually(
@@ -247,9 +259,10 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     expect((await lan.run("node1", "ip", "route", "show", "172.30.9.0/24")).stdout.trim()).toBe(
       `172.30.9.0/24 via ${birdAt} dev eth0`,
     );
-  });
+  }
 
-  test("the limit gives an event and a finding, and the address stays announced", async () => {
+  /** The limit gives an event and a finding, and the address stays announced. */
+  async function exceedLimit(): Promise<void> {
     await annotate("bgppeer", "router", "accept-routes-limit=1");
     await eventually("status says so", async () =>
       /not installed: router .*sends more than 1 routes/.test(await status()),
@@ -260,9 +273,10 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     expect(await answered("router")).toContain("received by node1");
     await annotate("bgppeer", "router", "accept-routes-limit-");
     await eventually("the route is back", async () => (await installed()).includes("172.30.2.0/24"));
-  });
+  }
 
-  test("routes stay during a graceful restart of the speaker and of FRR, and otherwise end with the session", async () => {
+  /** Routes stay during a graceful restart of the speaker and of FRR, and otherwise end with the session. */
+  async function restartBothSides(): Promise<void> {
     const monitors = ["node1", "node2"].map((node) =>
       Bun.spawn(lan.command(node, "ip", "monitor", "route"), { timeout: 100_000 }),
     );
@@ -292,5 +306,22 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
     await eventually("FRR's routes are gone", async () => !(await installed()).includes("172.30.1.0/24"));
     await annotate("bgppeer", "router", "accept-routes-");
     await eventually("none is left", async () => (await installed()) === "");
-  });
+  }
+
+  test("accepted routes are installed, shown, repaired, limited, and kept during a graceful restart", async () => {
+    onTestFinished(async () => {
+      await frr.end();
+      frr = startFrr();
+    });
+    await own("delete", "bgpadvertisements", "--all");
+    await advertise("backup", "node1", { "metallb.io/med": "50" });
+    await deploy("node2", 2);
+    await eventually("node1 serves", async () => (await answered("client")).includes("received by node1"));
+    await acceptFromFrr();
+    await readConsole();
+    await acceptFromBird();
+    await disturbTable();
+    await exceedLimit();
+    await restartBothSides();
+  }, 300_000);
 });
