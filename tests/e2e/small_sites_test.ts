@@ -1,7 +1,8 @@
 // @lane quiet
 /** The features for small sites on the sandbox, as a client on the LAN sees them. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { type DhcpServer, startDhcpServer } from "./support/dhcp_server.ts";
 import { eventually } from "./support/eventually.ts";
@@ -71,6 +72,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
   beforeAll(async () => {
     cluster = await TestCluster.start({ flags: withoutStandIns });
     lan = new ClusterLan(cluster);
+    await lan.addSegment();
     await cluster.apply(demo.replace("LoadBalancer", "ClusterIP"));
     await apply(
       configuration("L2Advertisement", "all", { interfaces: "e*0,eno1" }, {}),
@@ -83,11 +85,12 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       pool("dhcp", [], { dhcp: "eth0" }),
       service("web", { "address-pool": "lan" }),
     );
+    await has("web", "192.168.1.240");
   });
+  afterEach(() => startEnded(cluster));
   afterAll(() => cluster?.stop());
 
   test("an address is answered on the interfaces that match a pattern, and on no other", async () => {
-    await lan.addSegment();
     await serves("192.168.1.240");
     expect(await lan.answerers("192.168.1.240", 3, "eth1")).toEqual([]);
     await apply(configuration("L2Advertisement", "all", { interfaces: "eth?" }, {}));
@@ -181,29 +184,35 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       const lifetimes = ["valid_lft", "7200", "preferred_lft", "3600"];
       await onNodes("addr", "replace", `2001:db8:${prefix}::1/64`, "dev", "eth1", "nodad", ...lifetimes);
     };
-    const home = pool("home", ["192.168.1.230/32", "::f0-::ff"], {
+    const office = pool("office", ["192.168.1.231/32", "::e0-::ef"], {
       "prefix-from": "eth1",
       "prefix-grace-period": "0s",
     });
     await advertise("c");
-    await apply(home);
-    await has("mail", "192.168.1.230 2001:db8:c::f0");
+    await apply(
+      office,
+      service("wiki", { "address-pool": "office" }, { ipFamilyPolicy: "RequireDualStack" }),
+    );
+    await has("wiki", "192.168.1.231 2001:db8:c::e0");
     await advertise("d");
-    await has("mail", "192.168.1.230 2001:db8:d::f0");
-    await cluster.kubectl("delete", "-n", "metallb-system", "ipaddresspool", "home");
-    await has("mail", "");
-    await apply(home);
-    await has("mail", "192.168.1.230 2001:db8:d::f0");
+    await has("wiki", "192.168.1.231 2001:db8:d::e0");
+    await cluster.kubectl("delete", "-n", "metallb-system", "ipaddresspool", "office");
+    await has("wiki", "");
+    await apply(office);
+    await has("wiki", "192.168.1.231 2001:db8:d::e0");
     await advertise("c");
-    await has("mail", "192.168.1.230 2001:db8:c::f0");
+    await has("wiki", "192.168.1.231 2001:db8:c::e0");
   });
 
   test("three addresses are on three nodes, and a dead node takes only its own away", async () => {
-    const addresses = ["192.168.1.242", "192.168.1.243", "192.168.1.244"];
+    const addresses = ["192.168.1.222", "192.168.1.223", "192.168.1.224"];
     const answerers = () => Promise.all(addresses.map((address) => lan.answerer(address)));
-    await apply(service("three", { "address-pool": "lan" }));
-    await serves("192.168.1.242");
-    await apply(service("three", { "address-pool": "lan", addresses: "3" }));
+    await apply(
+      pool("three", ["192.168.1.222-192.168.1.227"]),
+      service("three", { "address-pool": "three" }),
+    );
+    await serves("192.168.1.222");
+    await apply(service("three", { "address-pool": "three", addresses: "3" }));
     await has("three", addresses.join(" "));
     const before = await until("each node answers one", async () => {
       const found = await answerers();
@@ -213,7 +222,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       const text = await explain("three");
       return addresses.every((address, at) => text.includes(`node ${before[at]} announces ${address};`));
     });
-    await cluster.sandbox("kill", "speaker", "node2");
+    await cluster.control({ verb: "kill", part: "speaker", node: "node2" });
     const expected = before.map((node) => (node === "node2" ? expect.stringMatching(/node[13]/) : node));
     await until(
       "another node has taken over",
@@ -221,7 +230,8 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     );
   });
 
-  test("Kea gives a lease under the Service's name, renews it, and gets it back", async () => {
+  /** Kea gives a lease under the Service's name, renews it, and gets it back. */
+  async function leaseFromKea(): Promise<void> {
     server = await startDhcpServer(cluster, "kea", ["192.168.1.150", "192.168.1.151"]);
     await apply(service("printer", { "address-pool": "dhcp" }));
     await has("printer", "192.168.1.150");
@@ -232,9 +242,10 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     await until("the lease is renewed", () => /DHCP4_INIT_REBOOT.*192\.168\.1\.150/.test(server.log()));
     await cluster.kubectl("delete", "service", "short");
     await until("the lease is released", () => /DHCP4_RELEASE .*192\.168\.1\.151/.test(server.log()));
-  });
+  }
 
-  test("when dnsmasq refuses the lease, an event says so and the Service gets another", async () => {
+  /** When dnsmasq refuses the lease, an event says so and the Service gets another. */
+  async function changeServer(): Promise<void> {
     await server.stop();
     server = await startDhcpServer(cluster, "dnsmasq", ["192.168.1.160", "192.168.1.179"]);
     expect(await eventOf("printer", "DHCPLeaseLost")).toContain("192.168.1.150");
@@ -242,9 +253,10 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       "printer",
       await until("dnsmasq has a lease", () => /(\S+) printer/.exec(server.leases())?.[1]),
     );
-  });
+  }
 
-  test("Services of one name have different host names, and a pool that is made again has the same clients", async () => {
+  /** Services of one name have different host names, and a pool that is made again has the same clients. */
+  async function makePoolAgain(): Promise<void> {
     const clients = () =>
       server
         .leases()
@@ -271,14 +283,16 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     await cluster.kubectl("delete", "-n", "kube-system", "service", "printer");
     await until("one lease is left", () => clients().length === 1);
     await has("printer", /(\S+) printer/.exec(server.leases())?.[1] ?? "none");
-  });
+  }
 
-  test("the lease survives a restart of the controller and of all speakers, and ends with the Service", async () => {
+  /** The lease survives a restart of the controller and of all speakers, and ends with the Service. */
+  async function restartAll(): Promise<void> {
     const address = await addressesOf("printer");
-    for (const part of [["controller"], ["speaker", "node1"], ["speaker", "node3"]])
-      await cluster.sandbox("kill", ...part);
+    await cluster.control({ verb: "kill", part: "controller" });
+    for (const node of nodes) await cluster.control({ verb: "kill", part: "speaker", node });
     const logged = server.log().length;
-    for (const part of [["controller"], ["speaker", "node2"]]) await cluster.sandbox("start", ...part);
+    await cluster.control({ verb: "start", part: "controller" });
+    await cluster.control({ verb: "start", part: "speaker", node: "node2" });
     await until("the lease is confirmed", () =>
       server.log().slice(logged).includes(`DHCPACK(eth0) ${address}`),
     );
@@ -289,5 +303,12 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     expect(server.log().slice(logged)).not.toContain("DHCPRELEASE");
     await cluster.kubectl("delete", "service", "printer");
     await until("the lease is released", () => !server.leases().includes("printer"));
-  });
+  }
+
+  test("a Service has a DHCP lease through a change of the server, a new pool and restarts", async () => {
+    await leaseFromKea();
+    await changeServer();
+    await makePoolAgain();
+    await restartAll();
+  }, 300_000);
 });

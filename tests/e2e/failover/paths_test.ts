@@ -1,6 +1,16 @@
 // @lane quiet
 /** docs/all_nodes.md: nodes pass packets only along paths that a probe has proved. A client's requests are the judge. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { join } from "node:path";
 import { eventually } from "../support/eventually.ts";
 import { whileHolding } from "../support/held_connections.ts";
@@ -51,7 +61,11 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
     env = await FailoverEnvironment.start();
     announcer = await serve("web", address);
     [first, second] = nodes.filter((node) => node !== announcer);
-    await untilServedBy(address, nodes);
+  });
+  beforeEach(() => untilServedBy(address, nodes));
+  afterEach(async () => {
+    await env.lan.nft("flush ruleset");
+    await env.lan.run(first, "ip", "route", "delete", "blackhole", "192.0.0.0/24");
   });
   afterAll(() => env?.stop());
 
@@ -84,6 +98,13 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
   });
 
   test("an address on a second link is passed over that link, so strict rp_filter admits its clients", async () => {
+    onTestFinished(async () => {
+      await env.cluster.kubectl("annotate", "nodes", "--all", "metallb.io/drain-");
+      await env.delete("second");
+      await env.cluster.kubectl("delete", "-n=metallb-system", "l2advertisement,ipaddresspool", "second");
+      for (const node of nodes) await on(node, "ip", "link", "delete", "eth1");
+      await env.announcer(address, (node) => node === announcer);
+    });
     await env.lan.addSegment();
     for (const [at, node] of nodes.entries()) {
       await on(node, "ip", "address", "add", `172.31.9.1${at}/24`, "dev", "eth1");
@@ -100,6 +121,5 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
       );
     });
     expect(held[onSecondLink]).toMatchObject({ cut: 0 });
-    await env.cluster.kubectl("annotate", "node", from, "metallb.io/drain-");
   });
 });
