@@ -181,7 +181,7 @@ describe("two controllers", () => {
     ]);
   }, 60_000);
 
-  test("a leader that stops releases the lease, and the next one leads at once", async () => {
+  test("a leader that stops releases the lease, and the next one leads", async () => {
     const first = await replica("controller-a");
     await leads(first);
     const second = await replica("controller-b");
@@ -206,13 +206,14 @@ describe("two controllers", () => {
     await leads(first);
     await cluster.service("web");
     const address = await assigned("web");
-    const take = { spec: { holderIdentity: "somebody_1", leaseDurationSeconds: 3 } };
-    await cluster.client.patch(
-      resources.leases,
-      { name: "metallb-controller", namespace: ownNamespace },
-      "merge",
-      take,
-    );
+    const takeFor = (leaseDurationSeconds: number) =>
+      cluster.client.patch(
+        resources.leases,
+        { name: "metallb-controller", namespace: ownNamespace },
+        "merge",
+        { spec: { holderIdentity: "somebody_1", leaseDurationSeconds } },
+      );
+    await takeFor(3_600);
     await eventually("it stands by", 3_000, async () => (await leadershipOf(first)).role === "standby");
     await cluster.service("meanwhile");
     const shown = await eventually("it shows who waits", 3_000, async () => {
@@ -221,6 +222,7 @@ describe("two controllers", () => {
     });
     expect(shown).toBe("service.following");
     expect(await cluster.addressesOf("meanwhile")).toEqual([]);
+    await takeFor(1);
     await leads(first, takeoverMs);
     await assigned("meanwhile");
     expect(await cluster.addressesOf("web")).toEqual([address]);

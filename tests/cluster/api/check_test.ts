@@ -1,5 +1,5 @@
 /** `metallb check` and a real API server agree on Services and Secrets, and no command prints a user's line break. */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import { run } from "../../e2e/support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
@@ -64,6 +64,7 @@ describe.skipIf(lacking !== undefined)(`the command line${lacking ? ` (needs ${l
     const manifests = [pool("bad", text), pool("good", "192.0.2.0/28"), service(port, metadata)].map(
       (one) => `---\n${one.replaceAll("\u009b", "\\u009b")}\n`,
     );
+    onTestFinished(() => plane.kubectl("delete", "service", "shop", "--ignore-not-found"));
     for (const manifest of manifests) await plane.apply(manifest);
     const old = JSON.stringify({
       "address-pools": [{ name: text, protocol: text, addresses: [text], [text]: 1 }],
