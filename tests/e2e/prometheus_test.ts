@@ -22,7 +22,7 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
 
   beforeAll(async () => {
     cluster = await TestCluster.start();
-    for (const manifest of [firstPool, l2Advertisement, demo, bgp, bgpService]) await cluster.apply(manifest);
+    await cluster.apply([firstPool, l2Advertisement, demo, bgp, bgpService].join("---"));
     data = mkdtempSync(join(tmpdir(), "mlbt-prometheus-"));
     const config = join(data, "prometheus.yml");
     writeFileSync(
@@ -42,7 +42,11 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
       { stdout: "ignore", stderr: "ignore" },
     );
     await eventually("the address is announced", () => leaderOf(cluster, "192.168.1.240"));
-  }, 90_000);
+    const isScraped = async () =>
+      (await query("up == 1")).length === 4 &&
+      (await query("sum(metallb_allocator_addresses_in_use_total) == 2")).length > 0;
+    await eventually("every target is scraped, and both addresses are counted", isScraped, 60_000, 500);
+  }, 150_000);
 
   afterAll(async () => {
     prometheus?.kill("SIGKILL");
@@ -52,17 +56,8 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
   });
 
   test("scrapes the controller and every speaker", async () => {
-    const up = await eventually(
-      "four targets are up",
-      async () => {
-        const rows = await query("up");
-        return rows.length === 4 && rows.every((row) => row.value[1] === "1") && rows;
-      },
-      60_000,
-      500,
-    );
-    expect(up.length).toBe(4);
-  }, 70_000);
+    expect((await query("up")).map(({ value }) => value[1])).toEqual(["1", "1", "1", "1"]);
+  });
 
   test.each([
     ['metallb_allocator_addresses_in_use_total{pool="first-pool"}', 1, "1"],

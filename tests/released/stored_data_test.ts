@@ -55,14 +55,16 @@ describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${l
     if (tree) rmSync(tree, { recursive: true });
   });
 
-  test("a reserved address waits for its Service", async () => {
+  /** A reserved address waits for its Service. */
+  async function checkReservation(): Promise<void> {
     await addService("other", { "address-pool": "lan" });
     await has("other", "192.168.1.241");
     await addService("reserved", { "address-pool": "lan", reserve: "true" });
     await has("reserved", "192.168.1.240");
-  });
+  }
 
-  test("the leased address and the external IP answer", async () => {
+  /** The leased address and the external IP answer. */
+  async function checkLease(): Promise<void> {
     for (const address of ["192.168.1.150", "192.168.1.247"]) {
       const request = ["curl", "-sf", "-m", "1", `http://${address}/`];
       await until(
@@ -71,9 +73,10 @@ describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${l
       );
     }
     await has("leased", "192.168.1.150");
-  });
+  }
 
-  test("the addresses in the current and in the former prefix answer", async () => {
+  /** The addresses in the current and in the former prefix answer. */
+  async function checkPrefixes(): Promise<void> {
     for (const address of bothPrefixes.split(" ")) {
       const request = ["ndisc6", "-n", "-r", "1", "-w", "300", address, "eth0"];
       await until(`${address} is answered`, async () =>
@@ -81,20 +84,23 @@ describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${l
       );
     }
     await has("prefixed", `192.168.1.230 ${bothPrefixes}`);
-  });
+  }
 
-  test("the pools keep what the controller stored in them", async () => {
+  /** The pools keep what the controller stored in them. */
+  async function checkPools(): Promise<void> {
     expect(await storedAnnotations()).toEqual(before.annotations);
-  });
+  }
 
-  test("the history has the earlier entries, and new ones", async () => {
+  /** The history has the earlier entries, and new ones. */
+  async function checkHistory(): Promise<void> {
     expect(before.history).not.toBeEmpty();
     const rows = await history();
     expect(rows.length).toBeGreaterThan(before.history.length);
     expect(rows).toEqual(expect.arrayContaining(before.history.map((row) => expect.objectContaining(row))));
-  });
+  }
 
-  test("the DHCP server sees the same MAC, host name and client identifier after the pool is made again", async () => {
+  /** The DHCP server sees the same MAC, host name and client identifier after the pool is made again. */
+  async function makePoolsAgain(): Promise<void> {
     const path = "jsonpath={.metadata.annotations.metallb\\.io/dhcp-client}";
     await until(
       "the Service has its identity",
@@ -107,7 +113,16 @@ describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${l
     await has("leased", "192.168.1.150");
     expect(before.client).toMatch(/^02:\S+ 192.168.1.150 leased ff:/);
     expect(clientIn(server)).toBe(before.client);
-  });
+  }
+
+  test("reservations, leases, prefixes and the history outlive the update", async () => {
+    await checkReservation();
+    await checkLease();
+    await checkPrefixes();
+    await checkPools();
+    await checkHistory();
+    await makePoolsAgain();
+  }, 300_000);
 });
 
 /** The sandbox gives its controller no history file, so the tree's `main.ts` gets a line that does. */

@@ -1,11 +1,11 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { AnswerLog } from "../support/answer_log.ts";
 import { canLimitCpu, limitCpu } from "../support/cpu_limit.ts";
 import { eventually } from "../support/eventually.ts";
 import { whileHolding } from "../support/held_connections.ts";
 import { firstPool } from "../support/manifests.ts";
-import { FailoverEnvironment, lacking } from "./environment.ts";
+import { FailoverEnvironment, lacking, wonBy } from "./environment.ts";
 
 /** The MAC that an answer gives, as nft names it: the sender of ARP, and the option of a Neighbor Advertisement. */
 const inspections = [
@@ -24,6 +24,7 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
       firstPool.replace("  - 192.168.1.240-192.168.1.250", "$&\n  - fd00:1::240-fd00:1::250"),
     );
   }, 90_000);
+  beforeEach(() => env.untilSettled(), 60_000);
   afterEach(async () => {
     await env?.lan.nft("flush ruleset");
     await env?.cleanUp();
@@ -85,7 +86,8 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
   test.skipIf(!canLimitCpu())(
     `a CPU limit of 100m cuts no connection, and with busy loops beside the speaker its address is still answered${canLimitCpu() ? "" : " (the kernel lacks a writable CPU cgroup)"}`,
     async () => {
-      const { address, announcer } = await env.serve("busy");
+      // The other tests use node3, which must not be damped.
+      const { address, announcer } = await env.serve("busy", wonBy("node2"));
       const pid = await env.speakerPid(announcer);
       await standInIsAsked(announcer);
       const held = await whileHolding(env.lan, [address], 20, async () => {
