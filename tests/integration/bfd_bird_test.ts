@@ -144,9 +144,10 @@ describe.skipIf(reason !== undefined)(group, () => {
 
   test("a session that ends sends AdminDown, which BIRD understands", async () => {
     await start('neighbor 10.99.0.8 dev "eth0";');
-    await speaker.set(bfdSettings({ address: "10.99.0.3" }));
-    await speaker.up("10.99.0.3");
+    // BIRD would notice mere silence only after two minutes.
+    await speaker.set(bfdSettings({ address: "10.99.0.3", transmitIntervalMs: 500, detectMultiplier: 255 }));
+    await eventually("BIRD is up", async () => (await inBird("10.99.0.8")).includes("Up"));
     await speaker.set();
-    await eventually("BIRD received it", async () => !(await inBird("10.99.0.8")).includes("Up"), 5_000);
+    await eventually("BIRD received it", async () => !(await inBird("10.99.0.8")).includes("Up"));
   });
 });

@@ -1,5 +1,5 @@
 /** The speaker's nftables rules in the kernel. Each node translates the address to a server of its own, as a proxy does. */
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { parseFlow, parseTable, withoutFeatures } from "#core/kernel/mod.ts";
 import {
@@ -158,6 +158,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     async function keptDuring(change: (turn: number) => Promise<unknown>): Promise<number> {
       const chain = `type filter hook prerouting priority -110; ${ip} daddr ${address} counter drop`;
       for (const node of nodes) await nft(node, `table ${ip} taken { chain packets { ${chain}; }; }`);
+      await using undo = new AsyncDisposableStack();
+      undo.defer(async () => {
+        for (const node of nodes) await nft(node, `delete table ${ip} taken`);
+      });
       let isSending = true;
       const sent = send("udp-burst", "burst").finally(() => (isSending = false));
       for (let turn = 0; isSending; turn++) await change(turn);
@@ -165,7 +169,6 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       const taken = [];
       for (const node of nodes) {
         taken.push(Number(/packets (\d+)/.exec(await on(node, "nft", "list", "table", ip, "taken"))[1]));
-        await nft(node, `delete table ${ip} taken`);
       }
       expect(taken[1] + taken[2]).toBeGreaterThan(0);
       return taken[0];
@@ -455,8 +458,8 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       );
       // Otherwise the node routes the ping on.
       lan.ip("B", "route", "add", "blackhole", address);
+      onTestFinished(() => void lan.ip("B", "route", "delete", "blackhole", address));
       expect([await send("tcp", "old"), await pings()]).toEqual(["cut", false]);
-      lan.ip("B", "route", "delete", "blackhole", address);
       expect(movesIn(await found("B"))).toHaveLength(1);
     }, 30_000);
 
@@ -488,7 +491,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
           expect(await send("tcp", `${turn % 20}`, undefined, unused)).toBe("A");
           expect(await send("udp", `${turn % 10}`, 1 + turn * 17, unused)).toBe("A");
         }
-        await eventually("both have seen every packet", agree, 10_000);
+        await eventually("both have seen every packet", agree);
       } finally {
         await capture.stop();
       }

@@ -23,6 +23,7 @@ describe.skipIf(lacking !== undefined)(`the console's forms${lacking ? ` (needs 
     await installDefinitions(plane);
     await plane.tryKubectl(["create", "-f", "-"], pool("first", "192.0.2.0/28"));
     await plane.tryKubectl(["create", "-f", "-"], pool("other", "192.0.2.16/28"));
+    await plane.tryKubectl(["create", "-f", "-"], pool("spare", "192.0.2.32/28"));
     await createService(plane, "web");
     await kubectl("create clusterrole reader --verb=get,list --resource=services,ipaddresspools");
     await kubectl("create clusterrole first --verb=patch --resource=ipaddresspools --resource-name=first");
@@ -107,16 +108,16 @@ describe.skipIf(lacking !== undefined)(`the console's forms${lacking ? ` (needs 
   });
 
   test("the preview of a deletion deletes nothing, and only the version that was read is deleted", async () => {
-    const change = JSON.stringify({ what: "delete", target: { kind: "IPAddressPool", name: "other" } });
+    const change = JSON.stringify({ what: "delete", target: { kind: "IPAddressPool", name: "spare" } });
     const preview = await users.admin.open("/preview", { change });
     const { client } = await connectKubernetes({
       userAgent: "test",
       kubeconfig: plane.kubeconfig,
       namespace,
     });
-    const late = client.remove(resources.ipAddressPools, "other", namespace, { resourceVersion: "1" });
+    const late = client.remove(resources.ipAddressPools, "spare", namespace, { resourceVersion: "1" });
     expect(await late.catch(({ reason }) => reason)).toBe("Conflict");
     expect((await users.admin.apply(preview)).status).toBe(303);
-    expect(await kubectl(`get ipaddresspools -n ${namespace} -o=name`)).not.toContain("other");
+    expect(await kubectl(`get ipaddresspools -n ${namespace} -o=name`)).not.toContain("spare");
   });
 });
