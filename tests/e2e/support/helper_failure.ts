@@ -2,14 +2,14 @@
 export class HelperFailed extends Error {}
 
 const waits = new Set<(failure: HelperFailed) => void>();
-/** Failures that came while nothing waited. Each ends one wait only, so that clean-up and later tests can run. */
+/** Failures that no wait has thrown yet. Each is thrown once, so that clean-up and later tests can run. */
 const unseen = new Set<HelperFailed>();
 
 /** Ends the running waits, or else the next one. */
 export function reportFailure(failure: HelperFailed): void {
   // Also printed, because a test may fail of it without any wait.
   console.error(failure.message);
-  if (waits.size === 0) unseen.add(failure);
+  unseen.add(failure);
   for (const end of waits) end(failure);
 }
 
@@ -26,6 +26,9 @@ export async function unlessHelperFails<T>(work: () => T | Promise<T>): Promise<
   waits.add(reject);
   try {
     return await Promise.race([work(), promise]);
+  } catch (error) {
+    unseen.delete(error);
+    throw error;
   } finally {
     waits.delete(reject);
   }

@@ -10,7 +10,7 @@ import { cannotRun } from "../../integration/harness/netns_pair.ts";
 import { spawnShared } from "../../integration/harness/shared_process.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { eventually } from "./eventually.ts";
-import { watchDaemon } from "./helper_failure.ts";
+import { HelperFailed, reportFailure, unlessHelperFails, watchDaemon } from "./helper_failure.ts";
 import { must, run } from "./run.ts";
 
 /** Longer than a test may take. */
@@ -48,6 +48,13 @@ describe("a helper that ends unasked", () => {
     await spawnShared(["true"], {}).exited;
     await expect(forever()).rejects.toThrow("true ended with exit code 0");
     await expectNoFailure();
+  });
+
+  test("is not lost on a wait that has just got its result", async () => {
+    const finishing = unlessHelperFails(() => true);
+    reportFailure(new HelperFailed("just then"));
+    await finishing;
+    await expect(eventually("never", () => false, 0)).rejects.toThrow("just then");
   });
 
   test("is forgotten when its test cleans up", async () => {
