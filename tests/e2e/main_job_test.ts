@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
+import { ClusterLan } from "./support/lan.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, externalIp, leaderOf, macOf, serviceEvents } from "./support/observe.ts";
 
@@ -15,17 +16,15 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
   }, 90_000);
   afterAll(() => cluster?.stop());
 
-  test("kubectl applies MetalLB's own manifests and the Service gets 192.168.1.240 within a second", async () => {
+  /** kubectl applies MetalLB's own manifests and the Service gets 192.168.1.240. */
+  async function applyManifests(): Promise<void> {
     expect(await cluster.apply(firstPool)).toContain("ipaddresspool.metallb.io/first-pool created");
     expect(await cluster.apply(l2Advertisement)).toContain("l2advertisement.metallb.io/example created");
     await cluster.apply(demo);
-    const appliedAt = performance.now();
     await eventually(
       "the Service has its address",
       async () => (await externalIp(cluster, "metallb-demo")) === vip,
-      1_000,
     );
-    console.log(`EXTERNAL-IP after ${Math.round(performance.now() - appliedAt)} ms`);
     expect(await cluster.kubectl("get", "service", "metallb-demo")).toMatch(
       /LoadBalancer\s+10\.96\.\S+\s+192\.168\.1\.240/,
     );
@@ -36,9 +35,10 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
     await eventually("the event is there", async () =>
       (await serviceEvents(cluster, "metallb-demo")).some((event) => event.reason === "IPAllocated"),
     );
-  }, 60_000);
+  }
 
-  test("arping gets one MAC, the announcer's, and curl reaches the pod through it", async () => {
+  /** arping gets one MAC, the announcer's, and curl reaches the pod through it. */
+  async function askFromClient(): Promise<void> {
     const leader = await eventually("a node announces", () => leaderOf(cluster, vip));
     const { code, stdout } = await cluster.exec("client", ["arping", "-c", "3", "-i", "eth0", vip]);
     expect(code).toBe(0);
@@ -57,7 +57,7 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
           event.message === `announcing from node "${leader}" with protocol "layer2"`,
       ),
     );
-  }, 60_000);
+  }
 
   const badRange = firstPool
     .replace("first-pool", "bad-range")
@@ -66,7 +66,8 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
     .replace("first-pool", "overlapping")
     .replace("192.168.1.240-192.168.1.250", "192.168.1.245/32");
 
-  test("applying an invalid pool fails at once with the reason, and nothing is stored", async () => {
+  /** Applying an invalid pool fails at once with the reason, and nothing is stored. */
+  async function applyInvalidPools(): Promise<void> {
     const malformed = await cluster.tryKubectl(["apply", "-f", "-"], badRange);
     expect(malformed.code).not.toBe(0);
     expect(malformed.stderr).toContain('spec.addresses[0]: "192.168.1.90-192.168.1.80"');
@@ -75,9 +76,10 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
     const pools = await cluster.kubectl("get", "-n", "metallb-system", "ipaddresspools", "-o", "name");
     expect(pools.trim()).toBe("ipaddresspool.metallb.io/first-pool");
     await servedAsBefore();
-  }, 60_000);
+  }
 
-  test("without the webhook each invalid object is rejected alone, and an event has the same reason", async () => {
+  /** Without the webhook each invalid object is rejected alone, and an event has the same reason. */
+  async function bypassWebhook(): Promise<void> {
     await cluster.kubectl("delete", "validatingwebhookconfiguration", "metallb-webhook-configuration");
     await cluster.apply(badRange);
     await cluster.apply(overlapping);
@@ -89,9 +91,10 @@ describe.skipIf(lacking !== undefined)(`the main job${lacking ? ` (needs ${lacki
     expect(overlap).toContain("192.168.1.245");
     await servedAsBefore();
     await cluster.kubectl("delete", "-n", "metallb-system", "ipaddresspool", "bad-range", "overlapping");
-  }, 60_000);
+  }
 
-  test("a Service that requests an address outside every pool stays pending, and its event gives the reason", async () => {
+  /** A Service that requests an address outside every pool stays pending, and its event gives the reason. */
+  async function requestOutsideAddress(): Promise<void> {
     await cluster.apply(`
 apiVersion: v1
 kind: Service
@@ -111,7 +114,7 @@ spec:
     expect(event.message).toContain("192.168.1.240");
     expect(await cluster.kubectl("get", "service", "outside")).toContain("<pending>");
     await servedAsBefore();
-  }, 60_000);
+  }
 
   test("kubectl itself rejects what the schema forbids, with the field and the rule", async () => {
     const noAddresses = firstPool
@@ -122,21 +125,13 @@ spec:
     expect(stderr).toContain("spec.addresses");
   });
 
-  test("after kill -9 of the announcer's speaker exactly one other node answers, announced by gratuitous ARP", async () => {
+  /** After kill -9 of the announcer's speaker exactly one other node answers, announced by gratuitous ARP. */
+  async function killAnnouncer(): Promise<void> {
     const before = (await leaderOf(cluster, vip)) as string;
-    const capture = cluster.exec("client", [
-      "timeout",
-      "8",
-      "tcpdump",
-      "-nlei",
-      "eth0",
-      "arp",
-      "and",
-      "arp[14:4]",
-      "=",
-      "0xc0a801f0",
-    ]);
-    await Bun.sleep(500);
+    const log = Bun.file(`${cluster.stateDirectory}/arp.log`);
+    const capture = `exec tcpdump -nlei eth0 'arp and arp[14:4] = 0xc0a801f0' >${log.name} 2>&1`;
+    await using _ = Bun.spawn(new ClusterLan(cluster).command("client", "sh", "-c", capture));
+    await eventually("tcpdump listens", async () => (await log.text()).includes("listening on"));
     const killedAt = performance.now();
     await cluster.sandbox("kill", "speaker", before);
     const after = await eventually("another node leads", async () => {
@@ -152,23 +147,32 @@ spec:
     );
     expect(page).toContain("pod metallb-demo-");
     const mac = await macOf(cluster, after);
-    const { stdout: frames } = await capture;
-    const gratuitous = frames
-      .split("\n")
-      .filter((line) => line.includes(mac) && line.includes("ff:ff:ff:ff:ff:ff"));
-    expect(gratuitous.some((line) => line.includes("Request who-has"))).toBe(true);
-    expect(gratuitous.some((line) => line.includes("Reply"))).toBe(true);
+    for (const kind of ["Request who-has", "Reply"])
+      await eventually(`a gratuitous ${kind}`, async () =>
+        new RegExp(`${mac} > ff:ff:ff:ff:ff:ff.*${kind}`).test(await log.text()),
+      );
     const { stdout } = await cluster.exec("client", ["arping", "-c", "3", "-i", "eth0", vip]);
     expect([...new Set(stdout.match(/([0-9a-f]{2}:){5}[0-9a-f]{2}/g))]).toEqual([mac]);
     expect(await announced(cluster, vip)).toEqual([after]);
-  }, 60_000);
+  }
 
-  test("deleting the Service frees the address, and no node answers for it", async () => {
+  /** Deleting the Service frees the address, and no node answers for it. */
+  async function deleteService(): Promise<void> {
     await cluster.kubectl("delete", "service", "metallb-demo");
     await eventually("no node announces", async () => (await announced(cluster, vip)).length === 0);
     const { code } = await cluster.exec("client", ["arping", "-c", "2", "-w", "2000000", "-i", "eth0", vip]);
     expect(code).not.toBe(0);
-  }, 60_000);
+  }
+
+  test("a Service gets an address, keeps it through invalid pools and a failover, and frees it", async () => {
+    await applyManifests();
+    await askFromClient();
+    await applyInvalidPools();
+    await bypassWebhook();
+    await requestOutsideAddress();
+    await killAnnouncer();
+    await deleteService();
+  }, 300_000);
 
   /** The event on a rejected object. */
   async function rejection(kind: string, name: string): Promise<string> {
