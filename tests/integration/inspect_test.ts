@@ -2,7 +2,7 @@
  * `metallb status`, `explain`, `strictarp` and `bundle` as an administrator runs them, on a cluster of
  * objects.
  */
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { join } from "node:path";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { TestCluster as Reports } from "#core/cluster/testing/mod.ts";
@@ -20,7 +20,20 @@ const configMaps: ResourceType = {
   namespaced: true,
 };
 
-let cluster: TestCluster;
+let cluster: TestCluster | undefined;
+
+/** The tests of a group share the cluster that `start` makes, until one that changes it discards it. */
+function shareCluster(start: () => Promise<void>): void {
+  beforeEach(async () => {
+    if (!cluster) await start();
+  });
+  afterAll(discardCluster);
+}
+
+async function discardCluster(): Promise<void> {
+  await cluster?.stop();
+  cluster = undefined;
+}
 
 async function speaker(node: string, index: number, isReady = true): Promise<void> {
   await cluster.client.create(resources.nodes, {
@@ -55,7 +68,7 @@ async function metallb(
 }
 
 describe("the administrator's verbs", () => {
-  beforeAll(async () => {
+  shareCluster(async () => {
     cluster = await TestCluster.start();
     await cluster.ensureNamespace("kube-system");
     await cluster.pool("first-pool", ["192.0.2.1-192.0.2.2"]);
@@ -91,7 +104,6 @@ describe("the administrator's verbs", () => {
     const status = { node: "node1", serviceName: "web", serviceNamespace: "default" };
     await cluster.client.patch(resources.serviceL2Statuses, target, "merge", { status });
   });
-  afterAll(() => cluster?.stop());
 
   function endpoints(name: string) {
     return cluster.client.create(resources.endpointSlices, {
@@ -140,6 +152,7 @@ describe("the administrator's verbs", () => {
   });
 
   test("explain knows an external IP outside the pools, by the address and by the Service", async () => {
+    onTestFinished(discardCluster);
     const setExternal = (externalIPs: string[] | null) =>
       cluster.client.patch(resources.services, { name: "mail", namespace: "default" }, "merge", {
         spec: { externalIPs },
@@ -148,7 +161,6 @@ describe("the administrator's verbs", () => {
     const [byAddress, byName] = await Promise.all(
       ["198.51.100.60", "mail"].map((subject) => metallb(["explain", subject])),
     );
-    await setExternal(null);
     expect(byAddress.stdout).toStartWith(
       "Service default/mail has 198.51.100.60 in spec.externalIPs, and it is not announced",
     );
@@ -206,6 +218,7 @@ describe("the administrator's verbs", () => {
   });
 
   test("speakers with the labels of MetalLB's chart are found, too", async () => {
+    onTestFinished(discardCluster);
     const chart = { "app.kubernetes.io/name": "metallb", "app.kubernetes.io/component": "speaker" };
     const label = (labels: Record<string, string | null>) =>
       Promise.all(
@@ -216,10 +229,10 @@ describe("the administrator's verbs", () => {
       );
     await label({ ...chart, app: null, component: null });
     expect((await metallb(["explain", "default/web"])).stdout).toContain("announced by node1 (layer 2)");
-    await label({ app: "metallb", component: "speaker" });
   });
 
   test("strictarp finds the IPVS mode without strictARP, and corrects it", async () => {
+    onTestFinished(discardCluster);
     expect((await metallb(["strictarp"])).stdout).toContain("There is no ConfigMap kube-proxy");
     const text = "kind: KubeProxyConfiguration\nmode: ipvs # fast\nipvs:\n  strictARP: false\n";
     await cluster.client.create(configMaps, {
@@ -257,6 +270,7 @@ describe("the administrator's verbs", () => {
   });
 
   test("status shows the problems of a long list, and counts what it leaves out", async () => {
+    onTestFinished(discardCluster);
     for (let index = 10; index < 35; index++) {
       await speaker(`worker${index}`, index, index < 34);
       await cluster.pool(`wrong${index}`, ["192.0.2.500/32"]);
@@ -324,14 +338,13 @@ describe("the exit code of status in a cluster without a fault", () => {
   }
   const calm = "Nothing needs attention.";
 
-  beforeAll(async () => {
+  shareCluster(async () => {
     cluster = await TestCluster.start();
     for (const [index, name] of nodes.entries()) await speaker(name, index);
     await cluster.client.create(resources.configurationStates, { metadata: own });
     await cluster.client.create(resources.leases, { metadata: lease, spec: {} });
   });
   beforeEach(() => Promise.all([publish(nodes), renew("controller-1")]));
-  afterAll(() => cluster?.stop());
 
   test("0 if the leader reports on every speaker", () => expectStatus(0, calm));
 
@@ -358,6 +371,7 @@ describe("the exit code of status in a cluster without a fault", () => {
   });
 
   test("1 while the Lease says that its holder cannot publish, but not for a former holder's error", async () => {
+    onTestFinished(discardCluster);
     const setError = (value: string | null) =>
       cluster.client.patch(resources.leases, lease, "merge", {
         metadata: { annotations: { "metallb.io/publish-error": value } },
@@ -369,7 +383,6 @@ describe("the exit code of status in a cluster without a fault", () => {
     expect(JSON.parse(stdout)).toMatchObject({ publishError: "denied by policy", unreported: nodes });
     await setError("controller-0=denied by policy");
     await expectStatus(0, calm);
-    await setError(null);
   });
 
   test("1 if the speakers serve another class, until --lb-class names it", async () => {
@@ -389,6 +402,7 @@ describe("the exit code of status in a cluster without a fault", () => {
     expectStatus(0, calm, [], await userWithout("secrets")));
 
   test("0 with 400 speakers, whose reports fit only when compressed", async () => {
+    onTestFinished(discardCluster);
     const workers = Array.from({ length: 398 }, (_, index) => `worker${index}`);
     for (const name of workers) await speaker(name, 2);
     const interfaces = Array.from({ length: 12 }, (_, index) => ({

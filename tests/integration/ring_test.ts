@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { eventually } from "./harness/eventually.ts";
 import { FrameRecorder } from "./harness/frame_recorder.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
@@ -12,7 +12,7 @@ import { cannotRun } from "./harness/netns_pair.ts";
 const skipReason = cannotRun("tcpdump");
 const silenceMs = 600;
 /** For a wait on a busy machine. */
-const limitMs = 10_000;
+const limitMs = 30_000;
 const names = ["node1", "node2", "node3"] as const;
 
 type Member = Extract<L2Node["reports"][number], { type: "member" }>;
@@ -28,6 +28,10 @@ describe.skipIf(skipReason !== undefined)(
       for (const name of names) lan.ip(name, "route", "add", "default", "via", lan.address("gateway"));
     });
 
+    afterEach(() => {
+      running.get("node2")?.signal("SIGCONT");
+      lan.ip("lan", "link", "set", "node2", "master", "br0", "up");
+    });
     afterAll(async () => {
       await Promise.all([...running.values()].map((node) => node.kill()));
       lan?.remove();
@@ -139,7 +143,7 @@ describe.skipIf(skipReason !== undefined)(
 
     test("a killed speaker is dead to all others, and trusted again after its restart", async () => {
       const [node1, , node3] = (await ring(...names)) as [L2Node, L2Node, L2Node];
-      // It has just returned. A watcher that has had no heartbeat from it since waits only for its probe.
+      // It may have just returned. A watcher that has had no heartbeat from it since waits only for its probe.
       await Bun.sleep(silenceMs);
       const fromOthers = [node1, node3].map((node) => [node, node.reports.length] as const);
       await end("node2", (node) => node.kill());
@@ -184,6 +188,8 @@ describe.skipIf(skipReason !== undefined)(
     });
 
     test("replayed traffic does not bring a dead speaker back", async () => {
+      // The recording must have the start of node2.
+      await ring("node1");
       const recorder = await FrameRecorder.start(
         lan,
         "node1",
@@ -192,6 +198,7 @@ describe.skipIf(skipReason !== undefined)(
       try {
         const [node1] = (await ring("node1", "node2")) as [L2Node, L2Node];
         const after = node1.reports.length;
+        await Bun.sleep(silenceMs);
         await end("node2", (node) => node.kill());
         await until(node1, "node2", "dead", after);
         const recorded = await recorder.frames();

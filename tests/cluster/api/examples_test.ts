@@ -24,12 +24,17 @@ describe.skipIf(lacking !== undefined)(
     let plane: ControlPlane;
     let client: KubeClient;
     let controller: AsyncDisposable;
+    /** What kubectl printed when it first applied each file. */
+    const outputs = new Map<string, string[]>();
+    const apply = async (file: string) =>
+      (await plane.kubectl("apply", "-f", join(folder, file))).trim().split("\n");
 
     beforeAll(async () => {
       plane = await ControlPlane.start();
       await installDefinitions(plane);
       ({ client } = await connectKubernetes({ kubeconfig: plane.kubeconfig, userAgent: "test" }));
       controller = await startController(plane);
+      for (const file of files) outputs.set(file, await apply(file));
     }, 180_000);
 
     afterAll(async () => {
@@ -44,10 +49,10 @@ describe.skipIf(lacking !== undefined)(
       "kubectl apply -f %s creates the documented objects, and applying again changes nothing",
       async (file) => {
         const text = await Bun.file(join(folder, file)).text();
-        const output = (await plane.kubectl("apply", "-f", join(folder, file))).trim().split("\n");
+        const output = outputs.get(file);
         expect(output).toHaveLength(text.split(/^---$/m).length);
         expect(output.filter((line) => !line.endsWith(" created"))).toEqual([]);
-        const again = (await plane.kubectl("apply", "-f", join(folder, file))).trim().split("\n");
+        const again = await apply(file);
         expect(again.filter((line) => !line.endsWith(" unchanged"))).toEqual([]);
       },
     );
@@ -103,6 +108,12 @@ describe.skipIf(lacking !== undefined)(
     test("kubectl get shows MetalLB's columns", async () => {
       const columns = async (kind: string) =>
         (await plane.kubectl("get", kind, "-n", namespace)).split("\n")[0]?.split(/ {2,}/) ?? [];
+      await eventually(
+        "the controller has judged the examples",
+        async () =>
+          (await client.get(resources.configurationStates, "controller", namespace)).status?.result ===
+          "Valid",
+      );
       expect(await columns("ipaddresspools")).toEqual([
         "NAME",
         "AUTO ASSIGN",

@@ -1,5 +1,5 @@
 /** The probe of `metallb.io/endpoints-from`, against an API server that refuses anonymous requests, as K3s does. */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { askApiServer, readyAmong } from "#controller/leader/api_server_probe.ts";
 import { type Credentials, connectKubernetes } from "#k8s/mod.ts";
@@ -21,6 +21,13 @@ describe.skipIf(lacking !== undefined)(`/readyz${lacking ? ` (needs ${lacking})`
     askApiServer({ address: "127.0.0.1", port }, "/readyz", given);
   const answer = (given?: Credentials, port?: number) =>
     eventually("it answers", () => ask(given, port), 30_000);
+
+  let isEtcdStopped = false;
+  beforeEach(async () => {
+    if (isEtcdStopped) await plane.startPart("etcd");
+    isEtcdStopped = false;
+    await eventually("it is ready", () => plane.kubectl("get", "--raw=/readyz"), 120_000, 500);
+  }, 180_000);
 
   test("is asked with our credentials, and a refusal counts only if no server is ready", async () => {
     const [ready, refused] = [await answer(credentials), await answer()];
@@ -51,6 +58,7 @@ describe.skipIf(lacking !== undefined)(`/readyz${lacking ? ` (needs ${lacking})`
   });
 
   test("a server that has lost etcd is not ready, although it still refuses anonymous requests", async () => {
+    isEtcdStopped = true;
     await plane.stopPart("etcd");
     await eventually("it is not ready", async () => !readyAmong([await ask(credentials)])[0], 60_000);
     expect((await answer()).status).toBe(401);
