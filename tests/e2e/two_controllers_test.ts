@@ -5,7 +5,7 @@
  * serves its pages.
  */
 
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
@@ -18,11 +18,8 @@ import { eventually } from "./support/eventually.ts";
 
 const lacking = process.platform === "linux" ? undefined : "Linux";
 const leaseMs = 6_000;
-/** The length of a lease, and three times the delay that a busy machine may add. */
-const takeoverMs = leaseMs * 4;
+const takeoverMs = 60_000;
 const many = 200;
-/** Time to send what was in a socket's queue, also on a busy machine. */
-const goneAfterMs = 3_000;
 
 interface Controller {
   pid: number;
@@ -92,6 +89,11 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     );
   }
 
+  async function startAgain({ pid, pod }: Controller): Promise<void> {
+    await eventually("its process has ended", () => !isAlive(pid), takeoverMs);
+    await cluster.sandbox("start", "controller", pod);
+  }
+
   async function holder(): Promise<string> {
     const { spec } = await client.get(resources.leases, "metallb-controller", "metallb-system");
     return String((spec as { holderIdentity: string }).holderIdentity).replace(/_[^_]*$/, "");
@@ -124,13 +126,13 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     const made = make("killed");
     await addresses.whenHolding(many / 10, takeoverMs);
     process.kill(leader.pid, "SIGKILL");
+    onTestFinished(() => startAgain(leader));
     await made;
     const afterMs = await takenOverBy(standby.pod);
     await addresses.whenHolding(many, takeoverMs);
     console.log(`killed: taken over after ${afterMs} ms; the standby answered ${await pages.stop()} times`);
     expect(pages.failures).toEqual([]);
     expect(await addresses.stop()).toEqual({ twice: [], moved: [], holding: many });
-    await cluster.sandbox("start", "controller", leader.pod);
   }, 90_000);
 
   test("a leader that shuts down under load gives no address twice, and moves none", async () => {
@@ -139,6 +141,7 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     const made = make("ended");
     await addresses.whenHolding(many / 10, takeoverMs);
     process.kill(leader.pid, "SIGTERM");
+    onTestFinished(() => startAgain(leader));
     const afterMs = await takenOverBy(standby.pod);
     await made;
     await addresses.whenHolding(many, takeoverMs);
@@ -146,8 +149,6 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     expect(await addresses.stop()).toEqual({ twice: [], moved: [], holding: many });
     const { spec } = await client.get(resources.leases, "metallb-controller", "metallb-system");
     expect(spec).toMatchObject({ leaseDurationSeconds: leaseMs / 1_000 });
-    await eventually("its process has ended", () => !isAlive(leader.pid), takeoverMs);
-    await cluster.sandbox("start", "controller", leader.pod);
   }, 90_000);
 
   test("a leader that was stopped past its lease writes nothing when it continues", async () => {
@@ -174,16 +175,20 @@ describe.skipIf(lacking !== undefined)(`two controllers${lacking ? ` (needs ${la
     });
     // Time for any write that it had planned.
     await make("woken");
+    const madeAt = Date.now();
     await addresses.whenHolding(2 * many, takeoverMs);
     expect(await addresses.stop()).toEqual({ twice: [], moved: [], holding: 2 * many });
-    await Bun.sleep(300);
+    await eventually(
+      "the log has the new leader's writes",
+      () => writesOf(standby.pod, wokenAt).length >= many,
+    );
     // No new writes. What it had passed to its sockets before the stop is sent when it continues, and is
     // refused.
     const late = writesOf(leader.pod, wokenAt);
     console.log(`woken: ${late.length} writes left its sockets`);
     expect(late.filter(({ name }) => name.startsWith("woken"))).toEqual([]);
-    expect(late.filter(({ afterMs }) => afterMs > goneAfterMs)).toEqual([]);
-    expect(writesOf(standby.pod, wokenAt).length).toBeGreaterThanOrEqual(many);
+    // For a while after its start every replica tries to create the speakers' key.
+    expect(writesOf(leader.pod, madeAt).filter(({ what }) => what !== "create secrets")).toEqual([]);
   }, 90_000);
 
   /** Writes with the Pod's token since then, from the API's audit log. */

@@ -58,6 +58,21 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
       );
     });
 
+  /** Until SYNs that match have reached the node in so many rounds of the check. */
+  async function untilChecked(node: string, match: string, rounds: number): Promise<void> {
+    const rule = `iifname eth0 tcp flags syn ${match} counter`;
+    await on(
+      node,
+      "nft",
+      `table ip fault { chain checks { type filter hook prerouting priority -160; ${rule}; }; }`,
+    );
+    const counts = new Set<string>();
+    await until(
+      `${node} is checked ${rounds} times`,
+      async () => counts.add(await on(node, "nft", "list chain ip fault checks")).size > rounds,
+    );
+  }
+
   test("a port that has never answered is no alarm, but an address that the switch drops is", async () => {
     const { address } = await env.serve("guarded");
     const spec = { type: "LoadBalancer", selector: { app: "demo" }, ports: [{ port: 81 }] };
@@ -188,7 +203,8 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
       "nft",
       `table ip fault { chain out { type filter hook postrouting priority 200; ${onlyOwn}; }; }`,
     );
-    await Bun.sleep(6_000);
+    const nodePort = await env.cluster.kubectl("get", "service", "tunnelled", "-o=jsonpath={..nodePort}");
+    await untilChecked(announcer, `tcp dport { 80, ${nodePort} }`, 5);
     expect(await env.events("tunnelled", "nodeNotDelivering")).toEqual([]);
     expect(await env.lan.answerer(address)).toBe(announcer);
     await drop(announcer, "", "forward");
@@ -199,7 +215,14 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     const expose = async (namespace: string, ...flags: string[]) => {
       const kubectl = (...args: string[]) => env.cluster.kubectl("-n", namespace, ...args);
       await kubectl("create", "deployment", "app", "--image=nginx", "--port=80", "--replicas=3");
-      await kubectl("expose", "deployment/app", "--type=LoadBalancer", "--port=80", ...flags);
+      await kubectl(
+        "expose",
+        "deployment/app",
+        "--type=LoadBalancer",
+        "--port=80",
+        "--labels=temporary=true",
+        ...flags,
+      );
       const path = "-o=jsonpath={.status.loadBalancer.ingress[0].ip}";
       return eventually(
         "it has an address",
@@ -214,7 +237,8 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     await drop(announcer, "ip daddr 192.168.1.240/28");
     for (const { name } of own)
       await until(`${name} fails`, async () => (await env.events(name, "nodeNotDelivering")).length > 0);
-    await Bun.sleep(2_000);
+    await untilChecked(announcer, "ip daddr 192.168.1.240/28", 2);
+    expect((await env.state(announcer)).delivery.failure).toBeUndefined();
     expect(await env.lan.answerer(address)).toBe(announcer);
 
     await expose("kube-system");
