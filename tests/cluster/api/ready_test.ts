@@ -103,11 +103,14 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await plane?.[Symbol.asyncDispose]();
   });
 
-  test("with the definitions and rights of an earlier release the controller works and warns of nothing", async () => {
+  /** With the definitions and rights of an earlier release the controller works and warns of nothing. */
+  async function startOnEarlierRelease(): Promise<void> {
     await plane.audit.intend(/^controller patch .*: 403 /);
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
     );
+    // The first list of a new kind fills the server's cache, and the controller warns if it has to wait for that.
+    await own("get", kinds);
     using log = spyOn(process.stdout, "write");
     await restart();
     const objects = [
@@ -129,9 +132,10 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     );
     await serve("second");
     expect(log.mock.calls.join()).toBe("");
-  });
+  }
 
-  test("with today's rights and the old definitions, which drop the condition, it is written once", async () => {
+  /** With today's rights and the old definitions, which drop the condition, it is written once. */
+  async function upgradeRights(): Promise<void> {
     await install(readFileSync(join(root, manifest), "utf8"), /Role/);
     await restart();
     // From here on no refusal is intended.
@@ -143,9 +147,10 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
         (kind) => `${kind} 200`,
       ),
     );
-  });
+  }
 
-  test("with today's definitions every kind becomes Ready, in both versions of BGPPeer", async () => {
+  /** With today's definitions every kind becomes Ready, in both versions of BGPPeer. */
+  async function upgradeDefinitions(): Promise<void> {
     await install(readFileSync(join(root, manifest), "utf8"));
     await restart();
     await wait("Ready", kinds, "--all");
@@ -158,15 +163,17 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     expect(await statusOf(old)).toEqual(status);
     await own("label", old, "written=as-v1beta1");
     expect(await statusOf(current)).toEqual(status);
-  });
+  }
 
-  test("a new controller writes no condition again", async () => {
+  /** A new controller writes no condition again. */
+  async function restartWithoutWrites(): Promise<void> {
     await restart();
     await serve("fifth");
     expect(writes.filter((each) => !each.startsWith("ipaddresspools"))).toEqual([]);
-  });
+  }
 
-  test("a rejected object or change is not Ready and says why, until it is corrected", async () => {
+  /** A rejected object or change is not Ready and says why, until it is corrected. */
+  async function rejectAndCorrect(): Promise<void> {
     const peer = { myASN: 64500, peerASN: 64501, peerAddress: "192.0.2.254", bfdProfile: "slow" };
     await plane.apply([pool("second", "192.0.2.8/29"), object("BGPPeer", "tor", peer)].join("\n"));
     await wait("Ready=False", "ipaddresspool/second", "bgppeer/tor");
@@ -182,5 +189,13 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await plane.apply([pool("second", "192.0.2.16/29"), object("BFDProfile", "slow", {})].join("\n"));
     await wait("Ready", kinds, "--all");
     expect((await statusOf("ipaddresspool/second")).observedGeneration).toBe(2);
-  });
+  }
+
+  test("follows an upgrade of rights and definitions, a restart, a rejection and its correction", async () => {
+    await startOnEarlierRelease();
+    await upgradeRights();
+    await upgradeDefinitions();
+    await restartWithoutWrites();
+    await rejectAndCorrect();
+  }, 600_000);
 });
