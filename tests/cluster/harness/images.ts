@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "../../e2e/support/run.ts";
+import { find } from "../../packages/replace.ts";
 
 export const pauseImage = "localhost/pause:1";
 /** The name in `docs/examples`. */
@@ -26,7 +27,7 @@ export async function writeBaseImages(directory: string): Promise<void> {
   const libraries = (await must(["ldd", sleep, nginx])).match(/\/\S+\.so\S*/g) ?? [];
   for (const file of new Set([sleep, nginx, ...libraries]))
     cpSync(file, join(root, file), { dereference: true });
-  cpSync("/bin/busybox", join(root, "bin/busybox"), { dereference: true });
+  cpSync(find("busybox"), join(root, "bin/busybox"), { dereference: true });
   for (const applet of ["sh", "wget"]) symlinkSync("busybox", join(root, "bin", applet));
   for (const folder of ["etc", "var/lib/nginx"]) mkdirSync(join(root, folder), { recursive: true });
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0::/:\n");

@@ -92,8 +92,7 @@ export async function expectNothingLeft(admin: Terminal): Promise<void> {
 }
 
 export async function untilRolledOut(): Promise<void> {
-  const workloads = await system("get", "deployments,daemonsets", "-o=name");
-  for (const name of workloads.trim().split("\n")) await system("rollout", "status", name);
+  await system("rollout", "status", "deployments,daemonsets");
 }
 
 /** Makes the docs' account for this test. */

@@ -36,9 +36,7 @@ async function provide({ rights, objects = [], proxyMode = "nftables" }: Setup):
   await cluster.setProxyMode(proxyMode);
   if (rights === undefined) return removeProduct();
   await provideProduct(rights);
-  // The webhook may refuse an object until it has seen that another is gone.
-  await until("the objects are as declared", () => provideObjects(objects));
-  await untilPodsRun(objects.filter(({ kind }) => kind === "Deployment" || kind === "Pod").length);
+  await until("the objects are as declared", () => provideObjects(objects), 500);
   if (cluster.note("fault")) await replaceSpeakers();
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
 }
@@ -47,18 +45,25 @@ interface KubeObject {
   kind: string;
   metadata: {
     name: string;
+    generation?: number;
+    deletionTimestamp?: string;
     annotations?: Record<string, string>;
     managedFields?: { manager: string }[];
     ownerReferences?: object[];
   };
+  status?: { phase?: string };
 }
 
 const hashKey = "test/declared";
 const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
+/** Throws unless nothing had to change. The webhook may refuse a change until it has seen another. */
 async function provideObjects(objects: readonly KubeObject[]): Promise<true> {
   const wanted = new Map(objects.map((object) => [keyOf(object), withHash(object)]));
-  const present = await presentObjects();
+  const listed = await listObjects();
+  const present = new Map(
+    listed.filter(({ metadata }) => !metadata.ownerReferences).map((object) => [keyOf(object), object]),
+  );
   const changes = {
     delete: [...present.values()].filter((object) => !wanted.has(keyOf(object))),
     replace: [...wanted].flatMap(([key, object]) =>
@@ -68,26 +73,38 @@ async function provideObjects(objects: readonly KubeObject[]): Promise<true> {
   };
   const refusals: unknown[] = [];
   for (const [verb, items] of Object.entries(changes)) {
-    const flags = verb === "delete" ? [] : ["--field-manager=setup", "--save-config"];
+    const flags =
+      verb === "delete" ? ["--wait=false"] : ["--field-manager=setup", "--save-config", "--validate=false"];
     if (items.length > 0)
       await cluster.kubectlWith(listOf(items), verb, ...flags).catch((error) => refusals.push(error));
   }
   if (refusals.length > 0) throw new Error(refusals.join("\n"));
+  const open = [...Object.values(changes).flat(), ...listed.filter((object) => !isSettled(object))];
+  if (open.length > 0) throw new Error(`not yet: ${open.map(keyOf).join(", ")}`);
   return true;
 }
 
-async function presentObjects(): Promise<Map<string, KubeObject>> {
-  const lists = await Promise.all(
-    [
-      ["services", "--all-namespaces", "--field-selector=spec.type=LoadBalancer"],
-      ["deployments,pods"],
-      ["bgppeers,bfdprofiles,l2advertisements,bgpadvertisements,ipaddresspools", "--all-namespaces"],
-    ].map((kinds) => cluster.kubectl("get", ...kinds, "-o=json", "--show-managed-fields")),
+async function listObjects(): Promise<KubeObject[]> {
+  const kinds =
+    "services,deployments,pods,bgppeers,bfdprofiles,l2advertisements,bgpadvertisements,ipaddresspools";
+  const { items } = JSON.parse(await cluster.kubectl("get", kinds, "-A", "-o=json", "--show-managed-fields"));
+  return items.filter(({ apiVersion, kind, metadata, spec }) =>
+    kind === "Service"
+      ? spec.type === "LoadBalancer"
+      : apiVersion.startsWith("metallb.io/") || metadata.namespace === "default",
   );
-  const objects: KubeObject[] = lists.flatMap((list) => JSON.parse(list).items);
-  return new Map(
-    objects.filter(({ metadata }) => !metadata.ownerReferences).map((object) => [keyOf(object), object]),
-  );
+}
+
+function isSettled({ kind, metadata, status }: KubeObject): boolean {
+  if (metadata.deletionTimestamp) return false;
+  if (kind === "Pod") return status.phase === "Running";
+  const rolledOut = {
+    observedGeneration: metadata.generation,
+    replicas: 1,
+    updatedReplicas: 1,
+    readyReplicas: 1,
+  };
+  return kind !== "Deployment" || Bun.deepMatch(rolledOut, status);
 }
 
 function withHash(object: KubeObject): KubeObject {
@@ -98,23 +115,10 @@ function withHash(object: KubeObject): KubeObject {
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** Another file has declared it, or a test has changed it. */
+/** Another file has declared it, or a test has changed it. `kubectl apply` removes the hash, and stays a manager for good. */
 function differs({ metadata }: KubeObject, wanted: KubeObject): boolean {
   return (
     !Bun.deepMatch(wanted.metadata.annotations, metadata.annotations ?? {}) ||
-    metadata.managedFields.some(({ manager }) => manager.startsWith("kubectl"))
-  );
-}
-
-/** And until those of earlier tests are gone. */
-async function untilPodsRun(count: number): Promise<void> {
-  if (count > 0) await cluster.kubectl("rollout", "status", "deployments");
-  await until(
-    `${count} Pods run, and no other`,
-    async () => {
-      const lines = (await cluster.kubectl("get", "pods", "--no-headers")).match(/.+/g) ?? [];
-      return lines.length === count && lines.every((line) => / 1\/1 +Running /.test(line));
-    },
-    500,
+    metadata.managedFields.some(({ manager }) => /^kubectl(?!-client-side-apply)/.test(manager))
   );
 }
