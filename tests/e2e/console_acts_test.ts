@@ -1,5 +1,5 @@
 /** An admin's day in the console, on the sandbox. kubectl is used only for what is not load balancing. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
@@ -38,6 +38,10 @@ describe.skipIf(lacking !== undefined)(
       await page.goto(cluster.loginUrl);
     }, 120_000);
 
+    afterEach(() => {
+      // The browser itself logs the 422 answer for the rejected pool.
+      expect(complaints.filter((text) => !text.includes("422"))).toEqual([]);
+    });
     afterAll(() => cluster?.stop());
 
     const origin = () => new URL(cluster.loginUrl).origin;
@@ -65,7 +69,8 @@ describe.skipIf(lacking !== undefined)(
         .waitFor();
     };
 
-    test("the form creates a pool and shows its YAML", async () => {
+    /** The form creates a pool and shows its YAML. */
+    async function createPool(): Promise<void> {
       await page.goto(`${origin()}/configuration`);
       await page.getByRole("link", { name: "IPAddressPool" }).click();
       await page.getByLabel("Name", { exact: true }).fill("first");
@@ -84,9 +89,10 @@ describe.skipIf(lacking !== undefined)(
       await apply();
       expect(new URL(page.url()).pathname).toBe("/pools/first");
       await page.locator("td", { hasText: "metallb-demo" }).first().waitFor();
-    });
+    }
 
-    test("an advertisement is created as YAML, and the address is announced", async () => {
+    /** An advertisement is created as YAML, and the address is announced. */
+    async function createAdvertisement(): Promise<void> {
       await page.goto(`${origin()}/configuration/new/L2Advertisement`);
       await page
         .getByRole("textbox", { name: "YAML" })
@@ -95,18 +101,20 @@ describe.skipIf(lacking !== undefined)(
       await page.getByRole("heading", { name: "Create L2Advertisement all?" }).waitFor();
       await apply();
       await eventually("a node announces", () => leaderOf(cluster, "192.168.1.240"));
-    });
+    }
 
-    test("what the webhook refuses stays in the editor, with the reason at its field", async () => {
+    /** What the webhook refuses stays in the editor, with the reason at its field. */
+    async function mistypeRange(): Promise<void> {
       await page.goto(`${origin()}/configuration/edit/IPAddressPool/first`);
       await page.getByLabel("Address ranges").fill("192.168.1.240-192.168.1.9999");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
       await page.locator("#field-spec-addresses-error").getByText("192.168.1.9999").waitFor();
       expect(await page.getByLabel("Address ranges").inputValue()).toContain("9999");
       await shoot("refused");
-    });
+    }
 
-    test("shrinking a pool names the Service that would lose its address", async () => {
+    /** Shrinking a pool names the Service that would lose its address. */
+    async function previewShrinking(): Promise<void> {
       await page.goto(`${origin()}/configuration/edit/IPAddressPool/first`);
       await page.getByLabel("Address ranges").fill("192.168.1.242-192.168.1.245");
       await page.getByRole("button", { name: "Preview", exact: true }).click();
@@ -116,9 +124,10 @@ describe.skipIf(lacking !== undefined)(
       await page.getByRole("button", { name: "Cancel" }).click();
       await page.getByRole("link", { name: "Discard" }).click();
       await page.getByRole("heading", { level: 1, name: "first" }).waitFor();
-    });
+    }
 
-    test("a Service gets another address from its page", async () => {
+    /** A Service gets another address from its page. */
+    async function pinAddress(): Promise<void> {
       await page.goto(`${origin()}/services/default/metallb-demo`);
       await page.getByLabel("Pin address").fill("192.168.1.244");
       await shoot("service");
@@ -127,9 +136,10 @@ describe.skipIf(lacking !== undefined)(
       await apply();
       await page.getByText("192.168.1.244").first().waitFor();
       await page.getByRole("button", { name: "Unpin" }).waitFor();
-    });
+    }
 
-    test("the page shows what a node failure would do; draining moves the addresses, and the node resumes", async () => {
+    /** The page shows what a node failure would do; draining moves the addresses, and the node resumes. */
+    async function drainNode(): Promise<void> {
       // When the node with a Service's only Pod fails, no candidate is left.
       await cluster.kubectl("scale", "deployment", "metallb-demo", "--replicas=3");
       await cluster.kubectl("rollout", "status", "deployment", "metallb-demo", "--timeout=60s");
@@ -153,9 +163,10 @@ describe.skipIf(lacking !== undefined)(
       await page.getByRole("button", { name: "Resume" }).click();
       await apply();
       await page.getByRole("button", { name: "Drain" }).waitFor();
-    });
+    }
 
-    test("a free address can be reserved for a future Service, which then gets it", async () => {
+    /** A free address can be reserved for a future Service, which then gets it. */
+    async function reserveAddress(): Promise<void> {
       await page.goto(`${origin()}/pools/first`);
       await page.getByLabel("Reserve", { exact: true }).fill("192.168.1.243");
       await page.getByLabel("for Service").fill("default/later");
@@ -165,9 +176,10 @@ describe.skipIf(lacking !== undefined)(
       await apply();
       await cluster.kubectl("create", "service", "loadbalancer", "later", "--tcp=80:80");
       await page.locator("tr", { hasText: "192.168.1.243" }).filter({ hasText: "later" }).first().waitFor();
-    });
+    }
 
-    test("a reader sees the pages without their controls", async () => {
+    /** A reader sees the pages without their controls. */
+    async function lookAsReader(): Promise<void> {
       await cluster.kubectl("create", "serviceaccount", "reader");
       await cluster.kubectl(
         "create",
@@ -202,9 +214,10 @@ describe.skipIf(lacking !== undefined)(
           null,
         ]);
       }
-    });
+    }
 
-    test("a deletion has a preview, too", async () => {
+    /** A deletion has a preview, too. */
+    async function deleteAdvertisement(): Promise<void> {
       await page.goto(`${origin()}/configuration`);
       await shoot("configuration");
       await page.getByRole("button", { name: "Delete: all" }).click();
@@ -213,9 +226,10 @@ describe.skipIf(lacking !== undefined)(
       await shoot("delete");
       await page.getByRole("button", { name: "Delete", exact: true }).click();
       await page.getByRole("status").getByText("Deleted").waitFor();
-    });
+    }
 
-    test("the history shows each change and who made it", async () => {
+    /** The history shows each change and who made it. */
+    async function readHistory(): Promise<void> {
       await page.getByRole("link", { name: "History", exact: true }).first().click();
       await page.getByRole("heading", { level: 1, name: "History" }).waitFor();
       await shoot("history");
@@ -228,11 +242,19 @@ describe.skipIf(lacking !== undefined)(
       const own = page.getByRole("region", { name: "History" });
       await own.getByText("Moved").first().waitFor();
       await own.getByText("Allocated").first().waitFor();
-    });
+    }
 
-    test("the browser's console has no errors", () => {
-      // The browser itself logs the 422 answer for the rejected pool.
-      expect(complaints.filter((text) => !text.includes("422"))).toEqual([]);
-    });
+    test("an admin creates, changes and deletes objects, and the history has each step", async () => {
+      await createPool();
+      await createAdvertisement();
+      await mistypeRange();
+      await previewShrinking();
+      await pinAddress();
+      await drainNode();
+      await reserveAddress();
+      await lookAsReader();
+      await deleteAdvertisement();
+      await readHistory();
+    }, 300_000);
   },
 );

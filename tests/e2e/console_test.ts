@@ -1,11 +1,13 @@
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
+import { ClusterLan } from "./support/lan.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { externalIp, leaderOf } from "./support/observe.ts";
 import { run } from "./support/run.ts";
@@ -21,6 +23,7 @@ describe.skipIf(lacking !== undefined)(
   () => {
     let cluster: TestCluster;
     let page: Page;
+    let afterLogin: URL;
     const complaints: string[] = [];
     const documents: string[] = [];
 
@@ -38,8 +41,19 @@ describe.skipIf(lacking !== undefined)(
     beforeAll(async () => {
       mkdirSync(artifacts, { recursive: true });
       cluster = await TestCluster.start({ flags: withoutStandIns });
+      await cluster.apply([firstPool, l2Advertisement, demo].join("---"));
+      await page.goto(cluster.loginUrl);
+      afterLogin = new URL(page.url());
     }, 120_000);
 
+    beforeEach(() => eventually("a node announces", () => leaderOf(cluster, vip)));
+    afterEach(async () => {
+      await startEnded(cluster);
+      // The page of a deleted Service would log 404.
+      if (page.url().endsWith("/outside")) await visit("Services");
+      await cluster.kubectl("delete", "service", "fresh", "outside", "--ignore-not-found");
+      expect(complaints.splice(0), "the browser's console has no errors").toEqual([]);
+    });
     afterAll(() => cluster?.stop());
 
     const shot = (name: string) => page.screenshot({ path: join(artifacts, `${name}.png`), fullPage: true });
@@ -49,9 +63,8 @@ describe.skipIf(lacking !== undefined)(
     };
 
     test("the printed URL logs in once, and leaves no token in the address bar", async () => {
-      await page.goto(cluster.loginUrl);
-      expect(new URL(page.url()).pathname).toBe("/");
-      expect(new URL(page.url()).search).toBe("");
+      expect(afterLogin.pathname).toBe("/");
+      expect(afterLogin.search).toBe("");
       const again = await fetch(cluster.loginUrl, { redirect: "manual" });
       expect(again.headers.get("set-cookie") ?? "").not.toContain("session");
       const inside = await fetch(new URL("/pools", cluster.loginUrl), { redirect: "manual" });
@@ -61,10 +74,10 @@ describe.skipIf(lacking !== undefined)(
     test("the address appears without a reload", async () => {
       await visit("Services");
       const visited = documents.length;
-      for (const manifest of [firstPool, l2Advertisement, demo]) await cluster.apply(manifest);
-      const row = page.locator("tr", { hasText: "metallb-demo" });
-      await row.getByText(vip).waitFor();
-      const leader = await eventually("a node announces", () => leaderOf(cluster, vip));
+      await cluster.kubectl("expose", "deployment/metallb-demo", "--name=fresh", "--type=LoadBalancer");
+      const row = page.locator("tr", { hasText: "fresh" });
+      await row.getByText("192.168.1.241").waitFor();
+      const leader = await eventually("a node announces", () => leaderOf(cluster, "192.168.1.241"));
       await row.getByText(leader).waitFor();
       expect(documents.length).toBe(visited);
       await shot("services");
@@ -75,7 +88,7 @@ describe.skipIf(lacking !== undefined)(
       const visited = documents.length;
       const before = (await leaderOf(cluster, vip)) as string;
       await page.getByText(before).first().waitFor();
-      await cluster.sandbox("kill", "speaker", before);
+      await cluster.control({ verb: "kill", part: "speaker", node: before });
       const after = await eventually("another node leads", async () => {
         const leader = await leaderOf(cluster, vip);
         return leader !== before && leader;
@@ -90,11 +103,11 @@ describe.skipIf(lacking !== undefined)(
       await page.locator("#network-map .box", { hasText: `${before} down` }).waitFor();
       await page.locator("#network-map .box", { hasText: `${vip} · from ${before}` }).waitFor();
       await shot("overview-speaker-silent");
-      await cluster.sandbox("start", "speaker", before);
       expect(documents.length).toBe(visited);
     });
 
-    test("the BGP sessions come up without a reload", async () => {
+    /** The BGP sessions come up without a reload. */
+    async function addPeer(): Promise<void> {
       await visit("BGP");
       const visited = documents.length;
       await cluster.apply(bgp);
@@ -106,10 +119,11 @@ describe.skipIf(lacking !== undefined)(
       );
       expect(documents.length).toBe(visited);
       await shot("bgp");
-    });
+    }
 
     const request = async (address: string) =>
-      (await cluster.exec("client", ["curl", "-sS", "--max-time", "2", `http://${address}/`])).code === 0;
+      (await new ClusterLan(cluster).run("client", "curl", "-sS", "--max-time", "2", `http://${address}/`))
+        .code === 0;
     const mistypeAs = () =>
       cluster.kubectl(
         "-n",
@@ -122,7 +136,8 @@ describe.skipIf(lacking !== undefined)(
         '{"spec":{"peerASN":64777}}',
       );
 
-    test("a wrong AS number is one card, and its remedy brings the Service back", async () => {
+    /** A wrong AS number is one card, and its remedy brings the Service back. */
+    async function mendInConsole(): Promise<void> {
       const address = await externalIp(cluster, "bgp-demo");
       await visit("Overview");
       await mistypeAs();
@@ -137,9 +152,10 @@ describe.skipIf(lacking !== undefined)(
       await page.getByRole("button", { name: "Use 64501" }).click();
       await page.getByRole("button", { name: "Apply" }).click();
       await eventually("the client gets an answer", () => request(address), 30_000);
-    });
+    }
 
-    test("metallb status has the same problem, and a command that mends it", async () => {
+    /** Metallb status has the same problem, and a command that mends it. */
+    async function mendByCommand(): Promise<void> {
       const address = await externalIp(cluster, "bgp-demo");
       const env = { LANG: "C.UTF-8", KUBECONFIG: cluster.kubeconfig };
       await mistypeAs();
@@ -160,7 +176,13 @@ describe.skipIf(lacking !== undefined)(
       const [, ...words] = /Use 64501: (.*)/.exec(text)[1].split(" ");
       await cluster.kubectl(...words.map((word) => word.replaceAll("'", "")));
       await eventually("the client gets an answer", () => request(address), 30_000);
-    });
+    }
+
+    test("BGP sessions come up, and the console and metallb status each mend a wrong AS number", async () => {
+      await addPeer();
+      await mendInConsole();
+      await mendByCommand();
+    }, 300_000);
 
     test("the map and the Service's page show the traffic that the speakers count", async () => {
       await visit("Overview");
@@ -195,10 +217,6 @@ spec: { type: LoadBalancer, selector: { app: metallb-demo }, ports: [{ name: htt
       await page.getByRole("link", { name: "outside" }).first().click();
       await page.getByText("AllocationFailed").first().waitFor();
       await shot("service-pending");
-    });
-
-    test("the browser's console has no errors", () => {
-      expect(complaints).toEqual([]);
     });
   },
 );
