@@ -76,16 +76,20 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
       await page.reload();
       for (const width of [390, 1440]) {
         await page.setViewportSize({ width, height: 900 });
-        await page.screenshot({ path: join(artifacts, `${name}-${width}-${value}.png`), fullPage: true });
+        if (process.env.MLBT_SCREENSHOTS)
+          await page.screenshot({ path: join(artifacts, `${name}-${width}-${value}.png`), fullPage: true });
         expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBe(0);
       }
       await page.evaluate(axe.source);
-      const { violations } = (await page.evaluate("axe.run()")) as axe.AxeResults;
+      const { violations } = (await page.evaluate(
+        "axe.run({ resultTypes: ['violations'] })",
+      )) as axe.AxeResults;
       expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
     }
   }
 
-  test("the empty Overview leads to a range that leaves out a host which answers", async () => {
+  /** The empty Overview leads to a range that leaves out a host which answers. */
+  async function openSetup(): Promise<void> {
     await page.goto(origin);
     await look("welcome");
     await page.getByRole("link", { name: "Set up addresses" }).click();
@@ -94,9 +98,10 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
       "192.168.1.234-192.168.1.244",
     );
     await look("form");
-  });
+  }
 
-  test("a wrong range and a node's address are explained, and nothing is made", async () => {
+  /** A wrong range and a node's address are explained, and nothing is made. */
+  async function enterWrongRanges(): Promise<void> {
     const field = page.getByLabel("Addresses", { exact: true });
     await field.fill("192.168.1.250-192.168.1.240");
     await click("Create and test");
@@ -107,9 +112,10 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await click("Create and test");
     await page.getByRole("button", { name: "Create anyway" }).waitFor();
     expect(await names("ipaddresspools,l2advertisements")).toEqual([]);
-  });
+  }
 
-  test("one click makes pool and advertisement and tests them, and leaves no Service", async () => {
+  /** One click makes pool and advertisement and tests them, and leaves no Service. */
+  async function createAndTest(): Promise<void> {
     const services = await names("services");
     await page.goto(`${origin}/setup`);
     await click("Create and test");
@@ -120,26 +126,29 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     expect(await names("services")).toEqual(services);
     expect(await names("ipaddresspools,l2advertisements")).toHaveLength(2);
     await look("works");
-  });
+  }
 
-  test("a Service gets an address that the client reaches, and the test then uses it", async () => {
+  /** A Service gets an address that the client reaches, and the test then uses it. */
+  async function testWithService(): Promise<void> {
     await cluster.apply(demo);
     await curl("192.168.1.234");
     await click("Test again");
     await page.getByText("Service default/metallb-demo has 192.168.1.234").waitFor();
     await heading("192.168.1.234 works");
-  });
+  }
 
-  test("the test fails for a range that another host uses", async () => {
+  /** The test fails for a range that another host uses. */
+  async function testUsedRange(): Promise<void> {
     await page.goto(`${origin}/setup`);
     await page.getByLabel("Addresses", { exact: true }).fill("192.168.1.245/32");
     await click("Create and test");
     await heading("The address does not work yet");
     await page.screenshot({ path: join(artifacts, "fails.png") });
     expect((await names("services")).join()).not.toContain("metallb-address-test");
-  });
+  }
 
-  test("for BGP it prints the router's side; with that in BIRD the test passes, and the client gets through", async () => {
+  /** For BGP it prints the router's side; with that in BIRD the test passes, and the client gets through. */
+  async function setUpBgp(): Promise<void> {
     await page.goto(`${origin}/setup?protocol=bgp`);
     await look("form-bgp");
     await page.getByLabel("Addresses", { exact: true }).fill("198.51.100.0/28");
@@ -165,9 +174,10 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await page.screenshot({ path: join(artifacts, "works-bgp.png") });
     await cluster.apply(bgpService);
     await curl("198.51.100.0");
-  });
+  }
 
-  test("with that text the router avoids a drained node", async () => {
+  /** With that text the router avoids a drained node. */
+  async function drainNode(): Promise<void> {
     const nextHops = async () =>
       (await cluster.exec("router", ["ip", "route", "show", "198.51.100.0"])).stdout
         .match(/192\.168\.1\.\d+/g)
@@ -177,9 +187,10 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await eventually("two are left", async () => (await nextHops()) === "192.168.1.12,192.168.1.13");
     await cluster.kubectl("annotate", "node", "node1", "metallb.io/drain-");
     await eventually("it is back", async () => (await nextHops())?.startsWith("192.168.1.11"));
-  });
+  }
 
-  test("the history shows a wrong AS number with its outages, and Undo mends it", async () => {
+  /** The history shows a wrong AS number with its outages, and Undo mends it. */
+  async function undoMistake(): Promise<void> {
     await cluster.kubectl(
       "patch",
       "bgppeer",
@@ -204,5 +215,16 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
       spec: { peerASN: 64513 },
     });
     await curl("198.51.100.0");
-  });
+  }
+
+  test("a newcomer sets up layer 2 and BGP, and undoes a mistake", async () => {
+    await openSetup();
+    await enterWrongRanges();
+    await createAndTest();
+    await testWithService();
+    await testUsedRange();
+    await setUpBgp();
+    await drainNode();
+    await undoMistake();
+  }, 480_000);
 });
