@@ -13,7 +13,7 @@ import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
 /** Events report every change; the rescan repairs the effects of a lost event. */
-const rescanMs = 10_000;
+const defaultRescanMs = 10_000;
 /** fe80::/10 (RFC 4291 §2.4), as `formatAddress()` writes it. */
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
@@ -23,6 +23,7 @@ export class InterfaceWatch implements Source, Timed {
   readonly #excluded: RegExp | undefined;
   readonly #report: (report: DataPlaneEvent) => void;
   readonly #changed: (usable: UsableLink[], all: Link[]) => void;
+  readonly #rescanMs: number;
   #monitor: LinkMonitor;
   #table = new LinkTable();
   #nextRescanAt: SteadyMs;
@@ -36,10 +37,12 @@ export class InterfaceWatch implements Source, Timed {
     now: SteadyMs,
     report: (report: DataPlaneEvent) => void,
     changed: (usable: UsableLink[], all: Link[]) => void,
+    rescanMs: number = defaultRescanMs,
   ) {
     this.#excluded = compileExclusions(excluded);
     this.#report = report;
     this.#changed = changed;
+    this.#rescanMs = rescanMs;
     this.#nextRescanAt = now;
     this.#monitor = LinkMonitor.open().monitor;
   }
@@ -85,7 +88,7 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   #rebuild(events: readonly LinkEvent[], now: SteadyMs): void {
-    this.#nextRescanAt = now + rescanMs;
+    this.#nextRescanAt = now + this.#rescanMs;
     this.#routes = linkRoutes();
     this.#table = new LinkTable();
     for (const event of events) this.#table.apply(event);

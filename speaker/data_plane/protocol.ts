@@ -40,6 +40,8 @@ export interface WorkerOptions {
   /** Interfaces never used for announcing, as regular expressions (metallb-excludel2). */
   excludedInterfaces: string[];
   hasNetAdmin?: true;
+  /** Interval between listings of all interfaces; 10 s by default. */
+  rescanMs?: number;
 }
 
 /** The `workerData` of the worker. */

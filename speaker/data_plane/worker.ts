@@ -103,6 +103,7 @@ const interfaces = new InterfaceWatch(
     bfd.setLinks(all, clock.steady());
     watch();
   },
+  options.rescanMs,
 );
 const commands = { fd: bell.fd, serve: readCommands };
 const ending = new Ending(

@@ -1,4 +1,12 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout } from "bun:test";
+import {
+  afterAll,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  setDefaultTimeout,
+} from "bun:test";
 import type { Page } from "playwright-core";
 import { words } from "#server/mod.ts";
 import { noBrowser, openBrowser, test, useBrowser } from "./browser.ts";
@@ -9,6 +17,15 @@ import { largeSize, makeAnnotatedWorld, makeWorld, smallSize } from "./world/mod
 const { t } = words("en");
 const reason = noBrowser === undefined ? "" : ` (skipped: ${noBrowser})`;
 setDefaultTimeout(60_000);
+
+/** For a part of the world that the tests share. */
+function restoreAfterTest(part: object): void {
+  const before = { ...part };
+  onTestFinished(() => {
+    for (const key of Object.keys(part)) delete part[key];
+    Object.assign(part, before);
+  });
+}
 
 describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () => {
   let large: ServedConsole;
@@ -69,7 +86,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
       "window.shifts = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) window.shifts += entry.value; }).observe({ type: 'layout-shift' })",
     );
 
-    const pending = service.pending;
+    restoreAfterTest(service);
     service.addresses = ["10.43.7.7"];
     service.pool = "pool-3";
     service.announcers = [{ node: "node31", protocol: "layer2" }];
@@ -85,9 +102,6 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     expect(await page.evaluate("window.shifts")).toBe(0);
     expect(documents).toEqual(["/services"]);
     expect(complaints).toEqual([]);
-    service.addresses = [];
-    service.isReachable = false;
-    if (pending) service.pending = pending;
   });
 
   test("one stream serves all pages of a visit, and the next page is live too", async () => {
@@ -110,11 +124,10 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
       pageSize: 1,
     }).rows[0];
     if (!first) throw new Error("the fixture has no Service");
-    const ready = first.endpointsReady;
+    restoreAfterTest(first);
     first.endpointsReady = 4_321;
     large.port.poke("services");
     await page.getByText("4,321").waitFor();
-    first.endpointsReady = ready;
     expect(complaints).toEqual([]);
   });
 
@@ -172,7 +185,8 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     const pull = page.waitForResponse((answer) => answer.request().headers()["hx-source"] === "div#services");
     release();
     await pull;
-    await page.waitForTimeout(100);
+    await page.locator("#services:not(.htmx-request)").waitFor();
+    await page.locator("tbody tr").nth(9).waitFor({ state: "detached" });
     const names = await page.locator("tbody th").allInnerTexts();
     expect(names.length).toBeGreaterThan(0);
     expect(names.every((name) => name.includes("registry-188"))).toBe(true);
@@ -267,12 +281,12 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     expect(await details.getAttribute("open")).not.toBeNull();
     const [row] = large.port.world.layer2;
     if (!row?.leaders[0]) throw new Error("the fixture has no leader");
+    restoreAfterTest(row.leaders[0]);
     row.leaders[0].node = "node99";
     large.port.poke("layer2");
     await page.locator("tbody tr").first().getByText("node99").first().waitFor();
     expect(await details.getAttribute("open")).not.toBeNull();
     expect(await page.evaluate("document.activeElement.tagName")).toBe("SUMMARY");
-    row.leaders[0].node = "node1";
     expect(complaints).toEqual([]);
   });
 

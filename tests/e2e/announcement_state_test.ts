@@ -1,8 +1,19 @@
 // @lane quiet
 /** `metallb status`, `explain` and the console show the same state of Services as the network. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { join } from "node:path";
 import type { HistoryPage, Overview, ServiceRow } from "#core/report/mod.ts";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
@@ -23,10 +34,23 @@ describe.skipIf(lacking !== undefined)(title, () => {
     const login = await fetch(cluster.loginUrl, { redirect: "manual" });
     cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
     for (const manifest of [firstPool, l2Advertisement, demo, bgp, bgpService]) await cluster.apply(manifest);
-    await eventually("both are announced", async () => {
-      const rows = await Promise.all([service("metallb-demo"), service("bgp-demo")]);
-      return rows.every(({ announcers }) => announcers.length > 0);
-    });
+  });
+  beforeEach(() =>
+    eventually(
+      "both are announced, and nothing needs attention",
+      async () => {
+        const rows = await Promise.all([service("metallb-demo"), service("bgp-demo")]);
+        return (
+          rows.map(({ announcers }) => announcers.length).join() === "1,3" &&
+          (await metallb("status")).code === 0
+        );
+      },
+      60_000,
+    ),
+  );
+  afterEach(async () => {
+    await cluster.control({ verb: "heal", station: "node2" });
+    await startEnded(cluster);
   });
   afterAll(() => cluster?.stop());
 
@@ -79,6 +103,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
   });
 
   test("no node has the advertised interface: the Service is not announced, and the reason names the interface", async () => {
+    onTestFinished(() => patch("l2advertisement", "example", { interfaces: null }));
     await patch("l2advertisement", "example", { interfaces: ["eth9"] });
     const row = await eventually("it is not announced", async () => {
       const found = await service("metallb-demo");
@@ -117,6 +142,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
 
   test("a failed node's addresses move as one history entry; an address without another candidate has its own entry", async () => {
     const others = ["one", "two", "three", "four", "five", "six"];
+    onTestFinished(() => cluster.kubectl("delete", "service", "local", ...others));
     const specs = others.map((name) => ({ name, externalTrafficPolicy: "Cluster" }));
     for (const { name, externalTrafficPolicy } of [
       ...specs,
@@ -153,10 +179,13 @@ describe.skipIf(lacking !== undefined)(title, () => {
     });
     await cluster.sandbox("start", "speaker", node);
     await eventually("it is announced again", async () => (await service("local")).announcers.length === 1);
-    await cluster.kubectl("delete", "service", "local", ...others);
   });
 
   test("one peer does not get the route: the Service is partly announced", async () => {
+    onTestFinished(async () => {
+      await cluster.tryKubectl(["delete", "bgppeer", "-n", "metallb-system", "second"]);
+      await patch("bgppeer", "router", { nodeSelectors: null });
+    });
     const metadata = { name: "second", namespace: "metallb-system" };
     const spec = { myASN: 64500, peerASN: 64777, peerAddress: "192.168.1.99" };
     await cluster.apply(
@@ -194,6 +223,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
   });
 
   test("no session is established: no node announces the Service over BGP, and each gives a reason", async () => {
+    onTestFinished(() => patch("bgppeer", "router", { peerASN: 64501 }));
     await patch("bgppeer", "router", { peerASN: 64999 });
     const row = await eventually("it is not announced", async () => {
       const found = await service("bgp-demo");
@@ -245,13 +275,14 @@ describe.skipIf(lacking !== undefined)(title, () => {
     ];
     const manifest = items.map((item) => JSON.stringify(item)).join("\n");
     await cluster.apply(manifest);
+    onTestFinished(() => cluster.tryKubectl(["delete", "-f", "-"], manifest));
     const cause = /another host, MAC \S+ already uses 192\.168\.1\.100/;
     await eventually("status shows it", async () => cause.test((await metallb("status")).stdout));
     expect((await metallb("explain", "default/taken")).stdout).toMatch(cause);
-    await cluster.tryKubectl(["delete", "-f", "-"], manifest);
   });
 
   test("errors that only speakers can find are listed under needs attention", async () => {
+    onTestFinished(() => patch("bgppeer", "router", { passwordSecret: null }));
     await patch("bgppeer", "router", { passwordSecret: { name: "nowhere" } });
     // The speakers report one after the other.
     const { code, stdout } = await eventually("status shows it for every node", async () => {

@@ -40,7 +40,8 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
   }, 90_000);
   afterAll(() => cluster?.stop());
 
-  test("a BFDProfile on a BGPPeer creates a session on each node", async () => {
+  /** A BFDProfile on a BGPPeer creates a session on each node. */
+  async function addProfile(): Promise<void> {
     await cluster.apply(profile);
     await patchPeer({ bfdProfile: "fast" });
     await everywhere("BFD is up", async (node) => (await gauge(node, "metallb_bfd_session_up")) === 1);
@@ -54,9 +55,10 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
       );
     for (const packets of ["echo_packet_input", "echo_packet_output"])
       expect(await gauge("node1", `metallb_bfd_${packets}`)).toBe(0);
-  }, 60_000);
+  }
 
-  test("a frozen router is detected long before the hold time, and returns when it runs again", async () => {
+  /** A frozen router is detected long before the hold time, and returns when it runs again. */
+  async function freezeRouter(): Promise<void> {
     const pid = Number(readFileSync(await birdFile("bird.pid"), "utf8"));
     process.kill(pid, "SIGSTOP");
     try {
@@ -72,10 +74,11 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
         (await gauge(node, "metallb_bgp_session_up")) === 1
       );
     });
-  }, 60_000);
+  }
 
-  /** BIRD 2.0 treats the end of BFD as a failure even after AdminDown; BGP then returns without BFD. */
-  test("without the profile BFD and its metrics end, and BGP continues", async () => {
+  /** Without the profile BFD and its metrics end, and BGP continues. */
+  async function removeProfile(): Promise<void> {
+    // BIRD 2.0 treats the end of BFD as a failure even after AdminDown; BGP then returns without BFD.
     await patchPeer({ bfdProfile: null });
     await everywhere("no BFD", async (node) => (await gauge(node, "metallb_bfd_session_up")) === undefined);
     await eventually(
@@ -83,7 +86,13 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
       async () => !(await birdc("show", "bfd", "sessions")).includes(" Up "),
     );
     await everywhere("BGP is up", async (node) => (await gauge(node, "metallb_bgp_session_up")) === 1);
-  }, 60_000);
+  }
+
+  test("BFD starts with its profile, detects a frozen router, and ends with the profile", async () => {
+    await addProfile();
+    await freezeRouter();
+    await removeProfile();
+  }, 300_000);
 
   function everywhere(what: string, isSo: (node: string) => Promise<boolean>): Promise<unknown> {
     const all = async () => (await Promise.all(nodes.map(isSo))).every(Boolean);

@@ -77,13 +77,15 @@ stringData: {username: unused, password: ${password}}
       "-o=jsonpath={.status.conditions[0].reason}",
     );
 
-  test("every component reports a valid configuration", async () => {
+  /** Every component reports a valid configuration. */
+  async function expectValid(): Promise<void> {
     const valid = "controller Valid, speaker-node1 Valid, speaker-node2 Valid, speaker-node3 Valid";
     await eventually("four states", async () => (await states()) === valid);
     await eventually("three sessions", async () => areUp(await sessions()), 20_000);
-  }, 60_000);
+  }
 
-  test("a Secret of the wrong type is reported by states, an event on the BGPPeer and the console", async () => {
+  /** A Secret of the wrong type is reported by states, an event on the BGPPeer and the console. */
+  async function useWrongSecret(): Promise<void> {
     await setSecret("first-password", "Opaque");
     const spec = { passwordSecret: { name: "router" } };
     await cluster.kubectl(
@@ -120,9 +122,10 @@ stringData: {username: unused, password: ${password}}
     await eventually("it is not Ready", async () => (await readyReason()) === "SecretUnusable");
     // The last accepted version, without a password, stays in force.
     expect(areUp(await sessions())).toBe(true);
-  }, 60_000);
+  }
 
-  test("the password from the Secret protects the session with a real router, and can be changed while it runs", async () => {
+  /** The password from the Secret protects the session with a real router, and can be changed while it runs. */
+  async function changePasswords(): Promise<void> {
     for (const password of ["first-password", "second-password"]) {
       // Only the router has it, so the speakers' current password must fail.
       await setRouterPassword(password);
@@ -148,7 +151,13 @@ stringData: {username: unused, password: ${password}}
     for (const path of logs) {
       expect(await Bun.file(path).text()).not.toMatch(/(first|second)-password/);
     }
-  }, 90_000);
+  }
+
+  test("a peer's Secret is reported while it is wrong, and then protects the session", async () => {
+    await expectValid();
+    await useWrongSecret();
+    await changePasswords();
+  }, 300_000);
 
   test("a pool that contains node addresses is in force, and the console shows a warning", async () => {
     await cluster.apply(
@@ -162,10 +171,10 @@ stringData: {username: unused, password: ${password}}
       code: "lint.node-address",
       params: { range: "192.168.1.0/27", count: 3, address: "192.168.1.11", node: "node1" },
     });
-    const { findings } = await overview();
-    expect(findings?.map(({ why }) => [why.code, why.params.address])).toContainEqual([
-      "lint.gateway",
-      "192.168.1.1",
-    ]);
+    await eventually("the gateway is named too", async () =>
+      (await overview()).findings?.some(
+        ({ why }) => why.code === "lint.gateway" && why.params.address === "192.168.1.1",
+      ),
+    );
   }, 60_000);
 });

@@ -1,6 +1,6 @@
 // @lane quiet
 /** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { FailoverEnvironment, lacking, type Served } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
@@ -13,6 +13,11 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
     env = await FailoverEnvironment.start();
     web = await env.serve("web");
   }, 90_000);
+  afterEach(async () => {
+    await env.lan.run("node2", "nft", "delete table ip early");
+    await drain(web.announcer, "-");
+    await env.announcer(web.address, (node) => node === web.announcer);
+  }, 60_000);
   afterAll(() => env?.stop());
 
   const metric = async (node: string, name: string): Promise<number> => {
@@ -76,7 +81,7 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
       stdin: "pipe",
       stdout: "ignore",
     });
-    env.cluster.onStop(() => owner.kill());
+    onTestFinished(() => owner.kill());
     owner.stdin.write("delete table ip metallb; add table ip metallb { flags owner; }\n");
     await eventually("the table has an owner", async () =>
       (await env.lan.run(announcer, "nft", "list", "table", "ip", "metallb")).stdout.includes("flags owner"),

@@ -1,10 +1,11 @@
 /** An admin keeps the console open while the controller and the API server restart. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout } from "bun:test";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { startRelay } from "#sandbox/agent/relay.ts";
 import { socketDirectory } from "#sandbox/lab/mod.ts";
 import { noBrowser, openBrowser, test, useBrowser } from "../console/browser.ts";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 
@@ -33,6 +34,9 @@ describe.skipIf(lacking !== undefined)(
     afterAll(() => cluster?.stop());
 
     test("the login survives a controller restart, and a single controller never calls itself standby", async () => {
+      onTestFinished(() => startEnded(cluster));
+      await page.goto(origin);
+      await page.locator("#stream[data-tone=good]").waitFor();
       const words: string[] = [];
       await page.exposeFunction("heard", (word: string) => words.push(word));
       await page.evaluate(
@@ -48,10 +52,11 @@ describe.skipIf(lacking !== undefined)(
       expect(words.filter((word) => /standby/i.test(word))).toEqual([]);
     });
 
-    test("an API server that hangs is reported within 3 s, and pages still open", async () => {
+    test("an API server that hangs is reported, and pages still open", async () => {
       const banner = page.getByText("API server away");
       // The sandbox's own connection to the console would hang with its API server.
       const ended = new AbortController();
+      onTestFinished(() => ended.abort());
       const { port } = await startRelay({
         listen: "127.0.0.1:0",
         unixSocket: join(socketDirectory(cluster.stateDirectory), "controller.sock"),
@@ -69,7 +74,6 @@ describe.skipIf(lacking !== undefined)(
         cluster.freeze(false);
       }
       await banner.waitFor({ state: "detached" });
-      ended.abort();
     });
 
     test("a used login link explains how to get a new one, and the new one works", async () => {

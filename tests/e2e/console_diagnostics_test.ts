@@ -1,5 +1,5 @@
 /** How an admin finds a fault with the console, on the sandbox. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import axe from "axe-core";
@@ -56,6 +56,12 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
     announcer = (await eventually("a node announces", () => leaderOf(cluster, address))) as string;
     other = ["node1", "node2", "node3"].find((node) => node !== announcer) ?? "";
     await page.goto(cluster.loginUrl);
+    await eventually("the controller has every speaker's report", async () => {
+      const read = async (path: string) => (await page.request.get(`${origin()}/api/v1/${path}`)).text();
+      for (const node of ["node1", "node2", "node3"])
+        if (!(await read(`speakers/${node}`)).includes("192.168.1.0/24")) return false;
+      return (await read("services/default/metallb-demo")).includes('"health":"answers"');
+    });
   }, 120_000);
 
   afterAll(() => cluster?.stop());
@@ -84,15 +90,19 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
         await page.locator("#probe-port").fill("");
         await page.getByRole("button", { name: /^(Ask|확인)$/ }).click();
         await page.getByRole("status").waitFor();
-        await page.screenshot({ path: join(artifacts, `${name}-${width}-${language}.png`), fullPage: true });
+        if (process.env.MLBT_SCREENSHOTS)
+          await page.screenshot({
+            path: join(artifacts, `${name}-${width}-${language}.png`),
+            fullPage: true,
+          });
         expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBe(0);
         await page.evaluate(axe.source);
-        const { violations } = (await page.evaluate("axe.run()")) as axe.AxeResults;
+        const { violations } = (await page.evaluate(
+          "axe.run({ resultTypes: ['violations'] })",
+        )) as axe.AxeResults;
         expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
       }
     }
-    await browser.context.addCookies([{ name: "metallb_language", value: "en", url: origin() }]);
-    await page.setViewportSize({ width: 1440, height: 900 });
   }
 
   test("another node finds the announcer by ARP", async () => {
@@ -117,6 +127,10 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
   });
 
   test("the page looks right, and axe reports no violation", async () => {
+    onTestFinished(async () => {
+      await browser.context.addCookies([{ name: "metallb_language", value: "en", url: origin() }]);
+      await page.setViewportSize({ width: 1440, height: 900 });
+    });
     await look("diagnostics");
   });
 

@@ -1,21 +1,20 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { missing, TestCluster } from "./support/cluster.ts";
+import { FailoverEnvironment, lacking } from "./failover/environment.ts";
+import type { TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
-import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, leaderOf } from "./support/observe.ts";
 
-const lacking = missing("arping", "curl");
 const vip = "192.168.1.240";
 
 describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let natural: string;
+  let env: FailoverEnvironment;
   beforeAll(async () => {
-    cluster = await TestCluster.start();
-    for (const manifest of [firstPool, l2Advertisement, demo]) await cluster.apply(manifest);
+    env = await FailoverEnvironment.start();
+    ({ cluster } = env);
   }, 90_000);
-  afterAll(() => cluster?.stop());
+  afterAll(() => env?.stop());
 
   const leads = (what: string, is: (leader: string) => boolean) =>
     eventually(what, async () => {
@@ -23,8 +22,8 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
       return leader !== undefined && is(leader) && leader;
     });
 
-  test("draining the announcer's node moves the address without a gap", async () => {
-    natural = await leads("a node announces", () => true);
+  test("a drain moves the address without a gap; with failback never it stays there until the policy is removed", async () => {
+    const { announcer: natural } = await env.serve("web");
     const asking = cluster.exec("client", [
       "arping",
       "-c",
@@ -46,10 +45,7 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
     // Both nodes may answer the same request during the handover.
     expect(Number(received)).toBeGreaterThanOrEqual(Number(sent));
     expect(await announced(cluster, vip)).toEqual([backup]);
-  }, 60_000);
 
-  test("with failback never the address stays when the drained node returns, and moves when the policy is removed", async () => {
-    const backup = await leads("the backup announces", (leader) => leader !== natural);
     await cluster.kubectl(
       "annotate",
       "l2advertisement",
@@ -58,14 +54,9 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
       "metallb-system",
       "metallb.io/failback=never",
     );
-    await eventually("the backup is known as the incumbent", async () => {
-      const { items } = await cluster.json("get", "servicel2statuses", "-n", "metallb-system");
-      const nodes = (items as { status?: { node?: string } }[]).map(({ status }) => status?.node);
-      return nodes.length === 1 && nodes[0] === backup;
-    });
+    await env.untilRecorded("web", backup);
     await cluster.kubectl("annotate", "node", natural, "metallb.io/drain-");
-    // Long enough for a decision to move it, which would be immediate.
-    await Bun.sleep(2_000);
+    await env.untilDecided(natural);
     expect(await announced(cluster, vip)).toEqual([backup]);
     await cluster.kubectl(
       "annotate",
@@ -76,5 +67,5 @@ describe.skipIf(lacking !== undefined)(`the election's extras${lacking ? ` (need
       "metallb.io/failback-",
     );
     expect(await leads("MetalLB's order again", (leader) => leader === natural)).toBe(natural);
-  }, 60_000);
+  }, 120_000);
 });

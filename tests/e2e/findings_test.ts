@@ -1,8 +1,18 @@
 // @lane quiet
 /** A configuration that cannot work is named in `status`, `explain`, the console and an event; one that works is not. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  describe,
+  expect,
+  onTestFinished,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
@@ -19,12 +29,19 @@ const label = "node.kubernetes.io/exclude-from-external-load-balancers";
 describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
   let lan: ClusterLan;
+  let atStart: string;
   beforeAll(async () => {
     cluster = await TestCluster.start();
     lan = new ClusterLan(cluster);
     for (const name of ["layer2", "bgp"])
       await cluster.kubectl("apply", "-f", `${root}/docs/examples/${name}.yaml`);
+    await eventually("a client gets through", async () =>
+      isReached(await externalIp(cluster, "metallb-demo")),
+    );
+    await calm();
+    atStart = [await api("/configuration/findings"), await warnings()].join();
   });
+  afterEach(() => startEnded(cluster));
   afterAll(() => cluster?.stop());
 
   async function metallb(...args: string[]): Promise<string> {
@@ -56,7 +73,9 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
         spec: { type: "LoadBalancer", selector: { app: "metallb-demo" }, ports: [{ port: 80 }] },
       },
     ];
-    await cluster.apply(items.map((item) => JSON.stringify(item)).join("\n"));
+    const manifest = items.map((item) => JSON.stringify(item)).join("\n");
+    onTestFinished(() => cluster.tryKubectl(["delete", "-f", "-"], manifest));
+    await cluster.apply(manifest);
   }
 
   async function expectEverywhere(service: string, eventOn: string, words: string): Promise<void> {
@@ -71,12 +90,8 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
       expect(await api(path)).toContain(words);
   }
 
-  test("the examples have none", async () => {
-    await eventually("a client gets through", async () =>
-      isReached(await externalIp(cluster, "metallb-demo")),
-    );
-    await calm();
-    expect([await api("/configuration/findings"), await warnings()].join()).not.toContain("lint.");
+  test("the examples have none", () => {
+    expect(atStart).not.toContain("lint.");
   });
 
   test("a pool outside the nodes' subnets, until a route makes it work and the annotation says so", async () => {
@@ -100,6 +115,16 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
   });
 
   test("a VLAN of one node: the finding does not change while all Pods restart, and its advice works", async () => {
+    onTestFinished(async () => {
+      await lan.run("node1", "ip", "link", "delete", "iot");
+      await cluster.kubectl(
+        "annotate",
+        ...own,
+        "l2advertisements",
+        "--all",
+        "metallb.io/require-connected-route-",
+      );
+    });
     const [node, client] = [lan.station("node1").namespace, lan.station("client").namespace];
     await must([
       "ip",
@@ -155,6 +180,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
   });
 
   test("the exclude label on every node, until it is removed", async () => {
+    onTestFinished(() => cluster.kubectl("label", "nodes", "--all", `${label}-`));
     await cluster.kubectl("label", "nodes", "--all", `${label}=`);
     await expectEverywhere("metallb-demo", "metallb-demo", "start the speakers with --ignore-exclude-lb");
     await cluster.kubectl("label", "nodes", "--all", `${label}-`);
@@ -171,6 +197,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
       writeFileSync(file, text);
       await cluster.exec("router", ["birdc", "-s", socket, "configure"]);
     };
+    onTestFinished(() => load(usual));
     await load(usual.replaceAll("import all", "import none"));
     // New sessions are checked at once, and others every 30 s.
     await cluster.kubectl("delete", "pods", ...own, "-l", "component=speaker");

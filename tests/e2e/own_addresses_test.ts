@@ -36,7 +36,8 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
   const drain = (node: string, isDrained: boolean) =>
     cluster.kubectl("annotate", "--overwrite", "node", node, `metallb.io/drain=${isDrained}`);
 
-  test("a spare card without an address is not used", async () => {
+  /** A spare card without an address is not used. */
+  async function addSpareCard(): Promise<void> {
     const node = await announcerOf(address);
     const { namespace } = lan.station(node);
     await lan.run(node, "sysctl", "-w", "net.ipv4.conf.all.rp_filter=2");
@@ -56,9 +57,10 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
     await lan.run(node, "ip", "addr", "del", "172.31.9.2/24", "dev", "eth1");
     await eventually("one card answers", async () => (await answerers(address)).join() === node);
     await lan.bridge("link", "del", "spare");
-  });
+  }
 
-  test("each node that is elected holds back an address that another host has", async () => {
+  /** Each node that is elected holds back an address that another host has. */
+  async function contestAddress(): Promise<void> {
     const contested = "192.168.1.245";
     await lan.run("router", "ip", "addr", "add", `${contested}/24`, "dev", "eth0");
     const metadata = { name: "contested", annotations: { "metallb.io/loadBalancerIPs": contested } };
@@ -81,9 +83,10 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
     expect(await announcerOf(contested)).toBe(third);
     await cluster.control({ verb: "start", part: "speaker", node: second });
     await drain(first, false);
-  });
+  }
 
-  test("without the controller and after a restart, a kept address is announced and no other program's", async () => {
+  /** Without the controller and after a restart, a kept address is announced and no other program's. */
+  async function writeForeignStatus(): Promise<void> {
     const pool = ["-n", "metallb-system", "ipaddresspool", "first-pool"];
     await cluster.kubectl("annotate", ...pool, "metallb.io/on-removal=keep");
     await eventually("the Service is marked", async () =>
@@ -124,5 +127,11 @@ describe.skipIf(lacking !== undefined)(`own addresses${lacking ? ` (needs ${lack
     expect([await answerers(ofNode), await answerers(unused)]).toEqual([["node1"], []]);
     const states = await Promise.all(nodes.map(stateOf));
     expect(JSON.stringify(states)).not.toContain(unused);
-  });
+  }
+
+  test("a speaker leaves a spare card, another host's address and another program's address alone", async () => {
+    await addSpareCard();
+    await contestAddress();
+    await writeForeignStatus();
+  }, 300_000);
 });

@@ -1,6 +1,6 @@
 // @lane quiet
 /** Compares the addresses in the speakers' `GET /api/v1/state` with the nodes that answer on the network. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { withoutStandIns } from "./support/cluster.ts";
@@ -15,10 +15,15 @@ describe.skipIf(lacking !== undefined)(
   () => {
     let env: FailoverEnvironment;
     let token: string;
+    let startedAt: number;
     beforeAll(async () => {
       env = await FailoverEnvironment.start(3, withoutStandIns);
       token = await env.cluster.kubectl("config", "view", "--raw", "-o", "jsonpath={.users[0].user.token}");
     }, 90_000);
+    beforeEach(async () => {
+      await env.untilSettled();
+      startedAt = Date.now();
+    }, 60_000);
     afterEach(() => env?.cleanUp(), 30_000);
     afterAll(() => env?.stop());
 
@@ -31,7 +36,9 @@ describe.skipIf(lacking !== undefined)(
     const recordOf = async (node: string, address: string): Promise<AddressRecord | undefined> =>
       (await stateOf(node)).addresses?.find((record) => record.address === address);
     const historyOf = async (node: string, address: string): Promise<HistoryEntry[]> =>
-      ((await stateOf(node)).history ?? []).filter(({ addresses }) => addresses.includes(address));
+      ((await stateOf(node)).history ?? []).filter(
+        ({ addresses, at }) => at >= startedAt && addresses.includes(address),
+      );
     const statuses = (...more: string[]) =>
       env.cluster.kubectl("get", "servicel2statuses", "-A", "-o", "name", ...more);
 
@@ -48,6 +55,7 @@ describe.skipIf(lacking !== undefined)(
           ...["patch", "l2advertisement", "-n", "metallb-system", "example", "--type=merge"],
           `--patch=${JSON.stringify({ spec: { interfaces } })}`,
         );
+      onTestFinished(() => advertise([]));
       await advertise(["ens18"]);
       const blocked = await eventually("the record has the reason", async () => {
         const records = await Promise.all(nodes.map((node) => recordOf(node, address)));
@@ -99,11 +107,12 @@ describe.skipIf(lacking !== undefined)(
       const served = await Promise.all(names.map((name) => env.serve(name)));
       const { announcer } = served[0] as (typeof served)[number];
       const lost = served.filter((each) => each.announcer === announcer).map(({ address }) => address);
+      const since = Date.now();
       await env.cluster.sandbox("kill", "speaker", announcer);
       for (const address of lost) await env.announcer(address, (node) => node !== announcer);
       const others = await Promise.all(nodes.filter((node) => node !== announcer).map(stateOf));
       const entries = others.flatMap(({ history = [] }) =>
-        history.filter(({ kind, from }) => kind === "moved" && from === announcer),
+        history.filter(({ kind, from, at }) => at >= since && kind === "moved" && from === announcer),
       );
       expect(entries.flatMap(({ addresses }) => [...addresses]).sort()).toEqual(lost.sort());
       expect(entries.length).toBeLessThanOrEqual(2);
@@ -111,13 +120,16 @@ describe.skipIf(lacking !== undefined)(
         expect(why.code).toBe("move.node-lost");
         expect(tookMs).toBeGreaterThan(0);
       }
-      const moves = others.flatMap((state) => state.moves.filter(({ from }) => from === announcer));
+      const moves = others.flatMap((state) =>
+        state.moves.filter(({ from, at }) => at >= since && from === announcer),
+      );
       expect(moves.map(({ address }) => address).sort()).toEqual(lost.sort());
       const announcing = others.flatMap(({ announcements }) => announcements.map(({ address }) => address));
       for (const address of lost) expect(announcing).toContain(address);
     }, 90_000);
 
     test("over BGP an address is announced once a router was sent its route; until then the record has the reason", async () => {
+      onTestFinished(() => env.delete("bgp-demo"));
       await env.cluster.apply(bgp.replace("peerASN: 64501", "peerASN: 64999"));
       await env.cluster.apply(bgpService.replace("app: metallb-demo", "app: demo"));
       const records = async () =>

@@ -2,7 +2,7 @@
  * The manifests grant exactly the rights that controller and speakers use: a missing right and an unused one
  * both fail here. The speaker runs with the manifest's capabilities only.
  */
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -51,11 +51,11 @@ function allowed(component: string): Set<string> {
 describe.skipIf(lacking !== undefined)(title, () => {
   let cluster: TestCluster;
   let log: string;
-  beforeAll(async () => {
+  beforeEach(async () => {
     log = join(import.meta.dir, `.audit-${process.pid}.log`);
     cluster = await TestCluster.start({ flags: ["--audit-log", log] });
   }, 90_000);
-  afterAll(async () => {
+  afterEach(async () => {
     await cluster?.stop();
     await Bun.file(log).delete();
   });
@@ -209,7 +209,10 @@ describe.skipIf(lacking !== undefined)(title, () => {
       const dial = `exec 3<>/dev/tcp/${address}/179`;
       return (await cluster.exec("router", ["timeout", "2", "bash", "-c", dial])).code === 0;
     });
-    const address = await eventually("the Service has an address", () => externalIp(cluster, "metallb-demo"));
+    const address = await eventually(
+      "the Service has an address",
+      async () => (await externalIp(cluster, "metallb-demo")) || undefined,
+    );
     await eventually(
       "the node announces it",
       async () => (await announced(cluster, address)).includes(node),

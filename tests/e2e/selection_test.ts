@@ -1,6 +1,6 @@
 // @lane quiet
 /** MetalLB's own end-to-end scenarios for layer 2, where no other test covers them. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 
@@ -54,11 +54,15 @@ describe.skipIf(lacking !== undefined)(
         const patch = JSON.stringify({ status: { conditions } });
         return env.cluster.kubectl("patch", "node", announcer, "--subresource=status", "-p", patch);
       };
+      const exclude = "node.kubernetes.io/exclude-from-external-load-balancers";
+      onTestFinished(async () => {
+        await unavailable("False");
+        await label(announcer, `${exclude}-`);
+      });
       await unavailable("True");
       const deputy = await env.announcer(address, (node) => node !== announcer);
       await unavailable("False");
       await env.announcer(address, (node) => node === announcer);
-      const exclude = "node.kubernetes.io/exclude-from-external-load-balancers";
       await label(announcer, `${exclude}=`);
       await env.announcer(address, (node) => node === deputy);
       await label(announcer, `${exclude}-`);

@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
+import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { type Finished, run } from "./support/run.ts";
@@ -127,6 +128,12 @@ describe.skipIf(lacking !== undefined)(
     });
 
     test("logs -f runs until the process ends, and --previous shows the run before", async () => {
+      onTestFinished(async () => {
+        await startEnded(cluster);
+        await eventually("the speakers are ready", async () =>
+          /^speaker +3 +3 +3/m.test(await outputOf("kubectl get daemonset -n metallb-system")),
+        );
+      });
       const node = "node3";
       const pod = (
         await cluster.kubectl(

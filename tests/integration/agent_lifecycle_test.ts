@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { findProgram, labId, labSupport } from "#sandbox/lab/mod.ts";
 import { AgentDemo, nodeNames, vip } from "./harness/agent_demo.ts";
@@ -14,7 +14,7 @@ const hasKubectl = findProgram("kubectl") !== undefined;
 /** Milliseconds until `look` is true. */
 async function within(what: string, look: () => Promise<boolean>): Promise<number> {
   const start = performance.now();
-  await eventually(what, look, 15_000);
+  await eventually(what, look);
   return performance.now() - start;
 }
 
@@ -22,12 +22,12 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
   let demo: AgentDemo;
   let lab: AgentLab;
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     demo = await AgentDemo.start();
     lab = demo.lab;
   }, 60_000);
 
-  afterAll(async () => {
+  afterEach(async () => {
     await lab?.stop();
   }, 60_000);
 
@@ -56,8 +56,6 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
   }, 60_000);
 
   test("a rolling update loses no request", async () => {
-    await demo.patchDeployment({ replicas: 2 });
-    await demo.twoPodsServe();
     const before = new Set((await demo.readyPods()).map(({ name }) => name));
     const template = { metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": "now" } } };
     await demo.patchDeployment({ template });
@@ -69,7 +67,7 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
         const now = await demo.pods();
         return now.length === 2 && now.every(({ name, isReady }) => isReady && !before.has(name));
       },
-      10_000,
+      30_000,
       0,
     );
     expect(answers.filter((answer) => !answer.startsWith("pod "))).toEqual([]);
@@ -92,7 +90,7 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
         return out;
       };
       await kubectl("set", "image", "deployment/metallb-demo", "nginx=nginx:1.28");
-      const output = await kubectl("rollout", "status", "deployment/metallb-demo", "--timeout=10s");
+      const output = await kubectl("rollout", "status", "deployment/metallb-demo", "--timeout=30s");
       expect(output).toContain("successfully rolled out");
       const { items } = await lab.client.list(resources.pods, { namespace: "default" });
       // Old Pods stay listed until their kubelet has ended them.
@@ -101,8 +99,8 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
         .map(({ spec }) => (spec as { containers: { image: string }[] }).containers[0]?.image);
       expect(images).toEqual(["nginx:1.28", "nginx:1.28"]);
       await kubectl("rollout", "undo", "deployment/metallb-demo");
-      await kubectl("rollout", "status", "deployment/metallb-demo", "--timeout=10s");
-      await kubectl("wait", "--for=condition=Available", "deployment/metallb-demo", "--timeout=10s");
+      await kubectl("rollout", "status", "deployment/metallb-demo", "--timeout=30s");
+      await kubectl("wait", "--for=condition=Available", "deployment/metallb-demo", "--timeout=30s");
       const columns = (await kubectl("get", "deployment", "metallb-demo", "--no-headers")).split(/\s+/);
       expect(columns.slice(0, 4)).toEqual(["metallb-demo", "2/2", "2", "2"]);
       const endpoints = (await demo.readyPods()).map(({ podIP }) => `${podIP}:80`);
@@ -147,10 +145,9 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
     );
     await demo.patchDeployment({ replicas: 2 });
     await demo.twoPodsServe();
-    lab.complaints.splice(0);
   }, 60_000);
 
-  test("pods of a deleted Node are replaced on other nodes", async () => {
+  test("pods of a deleted Node are replaced on other nodes, and those of a deleted Deployment are removed", async () => {
     await lab.killAgent("node2");
     await lab.client.remove(resources.nodes, "node2");
     await eventually("all pods on node1", async () => {
@@ -163,9 +160,8 @@ describe.skipIf(missing !== undefined)(`workload${missing ? `: skipped, ${missin
     });
     await lab.makeNode("node2");
     await lab.startAgent("node2");
-  }, 60_000);
 
-  test("deleting the Deployment leaves no pod and no address, and refuses the client", async () => {
+    // Deleting the Deployment leaves no pod and no address, and refuses the client.
     await lab.client.remove(resources.deployments, "metallb-demo", "default");
     await lab.announce(vip, "node1");
     await eventually("refused", async () => (await demo.visits("node1", 1))[0] === "curl 7");

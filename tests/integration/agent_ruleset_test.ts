@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import {
   ElementTable,
   type ProxyService,
@@ -93,6 +93,7 @@ describe.skipIf(missing !== undefined)(`node rules${missing ? `: skipped, ${miss
     }
     run("ip", "netns", "add", namespace);
   });
+  afterEach(() => nft("flush ruleset\n"));
   afterAll(() => {
     Bun.spawnSync(["ip", "netns", "del", namespace]);
   });

@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { labId, labSupport, stationNamed } from "#sandbox/lab/mod.ts";
 import { AgentDemo, nodeNames, vip } from "./harness/agent_demo.ts";
@@ -22,6 +22,14 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
   afterAll(async () => {
     await lab?.stop();
   }, 60_000);
+
+  async function restore(): Promise<void> {
+    await demo.patchService({
+      spec: { externalTrafficPolicy: "Cluster", loadBalancerSourceRanges: null, sessionAffinity: "None" },
+    });
+    await demo.patchDeployment({ replicas: 2 });
+    await demo.twoPodsServe();
+  }
 
   test("pods are spread over the nodes and have names like those of Kubernetes", async () => {
     const ready = await demo.readyPods();
@@ -68,6 +76,7 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
   }, 60_000);
 
   test("Local: only the receiving node's pod answers, and it sees the client's address", async () => {
+    onTestFinished(restore);
     await demo.policy("Local");
     for (const { name, node } of await demo.readyPods()) {
       const expected = `pod ${name} on ${node}, received by ${node}`;
@@ -82,11 +91,10 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
         request: "GET /x",
       });
     }
-    await demo.policy("Cluster");
-    await demo.twoPodsServe();
   }, 60_000);
 
   test("Local on a node without a pod: nothing answers there, the other node does", async () => {
+    onTestFinished(restore);
     await demo.policy("Local");
     await demo.patchDeployment({ replicas: 1 });
     const [only] = await eventually("one pod", async () => {
@@ -114,9 +122,6 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
     expect(await lab.visit(other, `http://${vip}/`)).toBe(
       `pod ${only?.name} on ${only?.node}, received by ${other}`,
     );
-    await demo.policy("Cluster");
-    await demo.patchDeployment({ replicas: 2 });
-    await demo.twoPodsServe();
   }, 60_000);
 
   test("UDP is forwarded like TCP", async () => {
@@ -150,6 +155,7 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
   });
 
   test("loadBalancerSourceRanges and sessionAffinity are respected", async () => {
+    onTestFinished(restore);
     await lab.announce(vip, "node1");
     await demo.patchService({ spec: { loadBalancerSourceRanges: ["10.0.0.0/8"] } });
     await eventually("the client is not admitted", async () => (await demo.visit()) === "curl 28");
@@ -160,7 +166,5 @@ describe.skipIf(missing !== undefined)(`traffic${missing ? `: skipped, ${missing
       "one pod for one client",
       async () => new Set(await demo.visits("node1", 12)).size === 1,
     );
-    await demo.patchService({ spec: { sessionAffinity: "None" } });
-    await demo.twoPodsServe();
   }, 60_000);
 });

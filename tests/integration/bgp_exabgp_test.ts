@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer } from "./harness/bgp_speaker.ts";
 import { eventually } from "./harness/eventually.ts";
@@ -11,7 +11,7 @@ const group = reason ? `BGP against ExaBGP: skipped, ${reason}` : "BGP against E
 setDefaultTimeout(60_000);
 
 let lab: BgpLab<ExaBgp>;
-beforeAll(() => {
+beforeEach(() => {
   if (reason) return;
   lab = new BgpLab<ExaBgp>("exabgp");
   // External sessions between .8 and .3, internal ones between .9 and .4.
@@ -22,8 +22,10 @@ beforeAll(() => {
     for (const address of [`10.99.0.${last}/24`, `fd99::${last}/64`])
       lab.ip(side, "addr", "add", address, "dev", "eth0", "nodad");
 });
-afterEach(() => lab?.end());
-afterAll(() => lab?.remove());
+afterEach(async () => {
+  await lab?.end();
+  lab?.remove();
+});
 
 const ours = 4_200_000_100;
 const theirs = 4_200_000_006;

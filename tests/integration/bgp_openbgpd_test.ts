@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer } from "./harness/bgp_speaker.ts";
 import { eventually } from "./harness/eventually.ts";
@@ -11,15 +11,17 @@ const group = reason ? `BGP against OpenBGPD: skipped, ${reason}` : "BGP against
 setDefaultTimeout(60_000);
 
 let lab: BgpLab<OpenBgpd>;
-beforeAll(() => {
+beforeEach(() => {
   if (reason) return;
   lab = new BgpLab<OpenBgpd>("openbgpd");
   // OpenBGPD identifies neighbours by address: external sessions from .8, internal ones from .9.
   for (const address of ["10.99.0.9/24", "fd99::9/64"])
     lab.ip("speaker", "addr", "add", address, "dev", "eth0", "nodad");
 });
-afterEach(() => lab?.end());
-afterAll(() => lab?.remove());
+afterEach(async () => {
+  await lab?.end();
+  lab?.remove();
+});
 
 const ours = 4_200_000_100;
 const theirs = 4_200_000_005;

@@ -42,9 +42,9 @@ async function eventsOf(name: string): Promise<string[]> {
   return ((await response.json()) as ServiceDetail).events.map(({ reason }) => reason).sort();
 }
 
-async function serveForty(): Promise<void> {
+async function serveMore(total: number): Promise<void> {
   await cluster.pool("more", "10.1.0.0/23");
-  for (const name of names.slice(0, 40)) await cluster.serve(name);
+  for (const name of names.slice(0, total)) await cluster.serve(name);
   await cluster.pass(30);
   requests = [];
 }
@@ -106,7 +106,7 @@ test("when many Services wait, statuses are written before events, and no event 
 });
 
 test("the controller keeps only the events of 32 Services that were looked at, for five minutes", async () => {
-  await serveForty();
+  await serveMore(40);
   const { openWatches } = cluster.api;
   expect(await eventsOf("first")).toEqual(["IPAllocated", "nodeAssigned"]);
   await cluster.client.create(resources.events, {
@@ -125,7 +125,7 @@ test("the controller keeps only the events of 32 Services that were looked at, f
 });
 
 test("at rest only the Lease and watches are renewed: at most 40 requests in five minutes with three nodes", async () => {
-  await serveForty();
+  await serveMore(names.length);
   await cluster.pass(3_600);
   expect(besideLease().filter((request) => !request.includes("WATCH"))).toEqual([]);
   expect(count("speaker WATCH")).toBeGreaterThan(0);

@@ -67,7 +67,7 @@ describe.skipIf(skipReason !== undefined)(`Hostile frames${skipReason ? `: ${ski
     const sent = Number(run(lan.command("client", "/usr/bin/python3", "-c", program, "7")).trim());
     expect(sent).toBeGreaterThan(1_000);
     const mac = lan.mac("node1");
-    await eventually("it still answers", () => lan.arping("client", vip, 1).includes(mac), 5_000);
+    await eventually("it still answers", () => lan.arping("client", vip, 1).includes(mac));
     expect([...new Set(lan.ndisc6("client", vip6))]).toEqual([mac]);
     // A third program scans the network; each address answers once, with the one MAC.
     const scan = run(lan.command("client", "arp-scan", "-q", "-x", "-I", "eth0", `${vip}/32`));

@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { run } from "#sandbox/lab/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { L2NdpLab, limitMs, otherVip, vip } from "./harness/l2_ndp_lab.ts";
@@ -19,11 +19,13 @@ setDefaultTimeout(60_000);
 
 describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipReason}` : ""}`, () => {
   let lab: L2NdpLab;
-  beforeAll(() => {
+  beforeEach(() => {
     lab = new L2NdpLab();
   });
-  afterEach(() => lab.clear());
-  afterAll(() => lab?.remove());
+  afterEach(async () => {
+    await lab?.clear();
+    lab?.remove();
+  });
 
   test("a group is joined with its first address and left with its last", async () => {
     const node = await lab.start("node1");
@@ -50,9 +52,7 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
     lab.lan.plug("node1");
     const mac = lab.lan.mac("node1");
     expect(mac).not.toBe(before);
-    const pluggedAt = performance.now();
     await lab.answersWith(mac);
-    console.log(`an interface made anew: answered after ${Math.round(performance.now() - pluggedAt)} ms`);
     expect(lab.lan.groups("node1")).toContain(vipGroup);
     await node.until("announced", ({ interfaces }) => interfaces.length === 1 && interfaces[0]?.mac === mac);
     lab.lan.ip("node1", "link", "add", "eth7", "type", "veth", "peer", "name", "eth8");
@@ -107,7 +107,7 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
       const after = node.reports.length;
       lab.lan.ip("node1", "addr", "add", `${address}/64`, "dev", "eth0");
       expect(lab.lan.ndisc6("client", vip)).toEqual([]);
-      await lab.answersWith(lab.lan.mac("node1"), 4_000);
+      await lab.answersWith(lab.lan.mac("node1"));
       await node.until("announced", () => true, { after });
     } finally {
       lab.lan.detectDuplicates("node1", false);
@@ -130,10 +130,8 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
     try {
       await lab.owning("node1", vip);
       const members = () => run(["bridge", "-n", lab.lan.namespace("lan"), "mdb", "show"]);
-      await eventually(
-        "the switch knows the member",
-        () => /port node1 grp ff02::1:ff00:240/.test(members()),
-        3_000,
+      await eventually("the switch knows the member", () =>
+        /port node1 grp ff02::1:ff00:240/.test(members()),
       );
       expect(members()).not.toMatch(/port node2 grp ff02::1:ff00:240/);
       expect(lab.lan.ndisc6("client", vip)).toEqual([lab.lan.mac("node1")]);

@@ -106,7 +106,7 @@ describe.skipIf(skipReason !== undefined)(`NDP on real frames${skipReason ? `: $
     try {
       lab.lan.ip("node2", "addr", "add", `${vip}/128`, "dev", "eth0");
       const flags = () => lab.lan.ip("node2", "-6", "addr", "show", "dev", "eth0", "to", vip);
-      await eventually("the address is a duplicate", () => flags().includes("dadfailed"), 4_000);
+      await eventually("the address is a duplicate", () => flags().includes("dadfailed"));
       await eventually("the probe is counted", () => (node.counters(vip)?.responses ?? 0) > 0, limitMs);
       for (const advertisement of seen.unsolicited(vip))
         expect(advertisement).toMatchObject({

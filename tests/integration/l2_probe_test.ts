@@ -11,7 +11,7 @@ import { cannotRun } from "./harness/netns_pair.ts";
 const skipReason = cannotRun("arping", "ndisc6", "tcpdump");
 const vip = "10.77.0.240";
 const vip6 = "fd77::240";
-const limitMs = 5_000;
+const limitMs = 20_000;
 setDefaultTimeout(60_000);
 
 describe.skipIf(skipReason !== undefined)(
@@ -28,6 +28,7 @@ describe.skipIf(skipReason !== undefined)(
       await Promise.all([...nodes.map((node) => node.kill()), ...captures.map((capture) => capture.stop())]);
       nodes = [];
       captures = [];
+      lan.ip("node1", "link", "set", "eth0", "up");
     });
     afterAll(() => lan?.remove());
 

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 import { ApiOnLoopback, hasKubectl } from "./sandbox_api_support.ts";
@@ -18,6 +18,7 @@ describe.skipIf(!hasKubectl)("kubectl on the sandbox API", () => {
   let cluster: ApiOnLoopback;
   beforeAll(async () => {
     cluster = await ApiOnLoopback.start();
+    await cluster.run("create -f -", "apiVersion: v1\nkind: Node\nmetadata: {name: node1}");
   });
   afterAll(() => cluster?.stop());
 
@@ -68,6 +69,7 @@ spec:
 
   test("apply of a Deployment merges containers by name and removes missing ones", async () => {
     await cluster.run("apply -f -", deployment(1));
+    onTestFinished(() => cluster.run("delete deploy web"));
     await cluster.run("set image deploy/web web=nginx:1.28");
     const fewer = deployment(1).replace(/ +- \{name: side.*\n/, "");
     await cluster.run("apply -f -", fewer.replace("nginx:1.27", "nginx:1.29"));
@@ -75,7 +77,6 @@ spec:
       "get deploy web -o jsonpath='{.spec.template.spec.containers[*].image}'",
     );
     expect(images).toBe("nginx:1.29");
-    await cluster.run("delete deploy web");
   });
 
   test("apply accepts the List that get -o yaml wrote, and names unknown kinds", async () => {
@@ -185,7 +186,7 @@ spec:
       (await cluster.run(`get ${what}`)).split("\n")[0]?.replace(/ {2,}/g, "|");
     expect(await header("svc columns")).toBe("NAME|TYPE|CLUSTER-IP|EXTERNAL-IP|PORT(S)|AGE");
     expect(await header("svc columns -o wide")).toBe("NAME|TYPE|CLUSTER-IP|EXTERNAL-IP|PORT(S)|AGE|SELECTOR");
-    await cluster.run("create -f -", "apiVersion: v1\nkind: Node\nmetadata: {name: node1}");
+
     expect(await header("nodes -o wide")).toBe(
       "NAME|STATUS|ROLES|AGE|VERSION|INTERNAL-IP|EXTERNAL-IP|OS-IMAGE|KERNEL-VERSION|CONTAINER-RUNTIME",
     );
@@ -283,6 +284,7 @@ ports: [{name: http, port: 80}]
 
   test("scale, and rollout status of a Deployment whose status is written", async () => {
     await cluster.run("create -f -", deployment(1));
+    onTestFinished(() => cluster.run("delete deploy web"));
     expect(await cluster.run("scale deploy web --replicas=2")).toBe("deployment.apps/web scaled\n");
     const rollout = cluster.run("rollout status deploy/web --timeout=20s");
     const counts = { replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2 };

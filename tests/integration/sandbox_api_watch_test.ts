@@ -80,6 +80,7 @@ describe("watches of the sandbox API over HTTPS", () => {
   });
 
   test("sendInitialEvents marks the end of the initial objects (KEP-3157)", async () => {
+    for (const name of ["initial-1", "initial-2"]) await create(name);
     const types: string[] = [];
     const query = "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
     for await (const { type, object } of eventsOf(query, AbortSignal.timeout(20_000))) {

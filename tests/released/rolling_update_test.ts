@@ -34,38 +34,36 @@ describe.skipIf(lacking !== undefined)(`two versions${lacking ? ` (needs ${lacki
     if (tree) rmSync(tree, { recursive: true });
   });
 
-  describe.each<[string, Version]>([
-    ["update", "today"],
-    ["rollback", "released"],
-  ])("%s", (_, version) => {
-    test("speakers stay one ring, elect the same nodes and answer every ARP request", async () => {
-      const before = await untilSettled();
-      expect(new Set(before.values())).toEqual(new Set(nodes));
-      await using prober = proberIn(mixed.cluster);
-      const { sent, lost } = await prober.during([...addresses.values()], async () => {
-        for (const node of nodes) {
-          await mixed.replaceSpeaker(node, version);
-          await untilSettled(before);
-        }
-      });
-      expect(sent).toBeGreaterThan(0);
-      expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
+  /** Speakers stay one ring, elect the same nodes and answer every ARP request. */
+  async function replaceSpeakers(version: Version): Promise<void> {
+    const before = await untilSettled();
+    expect(new Set(before.values())).toEqual(new Set(nodes));
+    await using prober = proberIn(mixed.cluster);
+    const { sent, lost } = await prober.during([...addresses.values()], async () => {
+      for (const node of nodes) {
+        await mixed.replaceSpeaker(node, version);
+        await untilSettled(before);
+      }
     });
+    expect(sent).toBeGreaterThan(0);
+    expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
+  }
 
-    test("controllers pass the Lease on, change no address and give none twice", async () => {
-      await mixed.replace("controller", (await controllerPods()).standby, version);
-      await addService(`${version}-standby`);
-      const { leader } = await controllerPods();
-      await Promise.all([mixed.replace("controller", leader, version), addService(`${version}-leader`)]);
-      await controllerPods();
-      expect((await mixed.running("controller")).map((one) => one.version)).toEqual([version, version]);
-      await untilSettled();
-      for (const [name, address] of addresses) expect(await addressOf(mixed.client, name)).toBe(address);
-      expect(new Set(addresses.values()).size).toBe(addresses.size);
-    });
-  });
+  /** Controllers pass the Lease on, change no address and give none twice. */
+  async function replaceControllers(version: Version): Promise<void> {
+    await mixed.replace("controller", (await controllerPods()).standby, version);
+    await addService(`${version}-standby`);
+    const { leader } = await controllerPods();
+    await Promise.all([mixed.replace("controller", leader, version), addService(`${version}-leader`)]);
+    await controllerPods();
+    expect((await mixed.running("controller")).map((one) => one.version)).toEqual([version, version]);
+    await untilSettled();
+    for (const [name, address] of addresses) expect(await addressOf(mixed.client, name)).toBe(address);
+    expect(new Set(addresses.values()).size).toBe(addresses.size);
+  }
 
-  test("speakers of both versions find a crash by the ring, and take over", async () => {
+  /** Speakers of both versions find a crash by the ring, and take over. */
+  async function crashSpeaker(): Promise<void> {
     await mixed.replaceSpeaker("node1", "today");
     await untilSettled();
     await mixed.cluster.control({ verb: "kill", part: "speaker", node: "node3" });
@@ -78,9 +76,10 @@ describe.skipIf(lacking !== undefined)(`two versions${lacking ? ` (needs ${lacki
     }
     await using prober = proberIn(mixed.cluster);
     await prober.untilAnswered([...addresses.values()]);
-  });
+  }
 
-  test("today's sandbox continues with the data file of the release's sandbox", async () => {
+  /** Today's sandbox continues with the data file of the release's sandbox. */
+  async function replaceSandbox(): Promise<void> {
     const before = await usersObjects(mixed.cluster);
     expect(before.length).toBeGreaterThan(addresses.size);
     await mixed.cluster.stop();
@@ -92,7 +91,16 @@ describe.skipIf(lacking !== undefined)(`two versions${lacking ? ` (needs ${lacki
     } finally {
       await cluster.stop();
     }
-  });
+  }
+
+  test("a cluster keeps its addresses through an update, a rollback, a crash and a new sandbox", async () => {
+    for (const version of ["today", "released"] as const) {
+      await replaceSpeakers(version);
+      await replaceControllers(version);
+    }
+    await crashSpeaker();
+    await replaceSandbox();
+  }, 600_000);
 });
 
 async function addService(name: string): Promise<void> {

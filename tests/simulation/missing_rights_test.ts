@@ -124,7 +124,8 @@ describe("without the right", () => {
       const gone = nextName();
       await cluster.serve(gone);
       await cluster.pass(1);
-      const restore = await accounts.take(right);
+      await using missing = new AsyncDisposableStack();
+      missing.defer(await accounts.take(right));
       await provoke(right);
       const name = nextName();
       await cluster.serve(name);
@@ -135,7 +136,7 @@ describe("without the right", () => {
       if (!vital.has(called(right)))
         expect([called(right), await isServed(name)]).toEqual([called(right), true]);
 
-      await restore();
+      await missing.disposeAsync();
       // A right that is used only at times is available again when it is needed.
       if (!isAlwaysUsed(right)) await provoke(right);
       await cluster.serve(nextName());

@@ -82,7 +82,8 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
 
   const range = "192.0.2.0/28";
 
-  test("creates the objects on an empty cluster, without a webhook", async () => {
+  /** Creates the objects on an empty cluster, without a webhook. */
+  async function createObjects(): Promise<void> {
     const router = { myASN: 4200000000, peerASN: 64501, peerAddress: "198.51.100.1", password: "$$(A)" };
     await expectInstalled({
       layer2Addresses: range,
@@ -95,9 +96,10 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     expect(ownerOf(first)).toEqual({ by: "Helm", name: "edge" });
     expect((await get("bgppeer/router")).spec).toMatchObject(router);
     expect((await get("l2advertisement/first-pool")).spec).toEqual({ ipAddressPools: ["first-pool"] });
-  }, 180_000);
+  }
 
-  test("a wrong value changes nothing, and each reason is named", async () => {
+  /** A wrong value changes nothing, and each reason is named. */
+  async function refuseWrongValues(): Promise<void> {
     await plane.apply(pool("mine", "203.0.113.0/28"));
     const before = await specs();
     const { code, stderr } = await install({
@@ -113,18 +115,20 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     const taken = await install({ ipAddressPools: { mine: { addresses: ["10.0.0.0/24"] } } });
     expect(taken.stderr).toContain("IPAddressPool mine exists");
     expect(await specs()).toBe(before);
-  }, 180_000);
+  }
 
-  test("an upgrade changes a pool in place, and deletes what the values no longer have", async () => {
+  /** An upgrade changes a pool in place, and deletes what the values no longer have. */
+  async function changePool(): Promise<void> {
     const { uid } = (await get("ipaddresspool/first-pool")).metadata;
     await expectInstalled({ layer2Addresses: [range, "192.0.2.32/28"] });
     const { metadata, spec } = await get("ipaddresspool/first-pool");
     expect([metadata.uid, metadata.labels?.zone, spec.avoidBuggyIPs]).toEqual([uid, undefined, false]);
     expect(spec.addresses).toHaveLength(2);
     expect(await own("get", "bgppeers,bfdprofiles", "-o=name")).toBe("");
-  }, 180_000);
+  }
 
-  test("a range moves to another pool although the webhook refuses the first try; a new name is refused", async () => {
+  /** A range moves to another pool although the webhook refuses the first try; a new name is refused. */
+  async function moveRange(): Promise<void> {
     await startWithWebhook();
     const before = await specs();
     const renamed = await install({ ipAddressPools: { lan: { addresses: [range] } } });
@@ -137,14 +141,23 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
       ipAddressPools: { a: { addresses: ["192.0.2.32/28"] } },
     });
     expect((await get("ipaddresspool/a")).spec.addresses).toEqual(["192.0.2.32/28"]);
-  }, 180_000);
+  }
 
-  test("without the value there is no Job, and {} deletes the chart's objects but not a user's copy", async () => {
+  /** Without the value there is no Job, and {} deletes the chart's objects but not a user's copy. */
+  async function deleteObjects(): Promise<void> {
     expect(await render(undefined)).not.toContain("kind: Job");
     const copy = JSON.parse(pool("copy", "10.1.0.0/24"));
     copy.metadata.annotations = (await get("ipaddresspool/a")).metadata.annotations;
     await plane.apply(JSON.stringify(copy));
     await expectInstalled({});
     expect(await own("get", all, "-o=jsonpath={..metadata.name}")).toBe("copy mine");
-  }, 180_000);
+  }
+
+  test("creates, changes and deletes the objects, and changes nothing for a wrong value", async () => {
+    await createObjects();
+    await refuseWrongValues();
+    await changePool();
+    await moveRange();
+    await deleteObjects();
+  }, 600_000);
 });

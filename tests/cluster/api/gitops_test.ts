@@ -66,17 +66,13 @@ describe.skipIf(lacking !== undefined).each(sides)(
       await plane?.[Symbol.asyncDispose]();
     });
 
-    test("applying again causes no conflict and no change", async () => {
+    test("applying again causes no conflict, change or diff, and a change keeps the controller's fields", async () => {
       const before = await versions();
       await apply(await Bun.file(file).text());
       expect(await versions()).toBe(before);
-    });
 
-    test("kubectl diff shows nothing", async () => {
       expect(await plane.kubectl("diff", ...flags, "-f", file)).toBe("");
-    });
 
-    test("a change of the manifests keeps the controller's fields", async () => {
       const changed = parseAllDocuments(await Bun.file(file).text())
         .map((document) => {
           const object = document.toJS();
@@ -84,12 +80,12 @@ describe.skipIf(lacking !== undefined).each(sides)(
           return stringify(object);
         })
         .join("---\n");
-      const before = [await bundles(), await secrets()];
+      const fields = [await bundles(), await secrets()];
       await apply(changed);
       expect(await plane.kubectl("get", "deployments", "-n", "metallb-system", "--show-labels")).toContain(
         "round=2",
       );
-      expect([await bundles(), await secrets()]).toEqual(before);
+      expect([await bundles(), await secrets()]).toEqual(fields);
       const after = await versions();
       await apply(changed);
       expect(await versions()).toBe(after);

@@ -1,10 +1,10 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { AnswerLog } from "../support/answer_log.ts";
 import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { l2Advertisement } from "../support/manifests.ts";
-import { FailoverEnvironment, lacking } from "./environment.ts";
+import { FailoverEnvironment, lacking, wonBy } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(
   `a node that comes back${lacking ? ` (needs ${lacking})` : ""}`,
@@ -13,6 +13,7 @@ describe.skipIf(lacking !== undefined)(
     beforeAll(async () => {
       env = await FailoverEnvironment.start(3, withoutStandIns);
     }, 90_000);
+    beforeEach(() => env.untilSettled(), 60_000);
     afterEach(async () => {
       await env?.cleanUp();
       await env?.cluster.apply(l2Advertisement);
@@ -22,16 +23,17 @@ describe.skipIf(lacking !== undefined)(
     test("a node that was paused while another took over answers nothing, not even queued requests", async () => {
       const isKept = "metadata:\n  annotations:\n    metallb.io/failback: never\n";
       await env.cluster.apply(l2Advertisement.replace("metadata:\n", isKept));
-      const { address, announcer } = await env.serve("paused");
+      const { address, announcer } = await env.serve("paused", wonBy("node3"));
       const pid = await env.speakerPid(announcer);
-      const log = await AnswerLog.start(env.lan, address, 20_000);
+      const log = await AnswerLog.start(env.lan, address, 60_000);
       process.kill(pid, "SIGSTOP");
       try {
         await env.announcer(address, (node) => node !== announcer);
       } finally {
         process.kill(pid, "SIGCONT");
       }
-      await Bun.sleep(3_000);
+      await env.untilDecided(announcer);
+      await env.lan.answerers(address, 25);
       const answers = (await log.stop()).map(({ by }) => by);
       const takenAt = answers.findIndex((by) => by !== announcer);
       expect(answers.length - takenAt).toBeGreaterThan(20);
@@ -73,7 +75,7 @@ describe.skipIf(lacking !== undefined)(
           await eventually(`${node} has ${address} back`, async () => {
             return (await env.announced(address)).join() === node;
           });
-        await Bun.sleep(1_500);
+        await Promise.all([Bun.sleep(1_500), env.untilSettled()]);
         for (const { address } of own) {
           const claims = env.witness.since(since).filter((claim) => claim.address === address);
           const firstAt = claims.findIndex(({ by }) => by === node);

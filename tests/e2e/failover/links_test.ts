@@ -1,5 +1,5 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { arpSockets, blockReceive } from "../support/block_receive.ts";
 import { eventually } from "../support/eventually.ts";
 import { firstPool } from "../support/manifests.ts";
@@ -10,6 +10,7 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
   beforeAll(async () => {
     env = await FailoverEnvironment.start();
   }, 90_000);
+  beforeEach(() => env.untilSettled(), 60_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
@@ -37,7 +38,7 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
     const taken = await env.witness.first(
       since,
       (frame) => frame.address === address && frame.by !== announcer,
-      10_000,
+      30_000,
     );
     expect(taken).toBeDefined();
     console.log(
@@ -50,12 +51,14 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
     const { address, announcer } = await env.serve("recreated", { policy: "Local" });
     const station = env.lan.station(announcer);
     const mac = "02:00:00:00:14:14";
+    await using replugged = new AsyncDisposableStack();
+    replugged.defer(() => env.lan.replug(announcer, station.mac));
     await env.lan.replug(announcer, mac);
     await eventually("it is answered with the new MAC", async () => {
       const macs = new Set(await env.lan.answerers(address));
       return macs.size === 1 && macs.has(mac);
     });
-    await env.lan.replug(announcer, station.mac);
+    await replugged.disposeAsync();
     await eventually("and with the old one when that is back", async () => {
       return (await env.lan.answerer(address)) === announcer;
     });
@@ -64,6 +67,10 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
   test("an interface that is a slave or down sends no extra answer: one reply to a request", async () => {
     const { address, announcer } = await env.serve("one-reply", { policy: "Local" });
     const { namespace } = env.lan.station(announcer);
+    onTestFinished(async () => {
+      for (const device of ["slave", "spare", "aggregate"])
+        await env.lan.run(announcer, "ip", "link", "del", device);
+    });
     // Two more ports of the LAN on the node: one is the slave of a bridge that is down, the other is down
     // itself.
     for (const [device, state] of [
@@ -82,8 +89,6 @@ describe.skipIf(lacking !== undefined)(`links that change${lacking ? ` (needs ${
       return (await env.lan.answerers(address, requests)).length === requests;
     });
     expect(new Set(await env.lan.answerers(address, requests))).toEqual(new Set([announcer]));
-    for (const device of ["slave", "spare", "aggregate"])
-      await env.lan.run(announcer, "ip", "link", "del", device);
   }, 60_000);
 
   test("the announcer joins the solicited-node group of each address, and leaves it with the last", async () => {

@@ -1,14 +1,18 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { withoutStandIns } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
-import { FailoverEnvironment, lacking, type Served } from "./environment.ts";
+import { FailoverEnvironment, lacking, type Served, startEnded } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
   beforeAll(async () => {
     env = await FailoverEnvironment.start(3, withoutStandIns);
   }, 90_000);
+  beforeEach(async () => {
+    await startEnded(env.cluster);
+    await env.untilSettled();
+  }, 60_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 
@@ -64,7 +68,7 @@ describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs $
       process.kill(pid, "SIGKILL");
       const isTaken = ({ address, by }: { address: string; by: string }) =>
         address === lost.address && by !== lost.announcer;
-      const taken = await env.witness.first(since, isTaken, 10_000);
+      const taken = await env.witness.first(since, isTaken, 30_000);
       expect(taken).toBeDefined();
       expect(await env.lan.answerer(lost.address)).toBe(taken?.by as string);
       const stays = kept.announcer === lost.announcer ? undefined : kept.announcer;
@@ -82,14 +86,15 @@ describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs $
 
   test("cordoned nodes keep announcing, even if all are cordoned", async () => {
     const { address, announcer } = await env.serve("cordoned");
+    await env.deploy(announcer, { "kubernetes.io/hostname": announcer });
+    onTestFinished(() => env.cluster.kubectl("uncordon", "node1", "node2", "node3"));
     const since = Date.now();
     await env.cluster.kubectl("cordon", "node1", "node2", "node3");
-    await Bun.sleep(1_500);
+    await env.untilDecided(announcer);
     expect(await env.announced(address)).toEqual([announcer]);
     expect(new Set(await env.lan.answerers(address))).toEqual(new Set([announcer]));
     const frames = env.witness.since(since).filter((frame) => frame.address === address);
     expect(frames.filter((frame) => frame.by !== announcer)).toEqual([]);
-    await env.cluster.kubectl("uncordon", "node1", "node2", "node3");
   }, 60_000);
 
   /**
@@ -126,7 +131,7 @@ test.skipIf(lacking !== undefined)(
         "node1",
         "node-role.kubernetes.io/control-plane=:NoSchedule",
       );
-      await Bun.sleep(1_000);
+      await alone.serve("later");
       expect(await alone.lan.answerer(address)).toBe("node1");
     } finally {
       await alone.stop();

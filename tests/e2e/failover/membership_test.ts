@@ -1,6 +1,7 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import { isAlive } from "../../integration/harness/temporary.ts";
 import { AnswerLog } from "../support/answer_log.ts";
 import { eventually } from "../support/eventually.ts";
 import { must, run } from "../support/run.ts";
@@ -25,6 +26,7 @@ describe.skipIf(lacking !== undefined)(
     beforeAll(async () => {
       env = await FailoverEnvironment.start();
     }, 90_000);
+    beforeEach(() => env.untilSettled(), 120_000);
     afterEach(async () => {
       if (!env) return;
       await nftOnAll(openRingPort);
@@ -104,18 +106,21 @@ describe.skipIf(lacking !== undefined)(
         "--field-selector=spec.nodeName=node3",
       ];
       const pod = (await env.cluster.kubectl("get", "pods", ...selector, "-o", "name")).trim();
-      const patch = JSON.stringify({ status: { podIP: "192.168.1.23", podIPs: [{ ip: "192.168.1.23" }] } });
-      await env.cluster.kubectl(
-        "patch",
-        "-n",
-        "metallb-system",
-        pod,
-        "--subresource=status",
-        "--type=merge",
-        "-p",
-        patch,
-      );
-      await eventually("the speaker has ended", async () => (await env.metrics("node3")) === "");
+      const setAddress = (ip: string) =>
+        env.cluster.kubectl(
+          "patch",
+          "-n=metallb-system",
+          pod,
+          "--subresource=status",
+          "--type=merge",
+          "-p",
+          JSON.stringify({ status: { podIP: ip, podIPs: [{ ip }] } }),
+        );
+      const pid = await env.speakerPid("node3");
+      await using moved = new AsyncDisposableStack();
+      moved.defer(() => setAddress(env.lan.station("node3").address));
+      await setAddress("192.168.1.23");
+      await eventually("the speaker has ended", () => !isAlive(pid));
       expect(await env.speakerLog("node3")).toContain("the node has another address");
     }, 60_000);
   },

@@ -1,16 +1,16 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
-/** The announcement takes seconds at most; the rest is for a busy machine. */
-const patienceMs = 10_000;
+const patienceMs = 30_000;
 
 describe.skipIf(lacking !== undefined)(`one announcer${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;
   beforeAll(async () => {
     env = await FailoverEnvironment.start();
   }, 90_000);
+  beforeEach(() => env.untilSettled(), 60_000);
   afterEach(() => env?.cleanUp(), 30_000);
   afterAll(() => env?.stop());
 

@@ -1,6 +1,6 @@
 // @lane quiet
 /** A Service with externalTrafficPolicy Local whose only Pod moves between nodes while a client keeps asking. */
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { externalIp } from "../support/observe.ts";
@@ -60,7 +60,7 @@ describe.skipIf(lacking !== undefined)(`a Pod that moves${lacking ? ` (needs ${l
     /** The nodes to which the router sends the address's traffic. */
     const isRoutedTo = (node: string) =>
       eventually(`the router sends traffic for ${address} to ${node} alone`, async () => {
-        const { stdout } = await env.cluster.exec("router", ["ip", "route", "show", address]);
+        const { stdout } = await env.lan.run("router", "ip", "route", "show", address);
         return stdout.match(/via \S+/g)?.join() === `via 192.168.1.1${node.at(-1)}`;
       });
     await isRoutedTo("node1");
@@ -79,6 +79,7 @@ describe.skipIf(lacking !== undefined)(`a Pod that moves${lacking ? ` (needs ${l
   test("a Pod that is deleted on a cordoned node loses no request", async () => {
     await deploy("evicted", {});
     const { address, announcer } = await env.serve("evicting", { app: "evicted", policy: "Local" });
+    onTestFinished(() => env.cluster.kubectl("uncordon", announcer));
     await env.cluster.kubectl("cordon", announcer);
     const pinged = await whilePinging(env.lan, address, async () => {
       await env.cluster.kubectl("delete", "pod", "-l", "app=evicted", "--wait=false");
@@ -86,7 +87,6 @@ describe.skipIf(lacking !== undefined)(`a Pod that moves${lacking ? ` (needs ${l
     });
     console.log(`one eviction: ${JSON.stringify(pinged)}`);
     expect(pinged).toMatchObject({ failed: 0 });
-    await env.cluster.kubectl("uncordon", announcer);
     await env.cluster.kubectl("delete", "deployment", "evicted");
   }, 60_000);
 });

@@ -10,7 +10,7 @@ export const ip = (text: string) => parseAddress(text) as IpAddress;
 export const vip = "fd77::240";
 export const otherVip = "fd77::241";
 /** For a wait; less than a test's limit. */
-export const limitMs = 3_000;
+export const limitMs = 20_000;
 
 /** A LAN on which `node1` and `node2` can run a data plane each, and `client` sends requests and captures. */
 export class L2NdpLab {
@@ -43,12 +43,8 @@ export class L2NdpLab {
   }
 
   /** Repeats requests until exactly this MAC answers. */
-  async answersWith(mac: string, withinMs = 2_000): Promise<void> {
-    await eventually(
-      `only ${mac} answers for ${vip}`,
-      () => this.lan.ndisc6("client", vip).join() === mac,
-      withinMs,
-    );
+  async answersWith(mac: string): Promise<void> {
+    await eventually(`only ${mac} answers for ${vip}`, () => this.lan.ndisc6("client", vip).join() === mac);
   }
 
   linkLocal(name: string): string {

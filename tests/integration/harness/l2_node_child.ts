@@ -13,6 +13,8 @@ const dataPlane = new DataPlane({
   heartbeatIntervalMs: 150,
   gratuitousRefreshMs: Number(process.env.MLBT_REFRESH_MS ?? 60_000),
   excludedInterfaces: ["^lo$", "^dummy.*"],
+  // A rescan would hide an event that is not handled.
+  rescanMs: 3_600_000,
 });
 dataPlane.onEvent((report) => process.stdout.write(`${JSON.stringify(report)}\n`));
 
