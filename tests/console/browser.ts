@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
 import { temporaryDirectory } from "../integration/harness/temporary.ts";
 
-const chromiumPath = "/usr/bin/chromium";
+/** Chromium without its own user interface, which would cost most of the CPU time. */
+const chromiumPath = "/usr/bin/chromium-headless-shell";
 /** Longer than `eventually` goes on by default. */
 const unwindMs = 35_000;
 const hookMs = 120_000;

@@ -5,12 +5,13 @@ import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { inTurn } from "../run_all/runs.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 
 setDefaultTimeout(120_000);
 const longName = "a-service-with-a-name-that-is-as-long-as-kubernetes-allows-it-x";
 
-describe.skipIf(noBrowser !== undefined).each([true, false])(
+describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
   `forms, script: %p${noBrowser ? ` (${noBrowser})` : ""}`,
   (hasScript) => {
     let cluster: TestCluster;

@@ -56,7 +56,7 @@ export const packages: readonly Package[] = [
   { name: "openssl", program: "openssl", use: "tests of TLS and of certificates" },
   { name: "curl", program: "curl", use: "end-to-end tests" },
   { name: "prometheus", program: "prometheus", use: "tests of a real scrape, of alerts and of queries" },
-  { name: "chromium", program: "chromium", use: "the console's tests" },
+  { name: "chromium-headless-shell", program: "chromium-headless-shell", use: "the console's tests" },
   // Docker's containerd.io has both, and then Debian's are not installed.
   {
     name: "containerd",
