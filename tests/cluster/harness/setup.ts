@@ -36,7 +36,8 @@ async function provide({ rights, objects = [], proxyMode = "nftables" }: Setup):
   await cluster.setProxyMode(proxyMode);
   if (rights === undefined) return removeProduct();
   await provideProduct(rights);
-  await until("the objects are as declared", () => provideObjects(objects), 500);
+  const restored = new Set<string>();
+  await until("the objects are as declared", () => provideObjects(objects, restored), 500);
   if (cluster.note("fault")) await replaceSpeakers();
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
 }
@@ -58,7 +59,7 @@ const hashKey = "test/declared";
 const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
 /** Throws unless nothing had to change. The webhook may refuse a change until it has seen another. */
-async function provideObjects(objects: readonly KubeObject[]): Promise<true> {
+async function provideObjects(objects: readonly KubeObject[], restored: Set<string>): Promise<true> {
   const wanted = new Map(objects.map((object) => [keyOf(object), withHash(object)]));
   const listed = await listObjects();
   const present = new Map(
@@ -67,7 +68,7 @@ async function provideObjects(objects: readonly KubeObject[]): Promise<true> {
   const changes = {
     delete: [...present.values()].filter((object) => !wanted.has(keyOf(object))),
     replace: [...wanted].flatMap(([key, object]) =>
-      present.has(key) && differs(present.get(key), object) ? object : [],
+      present.has(key) && !restored.has(key) && differs(present.get(key), object) ? object : [],
     ),
     create: [...wanted].flatMap(([key, object]) => (present.has(key) ? [] : object)),
   };
@@ -79,6 +80,7 @@ async function provideObjects(objects: readonly KubeObject[]): Promise<true> {
       await cluster.kubectlWith(listOf(items), verb, ...flags).catch((error) => refusals.push(error));
   }
   if (refusals.length > 0) throw new Error(refusals.join("\n"));
+  for (const object of changes.replace) restored.add(keyOf(object));
   const open = [...Object.values(changes).flat(), ...listed.filter((object) => !isSettled(object))];
   if (open.length > 0) throw new Error(`not yet: ${open.map(keyOf).join(", ")}`);
   return true;
@@ -115,10 +117,10 @@ function withHash(object: KubeObject): KubeObject {
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** Another file has declared it, or a test has changed it. `kubectl apply` removes the hash, and stays a manager for good. */
+/** Another file has declared it, or a test has written to it. The second may stay true after it is restored. */
 function differs({ metadata }: KubeObject, wanted: KubeObject): boolean {
   return (
     !Bun.deepMatch(wanted.metadata.annotations, metadata.annotations ?? {}) ||
-    metadata.managedFields.some(({ manager }) => /^kubectl(?!-client-side-apply)/.test(manager))
+    metadata.managedFields.some(({ manager }) => manager.startsWith("kubectl"))
   );
 }
