@@ -1,6 +1,7 @@
 /** `./run release` for this machine's platform, against Debian's docker-registry. Each test builds on those before it. */
-import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -74,13 +75,18 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
     };
   }
 
+  async function useRegistry(login: "password" | "token", folder = "registry"): Promise<void> {
+    await registry?.[Symbol.asyncDispose]();
+    registry = await startRegistry(port, path(folder), login);
+  }
+
   beforeAll(async () => {
     directory = temporaryDirectory("release");
     {
       using free = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
       port = free.port;
     }
-    registry = await startRegistry(port, path("registry"), "password");
+    await useRegistry("password");
     env = homeWith("home", credentials);
     const made = await release(root, ["--plain-http", "--allow-dirty", "--output", path("dist")]);
     expect(made).toMatchObject({ code: 0, stderr: "" });
@@ -188,7 +194,7 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
         "where the image has the same tag",
       ],
       [
-        release(root, ["--allow-dirty", "--output", path("project"), "--plain-http"]),
+        release(root, ["--allow-dirty", "--output", path("home"), "--plain-http"]),
         "allowed is a new or empty directory",
       ],
     ];
@@ -199,8 +205,8 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
 
   test("a clone at another path, with another umask, releases the same bytes again; now with bearer tokens", async () => {
     await cloneWorkingTree(path("clone"));
-    await registry[Symbol.asyncDispose]();
-    registry = await startRegistry(port, path("registry"), "token");
+    await useRegistry("token");
+    onTestFinished(() => useRegistry("password"));
     expect(await release(path("clone"), ["--plain-http"])).toMatchObject({ code: 0, stderr: "" });
     expect(read("clone", "dist", "SHA256SUMS")).toBe(read("dist", "SHA256SUMS"));
     expect(image).toEndWith(await published());
@@ -208,7 +214,7 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
 
   test("--chart-path puts the same chart elsewhere, and digests.txt names it", async () => {
     const flags = ["--plain-http", "--output", path("flat"), "--chart-path", "metallb-chart"];
-    expect(await release(path("clone"), flags)).toMatchObject({ code: 0, stderr: "" });
+    expect(await release(root, [...flags, "--allow-dirty"])).toMatchObject({ code: 0, stderr: "" });
     const repository = `127.0.0.1:${port}/lab/metallb-chart`;
     expect(read("flat", "digests.txt")).toBe(`${image}\n${repository}:${version}@${chart.split("@")[1]}\n`);
     for (const name of ["helm3", "helm4"] as const) {
@@ -218,6 +224,11 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
   });
 
   test("a changed program needs --allow-dirty, and --overwrite to take the tag", async () => {
+    await cloneWorkingTree(path("clone"));
+    cpSync(path("dist"), path("clone", "dist"), { recursive: true });
+    cpSync(path("registry"), path("copy"), { recursive: true });
+    await useRegistry("password", "copy");
+    onTestFinished(() => useRegistry("password"));
     const changed = (...flags: string[]): Promise<Finished> =>
       release(path("clone"), ["--plain-http", ...flags]);
     writeFileSync(path("clone", "main.ts"), 'console.log("another program");');
@@ -243,6 +254,7 @@ async function cloneWorkingTree(target: string): Promise<void> {
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   const names = (await must(["git", "-c", `safe.directory=${root}`, "-C", root, ...list])).split("\0");
   const files = names.filter((name) => name !== "" && existsSync(join(root, name)));
+  rmSync(target, { recursive: true, force: true });
   mkdirSync(target);
   await must(["env", "-C", root, "cp", "-r", "--parents", ...files, target], { timeoutMs });
   // Hard links save copying 400 MB, but need one file system.
