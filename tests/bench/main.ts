@@ -9,7 +9,10 @@ import { cpus, totalmem } from "node:os";
 import { runtimeEnvironment } from "#k8s/image/mod.ts";
 import { Cluster } from "../cluster/harness/cluster.ts";
 import { cannotRun } from "../integration/harness/netns_pair.ts";
+import { restartWithRightPrograms } from "../packages/replace.ts";
 import { load } from "./measure.ts";
+
+restartWithRightPrograms();
 
 interface Bench {
   /** The program is `<name>.ts`. */

@@ -1,4 +1,5 @@
 /** /metrics over HTTPS for the service accounts of a cluster: the API authenticates and authorizes them. */
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { X509Certificate } from "node:crypto";
 import { mkdir, rename, rm } from "node:fs/promises";
@@ -12,6 +13,7 @@ import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
+import { spawnShared } from "./harness/shared_process.ts";
 
 const tokens = { scraper: "token-of-the-scraper", other: "token-of-another", wrong: "token-of-nobody" };
 const silent = { info() {}, warn() {} };
@@ -259,7 +261,7 @@ describe("metrics over HTTPS", () => {
       );
       const checked = Bun.spawnSync(["promtool", "check", "config", config]);
       expect(checked.stderr.toString()).toBe("");
-      const prometheus = Bun.spawn(
+      const prometheus = spawnShared(
         [
           "prometheus",
           `--config.file=${config}`,

@@ -1,3 +1,4 @@
+import { spawnShared } from "../../integration/harness/shared_process.ts";
 import type { Held } from "./held_connections_child.ts";
 
 export type { Held };
@@ -18,7 +19,7 @@ export async function holdConnections(
   count: number,
 ): Promise<HeldConnections> {
   const program = [process.execPath, `${import.meta.dir}/held_connections_child.ts`, `${count}`];
-  const child = Bun.spawn(lan.command("client", ...program, ...addresses), {
+  const child = spawnShared(lan.command("client", ...program, ...addresses), {
     stdin: "pipe",
     stdout: "pipe",
     stderr: "inherit",
@@ -27,7 +28,14 @@ export async function holdConnections(
   const first = output.values({ preventCancel: true });
   const isOpen = !(await first.next()).done;
   await first.return?.();
-  if (!isOpen) throw new Error(`Cannot open ${count} connections to each of ${addresses.join(", ")}`);
+  if (!isOpen) {
+    await child.exited;
+    // Its failure is reported here, and not by a later wait.
+    child.kill();
+    throw new Error(
+      `Cannot open ${count} connections to each of ${addresses.join(", ")}: ${child.lastWords()}`,
+    );
+  }
   return {
     async end() {
       child.stdin.end();

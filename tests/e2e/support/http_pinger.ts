@@ -1,3 +1,4 @@
+import { spawnShared } from "../../integration/harness/shared_process.ts";
 import type { Pinged } from "./http_pinger_child.ts";
 
 /** A client that fetches from an address continuously while something happens. */
@@ -8,7 +9,7 @@ export async function whilePinging(
   { everyMs = 10, patienceMs = 1_000, isQuiet = false } = {},
 ): Promise<Pinged> {
   const program = [process.execPath, `${import.meta.dir}/http_pinger_child.ts`, address];
-  const child = Bun.spawn(lan.command("client", ...program, `${everyMs}`, `${patienceMs}`), {
+  const child = spawnShared(lan.command("client", ...program, `${everyMs}`, `${patienceMs}`), {
     stdin: "pipe",
     stdout: "pipe",
     stderr: isQuiet ? "ignore" : "inherit",
