@@ -1,6 +1,10 @@
 /** `./run test`: plays the stages of a run and prints a summary. With `CI=true` a skipped test fails. */
+
+import { rmSync } from "node:fs";
 import { Command, InvalidArgumentError } from "commander";
+import { compileProgram } from "#tools/image/build.ts";
 import { Cluster } from "./cluster/harness/cluster.ts";
+import { temporaryDirectory } from "./integration/harness/temporary.ts";
 import { preparePackages, prepareQuickPackages } from "./packages.ts";
 import { playLanes } from "./run_all/lanes.ts";
 import { Progress } from "./run_all/progress.ts";
@@ -61,12 +65,15 @@ async function main(words: string[], flags: Flags): Promise<void> {
   const results: StageResult[] = [];
   const progress = new Progress(stages);
   console.log(`${progress.text(0)} The stages' output is in .artifacts/test.`);
+  let compiled: Promise<string> | undefined;
   let cluster: Cluster | undefined;
 
   await playLanes(stages, interrupted.signal, async (stage: Stage) => {
     // If it does not start, the stage tries again and reports why.
     if (stage.lane === "cluster" && !clusterLacks) cluster ??= await Cluster.ofRun().catch(() => undefined);
-    const env = { MLBT_RUN: run, ...cluster?.variables };
+    const usesProgram = /^tests\/(cluster|console|e2e|guest|integration)\//.test(stage.name);
+    if (usesProgram) compiled ??= compile();
+    const env = { MLBT_RUN: run, MLBT_PROGRAM: usesProgram ? await compiled : "", ...cluster?.variables };
     progress.start(stage, performance.now());
     const ran = await runStage(stage, env, interrupted.signal);
     const result = process.env.CI === "true" ? withSkipsAsFailures(ran) : ran;
@@ -88,6 +95,13 @@ async function main(words: string[], flags: Flags): Promise<void> {
   const notStarted = stages.length - results.length;
   console.log(summary({ results, missing, clusterLacks, notStarted, tookMs: performance.now() - startMs }));
   process.exit(notStarted > 0 || results.some(({ failures }) => failures.length > 0) ? 1 : 0);
+}
+
+/** For tests/program.ts. */
+function compile(): Promise<string> {
+  const directory = temporaryDirectory("program");
+  process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
+  return compileProgram(directory, { withSandbox: true });
 }
 
 function parseCount(text: string): number {

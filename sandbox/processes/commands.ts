@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findProgram } from "../lab/mod.ts";
 import { httpPort, metallbNamespace, relayedApi, type SandboxOptions } from "../options.ts";
@@ -91,12 +90,10 @@ export function agentCommand(options: {
   ];
 }
 
-/** How to run `metallb`: from the sources with this Bun, or the single binary itself. */
-export function metallbProgram(): string[] {
-  const source = join(import.meta.dir, "..", "..", "main.ts");
-  return existsSync(source) && !source.startsWith("/$bunfs/")
-    ? [process.execPath, source]
-    : [process.execPath];
+/** How to run `metallb`: from the sources, or the compiled program that METALLB_SANDBOX_PROGRAM names. */
+function metallbProgram(): string[] {
+  const compiled = process.env.METALLB_SANDBOX_PROGRAM;
+  return compiled ? [compiled] : [process.execPath, join(import.meta.dir, "..", "..", "main.ts")];
 }
 
 /** Runs `metallb` with these arguments in a network namespace, or in this machine's. */

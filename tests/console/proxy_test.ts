@@ -1,13 +1,15 @@
 /** A controller's console in Chromium, behind Debian's nginx and behind oauth2-proxy. */
+
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout } from "bun:test";
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { eventually } from "../e2e/support/eventually.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { spawnShared } from "../integration/harness/shared_process.ts";
 import { condaProgram } from "../packages/conda.ts";
+import { metallbCommand } from "../program.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 import { nginxCommand, nginxPath } from "./nginx.ts";
 
@@ -36,7 +38,7 @@ describe.skipIf(lacking !== undefined)(`behind a proxy${lacking ? ` (skipped: ${
   afterAll(() => cluster?.stop());
 
   async function start(port: number, command: string[]): Promise<Bun.Subprocess> {
-    const child = Bun.spawn(["setpriv", "--pdeathsig", "KILL", ...command], {
+    const child = spawnShared(command, {
       env: { PATH: process.env.PATH },
       stdio: ["ignore", "ignore", process.env.MLBT_LOG ? "inherit" : "ignore"],
     });
@@ -49,7 +51,7 @@ describe.skipIf(lacking !== undefined)(`behind a proxy${lacking ? ` (skipped: ${
 
   function startController(port: number, ...flags: string[]): Promise<Bun.Subprocess> {
     return start(port, [
-      ...[process.execPath, join(import.meta.dir, "../../main.ts"), "controller", "--host=127.0.0.1"],
+      ...[...metallbCommand, "controller", "--host=127.0.0.1"],
       ...[`--kubeconfig=${cluster.kubeconfig}`, `--namespace=${ownNamespace}`, "--leader-elect=false"],
       ...["--port=0", "--health-probe-port=0", "--webhook-mode=disabled", `--console-port=${port}`, ...flags],
     ]);

@@ -1,5 +1,6 @@
 // @lane quiet
 /** `metallb status`, `explain` and the console show the same state of Services as the network. */
+
 import {
   afterAll,
   afterEach,
@@ -11,8 +12,8 @@ import {
   setDefaultTimeout,
   test,
 } from "bun:test";
-import { join } from "node:path";
 import type { HistoryPage, Overview, ServiceRow } from "#core/report/mod.ts";
+import { metallbCommand } from "../program.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -22,7 +23,6 @@ import { type Finished, run } from "./support/run.ts";
 // A whole cluster on a busy machine.
 setDefaultTimeout(120_000);
 
-const main = join(import.meta.dir, "..", "..", "main.ts");
 const lacking = missing("bird");
 const title = `the state of announcements${lacking ? ` (needs ${lacking})` : ""}`;
 
@@ -61,7 +61,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
   }
   const service = (name: string) => api<ServiceRow>(`/services/default/${name}`);
   const metallb = (...args: string[]): Promise<Finished> =>
-    run([process.execPath, main, ...args], {
+    run([...metallbCommand, ...args], {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig, LANG: "C", LC_ALL: "C" },
     });
   /** Merge patch of an object in MetalLB's namespace. */

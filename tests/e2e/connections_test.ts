@@ -1,6 +1,8 @@
 // @lane quiet
 /** docs/connections.md in the sandbox: what happens to the rules when a speaker or its surroundings change. */
+
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
+import { metallbCommand } from "../program.ts";
 import { FailoverEnvironment, lacking, type Served } from "./failover/environment.ts";
 import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
@@ -27,9 +29,8 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
   const drain = (node: string, value: string) =>
     env.cluster.kubectl("annotate", "node", node, `metallb.io/drain${value}`);
   const status = async (): Promise<string> => {
-    const main = `${import.meta.dir}/../../main.ts`;
     const flags = ["--kubeconfig", env.cluster.kubeconfig];
-    return (await run([process.execPath, main, "status", ...flags], { env: { LANG: "C.UTF-8" } })).stdout;
+    return (await run([...metallbCommand, "status", ...flags], { env: { LANG: "C.UTF-8" } })).stdout;
   };
 
   test("a drain keeps and counts its connections, also when a firewall removes all tables afterwards", async () => {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
+import { metallbCommand } from "../program.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -162,7 +163,7 @@ describe.skipIf(lacking !== undefined)(
       const text = await eventually(
         "status names the cause",
         async () => {
-          const { stdout } = await run([process.execPath, join(import.meta.dir, "../../main.ts"), "status"], {
+          const { stdout } = await run([...metallbCommand, "status"], {
             env,
           });
           return (

@@ -1,5 +1,6 @@
 // @lane quiet
 /** A configuration that cannot work is named in `status`, `explain`, the console and an event; one that works is not. */
+
 import {
   afterAll,
   afterEach,
@@ -12,6 +13,7 @@ import {
 } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { metallbCommand } from "../program.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -46,7 +48,7 @@ describe.skipIf(lacking !== undefined)(`findings${lacking ? ` (needs ${lacking})
 
   async function metallb(...args: string[]): Promise<string> {
     const env = { ...process.env, KUBECONFIG: cluster.kubeconfig, LANG: "C", LC_ALL: "C" };
-    return (await run([process.execPath, `${root}/main.ts`, ...args], { env })).stdout;
+    return (await run([...metallbCommand, ...args], { env })).stdout;
   }
   const api = async (path: string) => (await cluster.get("controller", `/api/v1${path}`)).text();
   const warnings = () =>

@@ -3,9 +3,11 @@
  * Steering and routes from the router, in the sandbox with two routers: its own BIRD, and FRR on the client. The client's
  * kernel has FRR's routes, and it stands for remote networks by addresses on its loopback.
  */
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { Frr } from "../integration/harness/frr.ts";
+import { metallbCommand } from "../program.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
@@ -60,9 +62,8 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
       (await answered("client", "--interface", source)).includes("received by"),
     );
   const status = async () => {
-    const main = `${import.meta.dir}/../../main.ts`;
     return (
-      await run([process.execPath, main, "status", "--kubeconfig", cluster.kubeconfig], {
+      await run([...metallbCommand, "status", "--kubeconfig", cluster.kubeconfig], {
         env: { LANG: "C.UTF-8" },
       })
     ).stdout;

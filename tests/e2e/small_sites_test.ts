@@ -1,7 +1,8 @@
 // @lane quiet
 /** The features for small sites on the sandbox, as a client on the LAN sees them. */
+
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { join } from "node:path";
+import { metallbCommand } from "../program.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { type DhcpServer, startDhcpServer } from "./support/dhcp_server.ts";
@@ -57,12 +58,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       (await lan.run("client", "ndisc6", "-n", "-r", "1", "-w", "300", address, "eth0")).stdout,
     );
   const explain = async (name: string) => {
-    const argv = [
-      process.execPath,
-      join(import.meta.dir, "..", "..", "main.ts"),
-      "explain",
-      `default/${name}`,
-    ];
+    const argv = [...metallbCommand, "explain", `default/${name}`];
     return (await run([...argv, "--kubeconfig", cluster.kubeconfig], { env: { LANG: "C" } })).stdout.replace(
       /\s+/g,
       " ",

@@ -2,6 +2,7 @@
  * k8s/chart as `helm install` renders it: it makes the same cluster as the manifests, accepts MetalLB's keys,
  * and loses nothing in an upgrade. Helm 3 and Helm 4 render each case.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,11 +11,11 @@ import { leaseName } from "../../controller/leader/leadership.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { likeManifests, selectorsOf } from "../helm/compare.ts";
 import { documents, hasHelm, helms, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
+import { metallbCommand } from "../program.ts";
 import { ApiOnLoopback, hasKubectl } from "./sandbox_api_support.ts";
 
 const k8s = join(import.meta.dir, "..", "..", "k8s");
 const chart = join(k8s, "chart");
-const main = join(k8s, "..", "main.ts");
 
 type Values = Record<string, unknown>;
 type Kubernetes = Record<string, unknown> & { kind: string; metadata: { name: string } };
@@ -286,7 +287,7 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
     ] as const) {
       const found = (await render(everything)).objects.find((object) => object.kind === kind);
       const [container] = podOf(found).containers;
-      const child = Bun.spawn([process.execPath, main, part, "--help"]);
+      const child = Bun.spawn([...metallbCommand, part, "--help"]);
       const help = await new Response(child.stdout).text();
       expect(container?.command).toEqual(["/usr/bin/metallb", part]);
       expect(container?.args.length).toBeGreaterThan(5);

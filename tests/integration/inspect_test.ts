@@ -2,6 +2,7 @@
  * `metallb status`, `explain`, `strictarp` and `bundle` as an administrator runs them, on a cluster of
  * objects.
  */
+
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { join } from "node:path";
 import type { SpeakerState } from "#core/cluster/mod.ts";
@@ -9,9 +10,9 @@ import { TestCluster as Reports } from "#core/cluster/testing/mod.ts";
 import type { AttentionItem } from "#core/report/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { publishedReports, reportsAnnotation } from "../../controller/reading/published_reports.ts";
+import { metallbCommand } from "../program.ts";
 import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
 
-const main = join(import.meta.dir, "..", "..", "main.ts");
 const configMaps: ResourceType = {
   group: "",
   version: "v1",
@@ -57,7 +58,7 @@ async function metallb(
   environment: Record<string, string> = {},
   kubeconfig = cluster.kubeconfig,
 ) {
-  const child = Bun.spawn([process.execPath, main, ...args, "--kubeconfig", kubeconfig], {
+  const child = Bun.spawn([...metallbCommand, ...args, "--kubeconfig", kubeconfig], {
     env: { ...process.env, LANG: "C", LC_ALL: "", LC_MESSAGES: "", ...environment },
     cwd: cluster.directory,
     stdout: "pipe",

@@ -1,15 +1,16 @@
 /** k8s/manifests as an administrator applies them: with an unmodified kubectl, the first time and again. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
 import { renderedFiles, renderOverlay } from "#tools/manifests.ts";
+import { metallbCommand } from "../program.ts";
 import { ApiOnLoopback, hasKubectl } from "./sandbox_api_support.ts";
 
 const root = join(import.meta.dir, "..", "..");
 const manifests = join(root, "k8s", "manifests");
-const main = join(root, "main.ts");
 
 interface Container {
   name: string;
@@ -90,7 +91,7 @@ describe.skipIf(!hasKubectl)(`k8s/manifests${hasKubectl ? "" : " (needs kubectl)
       const kind = part === "controller" ? "Deployment" : "DaemonSet";
       const { container, service } = pod(await rendered("native"), kind);
       expect([service, container.command]).toEqual([part, ["/usr/bin/metallb", part]]);
-      const help = await new Response(Bun.spawn([process.execPath, main, part, "--help"]).stdout).text();
+      const help = await new Response(Bun.spawn([...metallbCommand, part, "--help"]).stdout).text();
       for (const flag of container.args) expect(help).toContain(flag.split("=")[0] ?? "");
       for (const { name } of container.env) expect(help).toContain(name);
     },

@@ -3,11 +3,13 @@
  * `check upgrade`, the shadow, the takeover, the rollback (docs/migration.md). The test does what MetalLB's
  * own programs would do; none of them runs.
  */
+
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { createHash } from "node:crypto";
 import { checkUpgrade } from "#cli/check/upgrade/check_upgrade.ts";
 import { type Finding, severityOf } from "#cli/check/upgrade/finding.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
+import { metallbCommand } from "../program.ts";
 import { eventually } from "./controller_support.ts";
 import { MetallbCluster, namespace, nodes } from "./migration_support.ts";
 
@@ -54,15 +56,11 @@ describe("metallb check upgrade", () => {
   test("the exit code is 0 if nothing needs action, and 1 otherwise", async () => {
     const kubeconfig = await cluster.account("admin", ["system:masters"]);
     const run = async (...more: string[]) => {
-      const main = `${import.meta.dir}/../../main.ts`;
-      const child = Bun.spawn(
-        [process.execPath, main, "check", "upgrade", "--kubeconfig", kubeconfig, ...more],
-        {
-          stdout: "pipe",
-          stderr: "pipe",
-          env: { PATH: process.env.PATH ?? "", LANG: "C" },
-        },
-      );
+      const child = Bun.spawn([...metallbCommand, "check", "upgrade", "--kubeconfig", kubeconfig, ...more], {
+        stdout: "pipe",
+        stderr: "pipe",
+        env: { PATH: process.env.PATH ?? "", LANG: "C" },
+      });
       return { text: await new Response(child.stdout).text(), code: await child.exited };
     };
     const [fine, elsewhere] = await Promise.all([run("--json"), run("--namespace", "default")]);

@@ -1,4 +1,5 @@
 /** The chart's value `configuration`, by `helm template | kubectl apply`. The Job's command runs here, with the Job's account. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { tlsPolicy } from "#server/tls/mod.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { type Finished, run } from "../../e2e/support/run.ts";
 import { documents, runHelm } from "../../helm/mod.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { namespace, pool, root, startController } from "./support.ts";
 
@@ -48,7 +50,7 @@ describe.skipIf(missing !== undefined)(`the chart's Job${missing ? `: needs ${mi
     writeFileSync(file("job.kubeconfig"), JSON.stringify(kubeconfig));
     const [{ command, env }] = containers;
     const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]));
-    return run([process.execPath, `${root}/main.ts`, ...command.slice(1)], {
+    return run([...metallbCommand, ...command.slice(1)], {
       env: { ...variables, KUBECONFIG: file("job.kubeconfig"), LANG: "C" },
       timeoutMs: 120_000,
     });

@@ -1,9 +1,11 @@
 /** `metallb check` and a real API server agree on Services and Secrets, and no command prints a user's line break. */
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { checkManifests } from "#cli/check/check_manifests.ts";
 import { run } from "../../e2e/support/run.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
-import { installDefinitions, namespace, pool, root } from "./support.ts";
+import { installDefinitions, namespace, pool } from "./support.ts";
 
 const service = (spec: string, metadata = "name: shop") =>
   `{ apiVersion: v1, kind: Service, metadata: { ${metadata} }, spec: { type: LoadBalancer, ${spec} } }`;
@@ -81,7 +83,7 @@ describe.skipIf(lacking !== undefined)(`the command line${lacking ? ` (needs ${l
       [["convert", text]],
       [["status", "--kubeconfig", text]],
     ]) {
-      const { stdout, stderr } = await run([process.execPath, `${root}/main.ts`, ...command], {
+      const { stdout, stderr } = await run([...metallbCommand, ...command], {
         env: plane.env,
         input,
       });

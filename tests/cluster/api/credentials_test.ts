@@ -1,18 +1,19 @@
 /** Each kubeconfig and environment is given to kubectl and to `metallb cleanup` (which only lists), which must do the same with it. */
+
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { must, run } from "../../e2e/support/run.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane, type ControlPlaneLayout } from "../harness/control_plane.ts";
-import { root } from "./support.ts";
 
 const missing = ControlPlane.missing();
 setDefaultTimeout(180_000);
 
 const programs = {
   kubectl: ["kubectl", "get", "--raw=/api"],
-  metallb: [process.execPath, `${root}/main.ts`, "cleanup"],
+  metallb: [...metallbCommand, "cleanup"],
 };
 
 /** Makes `ca.crt`, which signed the API server's certificate, an intermediate of a root that no client has. */

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { must } from "../../e2e/support/run.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
-import { addressOf, createService, installDefinitions, namespace, pool, root } from "./support.ts";
+import { addressOf, createService, installDefinitions, namespace, pool } from "./support.ts";
 
 const missing = missingPrograms("etcd", "etcdctl", "kube-apiserver");
 setDefaultTimeout(300_000);
@@ -39,13 +40,10 @@ describe.skipIf(missing !== undefined)(`a restore of etcd${missing ? `: needs ${
     await createService(plane, "waiting");
     const flags = [`--kubeconfig=${plane.kubeconfig}`, `--namespace=${namespace}`, "--port=0"];
     const off = ["--webhook-mode=disabled", "--health-probe-port=0"];
-    await using controller = Bun.spawn(
-      [process.execPath, `${root}/main.ts`, "controller", ...flags, ...off],
-      {
-        stdout: process.env.MLBT_LOG ? "inherit" : "ignore",
-        killSignal: "SIGKILL",
-      },
-    );
+    await using controller = Bun.spawn([...metallbCommand, "controller", ...flags, ...off], {
+      stdout: process.env.MLBT_LOG ? "inherit" : "ignore",
+      killSignal: "SIGKILL",
+    });
     await eventually(
       "the controller leads",
       async () => (await plane.kubectl("get", "leases", "-n", namespace)) !== "",

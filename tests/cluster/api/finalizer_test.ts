@@ -1,9 +1,11 @@
 /** The former load balancer has left its finalizer on a Service. The command that we print ends the deletion. */
+
 import { expect, test } from "bun:test";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { must, run } from "../../e2e/support/run.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
-import { addressOf, installDefinitions, pool, root, startController } from "./support.ts";
+import { addressOf, installDefinitions, pool, startController } from "./support.ts";
 
 const cleanup = "service.kubernetes.io/load-balancer-cleanup";
 const service = (name: string, finalizers: string[] = []): string =>
@@ -21,8 +23,7 @@ test.skipIf(lacking !== undefined)(
     await using plane = await ControlPlane.start();
     await installDefinitions(plane);
     const metallb = async (...command: string[]) =>
-      (await run([process.execPath, `${root}/main.ts`, ...command], { env: { ...plane.env, LANG: "C" } }))
-        .stdout;
+      (await run([...metallbCommand, ...command], { env: { ...plane.env, LANG: "C" } })).stdout;
     const commandFor = (finalizer: string, text: string) =>
       text.match(/kubectl -n default patch service old -p '.*?'/g)?.find((each) => each.includes(finalizer));
     await plane.apply(`${pool("lan", "192.0.2.1/32")}\n${service("old", ["example.com/dns", cleanup])}`);

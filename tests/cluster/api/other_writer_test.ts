@@ -1,9 +1,11 @@
 /** A second load balancer writes the status of a Service. The API server's `managedFields` tell which one. */
+
 import { expect, test } from "bun:test";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { run } from "../../e2e/support/run.ts";
+import { metallbCommand } from "../../program.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
-import { addressOf, createService, installDefinitions, pool, root, startController } from "./support.ts";
+import { addressOf, createService, installDefinitions, pool, startController } from "./support.ts";
 
 const lacking = ControlPlane.missing();
 const words = /field manager "k3s".*--disable=servicelb/;
@@ -29,7 +31,7 @@ test.skipIf(lacking !== undefined)(
     }
     const messages = () => plane.kubectl("get", "events", "-o=jsonpath={.items[*].message}");
     await eventually("an event names it", async () => words.test(await messages()), 30_000);
-    const status = [process.execPath, `${root}/main.ts`, "status", "--kubeconfig", plane.kubeconfig];
+    const status = [...metallbCommand, "status", "--kubeconfig", plane.kubeconfig];
     const printed = async () => (await run(status, { env: { LANG: "C" } })).stdout.replace(/\s+/g, " ");
     // The leader publishes what it knows a moment after the event.
     await eventually("status names it", async () => (await printed()).includes('"k3s"'), 30_000);

@@ -2,8 +2,10 @@
  * docs/delivery.md on networks that differ from the test cluster's. No node answers for cluster IPs from the LAN, as
  * with Cilium in place of kube-proxy.
  */
+
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { join } from "node:path";
+import { spawnShared } from "../../integration/harness/shared_process.ts";
+import { metallbCommand } from "../../program.ts";
 import { missing } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { must, run } from "../support/run.ts";
@@ -12,7 +14,6 @@ import { FailoverEnvironment } from "./environment.ts";
 setDefaultTimeout(120_000);
 
 const lacking = missing("arping", "curl", "tcpdump", "socat");
-const main = join(import.meta.dir, "..", "..", "..", "main.ts");
 const nodes = ["node1", "node2", "node3"];
 /** A node is checked for two of its new Services at a time. */
 const firstChecksMs = 4_000;
@@ -41,7 +42,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
   const on = (station: string, ...argv: string[]) => must(env.lan.command(station, ...argv));
   const until = (what: string, probe: () => Promise<boolean>) => eventually(what, probe, 60_000, 1_000);
   const metallb = (...args: string[]) =>
-    run([process.execPath, main, ...args], {
+    run([...metallbCommand, ...args], {
       env: { ...process.env, KUBECONFIG: env.cluster.kubeconfig, LANG: "C", LC_ALL: "C" },
     });
   const drop = (node: string, match: string, hook = "prerouting") =>
@@ -179,7 +180,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     await Bun.sleep(firstChecksMs);
     await using tunnels = new AsyncDisposableStack();
     const relay = (node: string, from: string, to: string) => {
-      const child = Bun.spawn(env.lan.command(node, "timeout", "100", "socat", "-u", from, to));
+      const child = spawnShared(env.lan.command(node, "socat", "-u", from, to), {});
       tunnels.defer(async () => {
         child.kill();
         await child.exited;

@@ -1,13 +1,13 @@
 // @lane quiet
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { join } from "node:path";
 import { isAlive } from "../../integration/harness/temporary.ts";
+import { metallbCommand } from "../../program.ts";
 import { AnswerLog } from "../support/answer_log.ts";
 import { eventually } from "../support/eventually.ts";
 import { must, run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
-const main = join(import.meta.dir, "..", "..", "..", "main.ts");
 const nodes = ["node1", "node2", "node3"];
 /** memberlist takes longer on a node that reaches nobody. */
 const patienceMs = 60_000;
@@ -53,7 +53,7 @@ describe.skipIf(lacking !== undefined)(
     }
 
     async function status(): Promise<string> {
-      return (await run([process.execPath, main, "status"], { env: { KUBECONFIG: env.cluster.kubeconfig } }))
+      return (await run([...metallbCommand, "status"], { env: { KUBECONFIG: env.cluster.kubeconfig } }))
         .stdout;
     }
 

@@ -1,5 +1,6 @@
 // @lane quiet
 /** docs/all_nodes.md: nodes pass packets only along paths that a probe has proved. A client's requests are the judge. */
+
 import {
   afterAll,
   afterEach,
@@ -11,7 +12,7 @@ import {
   setDefaultTimeout,
   test,
 } from "bun:test";
-import { join } from "node:path";
+import { metallbCommand } from "../../program.ts";
 import { eventually } from "../support/eventually.ts";
 import { whileHolding } from "../support/held_connections.ts";
 import { must, run } from "../support/run.ts";
@@ -19,7 +20,6 @@ import { FailoverEnvironment, lacking } from "./environment.ts";
 
 setDefaultTimeout(120_000);
 
-const main = join(import.meta.dir, "..", "..", "..", "main.ts");
 const nodes = ["node1", "node2", "node3"];
 const allNodes = { "metallb.io/serve-from": "all-nodes" };
 const address = "192.168.1.239";
@@ -29,7 +29,7 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
   let env: FailoverEnvironment;
   const on = (station: string, ...argv: string[]) => must(env.lan.command(station, ...argv));
   const metallb = async (...args: string[]) => {
-    const argv = [process.execPath, main, ...args, "--kubeconfig", env.cluster.kubeconfig];
+    const argv = [...metallbCommand, ...args, "--kubeconfig", env.cluster.kubeconfig];
     return (await run(argv, { env: { LANG: "C" } })).stdout.replace(/\s+/g, " ");
   };
   const until = (what: string, probe: () => Promise<boolean>) => eventually(what, probe, 40_000, 300);

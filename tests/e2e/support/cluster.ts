@@ -9,10 +9,9 @@ import {
   socketDirectory,
 } from "#sandbox/mod.ts";
 import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
+import { compiledProgram, metallbCommand } from "../../program.ts";
 import { eventually } from "./eventually.ts";
 import { type Finished, must, run } from "./run.ts";
-
-const ownMain = join(import.meta.dir, "..", "..", "..", "main.ts");
 
 /**
  * Requirements of an end-to-end test that the machine may lack; the first missing item is the reason to skip.
@@ -38,17 +37,17 @@ interface ClusterOptions {
 export class TestCluster {
   readonly stateDirectory: string;
   readonly #process: SharedProcess<"ignore", "pipe", "pipe">;
-  readonly #main: string;
+  readonly #program: readonly string[];
   #output = "";
   #cleanups: (() => unknown)[] = [];
 
-  private constructor(stateDirectory: string, { flags = [], env, main = ownMain }: ClusterOptions) {
-    this.#main = main;
+  private constructor(stateDirectory: string, { flags = [], env, main }: ClusterOptions) {
+    this.#program = main ? [process.execPath, main] : metallbCommand;
     this.stateDirectory = stateDirectory;
     this.#process = spawnShared(
       [
         process.execPath,
-        main,
+        main ?? join(import.meta.dir, "../../../main.ts"),
         "sandbox",
         "--state-dir",
         stateDirectory,
@@ -64,7 +63,12 @@ export class TestCluster {
         stdin: "ignore",
         stdout: "pipe",
         stderr: "pipe",
-        env: { ...process.env, LANG: "C.UTF-8", ...env },
+        env: {
+          ...process.env,
+          LANG: "C.UTF-8",
+          METALLB_SANDBOX_PROGRAM: main ? "" : compiledProgram,
+          ...env,
+        },
       },
       "TERM",
     );
@@ -124,7 +128,7 @@ export class TestCluster {
 
   /** A sandbox verb: `sandbox("kill", "speaker", "node2")`. */
   async sandbox(...verb: string[]): Promise<string> {
-    return must([process.execPath, this.#main, "sandbox", ...verb, "--state-dir", this.stateDirectory]);
+    return must([...this.#program, "sandbox", ...verb, "--state-dir", this.stateDirectory]);
   }
 
   /** The same over the control socket, which saves starting a process. */
@@ -149,17 +153,7 @@ export class TestCluster {
   /** Runs a command in the network of a station: client, router, controller or a node. */
   async exec(station: string, command: string[], timeoutMs?: number): Promise<Finished> {
     return run(
-      [
-        process.execPath,
-        this.#main,
-        "sandbox",
-        "exec",
-        "--state-dir",
-        this.stateDirectory,
-        station,
-        "--",
-        ...command,
-      ],
+      [...this.#program, "sandbox", "exec", "--state-dir", this.stateDirectory, station, "--", ...command],
       timeoutMs === undefined ? {} : { timeoutMs },
     );
   }

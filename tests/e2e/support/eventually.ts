@@ -11,7 +11,7 @@ export async function eventually<T>(
   what: string,
   probe: () => T | undefined | false | Promise<T | undefined | false>,
   timeoutMs = 30_000,
-  everyMs = 50,
+  everyMs = 100,
 ): Promise<T> {
   const deadline = performance.now() + timeoutMs;
   let last: unknown;

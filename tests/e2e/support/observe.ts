@@ -1,5 +1,5 @@
 import type { TestCluster } from "./cluster.ts";
-import { must, run } from "./run.ts";
+import { must } from "./run.ts";
 
 export async function externalIp(cluster: TestCluster, service: string): Promise<string> {
   return cluster.kubectl("get", "service", service, "-o", "jsonpath={.status.loadBalancer.ingress[0].ip}");
@@ -18,16 +18,16 @@ export async function serviceEvents(
 export async function announced(cluster: TestCluster, address: string): Promise<string[]> {
   const nodes: string[] = [];
   for (const node of ["node1", "node2", "node3"]) {
-    const { stdout } = await run([
-      "curl",
-      "-sS",
-      "--max-time",
-      "2",
-      "--unix-socket",
-      `${cluster.stateDirectory}/sockets/speaker-${node}.sock`,
-      "http://speaker/metrics",
-    ]);
-    const series = stdout.split("\n").filter((line) => line.startsWith("metallb_speaker_announced{"));
+    // A speaker may be dead or frozen.
+    const unix = `${cluster.stateDirectory}/sockets/speaker-${node}.sock`;
+    const text = await fetch("http://localhost/metrics", {
+      unix,
+      keepalive: false,
+      signal: AbortSignal.timeout(2_000),
+    })
+      .then((answer) => answer.text())
+      .catch(() => "");
+    const series = text.split("\n").filter((line) => line.startsWith("metallb_speaker_announced{"));
     if (series.some((line) => line.includes(`ip="${address}"`) && line.includes('protocol="layer2"')))
       nodes.push(node);
   }

@@ -4,6 +4,7 @@ import { runtimeEnvironment } from "#k8s/image/mod.ts";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { nthAddress } from "../../../bench/examples.ts";
 import type { Held } from "../../../bench/failover/api_server.ts";
+import { metallbCommand } from "../../../program.ts";
 import { Bird } from "../bird.ts";
 import { eventually } from "../eventually.ts";
 import { L2Client } from "../l2_client.ts";
@@ -200,7 +201,7 @@ export class FloodLab {
       ...[`--ml-bindaddr=${address}`, `--ml-secret-key-path=${directory}`],
       ...[`--host=${address}`, "--port=7472", `--unix-socket=${directory}/${node}.sock`],
     ];
-    const command = this.lan.command(node, process.execPath, `${root}/main.ts`, "speaker", ...flags);
+    const command = this.lan.command(node, ...metallbCommand, "speaker", ...flags);
     const env = { ...process.env, ...runtimeEnvironment };
     this.#children.set(
       node,
