@@ -5,6 +5,7 @@ import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
 import { eventually } from "../integration/harness/eventually.ts";
+import { inTurn, isAll } from "../run_all/runs.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 import { macOf, openScene, routerAs } from "./scenes.ts";
 
@@ -138,24 +139,25 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     await eventually("the advertisement", () => scene.state.config.bgpAdvertisements[0]?.pools.has("public"));
   });
 
-  test("200 nodes and 2,000 addresses are a few boxes, and no page is wider than the screen", async () => {
-    await open({ nodes: 200, services: 2_000 });
-    scene.fail("edge-10");
-    scene.fail("edge-2");
-    await page.reload();
-    const names = (await boxes("node")).map((text) => text.replace(/ announces.*/, ""));
-    expect(names).toEqual([
-      ...["edge-2 down", "edge-10 down"],
-      ...["rack-a · 50 nodes", "rack-b · 48 nodes", "rack-c · 50 nodes", "rack-d · 50 nodes"],
-    ]);
-    await box("rack-c").first().click();
-    await page.getByRole("link", { name: "edge-199", exact: true }).waitFor();
-    await page.goto(`${scene.origin}/?node=edge-1&if=fails`);
-    for (const width of [1440, 390]) {
-      await page.setViewportSize({ width, height: 900 });
-      expect(await overflow()).toBe(0);
-    }
-  });
+  if (isAll)
+    test("200 nodes and 2,000 addresses are a few boxes, and no page is wider than the screen", async () => {
+      await open({ nodes: 200, services: 2_000 });
+      scene.fail("edge-10");
+      scene.fail("edge-2");
+      await page.reload();
+      const names = (await boxes("node")).map((text) => text.replace(/ announces.*/, ""));
+      expect(names).toEqual([
+        ...["edge-2 down", "edge-10 down"],
+        ...["rack-a · 50 nodes", "rack-b · 48 nodes", "rack-c · 50 nodes", "rack-d · 50 nodes"],
+      ]);
+      await box("rack-c").first().click();
+      await page.getByRole("link", { name: "edge-199", exact: true }).waitFor();
+      await page.goto(`${scene.origin}/?node=edge-1&if=fails`);
+      for (const width of [1440, 390]) {
+        await page.setViewportSize({ width, height: 900 });
+        expect(await overflow()).toBe(0);
+      }
+    });
 
   test("a Service's page shows its own part and its traffic; the election's order is folded", async () => {
     await open();
@@ -198,11 +200,14 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     for (const name of ["a", "b"])
       scene.cluster.service(name, { loadBalancerIP: `192.0.2.${name.charCodeAt(0)}` }, []);
     const found = [];
-    for (const [theme, language, width] of [
-      ["light", "en", 1440],
-      ["dark", "ko", 1440],
-      ["dark", "en", 390],
-    ]) {
+    for (const [theme, language, width] of inTurn(
+      [
+        ["light", "en", 1440],
+        ["dark", "ko", 1440],
+        ["dark", "en", 390],
+      ],
+      1,
+    )) {
       const cookies = { metallb_theme: theme, metallb_language: language };
       await browser.context.addCookies(
         Object.entries(cookies).map(([name, value]) => ({ name, value, url: scene.origin })),

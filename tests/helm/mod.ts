@@ -1,5 +1,5 @@
 /**
- * Renders a chart with Helm 3 and Helm 4, which must agree.
+ * Renders a chart with Helm 4. In `./run test all` Helm 3 must agree.
  *
  * ```ts
  * const { objects } = renderChart({ chart: "k8s/chart", release: "metallb", namespace: "metallb-system" });
@@ -7,6 +7,7 @@
  */
 import { parseAllDocuments } from "yaml";
 import { condaProgram } from "../packages/conda.ts";
+import { isAll } from "../run_all/runs.ts";
 
 export const helms = ["helm3", "helm4"] as const;
 export type Helm = (typeof helms)[number];
@@ -56,20 +57,22 @@ export async function renderChart({
 }: RenderOptions): Promise<Rendered> {
   const args = [release, chart, "--namespace", namespace, "--values", "-"];
   const input = JSON.stringify(values);
-  const [three, four] = await Promise.allSettled([
-    runHelm("helm3", ["template", ...args], input),
-    // Only Helm 4 prints the notes without a cluster.
-    runHelm("helm4", ["install", ...args, "--dry-run=client", "--output=json"], input),
-  ]);
+  // Only Helm 4 prints the notes without a cluster.
+  const rendering = runHelm("helm4", ["install", ...args, "--dry-run=client", "--output=json"], input).then(
+    (text) => {
+      const { manifest, info } = JSON.parse(text) as { manifest: string; info: { notes: string } };
+      return { objects: documents(manifest), notes: info.notes };
+    },
+  );
+  if (!isAll) return rendering;
+  const [three, four] = await Promise.allSettled([runHelm("helm3", ["template", ...args], input), rendering]);
   if (three.status === "rejected" && four.status === "rejected")
     throw new Error(`${three.reason.message}\n${four.reason.message}`);
   if (three.status === "rejected" || four.status === "rejected")
     throw new Error("Only one of Helm 3 and Helm 4 refuses the chart", { cause: { three, four } });
-  const { manifest, info } = JSON.parse(four.value) as { manifest: string; info: { notes: string } };
-  const objects = documents(manifest);
-  if (!Bun.deepEquals(byName(objects), byName(documents(three.value))))
+  if (!Bun.deepEquals(byName(four.value.objects), byName(documents(three.value))))
     throw new Error("Helm 3 and Helm 4 render different objects");
-  return { objects, notes: info.notes };
+  return four.value;
 }
 
 /** The two install kinds in different orders. */

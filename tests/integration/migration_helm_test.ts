@@ -1,4 +1,5 @@
 /** "Helm to Helm" of docs/migration.md: its own commands, with Helm 3 and Helm 4, against kube-apiserver. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -6,6 +7,7 @@ import { ControlPlane } from "../cluster/harness/control_plane.ts";
 import { must } from "../e2e/support/run.ts";
 import { helms, needsHelm } from "../helm/mod.ts";
 import { condaProgram } from "../packages/conda.ts";
+import { inTurn } from "../run_all/runs.ts";
 
 const root = join(import.meta.dir, "..", "..");
 const lacking = ControlPlane.missing();
@@ -47,7 +49,7 @@ test("the Korean page has the same commands", () => {
   expect(commandsOf("migration.ko.md", "Helm 릴리스 업그레이드")).toEqual(commands);
 });
 
-describe.skipIf(needs !== "").each([...helms])(`an upgrade from MetalLB by %s${needs}`, (helm) => {
+describe.skipIf(needs !== "").each(inTurn(helms, 0))(`an upgrade from MetalLB by %s${needs}`, (helm) => {
   let plane: ControlPlane;
   let directory: string;
   const shell = (script: string): Promise<string> =>

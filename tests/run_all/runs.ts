@@ -24,29 +24,31 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/integration/{sandbox_api,agent,lab}_*", "all"],
   ["tests/fuzz/api_server_test.ts", "all"],
   ["tests/simulation/simulator_test.ts", "all"],
-  ["tests/{console,e2e/support}/timeout_test.ts", "all"],
-  ["tests/e2e/lifecycle_test.ts", "all"],
-  ["tests/cluster/api/audit_test.ts", "all"],
+  ["tests/console/timeout_test.ts", "all"],
+  ["tests/mutation/*", "all"],
 
-  // More cases of what the real cluster, tests/integration or the simulator show in every run.
-  ["tests/e2e/{main_job,election,record,findings,own_addresses,connections,bfd}_test.ts", "all"],
-  ["tests/e2e/{configuration,two_controllers,rights,troubleshooting}_test.ts", "all"],
-  ["tests/e2e/{announcement_state,first_boot,egress}_test.ts", "all"],
-  ["tests/e2e/console_{alive,return_via}_test.ts", "all"],
-  ["tests/e2e/failover/{links,loss,partition,comeback,sessions,membership}_test.ts", "all"],
-  ["tests/cluster/api/{chart_job,conflicts,etcd_restore,other_writer}_test.ts", "all"],
+  // In the sandbox, only the features that the real cluster's tests lack.
+  ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs,console_diagnostics}_test.ts", "change"],
+  ["tests/e2e/{failover/failback,support/helper_failure}_test.ts", "change"],
+  ["tests/e2e/**", "all"],
+
+  // Each starts an API server of its own, for more cases of what the real cluster or the unit tests show.
+  ["tests/cluster/api/{console_writes,credentials}_test.ts", "change"],
+  ["tests/cluster/api/*", "all"],
+
+  // Other ways to build, install and update.
   ["tests/cluster/{release,install}_test.ts", "all"],
-  ["tests/integration/{release,arm64}_test.ts", "all"],
+  ["tests/integration/{release,arm64,image_program,migration_kubectl}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 
-  // One guest in each change. The others need modules that take minutes to build, or boot another guest.
-  ["tests/guest/ipvs_test.ts", "change"],
+  // Other routers and other kernels.
+  ["tests/integration/bgp_{exabgp,gobgp,openbgpd,frr_families}_test.ts", "all"],
   ["tests/guest/*_test.ts", "all"],
 
-  // Sweeps over every page, every flood and random changes.
+  // Sweeps over every page, flood, right and random change, and long stretches of virtual time.
   ["tests/console/accessibility_test.ts", "all"],
   ["tests/integration/flood_test.ts", "all"],
-  ["tests/simulation/previews_test.ts", "all"],
+  ["tests/simulation/{previews,flows,clock,missing_rights,quiet_hour,leak}_test.ts", "all"],
 
   ["tests/*_test.ts", "quick"],
   ["tests/run_all/*", "quick"],
