@@ -1,6 +1,6 @@
 /**
  * k8s/chart as `helm install` renders it: it makes the same cluster as the manifests, accepts MetalLB's keys,
- * and loses nothing in an upgrade. Helm 3 and Helm 4 render each case.
+ * and loses nothing in an upgrade.
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";

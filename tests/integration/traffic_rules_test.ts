@@ -13,6 +13,7 @@ import {
 import { eventually } from "../e2e/support/eventually.ts";
 import { must, run } from "../e2e/support/run.ts";
 import { checkOutRelease, missingHistory, releases } from "../released/release.ts";
+import { inTurn } from "../run_all/runs.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
@@ -327,7 +328,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       }
     }, 30_000);
 
-    test.each(["A", "B", "C", "AB", "AC", "BC"])(
+    test.each(inTurn(["A", "B", "C", "AB", "AC", "BC"], 1))(
       "nodes pass packets to each other while %s run 0.3.0",
       async (old) => {
         const opened = new Map<string, string>();

@@ -5,7 +5,7 @@ const workers: readonly (readonly Lane[])[] = [
   ["cluster", "common"],
   ["quiet", "common"],
   ["common"],
-  ["background"],
+  ["background", "common"],
 ];
 
 /** Plays every stage once, those of a lane in their order. After `signal` none starts. */

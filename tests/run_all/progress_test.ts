@@ -8,7 +8,9 @@ const stagesOf = (lane, ...minutes) => minutes.map((each) => ({ lane, usualMs: e
 test("the cluster's stages add up, and common ones go to the workers that are free", () => {
   const cluster = stagesOf("cluster", 2, 3);
   expect(durationMs([...cluster, ...stagesOf("common", 4, 4)])).toBe(5 * minuteMs);
-  expect(durationMs([...cluster, ...stagesOf("quiet", 6), ...stagesOf("common", 7, 4)])).toBe(9 * minuteMs);
+  expect(durationMs([...cluster, ...stagesOf("quiet", 6), ...stagesOf("common", 7, 7, 4)])).toBe(
+    9 * minuteMs,
+  );
 });
 
 test.each([

@@ -25,7 +25,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/fuzz/api_server_test.ts", "all"],
   ["tests/simulation/simulator_test.ts", "all"],
   ["tests/console/timeout_test.ts", "all"],
-  ["tests/mutation/*", "all"],
+  ["tests/{mutation,cluster/harness}/*", "all"],
 
   // In the sandbox, only the features that the real cluster's tests lack.
   ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs,console_diagnostics}_test.ts", "change"],
@@ -38,7 +38,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
 
   // Other ways to build, install and update.
   ["tests/cluster/{release,install}_test.ts", "all"],
-  ["tests/integration/{release,arm64,image_program,migration_kubectl}_test.ts", "all"],
+  ["tests/integration/{release,arm64,image,image_program,npm_package,migration_kubectl}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 
   // Other routers and other kernels.
@@ -47,7 +47,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
 
   // Sweeps over every page, flood, right and random change, and long stretches of virtual time.
   ["tests/console/accessibility_test.ts", "all"],
-  ["tests/integration/flood_test.ts", "all"],
+  ["tests/integration/{flood,one_verdict}_test.ts", "all"],
   ["tests/simulation/{previews,flows,clock,missing_rights,quiet_hour,leak}_test.ts", "all"],
 
   ["tests/*_test.ts", "quick"],

@@ -1,5 +1,6 @@
 import { durationMs } from "./lanes.ts";
 import type { Stage, StageResult } from "./stage.ts";
+import { isMeasured } from "./times.ts";
 
 export interface RunResult {
   readonly results: readonly StageResult[];
@@ -18,7 +19,10 @@ const slowestShown = 10;
 
 export function stageList(stages: readonly Stage[]): string {
   return [
-    ...stages.map(({ name, lane, usualMs }) => `${lane.padEnd(10)} ${seconds(usualMs)}  ${name}`),
+    ...stages.map(
+      ({ name, lane, usualMs }) =>
+        `${lane.padEnd(10)} ${isMeasured(name) ? seconds(usualMs) : "   ? s"}  ${name}`,
+    ),
     `${stages.length} stages, usually ${Math.ceil(durationMs(stages) / 60_000)} min on two cores`,
   ].join("\n");
 }

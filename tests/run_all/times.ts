@@ -8,6 +8,10 @@ import saved from "./usual_seconds.json" with { type: "json" };
 const seconds: Record<string, Partial<Record<Run, number>>> = saved;
 const newStageSeconds = 30;
 
+export function isMeasured(name: string): boolean {
+  return name in seconds;
+}
+
 export function usualMsOf(name: string, run: Run): number {
   const own = seconds[name] ?? {};
   return 1_000 * (own[run] ?? own.change ?? own.all ?? newStageSeconds);
@@ -19,7 +23,7 @@ export function saveTimes(results: readonly StageResult[], run: Run, names: read
     if (failures.length + skipped === 0)
       seconds[name] = { ...seconds[name], [run]: Math.ceil(tookMs / 1_000) };
   const rows = names
-    .filter((name) => name in seconds)
+    .filter(isMeasured)
     .toSorted()
     .map((name) => `  "${name}": ${JSON.stringify(seconds[name], null, 1).replaceAll(/\s+/g, " ")}`);
   writeFileSync(join(import.meta.dir, "usual_seconds.json"), `{\n${rows.join(",\n")}\n}\n`);
