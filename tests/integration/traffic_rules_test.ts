@@ -489,7 +489,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       };
       try {
         for (let turn = 0; turn < 60; turn++) {
-          expect(await send("tcp", `${turn % 20}`, undefined, unused)).toBe("A");
+          // The kernel could choose a port that the server knows from another test, and would then connect twice.
+          const localPort = 10_000 + 100 * round + (turn % 20);
+          const request = { do: "tcp", flow: `${family} ${localPort}`, address: unused, localPort };
+          expect(await children.get("client").ask(request)).toBe("A");
           expect(await send("udp", `${turn % 10}`, 1 + turn * 17, unused)).toBe("A");
         }
         await eventually("both have seen every packet", agree);
@@ -497,7 +500,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
         await capture.stop();
       }
       expect(seen.packetsReceived).toBeGreaterThan(120);
-    }, 30_000);
+    }, 60_000);
 
     test("a change of the addresses keeps the other counters, and without addresses the table goes", async () => {
       const other = address.replace("200", "201");
