@@ -42,7 +42,8 @@ const ofPool = (wanted: string) =>
   services.flatMap(({ name, pool }) => (pool === wanted && addresses.get(name)) || []);
 const all = () => [...ofPool("layer2"), ...ofPool("bgp")];
 
-const notDelivering = "--field-selector=reason=nodeNotDelivering";
+/** The event is on the Service that was tried, which may be the webhook's. */
+const notDelivering = ["--all-namespaces", "--field-selector=reason=nodeNotDelivering"];
 const onVictim = (script: string) => cluster.exec(victim, "bash", "-ec", script);
 const status = async () => (await terminal().tryRun("metallb status")).stdout;
 const moves = async () =>
@@ -226,7 +227,7 @@ for (const mode of inTurn(proxyModes, 0).reverse())
           ofPool(pool).filter(
             (address) => only?.some((one) => addresses.get(one)?.includes(address)) ?? true,
           );
-        await cluster.kubectl("delete", "events", notDelivering);
+        await cluster.kubectl("delete", "events", ...notDelivering);
         const mend = await inject(fault);
         const injectedAt = performance.now();
         await eventually(
@@ -244,7 +245,7 @@ for (const mode of inTurn(proxyModes, 0).reverse())
         if (fault !== firewall) return;
         const event = /node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/;
         await until("an event names the node and what was tried", async () =>
-          event.test(await cluster.kubectl("get", "events", notDelivering)),
+          event.test(await cluster.kubectl("get", "events", ...notDelivering)),
         );
         await mend();
         await untilOnVictim();
