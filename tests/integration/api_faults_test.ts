@@ -133,7 +133,11 @@ describe("while", () => {
   }
 
   test("without the API server every page shows since when, and needs attention has the reason", async () => {
-    const logIn = await fetch(`${cluster.console}/login?token=${token}`, { redirect: "manual" });
+    // On the fast clock the token's review times out after a sixth of a second.
+    const logIn = await eventually("the token is reviewed", 10_000, async () => {
+      const response = await fetch(`${cluster.console}/login?token=${token}`, { redirect: "manual" });
+      return response.status !== 503 && response;
+    });
     const headers = {
       Cookie: logIn.headers
         .getSetCookie()
