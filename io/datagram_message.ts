@@ -21,6 +21,9 @@ const payloadBytesMax = 2_048;
 const controlBytesMax = 256;
 const controlHeaderBytes = 16;
 const MSG_TRUNC = 0x20;
+const MSG_ERRQUEUE = 0x2000;
+/** sock_extended_err; the sockaddr of the error's sender follows it. */
+const extendedErrorBytes = 16;
 
 /** Control messages by level and type, and the offsets of the addresses in sockaddr and pktinfo. */
 const layouts = {
@@ -67,13 +70,24 @@ export class ReceivedMessage {
 
   /** Undefined if no datagram waits. One that is longer than the buffer has an empty payload. */
   receive(fd: number): Datagram | undefined {
+    const length = this.#read(fd, 0);
+    if (length < 0) return undefined;
+    return this.#datagram((this.#header.view.getInt32(48, true) & MSG_TRUNC) === 0 ? length : 0);
+  }
+
+  /** Who sent the next ICMP error, on a socket that asks for no control message but IP_RECVERR. 4 or 16 bytes. */
+  errorSender(fd: number): Uint8Array | undefined {
+    if (this.#read(fd, MSG_ERRQUEUE) < 0) return undefined;
+    const at = controlHeaderBytes + extendedErrorBytes + this.#layout.source;
+    return this.#control.bytes.slice(at, at + this.#layout.addressBytes);
+  }
+
+  #read(fd: number, flags: number): number {
     const { view } = this.#header;
     view.setUint32(8, sockaddrBytesMax, true);
     view.setUint32(40, controlBytesMax, true);
     view.setUint32(44, 0, true);
-    const length = this.#libc.recvmsg(fd, this.#header.pointer, 0);
-    if (length < 0) return undefined;
-    return this.#datagram((view.getInt32(48, true) & MSG_TRUNC) === 0 ? length : 0);
+    return this.#libc.recvmsg(fd, this.#header.pointer, flags);
   }
 
   #datagram(length: number): Datagram {

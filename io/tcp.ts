@@ -1,4 +1,5 @@
-import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { ReceivedMessage } from "./datagram_message.ts";
 import { AF_INET, AF_INET6, EINPROGRESS, ETIMEDOUT, libc, SOCK_STREAM, SystemError } from "./libc.ts";
 import { type Endpoint, formatEndpoint } from "./sockaddr.ts";
 import {
@@ -52,12 +53,7 @@ const slowestLookMs = 50;
 export async function dialTcp(options: DialOptions): Promise<DialedTcp> {
   options.signal?.throwIfAborted();
   const peer = parsePeer(options);
-  const fd = openSocket(
-    peer.address.family === "ipv4" ? AF_INET : AF_INET6,
-    SOCK_STREAM,
-    0,
-    `dial ${formatEndpoint(peer)}`,
-  );
+  const fd = socketFor(peer);
   try {
     prepare(fd, peer.address, options);
     await connect(fd, peer, options);
@@ -73,14 +69,38 @@ export async function dialTcp(options: DialOptions): Promise<DialedTcp> {
 /** What a host that is gone leads to. Any other failure is a refusal, or says nothing about the host. */
 const silences = ["ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EHOSTDOWN", "EINVAL", "EACCES", "EPERM"];
 
-/** False if nothing came back from that port. */
+/**
+ * False if nothing came back from that host. A firewall's ICMP "prohibited" has the same errno as a failed ARP request, so
+ * the error's sender decides. Linux tells it since 5.8.
+ */
 export async function mayAnswerTcp(options: DialOptions): Promise<boolean> {
   try {
-    libc().close((await dialTcp(options)).fd);
+    return await answers(parsePeer(options), options);
+  } catch {
+    return true;
+  }
+}
+
+async function answers(peer: Endpoint, options: DialOptions): Promise<boolean> {
+  const { family, value } = peer.address;
+  const fd = socketFor(peer);
+  try {
+    setIntOption(fd, ipOptions[family].level, ipOptions[family].errors, 1, "ask for ICMP errors");
+    await connect(fd, peer, options);
     return true;
   } catch (error) {
-    return !(error instanceof SystemError && error.call === "connect" && silences.includes(error.code));
+    if (!(error instanceof SystemError && error.call === "connect" && silences.includes(error.code)))
+      return true;
+    const sender = new ReceivedMessage(family).errorSender(fd);
+    return sender !== undefined && addressFromBytes(sender)?.value === value;
+  } finally {
+    libc().close(fd);
   }
+}
+
+function socketFor(peer: Endpoint): number {
+  const domain = peer.address.family === "ipv4" ? AF_INET : AF_INET6;
+  return openSocket(domain, SOCK_STREAM, 0, `dial ${formatEndpoint(peer)}`);
 }
 
 function parsePeer(options: DialOptions): Endpoint {
@@ -95,14 +115,14 @@ const TCP_NODELAY = 1;
 const SOL_SOCKET = 1;
 const SO_ERROR = 4;
 const SO_BINDTODEVICE = 25;
-/** Level, option for the TTL to send, option for the minimum TTL accepted. */
-const ttlOptions = {
-  ipv4: { level: 0, ttl: 2, minTtl: 21 },
-  ipv6: { level: 41, ttl: 16, minTtl: 73 },
+/** The level, and the options for the TTL to send, the minimum TTL accepted, and the queue of ICMP errors. */
+const ipOptions = {
+  ipv4: { level: 0, ttl: 2, minTtl: 21, errors: 11 },
+  ipv6: { level: 41, ttl: 16, minTtl: 73, errors: 25 },
 };
 
 function prepare(fd: number, peer: IpAddress, options: DialOptions): void {
-  const { level, ttl, minTtl } = ttlOptions[peer.family];
+  const { level, ttl, minTtl } = ipOptions[peer.family];
   setIntOption(fd, IPPROTO_TCP, TCP_NODELAY, 1, "set TCP_NODELAY");
   if (options.ttl !== undefined) setIntOption(fd, level, ttl, options.ttl, `set TTL ${options.ttl}`);
   if (options.minTtl !== undefined)
