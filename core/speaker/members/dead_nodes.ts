@@ -13,8 +13,6 @@ const askEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
 const silenceMs = { afterHeartbeats: 150, alone: 500 } as const;
 /** A thread without CPU asks nothing, so the time alone is no evidence. */
 const questionsMin = 3;
-/** A node that boots answers before its kubelet has said that the old Pods are gone. */
-const bootMs = 10_000;
 const kubeletPort = 10_250;
 
 export interface TcpTarget {
@@ -31,8 +29,7 @@ interface AskedNode {
   /** Since the last answer. */
   questions: number;
   silentSince: SteadyMs;
-  /** Of the first answer since it was found dead, or at all. */
-  answeredAt: SteadyMs | undefined;
+  hasAnswered: boolean;
   isDead: boolean;
 }
 
@@ -42,7 +39,7 @@ export class DeadNodes {
   #isOutdated = false;
   #isStarted = false;
 
-  /** `podOn` gives a TCP port of a Pod on that node. `changed` is called when {@link names} or {@link isKnown} may have. */
+  /** `podOn` gives a port of a Pod that Kubernetes lists on that node. `changed` is called when {@link names} or {@link isKnown} may have. */
   constructor(
     private readonly members: Pick<Members, "list">,
     private readonly memberlistPort: number,
@@ -57,8 +54,7 @@ export class DeadNodes {
 
   /** Every node without a speaker has answered, or is dead. */
   get isKnown(): boolean {
-    const isKnown = ({ absence, answeredAt, isDead }: AskedNode) =>
-      !absence || isDead || answeredAt !== undefined;
+    const isKnown = ({ absence, hasAnswered, isDead }: AskedNode) => !absence || isDead || hasAnswered;
     return this.#isStarted && !this.#isOutdated && this.#asked.values().every(isKnown);
   }
 
@@ -84,9 +80,10 @@ export class DeadNodes {
   answered(node: string, { isPod }: TcpTarget, now: SteadyMs): void {
     const asked = this.#asked.get(node);
     if (!asked) return;
-    const { isDead: wasDead, answeredAt } = asked;
-    asked.answeredAt ??= now;
-    asked.isDead &&= !isPod && now < asked.answeredAt + bootMs;
+    const { isDead: wasDead, hasAnswered } = asked;
+    asked.hasAnswered = true;
+    // A node that boots answers before its kubelet has said that the old Pods are gone.
+    asked.isDead &&= !isPod && this.podOn(node) !== undefined;
     asked.questions = 0;
     asked.askAt = now + askEveryMs.answering;
     if (asked.isDead !== wasDead)
@@ -96,7 +93,7 @@ export class DeadNodes {
         message: "node answers again",
         fields: { member: node },
       });
-    if (asked.isDead !== wasDead || (answeredAt === undefined && asked.absence)) this.changed(now);
+    if (asked.isDead !== wasDead || (!hasAnswered && asked.absence)) this.changed(now);
   }
 
   nextDeadline(): SteadyMs {
@@ -122,16 +119,15 @@ export class DeadNodes {
     for (const { node, address, state, by } of this.members.list()) {
       const absence = state === "alive" ? undefined : state === "dead" && by === "ring" ? "failed" : "other";
       if (!absence && !this.#suspects.includes(node)) continue;
-      const fresh = { askAt: now, questions: 0, silentSince: now, answeredAt: undefined, isDead: false };
+      const fresh = { askAt: now, questions: 0, silentSince: now, hasAnswered: false, isDead: false };
       const known = before.get(node);
       this.#asked.set(node, { ...(known && (absence || !known.absence) ? known : fresh), address, absence });
     }
   }
 
   #judge(node: string, asked: AskedNode, now: SteadyMs): void {
-    const { absence, questions, silentSince, answeredAt, isDead } = asked;
-    const neededMs =
-      absence === "failed" && answeredAt === undefined ? silenceMs.afterHeartbeats : silenceMs.alone;
+    const { absence, questions, silentSince, hasAnswered, isDead } = asked;
+    const neededMs = absence === "failed" && !hasAnswered ? silenceMs.afterHeartbeats : silenceMs.alone;
     if (!absence || questions < questionsMin || now < silentSince + neededMs) return;
     if (!isDead)
       this.actions.push({
@@ -141,7 +137,6 @@ export class DeadNodes {
         fields: { member: node },
       });
     asked.isDead = true;
-    asked.answeredAt = undefined;
   }
 
   /** A kubelet logs each such connection, and a Pod may, so they are asked only if memberlist's port is silent. */

@@ -48,11 +48,12 @@ export class DeadPods implements Part {
     else this.#pods.delete(service);
   }
 
-  /** A TCP port of a Pod on that node, behind one of our addresses. */
+  /** A port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by a refusal. */
   podOn(node: string): TcpTarget | undefined {
-    for (const [service, slices] of this.#pods)
+    const former = this.#former.map(({ service, slice }) => [service, [slice]] as const);
+    for (const [service, slices] of [...this.#pods, ...former])
       for (const slice of this.announcements.addressesOf(service).length > 0 ? slices : []) {
-        const port = slice.ports.find(({ protocol }) => protocol === "TCP")?.port;
+        const port = (slice.ports.find(({ protocol }) => protocol === "TCP") ?? slice.ports[0])?.port;
         const address = port && podsIn(slice).find((pod) => pod.node === node)?.address;
         if (port && address) return { address, port, isPod: true };
       }

@@ -148,14 +148,19 @@ test("a pause of this speaker is no evidence", () => {
   expect(node.wait(0).living).toEqual([]);
 });
 
-test("a node that boots counts as dead until a Pod answers, or for 10 s", () => {
-  const [booting, withPod] = [new Node1().lose(), new Node1().lose()];
-  [booting.open, withPod.open] = [[7946], [8080]];
-  expect([booting.wait(9_000).living, booting.wait(2_500).living, withPod.wait(1_100).living]).toEqual([
-    others,
-    [],
-    [],
-  ]);
+test("a node that boots counts as dead until a Pod answers", () => {
+  const node = new Node1().lose();
+  node.open = [7946, 10_250];
+  expect(node.wait(60_000).living).toEqual(others);
+  node.open = [8080];
+  expect(node.wait(1_100).living).toEqual([]);
+});
+
+test("a node that boots counts as dead until the proxy has forgotten its old Pods", () => {
+  const node = new Node1().lose();
+  node.open = [7946];
+  node.wait(20_000).play(endpoints(slice(["node1", "node2"])));
+  expect([node.wait(4_900).living, node.wait(1_200).isNodeDead]).toEqual([others, undefined]);
 });
 
 test("a speaker that starts leaves its predecessor's rules until it knows as much", () => {
