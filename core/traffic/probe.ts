@@ -39,7 +39,7 @@ const layouts = {
 } as const;
 
 /** docs/kernel.md says why. */
-const priorities = { prerouting: -122, input: -390 } as const;
+const priorities = { raw: -301, prerouting: -122, input: -390 } as const;
 
 /** A frame for the loopback interface. */
 export function encodeProbe(probe: Probe): Uint8Array {
@@ -86,6 +86,11 @@ function tableOf(family: Family): NftTable {
   return nftTable(
     {},
     {
+      // A probe that came while this table was missing has left an entry with the proxy's NAT, which all later ones would match.
+      raw: {
+        hook: { type: "filter", name: "prerouting", priority: priorities.raw },
+        rules: [`${isProbe} notrack`],
+      },
       prerouting: {
         hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
         rules: [`${isProbe} goto probe`],

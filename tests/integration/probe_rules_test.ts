@@ -69,6 +69,18 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
       expect(await returning("B")).toEqual(["B"]);
     });
 
+    test("returns after a proxy has taken one while the table was missing", async () => {
+      const proxy = `type nat hook prerouting priority dstnat; tcp dport 80 dnat ${ip} to ${of("C")}`;
+      await on("B", "nft", `table inet fault { chain proxy { ${proxy}; }; }`);
+      for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
+        lan.sysctl("B", `net.${setting}=1`);
+      await drivers.B.want({ probes: probeTables([]) });
+      const without = await returning("B");
+      await drivers.B.want({ probes: probeTables(["ipv4", "ipv6"]) });
+      expect(await on("B", "conntrack", "--dump", "--orig-dst", address)).toContain(`src=${of("C")}`);
+      expect([without, await returning("B")]).toEqual([[], ["B"]]);
+    });
+
     test.each([
       [
         "a source guard",

@@ -8,7 +8,7 @@
  */
 import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import { formatPrefix, hostPrefix, type Prefix } from "#core/net/mod.ts";
+import { type Family, formatPrefix, hostPrefix, type Prefix } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
@@ -64,6 +64,8 @@ export class Paths implements Part {
   readonly #usedBy = new Map<string, ReadonlySet<string>>();
   #blocked: readonly string[] = [];
   #blockedForOthers: ReadonlySet<string> = new Set();
+  /** A family keeps its table while its links have no carrier, because the first probes come with the carrier. */
+  readonly #families = new Set<Family>();
   #wanted: KernelState | undefined;
   #rules: "awaited" | "done" | "failed" = "awaited";
   /** Those whose verdict is in doubt. They are probed without a pause. */
@@ -214,7 +216,8 @@ export class Paths implements Part {
     );
     this.#makeDue(blocked.symmetricDifference(this.#blockedForOthers));
     this.#blockedForOthers = blocked;
-    const wanted = facts?.linkAddresses && probeTables(facts.linkAddresses.map(familyOf));
+    for (const address of facts?.linkAddresses ?? []) this.#families.add(familyOf(address));
+    const wanted = facts?.linkAddresses && probeTables([...this.#families]);
     if (wanted && !isEqual(wanted, this.#wanted)) this.#wanted = wanted;
   }
 
