@@ -115,6 +115,15 @@ export function speakerCommand(version: string): Command {
         .argParser(keepConnectionsMs),
     )
     .addOption(
+      flag(
+        "--reset-delay <duration>",
+        "with --net-admin: how long the open connections of a missing node wait for it; 0 to reset them at once",
+        "METALLB_RESET_DELAY",
+      )
+        .default(5_000, "5s")
+        .argParser(durationUpTo("1m", "5s")),
+    )
+    .addOption(
       boolean(
         "--avoid-dead-nodes",
         "with --net-admin: requests avoid the Pods of a dead node before Kubernetes gives it up",
@@ -202,16 +211,21 @@ function markMask(text: string): number {
   );
 }
 
-export function standInMs(text: string): number {
-  const ms = parseDuration(text);
-  if (ms !== undefined && ms >= 0 && ms <= 600_000) return Math.round(ms);
-  throw new InvalidArgumentError(`It is a duration from 0s to 10m, such as 60s, not "${text}".`);
+function durationUpTo(most: string, example: string): (text: string) => number {
+  return (text) => {
+    const ms = parseDuration(text);
+    if (ms !== undefined && ms >= 0 && ms <= (parseDuration(most) ?? 0)) return Math.round(ms);
+    throw new InvalidArgumentError(`It is a duration from 0s to ${most}, such as ${example}, not "${text}".`);
+  };
 }
+
+export const standInMs: (text: string) => number = durationUpTo("10m", "60s");
 
 interface Own {
   standInTime: number;
   netAdmin: boolean;
   keepConnections: number;
+  resetDelay: number;
   routeProtocol: number;
   returnTable: number;
   returnRulePriority: number;
@@ -248,6 +262,7 @@ export function speakerStart(flags: Flags, version: string) {
       flags.netAdmin && !flags.recordOnly
         ? {
             keepConnectionsMs: flags.keepConnections,
+            resetDelayMs: flags.resetDelay,
             answersPing: flags.answerPing,
             avoidsDeadNodes: flags.avoidDeadNodes,
             routeProtocol: flags.routeProtocol,

@@ -42,6 +42,7 @@ const lastMarks = [
   ["hasNetAdmin", 1],
   ["passesOn", 2],
   ["knowsEgress", 4],
+  ["knowsRounds", 8],
 ] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */

@@ -82,6 +82,8 @@ export interface SpeakerFacts {
   readonly hasNetAdmin?: true;
   /** It has NET_ADMIN, and knows `metallb.io/egress`. */
   readonly knowsEgress?: true;
+  /** It has NET_ADMIN, and knows the TTLs of a stray segment's round through all nodes. */
+  readonly knowsRounds?: true;
   /** Its rules are in place, so other nodes may pass packets to it. */
   readonly passesOn?: true;
   /** With NET_ADMIN: an address of its own in each subnet. It returns the probes of paths; absent in older releases. */

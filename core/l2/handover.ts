@@ -18,7 +18,7 @@ export interface HandoverUser {
   /** True if the address is answered and its first gratuitous frame was sent. */
   isHeld(entry: Owned): boolean;
   /** Another node hands the address to this one, and answers for it until it is claimed. */
-  offered(entry: Owned, now: SteadyMs): void;
+  offered(entry: Owned, from: string, now: SteadyMs): void;
   /** Stop answering for the address: another node answers, or should. */
   release(entry: Owned, to: string, why: "claimed" | "limit"): void;
 }
@@ -108,7 +108,7 @@ export class Handover {
       else {
         if (this.#user.isHeld(entry)) this.#claim(from, entry);
         else this.#offered.set(entry, from);
-        this.#user.offered(entry, now);
+        this.#user.offered(entry, from, now);
       }
     }
   }

@@ -134,6 +134,10 @@ export type DataPlaneEvent =
   | { type: "ask-member"; node: string }
   /** All that this speaker watches and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
+  /** Whether this node hears neither the speakers that it watches nor its gateway, after each change. */
+  | { type: "cut-off"; isCutOff: boolean }
+  /** That node hands these addresses over, or its ServiceL2Status has begun to name them. */
+  | { type: "announced-by"; node: string; addresses: readonly string[] }
   /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */
   | { type: "ring"; ring: RingState<WallMs>; isRefresh?: boolean }
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */

@@ -40,8 +40,6 @@ export type SpeakerEvent =
   | { type: "incumbent"; service: string; node: string | undefined }
   /** A ServiceL2Status says that these addresses were announced. MetalLB's and those of older releases name none. */
   | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
-  /** A node's ServiceL2Status has begun to name these addresses. */
-  | { type: "announced-by"; node: string; addresses: readonly string[] }
   /** After "stop": no speaker will follow. */
   | { type: "uninstalled" }
   // From the kernel

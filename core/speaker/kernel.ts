@@ -32,7 +32,7 @@ export class WantedKernel {
    */
   constructor(
     private readonly parts: Readonly<Record<string, Part>>,
-    private readonly view: () => Omit<View, "found" | "error" | "isPending"> | undefined,
+    private readonly view: (now: SteadyMs) => Omit<View, "found" | "error" | "isPending"> | undefined,
     private readonly restartMs: number,
     private readonly actions: SpeakerAction[],
   ) {}
@@ -54,7 +54,7 @@ export class WantedKernel {
 
   decide(now: SteadyMs): void {
     this.#isChanged = false;
-    const view = this.view();
+    const view = this.view(now);
     if (!view || this.#phase !== "running") return;
     this.#pausedUntil = now + pauseMs;
     this.#findClients(view);

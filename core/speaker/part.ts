@@ -1,4 +1,5 @@
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
+import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { FoundRoutes, KernelState, NftTable, TableName } from "#core/kernel/mod.ts";
@@ -23,6 +24,7 @@ export interface Part {
 export interface View {
   readonly config: Config;
   readonly nodes: ReadonlyMap<string, NodeView>;
+  readonly nodeFacts: readonly NodeFacts[];
   /** All, also those of other load balancers. */
   readonly services: ReadonlyMap<string, ServiceView>;
   readonly interfaces: readonly InterfaceState[];
@@ -31,6 +33,9 @@ export interface View {
   /** Those that answer nothing. A speaker that has just started does not know them all. */
   readonly deadNodes: ReadonlySet<string>;
   readonly areDeadNodesKnown: boolean;
+  /** See `Settling`. */
+  readonly isSettled: boolean;
+  readonly settlingUntilMs: SteadyMs;
   readonly found: FoundAreas;
   /** Why the part's share is not in place. */
   readonly error: string | undefined;
@@ -56,6 +61,8 @@ export type KernelArea = keyof FoundAreas;
 export interface NetAdminSettings {
   /** For how long after a move connections are kept. */
   readonly keepConnectionsMs: number;
+  /** For how long the connections of a missing node wait for its return. */
+  readonly resetDelayMs: number;
   readonly answersPing: boolean;
   readonly avoidsDeadNodes: boolean;
   /** Marks the routes and rules that the speaker installs. */

@@ -22,11 +22,13 @@ import { LocalNode } from "./local_node.ts";
 import { DeadNodes } from "./members/dead_nodes.ts";
 import { Members } from "./members/members.ts";
 import { type RingSettings, ringPeers } from "./members/ring_peers.ts";
+import { Settling } from "./members/settling.ts";
 import type { BgpView, Part } from "./part.ts";
 import type { TrafficSettings } from "./traffic/bucket_tables.ts";
 import { DeadPods } from "./traffic/dead_pods.ts";
 import { Egress } from "./traffic/egress.ts";
 import { restartLimitMs } from "./traffic/passing_nodes.ts";
+import { Resets } from "./traffic/resets.ts";
 import { ReturnPaths } from "./traffic/return_paths.ts";
 import { Traffic } from "./traffic/traffic.ts";
 
@@ -98,6 +100,7 @@ export class Speaker {
   readonly #settings: SpeakerSettings;
   readonly #tables: KernelTables;
   readonly #deadNodes: DeadNodes;
+  readonly #settling: Settling;
   readonly #deadPods: DeadPods;
   readonly #returnPaths: ReturnPaths;
   readonly #accepted: AcceptedRoutesPart;
@@ -124,6 +127,7 @@ export class Speaker {
   #decideAgainAt: SteadyMs = Infinity;
   #backups = "";
   #deadNames = "";
+  #isCutOff = false;
 
   constructor(settings: SpeakerSettings, tables: KernelTables) {
     const { nodeName: node, ignoreExcludeLabel, recordOnly: isRecordOnly } = settings;
@@ -153,8 +157,15 @@ export class Speaker {
       (now) => this.#deadNodesChanged(now),
       actions,
     );
-    this.traffic = new Traffic(settings, this.#announcements, this.members, this.#deadNodes, actions, (now) =>
-      this.kernel.update(now),
+    this.#settling = new Settling(settings.netAdmin?.resetDelayMs ?? 0);
+    this.traffic = new Traffic(
+      settings,
+      this.#announcements,
+      this.members,
+      this.#deadNodes,
+      this.#settling,
+      actions,
+      (now) => this.kernel.update(now),
     );
     const checking = settings.hasDataPlane ? settings : {};
     this.#routers = new RouterPaths(this.bgp.records, tables.neighbourMacs, settings.memberlistPort);
@@ -182,16 +193,20 @@ export class Speaker {
     const parts: Record<string, Part> = {
       "dead-pods": this.#deadPods,
       buckets: this.traffic.buckets,
+      resets: new Resets(node, settings.netAdmin, this.traffic),
       counters: this.traffic,
       probes: this.traffic.paths,
       "return-paths": this.#returnPaths,
       egress: this.egress,
       "accepted-routes": this.#accepted,
     };
-    const view = () =>
+    const view = (now: SteadyMs) =>
       this.#config && {
         config: this.#config,
         nodes: this.#nodes,
+        nodeFacts: this.#nodeFacts,
+        isSettled: this.#settling.isSettled(now),
+        settlingUntilMs: this.#settling.untilMs,
         services: this.#services,
         interfaces: this.node.interfaces ?? [],
         bgp: this.#bgpView,
@@ -332,6 +347,10 @@ export class Speaker {
     "ask-member": ({ node }) => this.#do({ do: "ask-member", node }),
     gossip: (event, now) => this.#setGossipMember(event, now),
     suspects: ({ nodes }) => this.#deadNodes.setSuspects(nodes),
+    "cut-off": ({ isCutOff }) => {
+      this.#isCutOff = isCutOff;
+      this.#outdated.add("nodes");
+    },
     "node-answered": ({ node, target }, { steadyMs }) => this.#deadNodes.answered(node, target, steadyMs),
     facts: (event, now) => this.#setFacts(event, now),
     ring: ({ ring, isRefresh }) => {
@@ -389,8 +408,8 @@ export class Speaker {
     neighbours: ({ unresolved }) => this.#returnPaths.setUnresolved(unresolved),
     "paths-probed": ({ returned }, now) => {
       const { revision } = this.traffic.paths;
-      this.traffic.probed(returned, now);
-      if (this.traffic.paths.revision !== revision && this.egress.isInUse) this.kernel.changed();
+      this.traffic.probed(returned, this.#isCutOff, now);
+      if (this.traffic.paths.revision !== revision) this.kernel.changed();
     },
     "flows-counted": ({ counts }) => this.egress.counted(counts),
     "checks-counted": ({ count }, { steadyMs }) => {
@@ -445,7 +464,10 @@ export class Speaker {
         this.#announcements.serviceCount > 0 && this.#facts.nextDeadline(now.steadyMs) < Infinity;
       if (awaitsFacts) return;
       if (this.delivery.nextDeadline() <= now.steadyMs) this.delivery.tick(now.steadyMs);
-      if (!this.traffic.prepare(this.#nodeFacts, now) || this.delivery.isAwaited) return;
+      const { knowsNodes } = this.traffic;
+      const isPrepared = this.traffic.prepare(this.#nodeFacts, now);
+      if (this.traffic.knowsNodes !== knowsNodes) this.kernel.decide(now.steadyMs);
+      if (!isPrepared || this.delivery.isAwaited) return;
     }
     this.#phase = "starting";
     this.#outdated.add("nodes").add("peers");
@@ -506,7 +528,7 @@ export class Speaker {
     const { layer2, routes, areBackupsChanged } = this.#announcements.decide(now);
     this.traffic.decided(layer2, this.#nodeFacts, now);
     this.egress.setNodes(this.#nodeFacts);
-    if (this.egress.isInUse) this.kernel.changed();
+    if (this.#settings.netAdmin) this.kernel.changed();
     this.layer2.decided(layer2, { now, isStarting: this.#phase === "starting" });
     if (areBackupsChanged) this.#sendBackups();
     if (isAnnouncedAgain) this.layer2.announceAgain();
@@ -519,7 +541,11 @@ export class Speaker {
     this.#pausedUntil = steadyMs + Math.min(pauseMaxMs, pauseMs);
     const at = Math.min(this.#announcements.nextDeadline(), this.#facts.nextDeadline(steadyMs));
     // Elections read the wall clock, which counts whole milliseconds, and may be one behind when the timer fires.
-    this.#decideAgainAt = Math.min(Math.max(steadyMs, at) + 1, this.traffic.nextDecision());
+    this.#decideAgainAt = Math.min(
+      Math.max(steadyMs, at) + 1,
+      this.traffic.nextDecision(),
+      this.#settling.untilMs > steadyMs ? this.#settling.untilMs : Infinity,
+    );
   }
 
   /** Stores what changed about the configuration and the nodes, for elections and routes. */
@@ -531,6 +557,7 @@ export class Speaker {
     if (this.#outdated.has("nodes")) {
       this.#nodeFacts = nodeFacts(this.#nodes.values(), (name) => this.#speakerOn(name, now));
       this.#announcements.setNodes(this.#nodeFacts);
+      this.#updateSettling(now.steadyMs);
     }
     if (this.#outdated.size === 0) return;
     const macs = this.node.interfaces?.map(({ mac }) => mac).filter((mac) => mac !== "");
@@ -656,11 +683,17 @@ export class Speaker {
 
   /** Requests are lost until the rules are in place, so this does not wait. */
   #deadNodesChanged(now: SteadyMs): void {
+    this.#updateSettling(now);
     this.kernel.decide(now);
     const names = [...this.#deadNodes.names].join();
     if (names === this.#deadNames) return;
     this.#deadNames = names;
     this.#outdated.add("nodes");
+  }
+
+  #updateSettling(now: SteadyMs): void {
+    const isCutOff = this.#isCutOff && this.members.list().length > 0;
+    this.#settling.update(this.#nodeFacts, this.#deadNodes.names, isCutOff, now);
   }
 
   #reviewMembers(steadyMs: SteadyMs): void {

@@ -30,6 +30,7 @@ import {
   returnedTtl,
   takeNewChain,
   udpFlows,
+  unlessUnknown,
   words,
 } from "./pass_on.ts";
 
@@ -134,11 +135,7 @@ function commonChains(family: Family): Record<string, NftChain> {
   return {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority },
-      rules: [
-        "ct status confirmed accept",
-        ...unlessFromClient("accept"),
-        `${ttl} > ${returnedTtl} goto unknown`,
-      ],
+      rules: [...unlessUnknown, ...unlessFromClient("accept"), `${ttl} > ${returnedTtl} goto unknown`],
     },
     unknown: {
       rules: [

@@ -17,7 +17,7 @@ import {
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { families, familyOf, words } from "./pass_on.ts";
+import { families, familyOf, unlessUnknown, words } from "./pass_on.ts";
 import { interval } from "./return_rules.ts";
 
 /** One port of one address, with Pods on both living and dead nodes. Addresses are in their canonical form. */
@@ -47,19 +47,23 @@ const priorities = { prerouting: -104, forward: -1, forwarded: 99, postrouting: 
 const masqueradeMark = "0x4000";
 const hasPorts = "meta l4proto { tcp, udp, sctp }";
 
-export function deadPodTables(ports: readonly SteeredPort[]): KernelState {
+/** `mayReturn`: the dead Pods keep the connections that they have. */
+export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false): KernelState {
   const tables = families.map((family): [TableName, NftTable] => {
     const ours = ports.filter(({ address }) => familyOf(address) === family);
-    return [`${words[family].ip} metallb_dead_pods`, ours.length > 0 ? tableOf(family, ours) : noTable];
+    return [
+      `${words[family].ip} metallb_dead_pods`,
+      ours.length > 0 ? tableOf(family, ours, mayReturn) : noTable,
+    ];
   });
   return { tables: new Map(tables) };
 }
 
-function tableOf(family: Family, ports: readonly SteeredPort[]): NftTable {
+function tableOf(family: Family, ports: readonly SteeredPort[], mayReturn: boolean): NftTable {
   const { ip, type } = words[family];
   const front = `${type} . inet_proto . inet_service`;
   const keyOf = ({ address, protocol, port }: SteeredPort): string => `${address} . ${protocol} . ${port}`;
-  const chains = commonChains(family);
+  const chains = commonChains(family, mayReturn);
   const named = new Map<string, string>();
   const choices = ports.flatMap((port): [string, NftElement][] => {
     const rule = choiceRule(family, port);
@@ -98,7 +102,7 @@ function tableOf(family: Family, ports: readonly SteeredPort[]): NftTable {
   return nftTable(sets, chains);
 }
 
-function commonChains(family: Family): Record<string, NftChain> {
+function commonChains(family: Family, mayReturn: boolean): Record<string, NftChain> {
   const { ip } = words[family];
   const front = `${ip} daddr . meta l4proto . th dport`;
   const original = `ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
@@ -131,6 +135,7 @@ function commonChains(family: Family): Record<string, NftChain> {
         `${isLeaseOver} accept`,
         // kube-proxy has chosen. Conntrack forgets a first packet that is dropped, so its repetition gets another choice.
         `ct status & confirmed == 0 ${hasPorts} update @stuck { ${original} . ${ip} saddr } drop`,
+        ...(mayReturn ? unlessUnknown : []),
         "goto refuse",
       ],
     },

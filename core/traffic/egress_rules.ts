@@ -17,7 +17,15 @@ import {
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { families, familyOf, isIcmpError, passOnRules, returnedTtl, words } from "./pass_on.ts";
+import {
+  families,
+  familyOf,
+  isIcmpError,
+  passOnRules,
+  returnedTtl,
+  unlessUnknown,
+  words,
+} from "./pass_on.ts";
 import { interval } from "./return_rules.ts";
 import type { PortRange } from "./slices.ts";
 
@@ -158,7 +166,7 @@ function ofReplies(family: Family, all: readonly ReplyRule[]): TablePart[] {
   const chains: Record<string, NftChain> = {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.replies },
-      rules: ["ct status confirmed accept", `${ip} daddr @addresses ${ttl} > ${returnedTtl} goto unknown`],
+      rules: [...unlessUnknown, `${ip} daddr @addresses ${ttl} > ${returnedTtl} goto unknown`],
     },
     unknown: {
       rules: [

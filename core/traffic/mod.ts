@@ -18,10 +18,11 @@ export { deadPodTables, type PodPort, type SteeredPort } from "./dead_pod_rules.
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type FlowChange, isOutdatedFlow } from "./egress_flows.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
-export { familyOf } from "./pass_on.ts";
+export { familyOf, roundNodesMax } from "./pass_on.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
 export { encodeProbe, isReturned, type Probe, probePort, probeTables } from "./probe.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
+export { type ResetRules, type Round, resetTables } from "./reset_rules.ts";
 export { type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
 export { type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export {

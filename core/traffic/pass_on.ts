@@ -16,6 +16,16 @@ export const passedTtl = 24;
 const atHomeTtl = passedTtl - 1;
 /** Of a packet that no node knows. It leaves enough hops for the way to a Pod. */
 export const returnedTtl = 8;
+/** Of a packet that is back from its round through all nodes (reset_rules.ts). Clients begin with 64, 128 or 255. */
+export const roundEndTtl = 160;
+export const roundNodesMax = 32;
+
+/** A stray TCP segment leaves an entry if its Pod does not answer. That entry is no connection of this node. */
+export const unlessUnknown: readonly string[] = [
+  "ct status seen-reply accept",
+  "ct status confirmed meta l4proto != tcp accept",
+  "ct status confirmed tcp flags & syn != 0 accept",
+];
 
 export const families = ["ipv4", "ipv6"] as const;
 
@@ -26,6 +36,11 @@ export const words = {
 
 export function familyOf(address: string): Family {
   return address.includes(":") ? "ipv6" : "ipv4";
+}
+
+/** No other table may take such a packet for a client's: it would begin its round again. */
+export function isOnRound(family: Family): string {
+  return `${words[family].ttl} ${roundEndTtl}-${roundEndTtl + roundNodesMax - 1}`;
 }
 
 /**
@@ -43,6 +58,7 @@ export interface BucketLookups {
 export function passOnRules(family: Family, { home, first, next }: BucketLookups): string[] {
   const { ttl } = words[family];
   return [
+    `${isOnRound(family)} accept`,
     `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${home}`,
     // A sender may take this node for the home a moment before this one learns which UDP flows are old.
     `meta l4proto udp ${ttl} ${atHomeTtl} ${home}`,

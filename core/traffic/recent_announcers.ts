@@ -76,9 +76,14 @@ export class RecentAnnouncers {
     return this.#earlier.get(address)?.find(({ node }) => node === this.node);
   }
 
-  /** The nodes that announced it before this one, the latest first. Empty if this node is not in the list. */
-  before(address: string): readonly EarlierAnnouncer[] {
-    const earlier = this.#earlier.get(address) ?? [];
+  /**
+   * The nodes that announced it before this one, the latest first. Empty if this node is not in the list. Nodes that may
+   * pass nothing on come last.
+   */
+  before(address: string, passesOn: (node: string) => boolean = () => true): readonly EarlierAnnouncer[] {
+    const earlier = (this.#earlier.get(address) ?? []).toSorted(
+      (a, b) => Number(passesOn(b.node)) - Number(passesOn(a.node)),
+    );
     if (this.#current.get(address) === this.node) return earlier;
     const at = earlier.findIndex(({ node }) => node === this.node);
     return at < 0 ? [] : earlier.slice(at + 1);

@@ -30,6 +30,7 @@ import {
   returnedTtl,
   takeNewChain,
   udpFlows,
+  unlessUnknown,
   words,
 } from "./pass_on.ts";
 
@@ -136,7 +137,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
     },
     to_service: {
       rules: [
-        "ct status confirmed accept",
+        ...unlessUnknown,
         `${ip} daddr @passing ${ttl} > ${returnedTtl} jump unknown`,
         "goto count_new",
       ],

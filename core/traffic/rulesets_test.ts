@@ -6,6 +6,7 @@ import { bucketTable, bucketTables } from "./bucket_rules.ts";
 import { deadPodTables } from "./dead_pod_rules.ts";
 import { egressTables } from "./egress_rules.ts";
 import { probeTables } from "./probe.ts";
+import { resetTables } from "./reset_rules.ts";
 import { returnRules } from "./return_rules.ts";
 import { trafficTables } from "./rules.ts";
 
@@ -76,6 +77,11 @@ const rulesets = {
     inside: [prefixToRange(parsePrefix("10.244.0.0/16"))],
   }),
   probes: probeTables(["ipv4"]),
+  resets: resetTables({
+    ranges: path.ranges,
+    settlingUntilMs: 5_000,
+    rounds: [{ subnet: parsePrefix("192.0.2.0/24"), gateway: "10.0.0.2", nodes: 3 }],
+  }),
   return_paths: returnRules([path], [], noRouting, numbers),
 };
 

@@ -206,6 +206,8 @@ speaker:
   netAdmin: false
   # New, with netAdmin: for how long after a move connections are kept (0s: not at all); empty: 1h.
   keepConnections: ""
+  # New, with netAdmin: how long the open connections of a missing node wait for it (0s: not at all); empty: 5s.
+  resetDelay: ""
   # New, with netAdmin: the addresses of Services answer ping.
   answerPing: true
   # New, with netAdmin: requests avoid the Pods of a dead node before Kubernetes gives it up.

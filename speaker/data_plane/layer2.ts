@@ -94,7 +94,7 @@ export class Layer2 implements Timed {
     });
     this.#handover = new Handover(messenger, this.#owned, {
       isHeld: (entry) => entry.isAnswered && this.#reports.isAnnounced(entry),
-      offered: (entry, now) => this.#offered(entry, now),
+      offered: (entry, from, now) => this.#offered(entry, from, now),
       release: (entry, to, why) => this.#release(entry, to, why),
     });
     this.#ports = new Ports(this.#owned, problems, timing, {
@@ -302,7 +302,8 @@ export class Layer2 implements Timed {
     this.#handover.yieldTo(entry, to, now);
   }
 
-  #offered(entry: Owned, now: SteadyMs): void {
+  #offered(entry: Owned, from: string, now: SteadyMs): void {
+    this.#reports.offered(entry, from);
     if (this.#probing.has(entry)) {
       // The host that answered the probe is the node that hands the address over.
       this.#probing.stop(entry);

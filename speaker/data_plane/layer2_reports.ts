@@ -103,6 +103,11 @@ export class Layer2Reports {
     this.#report({ type: "taken", address, from, loss, at: this.#clock.now() });
   }
 
+  /** A node that was silent learns only so, and without the API server, which node has had its address. */
+  offered({ address }: Owned, node: string): void {
+    this.#report({ type: "announced-by", node, addresses: [address] });
+  }
+
   released({ address }: { address: string }, to: string, why: "claimed" | "limit"): void {
     this.#report({ type: "released", address, to, why, at: this.#clock.now() });
   }

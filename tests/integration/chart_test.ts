@@ -112,6 +112,7 @@ const everything: Values = {
     gratuitousRefresh: "0",
     netAdmin: true,
     keepConnections: "30m",
+    resetDelay: "10s",
     nodeSelector: { rack: "a" },
     startupProbe: { enabled: true },
     livenessProbe: { port: 17473 },

@@ -104,6 +104,9 @@ export const speakerFactsSchema = about(
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
     hasNetAdmin: v.optional(about("It has NET_ADMIN, and knows `metallb.io/serve-from`", v.literal(true))),
+    knowsRounds: v.optional(
+      about("It has NET_ADMIN, and passes stray segments to the next node", v.literal(true)),
+    ),
     knowsEgress: v.optional(about("It has NET_ADMIN, and knows `metallb.io/egress`", v.literal(true))),
     passesOn: v.optional(
       about("Its rules are in place, so other nodes may pass packets to it", v.literal(true)),

@@ -118,6 +118,10 @@ export class Ring {
     return living.length > 0 && living.every(({ heardAt }) => now - heardAt >= timing.silenceMs);
   }
 
+  get isCutOff(): boolean {
+    return this.#context.watch.isCutOff;
+  }
+
   /** The last sign of life of a member that this node watches; Infinity for any other. */
   heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);

@@ -178,6 +178,8 @@ export class Watch {
   #nextAt: SteadyMs = -Infinity;
   /** False while this node's own link is down: then the silence is not the others' fault. */
   hasCarrier = true;
+  /** Neither a target nor the witness answers. It stays so when memberlist has given the last target up. */
+  isCutOff = false;
 
   constructor(
     parts: { roster: Roster; self: Self; post: Post; probes: Probes },
@@ -272,6 +274,10 @@ export class Watch {
     // This node and the targets that it hears are no majority: more likely they are the ones that are cut off.
     const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
     if (isInDoubt) this.#witness.ask(now);
+    if (this.#targets.length > 0)
+      this.isCutOff =
+        this.#targets.every(({ heardAt }) => now - heardAt >= this.#timing.silenceMs) &&
+        !(this.hasCarrier && this.#witness.confirms(now));
     const found: Finding[] = [];
     this.#nextAt = Infinity;
     for (const target of this.#targets) {

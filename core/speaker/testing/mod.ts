@@ -4,6 +4,7 @@ import { type KernelTables, Speaker, type SpeakerSettings } from "../speaker.ts"
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {
   keepConnectionsMs: 3_600_000,
+  resetDelayMs: 5_000,
   answersPing: true,
   avoidsDeadNodes: true,
   routeProtocol: 109,

@@ -26,7 +26,7 @@ export class DeadPods implements Part {
   /** Pods of dead nodes that were listed until a moment ago, the oldest first. */
   #former: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
   #deadNodes: ReadonlySet<string> = new Set();
-  #ports: readonly SteeredPort[] | undefined;
+  #rules: Parameters<typeof deadPodTables> | undefined;
   #wanted: KernelState | undefined;
   /** The UDP flows that were made to choose again, as `address pod`. */
   #forgotten = new Set<string>();
@@ -68,7 +68,7 @@ export class DeadPods implements Part {
     return this.#wanted;
   }
 
-  decide({ deadNodes, areDeadNodesKnown, services, isPending, error }: View, now: SteadyMs): void {
+  decide({ deadNodes, areDeadNodesKnown, isSettled, services, isPending, error }: View, now: SteadyMs): void {
     this.#deadNodes = deadNodes;
     const isKept = ({ slice, untilMs }: { slice: ReadyPods; untilMs: SteadyMs }) =>
       untilMs > now && podsIn(slice).every(({ node }) => deadNodes.has(node));
@@ -83,10 +83,11 @@ export class DeadPods implements Part {
       const view = services.get(service);
       return view ? steeredPorts(view, this.announcements.addressesOf(service), slices, deadNodes) : [];
     });
-    if (!isEqual(ports, this.#ports)) {
-      this.#ports = ports;
-      this.#wanted = deadPodTables(ports);
-    } else if (!isPending && error === undefined) this.#forgetFlows(ports);
+    const mayReturn = ports.length > 0 && !isSettled;
+    if (!isEqual([ports, mayReturn], this.#rules)) {
+      this.#rules = [ports, mayReturn];
+      this.#wanted = deadPodTables(ports, mayReturn);
+    } else if (!mayReturn && !isPending && error === undefined) this.#forgetFlows(ports);
   }
 
   /** UDP has no reset. A flow would stay with its dead Pod for as long as it sends. */

@@ -184,10 +184,29 @@ test("a named port has the number of each slice", () => {
   expect(node.lose().living).toEqual(["10.244.1.5 . 8080", "10.244.2.5 . 9090"]);
 });
 
-test("UDP flows choose again, once, after the rules are in place", () => {
+test("UDP flows choose again, once, when the node has not returned in time", () => {
   const dns = { name: "dns", protocol: "UDP", port: 53 };
   const node = new Node1([service({ ports: [web, dns] }), endpoints(slice(names), slice(names, dns))]).lose();
+  expect(node.wait(4_900).forgotten).toEqual([]);
   expect(node.wait(30_000).forgotten).toEqual([{ address: "10.0.0.1", pod: "10.244.3.5" }]);
+});
+
+describe("open connections to the dead node's Pods", () => {
+  const areKept = ({ table }) =>
+    table.chains.get("to_dead_pod").rules.includes("ct status seen-reply accept");
+
+  test("are kept for the time of --reset-delay", () => {
+    const node = new Node1().lose();
+    expect([areKept(node), areKept(node.wait(4_900)), areKept(node.wait(200))]).toEqual([true, true, false]);
+    expect(areKept(new Node1([], { netAdmin: { ...netAdmin, resetDelayMs: 0 } }).lose())).toBe(false);
+  });
+
+  test("are kept while this node is cut off itself", () => {
+    const node = new Node1().play({ type: "cut-off", isCutOff: true }).lose().wait(60_000);
+    expect(areKept(node)).toBe(true);
+    node.play({ type: "cut-off", isCutOff: false });
+    expect([areKept(node.wait(4_900)), areKept(node.wait(200))]).toEqual([true, false]);
+  });
 });
 
 describe("there is no rule", () => {

@@ -66,11 +66,6 @@ export class Egress implements Part {
     return states.length > 0 ? states : undefined;
   }
 
-  /** Whether a change of the nodes, the paths or the announcers may change its rules. */
-  get isInUse(): boolean {
-    return this.traffic.state !== undefined && (this.#asking.size > 0 || !this.#wanted);
-  }
-
   /** Those that Pods on this node call out from. */
   get addresses(): ReadonlySet<string> {
     return new Set(this.#rules?.sources.map(({ address }) => address));
@@ -165,13 +160,18 @@ export class Egress implements Part {
     const ports = callers.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
     const onLinks = view.found.links?.addresses.flatMap((each) => (each.name === "lo" ? [] : each.address));
     const own = new Set([...(onLinks ?? []), ...(view.nodes.get(node)?.internalIPs ?? [])]);
+    // A call can wait for its reply, but not take back a wrong source address.
+    const isKept = !view.isSettled && this.addresses.has(address);
     for (const [key, service] of services) {
       const destinations = egressDestinations(service.view);
       if (destinations?.every(({ first }) => first.family !== familyOf(address))) continue;
       const params = { service: key, node };
       const listed = (this.#pods.get(key) ?? []).filter((pod) => familyOf(pod.address) === familyOf(address));
       const whyNot =
-        this.#whyNoReplies(params, address, receivers.size, others, view.error) ??
+        (isKept ? undefined : this.#whyNoReplies(params, address, receivers.size, others)) ??
+        (view.error === undefined
+          ? undefined
+          : reason("egress.rules-fail", { ...params, problem: view.error })) ??
         (callers.length > 1 && !ports
           ? reason("egress.no-slice", { ...params, pool: service.pool })
           : undefined);
@@ -212,7 +212,6 @@ export class Egress implements Part {
     address: string,
     receiverCount: number,
     others: readonly string[],
-    problem: string | undefined,
   ): Reason | undefined {
     const { traffic } = this;
     if (traffic.state?.ebpfProxy) return reason("egress.bypassed", params);
@@ -222,8 +221,7 @@ export class Egress implements Part {
       traffic.paths.gatewayTo(name, address) !== undefined &&
       this.#nodes?.find((each) => each.name === name)?.facts?.knowsEgress === true;
     const announcer = others.find((name) => !isAble(name));
-    if (announcer !== undefined) return reason("egress.no-path", { ...params, announcer });
-    return problem === undefined ? undefined : reason("egress.rules-fail", { ...params, problem });
+    return announcer === undefined ? undefined : reason("egress.no-path", { ...params, announcer });
   }
 
   /** With all slices, so that the first reply to a new Pod finds its way. */

@@ -8,7 +8,14 @@
  */
 import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import { type Family, formatPrefix, hostPrefix, type Prefix } from "#core/net/mod.ts";
+import {
+  type Family,
+  formatPrefix,
+  hostPrefix,
+  type Prefix,
+  parseAddress,
+  prefixContains,
+} from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
@@ -109,6 +116,15 @@ export class Paths implements Part {
     return linkOf(this.#subnets, address);
   }
 
+  /** An address of each link that has Services, with the node's subnet that holds it. Smaller subnets come first. */
+  links(): { address: string; subnet: Prefix | undefined }[] {
+    const subnets = this.#subnets.toSorted((a, b) => b.length - a.length);
+    return Array.from(this.#targets.values(), ({ address }) => {
+      const parsed = parseAddress(address);
+      return { address, subnet: subnets.find((subnet) => parsed && prefixContains(subnet, parsed)) };
+    }).sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
+  }
+
   /** Whether a verdict is awaited for that gateway, or for any. */
   isInDoubt(gateway?: string): boolean {
     return this.#rules !== "failed" && (gateway === undefined ? this.#due.size > 0 : this.#due.has(gateway));
@@ -160,12 +176,12 @@ export class Paths implements Part {
       this.actions.push({ do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) });
   }
 
-  /** `returned`: the gateways whose probes came back. */
-  probed(returned: readonly string[]): void {
+  /** `returned`: the gateways whose probes came back. A node that is cut off learns nothing about single paths. */
+  probed(returned: readonly string[], isCutOff = false): void {
     const sent = this.#sent;
     this.#sent = [];
     // A firewall may have removed this node's own rules.
-    if (this.#rules !== "done") return;
+    if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
     const { revision } = this;
     for (const path of sent) if (path.isProbed) this.#count(path, returned.includes(path.probe.gateway));
     if (this.revision !== revision) this.#publish();

@@ -17,6 +17,7 @@ import type { OwnedAddress } from "../data_plane.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import type { DeadNodes } from "../members/dead_nodes.ts";
 import type { Members } from "../members/members.ts";
+import type { Settling } from "../members/settling.ts";
 import type { KernelArea, Part, View } from "../part.ts";
 import { BucketTables, type TrafficSettings, udpLearningMs } from "./bucket_tables.ts";
 import { Bypass } from "./bypass.ts";
@@ -75,7 +76,7 @@ export class Traffic implements Part {
   #isOutdated = false;
   /** The rules of the previous speaker on this node: undefined until they are read, and empty after the next decision. */
   #found: readonly AddressRule[] | undefined;
-  /** Earlier announcers whose speaker has stopped, and since when. */
+  /** Earlier announcers that have no speaker's Pod, so that nobody would notice their death; and since when. */
   #stopped = new Map<string, SteadyMs>();
   readonly #held = new Map<string, HeldAddress>();
   #answer: Answer | undefined;
@@ -83,8 +84,9 @@ export class Traffic implements Part {
   constructor(
     settings: TrafficSettings,
     private readonly announcements: Announcements,
-    private readonly members: Pick<Members, "isAlive" | "isCapable">,
+    private readonly members: Pick<Members, "get" | "isAlive" | "isCapable">,
     private readonly deadNodes: Pick<DeadNodes, "isDead">,
+    private readonly settling: Pick<Settling, "isSettled">,
     private readonly actions: SpeakerAction[],
     /** Passes the shares on, and returns the revision that has them, unless they are in place. */
     private readonly updateKernel: (now: SteadyMs) => number | undefined,
@@ -158,13 +160,16 @@ export class Traffic implements Part {
     return isReady || now.steadyMs >= this.#startAtMs;
   }
 
-  /** Another node's ServiceL2Status has begun to name these addresses. */
+  /** Another node's ServiceL2Status has begun to name these addresses, or it hands them over. */
   announcedBy(node: string, addresses: readonly string[], now: SteadyMs): void {
     // About itself this node knows better, and sooner.
     if (!this.state || node === this.#node) return;
     for (const address of addresses) {
       const current = this.#announcers.current(address);
       if (current === node || (this.#wanted && !this.#counted.has(address))) continue;
+      const [last] =
+        current === this.#node && this.#isElected(address) ? this.#announcers.before(address) : [];
+      if (last?.node === node && now < last.sinceMs + udpLearningMs) continue;
       this.#announcers.announced(address, node, now);
       if (this.#isElected(address)) this.#announcers.announced(address, this.#node, now);
       this.#isOutdated ||= this.#isElected(address) || this.#announcers.own(address) !== undefined;
@@ -220,8 +225,8 @@ export class Traffic implements Part {
     this.#report({ problem: failed?.error, lacksDup });
   }
 
-  probed(returned: readonly string[], now: Moment): void {
-    this.paths.probed(returned);
+  probed(returned: readonly string[], isCutOff: boolean, now: Moment): void {
+    this.paths.probed(returned, isCutOff);
     if (!this.#wanted) return;
     if (this.paths.revision !== this.#pathsRevision) {
       this.#updateBuckets(now);
@@ -241,6 +246,11 @@ export class Traffic implements Part {
   /** Whether another node's rules are in place, also while its speaker restarts. */
   isPassing(node: string): boolean {
     return this.#passing.has(node);
+  }
+
+  /** Whether {@link isPassing} and the paths can be asked. */
+  get knowsNodes(): boolean {
+    return this.buckets.rules !== undefined;
   }
 
   /** How many addresses are counted. */
@@ -362,11 +372,7 @@ export class Traffic implements Part {
       (hasWaited && current) || (before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node);
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
-    if (from === this.#node) return undefined;
-    if (this.#isUp(from)) return from;
-    // A failover. The list is already in order, so the old announcer is its first entry.
-    announcers.setEarlier(address, announcers.before(address).slice(1));
-    return undefined;
+    return from !== this.#node && this.#isUp(from) ? from : undefined;
   }
 
   /** Goes on with a move that began before this speaker started. */
@@ -396,8 +402,9 @@ export class Traffic implements Part {
     this.#announcers.prune(now, (node) => {
       if (this.members.isAlive(node)) return !this.members.isCapable(node);
       if (this.#nodes.get(node)?.standIn !== undefined) return false;
+      if (this.members.get(node)) return this.deadNodes.isDead(node) && this.settling.isSettled(now);
       const since = this.#stopped.get(node) ?? now;
-      const isGone = this.deadNodes.isDead(node) || now >= since + restartLimitMs;
+      const isGone = now >= since + restartLimitMs;
       if (!isGone) stopped.set(node, since);
       return isGone;
     });
@@ -431,9 +438,9 @@ export class Traffic implements Part {
   }
 
   #passOn(address: string): AddressRule["passOn"] {
-    for (const { node, sinceMs, untilMs } of this.#announcers.before(address)) {
+    for (const { node, sinceMs, untilMs } of this.#announcers.before(address, (node) => this.#isUp(node))) {
       const gateway = this.paths.gatewayTo(node, address);
-      if (gateway === undefined) continue;
+      if (gateway === undefined || this.deadNodes.isDead(node)) continue;
       // A UDP flow does not end when its Pod does: it would be passed on to nowhere for as long as it sends.
       const isServed = this.announcements.isServedBy(address, node) && !this.#nodes.get(node)?.failsCheck;
       const learnsUdpUntilMs = isServed ? Math.min(sinceMs + udpLearningMs, untilMs) : undefined;

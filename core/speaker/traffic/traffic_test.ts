@@ -165,12 +165,20 @@ describe("a planned move", () => {
     },
   );
 
-  test("outlasts a restart of the old node's speaker, but not its end", () => {
+  test("outlasts the old node's speaker for as long as that node is watched", () => {
     const node = taking()
       .play(member("node2", "left"))
-      .wait(restartLimitMs - 1);
-    expect(node.play(member("node2", "alive")).wait(restartLimitMs).next).toBe("node2");
-    expect(node.play(member("node2", "left")).wait(restartLimitMs).next).toBeUndefined();
+      .wait(10 * restartLimitMs)
+      .play(...only("node1"));
+    expect(node.next).toBe("node2");
+    node.play({ type: "pods", pods: [] });
+    expect([node.wait(restartLimitMs - 1).next, node.wait(1).next]).toEqual(["node2", undefined]);
+  });
+
+  test("asks a node without a speaker last, because its rules may have ended", () => {
+    const node = new Node("node1", [...only("node3"), status("node3")]);
+    expect(node.play(...only("node2"), status("node2")).play(...only("node1")).next).toBe("node2");
+    expect(node.play(member("node2", "left")).next).toBe("node3");
   });
 
   test("from a node whose speaker restarts: the stand-in answers for it until its own rules are in place", () => {
@@ -212,17 +220,34 @@ describe("a planned move", () => {
   });
 });
 
-test.each(["dead", "left"] as const)(
-  "a failover from a node that is %s neither waits nor passes on",
-  (state) => {
-    const drained = only("node1").filter(({ name }) => name !== "node2");
-    const node = new Node("node1", [...only("node2"), status("node2")]).play(
+describe("a failover", () => {
+  const failover = (state) =>
+    new Node("node1", [...only("node2"), status("node2")]).play(
+      { type: "settled" },
       member("node2", state),
-      ...drained,
+      ...only("node1"),
     );
-    expect([node.rule, node.isAnswering]).toEqual([undefined, true]);
-  },
-);
+
+  test.each(["dead", "left"])(
+    "from a speaker that is %s does not wait, and passes on to its node",
+    (state) => {
+      expect(failover(state)).toMatchObject({ isAnswering: true, next: "node2" });
+    },
+  );
+
+  test.each([
+    [4_900, "node2"],
+    [5_100, undefined],
+  ])("passes nothing to a dead node, and after its return at %d ms to %s", (ms, next) => {
+    const node = failover("dead").wait(50).wait(50).wait(50).play();
+    expect(node.next).toBeUndefined();
+    expect(node.wait(ms).play(member("node2", "alive"), facts("node2")).next).toBe(next);
+  });
+
+  test("that the silent node never noticed ends with that node passing on", () => {
+    expect(new Node("node1", only("node1")).play(status("node2")).next).toBe("node2");
+  });
+});
 
 test.each([
   ["announces", "node1", undefined],

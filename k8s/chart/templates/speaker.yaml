@@ -89,6 +89,9 @@ spec:
             {{- if .Values.speaker.netAdmin }}
             - --net-admin
             {{- end }}
+            {{- with .Values.speaker.resetDelay }}
+            - --reset-delay={{ . }}
+            {{- end }}
             {{- with .Values.speaker.keepConnections }}
             - --keep-connections={{ . }}
             {{- end }}

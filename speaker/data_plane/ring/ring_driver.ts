@@ -59,6 +59,7 @@ export class RingDriver implements Source, Timed {
   readonly #received = this.#block.carve(datagramBytesMax + 1);
   #facts: Uint8Array | undefined;
   #suspects = "";
+  #isCutOff = false;
   #isClosed = false;
 
   constructor(
@@ -223,6 +224,9 @@ export class RingDriver implements Source, Timed {
       const nodes = this.#ring.suspects(now);
       if (nodes.join() !== this.#suspects) this.#report({ type: "suspects", nodes });
       this.#suspects = nodes.join();
+      const { isCutOff } = this.#ring;
+      if (isCutOff !== this.#isCutOff) this.#report({ type: "cut-off", isCutOff });
+      this.#isCutOff = isCutOff;
     }
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
   }

@@ -1,0 +1,110 @@
+/*
+ * A stray segment belongs to a connection that this node does not know. The proxy gives it to a Pod, which answers with a
+ * reset unless conntrack had merely forgotten the connection. These tables drop that reset for a while. Conntrack keeps no
+ * entry whose only reply is a reset, so the client's retransmission starts afresh.
+ *
+ * The first second needs no word from the speaker, so a failover does not wait for `nft`, and a router may be faster than
+ * the ring. Meanwhile the speaker can fill the set `settling`.
+ *
+ * The retransmission then makes one round through all nodes, which finds the connection whatever has moved it. Its TTL
+ * counts the nodes that are left, so it ends where it began.
+ */
+import {
+  isLeaseOver,
+  type KernelState,
+  leaseSet,
+  type NftTable,
+  nftSet,
+  nftTable,
+  noTable,
+  type TableName,
+} from "#core/kernel/mod.ts";
+import { type AddressRange, type Family, formatPrefix, type Prefix } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { clientSets, unlessFromClient } from "./clients.ts";
+import { families, familyOf, isOnRound, roundEndTtl, unlessUnknown, words } from "./pass_on.ts";
+import { interval } from "./return_rules.ts";
+
+export interface ResetRules {
+  /** Of all pools, merged. */
+  readonly ranges: readonly AddressRange[];
+  /** Until then no stray segment gets a reset. */
+  readonly settlingUntilMs: SteadyMs;
+  /** The first that has the address applies. */
+  readonly rounds: readonly Round[];
+}
+
+export interface Round {
+  /** Of the addresses; undefined: all of the gateway's family. */
+  readonly subnet: Prefix | undefined;
+  /** To the next node. */
+  readonly gateway: string;
+  /** With this one. */
+  readonly nodes: number;
+}
+
+/** docs/kernel.md says why. */
+const priorities = { prerouting: -119, postrouting: 119 } as const;
+
+export function resetTables(rules: ResetRules): KernelState {
+  const tables = families.map((family): [TableName, NftTable] => [
+    `${words[family].ip} metallb_resets`,
+    tableOf(family, rules),
+  ]);
+  return { tables: new Map(tables) };
+}
+
+function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules): NftTable {
+  const { ip, type, ttl } = words[family];
+  const pools = ranges.filter(({ first }) => first.family === family).map(interval);
+  if (pools.length === 0) return noTable;
+  // If one of these is full, resets wait only while the cluster settles.
+  const filledByPackets = (key: string, timeout: string) =>
+    nftSet(`${key}; flags dynamic, timeout; timeout ${timeout}; size 65535;`);
+  const sets = {
+    pools: nftSet(`type ${type}; flags interval;`, pools),
+    settling: nftSet("type mark; flags timeout;", [["0", { untilMs: settlingUntilMs }]]),
+    // A retransmission gets the same reset, after 2 minutes at most. In the connection's next fault the number is another.
+    seen: filledByPackets("typeof tcp sequence", "3m"),
+    recent: filledByPackets("typeof tcp sequence", "1s"),
+    strays: filledByPackets(`type ${type} . inet_service . ${type}`, "3m"),
+    ...clientSets,
+    lease: leaseSet,
+  };
+  const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
+  const toNextNode = ({ subnet, gateway, nodes }: Round): string[] =>
+    [isOnRound(family), `${flow} @strays update @strays { ${flow} } ${ttl} set ${roundEndTtl + nodes}`].map(
+      (match) => `${subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : ""}${match} dup to ${gateway} drop`,
+    );
+  return nftTable(sets, {
+    prerouting: {
+      hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
+      rules: [...unlessUnknown, `tcp flags & (syn | ack) != syn ${ip} daddr @pools goto round`],
+    },
+    round: {
+      feature: "passing",
+      rules: [
+        `${isLeaseOver} accept`,
+        ...unlessFromClient("accept"),
+        `${ttl} ${roundEndTtl} accept`,
+        ...rounds.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
+      ],
+    },
+    // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
+    postrouting: {
+      hook: { type: "filter", name: "postrouting", priority: priorities.postrouting },
+      rules: [`tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`],
+    },
+    delay: {
+      rules: [
+        "ct status assured accept",
+        `${isLeaseOver} accept`,
+        `update @strays { ${ip} daddr . tcp dport . ${ip} saddr }`,
+        "tcp sequence != @seen add @seen { tcp sequence } add @recent { tcp sequence }",
+        "tcp sequence @recent drop",
+        // A lookup during a change may find nothing, so there are two.
+        ...[1, 2].map(() => "meta mark & 0 @settling drop"),
+      ],
+    },
+  });
+}

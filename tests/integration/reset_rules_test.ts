@@ -1,0 +1,135 @@
+/** Delayed resets in the kernel. Each node translates the address to a server of its own, as a proxy does. */
+import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { parseAddress } from "#core/net/mod.ts";
+import { resetTables, trafficTables } from "#core/traffic/mod.ts";
+import { eventually } from "../e2e/support/eventually.ts";
+import { must } from "../e2e/support/run.ts";
+import { KernelDriver } from "./harness/kernel_driver.ts";
+import { L2Lan } from "./harness/l2_lan.ts";
+import { LineProcess } from "./harness/line_process.ts";
+import { cannotRun } from "./harness/netns_pair.ts";
+
+const lacking = cannotRun("nft", "conntrack");
+const nodes = ["A", "B", "C"];
+/** The drivers' steady clocks are near the wall clock. */
+const inAnHour = Date.now() + 3_600_000;
+setDefaultTimeout(60_000);
+
+describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking})` : ""}`, () => {
+  let lan: L2Lan;
+  const children = new Map<string, LineProcess>();
+  const drivers = new Map<string, KernelDriver>();
+  const on = (node: string, ...argv: string[]) => must(lan.command(node, ...argv));
+
+  beforeAll(async () => {
+    lan = new L2Lan([...nodes, "client"]);
+    for (const name of [...nodes, "client"])
+      children.set(name, new LineProcess(lan.namespace(name), `${import.meta.dir}/harness/traffic_child.ts`));
+    for (const name of nodes) {
+      drivers.set(name, await new KernelDriver(lan.namespace(name)).start());
+      await children.get(name).ask({ do: "serve", name });
+    }
+  });
+  afterAll(async () => {
+    for (const child of [...children.values(), ...drivers.values()]) await child.end();
+    lan?.remove();
+  });
+
+  describe.each([
+    { ip: "ip", address: "10.77.0.200", nobody: "10.77.0.99" },
+    { ip: "ip6", address: "fd77::200", nobody: "fd77::99" },
+  ])("$ip", ({ ip, address, nobody }) => {
+    let flow = 0;
+    const send = () => children.get("client").ask({ do: "tcp", flow: `${ip} ${flow}`, address });
+    const addressOf = (node: string) => (ip === "ip" ? lan.address(node) : lan.address6(node));
+    const sendTo = (node: string) =>
+      lan.ip("client", "neighbour", "replace", address, "lladdr", lan.mac(node), "dev", "eth0");
+    const setProxy = (node: string, pod: string) =>
+      on(
+        node,
+        "nft",
+        `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
+          chain pods { type nat hook prerouting priority dstnat; ${ip} daddr ${address} dnat to ${pod}; }
+          chain resets { type filter hook output priority 0; tcp flags rst counter; }
+        }`,
+      );
+    const resetsOf = async (node: string) =>
+      Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy resets`))[1]);
+
+    /** `round`: its nodes in order. */
+    async function setRules({ round = "", settlingUntilMs = 0, leaseEndsAt, moved = {} } = {}) {
+      const ranges = [{ first: parseAddress(address), last: parseAddress(address) }];
+      for (const node of nodes) {
+        const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
+        const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
+        const resets = resetTables({ ranges, settlingUntilMs, rounds });
+        const counters = trafficTables({ counted: [address], open: [], moved: moved[node] ?? [] }, true);
+        const { parts } = await drivers.get(node).want({ resets, counters }, [], leaseEndsAt);
+        expect(parts).toEqual({ resets: "done", counters: "done" });
+      }
+    }
+
+    /** The client has a connection on A, and sends to B from now on. */
+    beforeEach(async () => {
+      flow++;
+      for (const node of nodes) await setProxy(node, addressOf(node));
+      sendTo("A");
+      expect(await send()).toBe("A");
+      sendTo("B");
+    });
+    // A delayed ACK would be the first stray segment.
+    beforeAll(() => on("client", "ip", "route", "add", address, "dev", "eth0", "quickack", "1"));
+
+    test("gets no reset while the cluster settles, so its connection goes on when its node is back", async () => {
+      await setRules({ settlingUntilMs: inAnHour });
+      const answer = send();
+      await eventually("the Pod has sent a reset", async () => (await resetsOf("B")) > 0);
+      await on("B", "nft", `flush set ${ip} metallb_resets recent`);
+      const before = await resetsOf("B");
+      await eventually("and another", async () => (await resetsOf("B")) > before);
+      sendTo("A");
+      expect(await answer).toBe("A");
+    });
+
+    test("finds its connection by a round through the nodes, whichever gets it", async () => {
+      await setRules({ round: "ABC" });
+      expect([await send(), await send(), await resetsOf("C")]).toEqual(["A", "A", 0]);
+      sendTo("C");
+      expect(await send()).toBe("A");
+    });
+
+    test("that no node knows is reset where it arrived, also beside the rules of a move", async () => {
+      const moved = {
+        B: [{ address, passOn: { gateway: addressOf("C"), untilMs: inAnHour } }],
+        C: [{ address, receivesUntilMs: inAnHour, announcer: addressOf("B") }],
+      };
+      await setRules({ round: "BC", moved });
+      expect([await send(), await resetsOf("C")]).toEqual(["cut", 0]);
+      expect(await resetsOf("B")).toBeWithin(2, 10);
+    });
+
+    test("is passed on although an earlier one has gone to a Pod that does not answer", async () => {
+      await setRules();
+      for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
+        lan.sysctl("B", `net.${setting}=1`);
+      lan.ip("B", "neighbour", "replace", nobody, "lladdr", "02:00:00:00:00:99", "dev", "eth0");
+      await setProxy("B", nobody);
+      const answer = send();
+      await eventually("B has an entry", async () => (await on("B", "conntrack", "-L", "-r", nobody)) !== "");
+      await setRules({ moved: { B: [{ address, passOn: { gateway: addressOf("A"), untilMs: inAnHour } }] } });
+      expect(await answer).toBe("A");
+    });
+
+    test("is picked up after a flush of conntrack, also while the cluster settles", async () => {
+      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      sendTo("A");
+      await on("A", "conntrack", "--flush");
+      expect(await send()).toBe("A");
+    });
+
+    test("is reset at once after the lease", async () => {
+      await setRules({ round: "ABC", settlingUntilMs: inAnHour, leaseEndsAt: Date.now() - 60_000 });
+      expect([await send(), await resetsOf("B")]).toEqual(["cut", 1]);
+    });
+  });
+});
