@@ -74,6 +74,15 @@ export function speakerCommand(version: string): Command {
     )
     .addOption(
       flag(
+        "--takeover-delay <duration>",
+        "a silent node keeps its addresses this much longer, so that its connections survive without --net-admin; the same on all nodes",
+        "METALLB_TAKEOVER_DELAY",
+      )
+        .default(0, "0s")
+        .argParser(durationUpTo("1m", "5s")),
+    )
+    .addOption(
+      flag(
         "--gratuitous-refresh <duration>",
         "how often gratuitous ARP is repeated for the switches; 0 for never",
         "METALLB_GRATUITOUS_REFRESH",
@@ -226,6 +235,7 @@ interface Own {
   netAdmin: boolean;
   keepConnections: number;
   resetDelay: number;
+  takeoverDelay: number;
   routeProtocol: number;
   returnTable: number;
   returnRulePriority: number;
@@ -274,6 +284,7 @@ export function speakerStart(flags: Flags, version: string) {
           }
         : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
+    takeoverDelayMs: flags.takeoverDelay,
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
     checksDelivery: flags.deliveryCheck,
     standInMs: flags.standInTime,

@@ -39,6 +39,8 @@ test.each(["soon", "500ms", "169h", "-1s"])(
 );
 
 test.each([
+  ["--reset-delay=5", "a duration from 0s to 1m, such as 5s"],
+  ["--takeover-delay=2m", "a duration from 0s to 1m, such as 5s"],
   ["--route-protocol=4", "a whole number from 5 to 255"],
   ["--return-table=254", "a whole number from 256"],
   ["--return-rule-priority=32766", "a whole number from 1 to 32764"],

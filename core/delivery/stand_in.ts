@@ -70,12 +70,13 @@ export class StandIn {
     private readonly intervalMs: number,
     now: SteadyMs,
     cause: "asked" | "silent" = "asked",
+    takeoverDelayMs = 0,
   ) {
     this.#heardAt = this.#checkAt = now;
     this.#limitAt = now + request.limitMs;
     this.#endsAt = Math.min(
       this.#limitAt,
-      cause === "silent" ? now + verdictIntervals * intervalMs : Infinity,
+      cause === "silent" ? now + verdictIntervals * intervalMs + takeoverDelayMs : Infinity,
     );
     this.#unheard = new Map(request.test?.answers.map((_, index) => [index, 0]));
   }

@@ -196,6 +196,8 @@ speaker:
   wanConfig: false
   # New: time between heartbeats in the ring: 50ms, 100ms, 150ms or 300ms; empty: 150ms.
   ringInterval: ""
+  # New: a silent node keeps its addresses this much longer. Without netAdmin, 5s keeps the connections that MetalLB keeps.
+  takeoverDelay: ""
   # New: speakers check that each node delivers traffic; one that does not loses its addresses.
   deliveryCheck: true
   # New: how long another speaker answers for a node whose speaker restarts ("0s": move its addresses); empty: 60s.

@@ -27,6 +27,7 @@ export async function openDataPlane(
     heartbeatPort: options.memberlistPort + 1,
     heartbeatKey: heartbeatKey(secret),
     heartbeatIntervalMs: options.ringIntervalMs ?? 150,
+    takeoverDelayMs: options.takeoverDelayMs,
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
     excludedInterfaces: excluded.patterns,
     hasNetAdmin: options.netAdmin && true,

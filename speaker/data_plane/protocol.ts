@@ -35,6 +35,7 @@ export interface WorkerOptions {
   /** 32 bytes; heartbeats are authenticated with it (HMAC-SHA-256). */
   heartbeatKey: Uint8Array;
   heartbeatIntervalMs: number;
+  takeoverDelayMs?: number;
   /** Interval between announcements of an address, so that switches do not forget it; Infinity: never. */
   gratuitousRefreshMs: number;
   /** Interfaces never used for announcing, as regular expressions (metallb-excludel2). */

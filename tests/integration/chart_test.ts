@@ -109,6 +109,7 @@ const everything: Values = {
     ignoreExcludeLB: true,
     wanConfig: true,
     ringInterval: "300ms",
+    takeoverDelay: "5s",
     gratuitousRefresh: "0",
     netAdmin: true,
     keepConnections: "30m",

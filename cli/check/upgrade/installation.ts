@@ -202,6 +202,7 @@ export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] 
   const missing = missingKey(facts, installed);
   return [
     finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port }),
+    finding("ring.takeover"),
     ...(missing === undefined ? [] : [finding("ring.plain", { missing })]),
     ...(port === standardPort
       ? []

@@ -14,6 +14,7 @@ export interface RingOptions {
   readonly boot: Boot;
   /** 50, 100, 150 or 300: the profile. */
   readonly intervalMs: number;
+  readonly takeoverDelayMs?: number;
   readonly startedAt: WallMs;
   /** In [0, 1). */
   readonly random: () => number;
@@ -22,8 +23,8 @@ export interface RingOptions {
 export type RingContext = ReturnType<typeof buildContext>;
 
 /** The state that the classes of a ring share; each uses only those before it. */
-function buildContext({ node, boot, intervalMs, startedAt, random }: RingOptions) {
-  const timing = timingOf(intervalMs);
+function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, random }: RingOptions) {
+  const timing = timingOf(intervalMs, takeoverDelayMs);
   const awareness = new Awareness();
   const roster = new Roster(node);
   const self = new Self(node, boot, startedAt, roster);

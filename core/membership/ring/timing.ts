@@ -10,6 +10,8 @@ export interface Timing {
   readonly intervalMs: number;
   /** A target without a sign of life for this long is accused. */
   readonly silenceMs: number;
+  /** `--takeover-delay`: the accusation comes this much later. */
+  readonly takeoverDelayMs: number;
   /** After this much silence a target is probed; after `doubtMs` a watcher in doubt asks its witness. */
   readonly probeMs: number;
   readonly doubtMs: number;
@@ -33,11 +35,12 @@ export interface Timing {
   readonly answerValidMs: number;
 }
 
-export function timingOf(intervalMs: number): Timing {
+export function timingOf(intervalMs: number, takeoverDelayMs = 0): Timing {
   const silenceMs = silentIntervals * intervalMs;
   return {
     intervalMs,
     silenceMs,
+    takeoverDelayMs,
     probeMs: 1.5 * intervalMs,
     doubtMs: 2.5 * intervalMs,
     adoptionMs: 2 * intervalMs,
@@ -47,7 +50,7 @@ export function timingOf(intervalMs: number): Timing {
     settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
     witnessValidMs: silenceMs,
     askFromMs: 2 * intervalMs,
-    askUntilMs: 20 * intervalMs,
+    askUntilMs: 20 * intervalMs + takeoverDelayMs,
     answerValidMs: 2.5 * intervalMs,
   };
 }

@@ -389,9 +389,9 @@ export class Watch {
   }
 
   #deadline(target: Member): SteadyMs {
-    const { intervalMs, silenceMs, adoptionMs } = this.#timing;
+    const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.#timing;
     const isHeard = target.lastSignAt >= target.watch.adoptedAt;
-    const waitMs = isHeard ? silenceMs : adoptionMs;
+    const waitMs = (isHeard ? silenceMs : adoptionMs) + takeoverDelayMs;
     return this.#silenceBegan(target) + waitMs + this.#awareness.patienceMs(intervalMs);
   }
 }

@@ -74,6 +74,9 @@ spec:
             {{- if .Values.speaker.wanConfig }}
             - --ml-wan-config
             {{- end }}
+            {{- with .Values.speaker.takeoverDelay }}
+            - --takeover-delay={{ . }}
+            {{- end }}
             {{- with .Values.speaker.ringInterval }}
             - --ring-interval={{ . }}
             {{- end }}

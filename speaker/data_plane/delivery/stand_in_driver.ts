@@ -44,7 +44,7 @@ export class StandInDriver implements Timed {
   readonly #standIns = new Map<string, string | undefined>();
 
   constructor(
-    private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs">,
+    private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs" | "takeoverDelayMs">,
     private readonly dependencies: StandInDependencies,
   ) {
     this.#answers = new TestAnswers(dependencies.ports, dependencies.problems);
@@ -168,7 +168,13 @@ export class StandInDriver implements Timed {
 
   #begin(request: StandInRequest, cause: "asked" | "silent", now: SteadyMs): void {
     if (!this.#isLeaving)
-      this.#standIn ??= new StandIn(request, this.options.heartbeatIntervalMs, now, cause);
+      this.#standIn ??= new StandIn(
+        request,
+        this.options.heartbeatIntervalMs,
+        now,
+        cause,
+        this.options.takeoverDelayMs,
+      );
   }
 
   #checkAbsent(standIn: StandIn, now: SteadyMs): void {

@@ -82,7 +82,14 @@ export class RingDriver implements Source, Timed {
     attach(false);
     this.#guard = new FloodGuard(`Heartbeat port ${this.port}`, problems, attach);
     this.#authenticator = new Authenticator(heartbeatKey);
-    this.#ring = new Ring({ node, boot, intervalMs, startedAt: clock.now(), random });
+    this.#ring = new Ring({
+      node,
+      boot,
+      intervalMs,
+      takeoverDelayMs: options.takeoverDelayMs,
+      startedAt: clock.now(),
+      random,
+    });
     this.#endpoints = new Endpoints(problems);
     const answer = (each: WitnessAnswer, now: SteadyMs) => this.#carryOut(this.#ring.witness(each, now), now);
     this.#witness = new GatewayWitness(problems, answer, gateways);

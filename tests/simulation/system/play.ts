@@ -42,6 +42,7 @@ export function play(scenario: Scenario, trace?: (line: string) => void): Outcom
 async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const world = new World(lan, scenario);
   for (const node of world.nodes) node.hasNetAdmin = scenario.hasFlows === true;
+  for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
   await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? scenario.isPreviewed);
   const invariants = new Invariants(world);
   for (const change of scenario.setup) await world.operator.apply(change);

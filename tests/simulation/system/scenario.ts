@@ -21,6 +21,7 @@ export interface Scenario {
   readonly hasFlows?: boolean;
   /** Nodes have an InternalIP, so they can try addresses through the routers. Also with flows and previews. */
   readonly hasNodeAddresses?: boolean;
+  readonly takeoverDelayMs?: number;
   /** No episode may move an address. */
   readonly isSteady?: boolean;
   /** Applied before the product starts. */

@@ -11,6 +11,7 @@ const schema = v.strictObject({
   clusterIps: v.optional(v.picklist(["served", "dropped"])),
   hasFlows: v.optional(v.boolean()),
   hasNodeAddresses: v.optional(v.boolean()),
+  takeoverDelayMs: v.optional(v.number()),
   isSteady: v.optional(v.boolean()),
   isPreviewed: v.optional(v.boolean()),
   annotatings: v.optional(v.array(v.object({ kind: v.string(), annotation: v.string(), value: v.string() }))),

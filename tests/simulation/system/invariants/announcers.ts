@@ -99,6 +99,7 @@ export class Announcers {
   #judge(address: string, history: History): void {
     const { scheduler, disturbances } = this.world;
     const { nowMs } = scheduler;
+    const delayMs = this.world.nodes[0].takeoverDelayMs ?? 0;
     const answered = this.client.answered(address);
     const [first] = answered;
     if (first && answered.length === 1 && first !== history.announcers.at(-1)) history.announcers.push(first);
@@ -112,8 +113,8 @@ export class Announcers {
       scheduler.fail("one-announcer", `${names(answered)} reach each other and answer for ${address}`);
     if (first || !this.failingNode || !this.#hasCandidate(address, this.failingNode))
       history.servedAtMs = nowMs;
-    else if (nowMs - history.servedAtMs > takeoverMaxMs)
-      scheduler.fail("takeover", `${address} has had no answer for ${takeoverMaxMs} ms`);
+    else if (nowMs - history.servedAtMs > takeoverMaxMs + delayMs)
+      scheduler.fail("takeover", `${address} has had no answer for ${takeoverMaxMs + delayMs} ms`);
     const isJudged = this.onlyFault || this.protectedAddresses.has(address);
     const isStuck = isJudged && first?.isDelivering === false && this.#hasCandidate(address, first.name);
     if (!isStuck) history.deliveredAtMs = nowMs;

@@ -34,6 +34,7 @@ export class Host {
   ipv6: string;
   hasPower = true;
   hasNetAdmin = false;
+  takeoverDelayMs: number | undefined;
   readonly tables = new TablesModel();
   hasCarrier = true;
   /** Its kernel passes SYNs for Services on to a Pod, which answers. */

@@ -101,7 +101,7 @@ export class Pod {
       {
         ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
         ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
-        ...{ checksDelivery: true, standInMs: 60_000 },
+        ...{ checksDelivery: true, standInMs: 60_000, takeoverDelayMs: this.host.takeoverDelayMs },
         netAdmin: this.host.hasNetAdmin ? netAdmin : undefined,
       },
       { kernel: kernelOf(this.host) },
