@@ -167,9 +167,7 @@ export class Traffic implements Part {
     for (const address of addresses) {
       const current = this.#announcers.current(address);
       if (current === node || (this.#wanted && !this.#counted.has(address))) continue;
-      const [last] =
-        current === this.#node && this.#isElected(address) ? this.#announcers.before(address) : [];
-      if (last?.node === node && now < last.sinceMs + udpLearningMs) continue;
+      if (current === this.#node && this.#isElected(address) && this.#isNoNews(node, address, now)) continue;
       this.#announcers.announced(address, node, now);
       if (this.#isElected(address)) this.#announcers.announced(address, this.#node, now);
       this.#isOutdated ||= this.#isElected(address) || this.#announcers.own(address) !== undefined;
@@ -357,6 +355,13 @@ export class Traffic implements Part {
 
   #isElected(address: string): boolean {
     return this.announcements.addresses.get(address)?.entry?.place === "first";
+  }
+
+  /** A stand-in hands over too, but had no connections. And one move is told of several times. */
+  #isNoNews(from: string, address: string, now: SteadyMs): boolean {
+    if (this.#nodes.get(from)?.facts?.standsInFor === this.#node) return true;
+    const [last] = this.#announcers.before(address);
+    return last?.node === from && now < last.sinceMs + udpLearningMs;
   }
 
   /** Returns the old announcer if this node takes the address from one that still answers. */

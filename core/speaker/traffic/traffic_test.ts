@@ -271,6 +271,11 @@ test.each([
   expect(node.isAnswering).toBe(announcer === "node1");
 });
 
+test("a stand-in that hands the address back gets no packets", () => {
+  const node = new Node("node1", [...only("node1"), facts("node2", { standsInFor: "node1" })]);
+  expect(node.play(status("node2")).rule).toBeUndefined();
+});
+
 test("other nodes may pass packets to this one only while its rules are in place and in effect", () => {
   const node = new Node("node1", only("node1"));
   expect([node.passesOn, node.installed().passesOn]).toEqual([undefined, true]);
