@@ -7,7 +7,8 @@
  * the ring. Meanwhile the speaker can fill the set `settling`.
  *
  * The retransmission then makes one round through all nodes, which finds the connection whatever has moved it. Its TTL
- * counts the nodes that are left, so it ends where it began.
+ * counts the nodes that are left, so it ends where it began. While the cluster settles, every stray segment does so at once,
+ * because the next retransmission may be seconds away.
  */
 import {
   isLeaseOver,
@@ -45,6 +46,7 @@ export interface Round {
 
 /** docs/kernel.md says why. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
+const isSettling = "meta mark & 0 @settling";
 
 export function resetTables(rules: ResetRules): KernelState {
   const tables = families.map((family): [TableName, NftTable] => [
@@ -72,10 +74,16 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     lease: leaseSet,
   };
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
-  const toNextNode = ({ subnet, gateway, nodes }: Round): string[] =>
-    [isOnRound(family), `${flow} @strays update @strays { ${flow} } ${ttl} set ${roundEndTtl + nodes}`].map(
+  const toNextNode = ({ subnet, gateway, nodes }: Round): string[] => {
+    const begin = `${ttl} set ${roundEndTtl + nodes}`;
+    return [
+      isOnRound(family),
+      `${flow} @strays update @strays { ${flow} } ${begin}`,
+      `${isSettling} ${begin}`,
+    ].map(
       (match) => `${subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : ""}${match} dup to ${gateway} drop`,
     );
+  };
   return nftTable(sets, {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
@@ -103,7 +111,7 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
         "tcp sequence != @seen add @seen { tcp sequence } add @recent { tcp sequence }",
         "tcp sequence @recent drop",
         // A lookup during a change may find nothing, so there are two.
-        ...[1, 2].map(() => "meta mark & 0 @settling drop"),
+        ...[1, 2].map(() => `${isSettling} drop`),
       ],
     },
   });

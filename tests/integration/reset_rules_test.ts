@@ -98,6 +98,11 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       expect(await send()).toBe("A");
     });
 
+    test("makes that round without a retransmission while the cluster settles", async () => {
+      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      expect([await send(), await resetsOf("B")]).toEqual(["A", 0]);
+    });
+
     test("that no node knows is reset where it arrived, also beside the rules of a move", async () => {
       const moved = {
         B: [{ address, passOn: { gateway: addressOf("C"), untilMs: inAnHour } }],
