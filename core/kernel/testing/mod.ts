@@ -44,6 +44,10 @@ export class TablesModel {
     return isAlive(element, now) ? element : undefined;
   }
 
+  rulesOf(name: TableName, chain: string): readonly string[] {
+    return this.#tables.get(name)?.chains.get(chain)?.rules ?? [];
+  }
+
   clear(): void {
     this.#tables.clear();
   }

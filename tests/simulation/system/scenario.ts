@@ -84,7 +84,7 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
   };
 }
 
-/** Drains, moving Pods, updates and reboots, some of them at once. With an odd seed every node serves; otherwise addresses move. */
+/** Drains, moving Pods, updates and reboots, some of them at once; then outages. With an odd seed every node serves; otherwise addresses move. */
 export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
   const dice = new Dice(randomFrom(seed ^ 0x1111_1111));
   const { nodes = dice.between(3, 5), episodes = 2 } = size;
@@ -95,6 +95,7 @@ export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
     episodes: [
       ...Array.from({ length: episodes }, () => author.flowEpisode(seed % 2 === 1)),
       author.guardEpisode(seed % 2 === 1),
+      ...Array.from({ length: episodes }, () => author.outageEpisode()),
     ],
   };
 }
@@ -236,6 +237,26 @@ class Author {
       to: { zone: "a", isDrained: true },
     };
     return servesFromAll ? [guard] : [guard, drain].sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /** A node or the switch is cut off, up to three times, each for 0.1 s to 3 minutes. Short times are as likely as long ones. */
+  outageEpisode(): Action[] {
+    const { dice } = this;
+    const node = dice.pick(this.#nodes);
+    const silent = (name: string) => ({ fault: "partition", nodes: [name], keepsUplinks: false });
+    const faults = dice.pick([
+      [silent(node)],
+      [{ fault: "unplug", node }],
+      [silent(node), { fault: "freeze", node }],
+      this.#nodes.map(silent),
+    ]);
+    let endMs = 0;
+    return Array.from({ length: dice.between(1, 3) }).flatMap(() => {
+      const atMs = endMs + dice.between(1_000, 8_000);
+      const forMs = Math.round(100 * 1_800 ** (dice.between(0, 1_000) / 1_000));
+      endMs = atMs + forMs;
+      return faults.map((fault) => ({ atMs, forMs, ...fault }));
+    });
   }
 
   /** Services answer through any subset of the nodes. Sometimes a node stops delivering meanwhile. */

@@ -1,4 +1,4 @@
-import { passedOn } from "../os/kernel.ts";
+import { delaysReset, passedOn } from "../os/kernel.ts";
 import type { Host } from "../os/lan.ts";
 import type { Client } from "./../world/client.ts";
 import type { World } from "../world/world.ts";
@@ -8,6 +8,10 @@ const everyMs = 25;
 const flowsMax = 300;
 /** docs/all_nodes.md: so long after a link has begun to drop passed packets, none takes it. */
 const avoidedAfterMs = 5_000;
+/** docs/connections.md: no flow is cut if its node is back within this time. */
+const shortFaultMs = 4_000;
+/** After the last outage has ended, so long may a flow's packets be lost. */
+const stallMaxMs = 3_000;
 
 interface Flow {
   readonly service: string;
@@ -17,6 +21,8 @@ interface Flow {
   readonly node?: Host;
   readonly entry?: Host;
   formerEntries?: Host[];
+  /** By node that has held back a reset: when it first did so since the flow last got through. */
+  readonly resets?: Map<Host, number | undefined>;
 }
 
 /**
@@ -27,6 +33,10 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
   const { scheduler, nodes, routers, operator, lan } = world;
   const random = scheduler.randomFor("flows");
   const pick = <Item>(all: readonly Item[]): Item | undefined => all[Math.floor(random() * all.length)];
+  const isReached = (node: Host): boolean => lan.reaches(routers[0].host, node);
+  const reachedAtMs = new Map<Host, number>();
+  /** The last time at which a node with power was cut off. Before the first, no flow may need a delayed reset or a round. */
+  let outageAtMs: number | undefined;
   const entriesOf = (address: string): Host[] =>
     [
       ...client.answered(address),
@@ -35,15 +45,18 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
           router.routesFrom(node).some(({ prefix }) => prefix.startsWith(`${address}/`)),
         ),
       ),
-    ].filter(({ hasPower }) => hasPower);
+    ].filter(isReached);
   const serves = (node: Host, service: string): boolean =>
     node.hasPower &&
     (!operator.wanted.service.get(service).isLocal ||
       operator.wanted.endpoints.get(service).nodes.includes(node.name));
   let guards = 0;
   let guardsChangedAtMs = -Infinity;
-  /** The nodes that a packet visits. It is lost, and sent again, at a node without power or in a loop. */
-  const wayOf = ({ service, address, bucket, node }: Flow, entry: Host): { way: Host[]; isLost: boolean } => {
+  /** The nodes that a packet visits. It is lost, and sent again, at a node that is cut off or in a loop. */
+  const wayOf = (
+    { service, address, bucket, node, resets }: Flow,
+    entry: Host,
+  ): { way: Host[]; isLost: boolean } => {
     const segment = {
       address,
       bucket,
@@ -52,9 +65,12 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
       ttl: 64,
     };
     const way = [entry];
-    for (let at = entry; at !== node && at.hasPower; way.push(at)) {
-      const hop = passedOn(at, segment);
+    for (let at = entry; at !== node && isReached(at); way.push(at)) {
+      const hop = passedOn(at, { ...segment, isStray: resets?.has(at) });
+      if (way.length > 100) scheduler.fail("flows-kept", `a packet for ${address} loops for ever`);
+      if (way.length > 100) break;
       if (typeof hop !== "object") return { way, isLost: hop === "dropped" };
+      if (hop.ttl >= 160 && outageAtMs === undefined) break;
       segment.ttl = hop.ttl;
       const from = at;
       at = nodes.find(({ address, ipv6 }) => hop.gateway === address || hop.gateway === ipv6);
@@ -66,7 +82,7 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
         );
       return { way: [...way, at], isLost: true };
     }
-    return { way, isLost: !way.at(-1).hasPower };
+    return { way, isLost: !isReached(way.at(-1)) };
   };
 
   let passedCount = 0;
@@ -75,13 +91,24 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     const names = way.map(({ name }) => name);
     if (way.length > 1) passedCount++;
     // After a move, speakers may disagree for a moment about the order. About that of buckets they cannot.
-    if (hasBuckets && way.length > nodes.length + 3)
+    if (hasBuckets && way.length > nodes.length * (outageAtMs === undefined ? 1 : 2) + 3)
       scheduler.fail("flows-kept", `a packet for ${flow.address} loops: ${names}`);
     // A pair that passes nothing keeps no flow for the other node.
     const isSettled = scheduler.nowMs > guardsChangedAtMs + avoidedAfterMs;
     if (!isSettled || (guards > 0 && !(hasBuckets && entry === flow.entry))) return;
-    if (!isLost && way.at(-1) !== flow.node && serves(way.at(-1), flow.service))
-      scheduler.fail("flows-kept", `a flow to ${flow.address} on ${flow.node.name} is reset after ${names}`);
+    const last = way.at(-1);
+    const fail = (what: string) =>
+      scheduler.fail("flows-kept", `a flow to ${flow.address} on ${flow.node.name} ${what} after ${names}`);
+    const isReset = !isLost && last !== flow.node && serves(last, flow.service);
+    if (isReset && outageAtMs === undefined) fail("is reset");
+    else if (isReset) {
+      flow.resets.set(last, flow.resets.get(last) ?? performance.now());
+      if (!delaysReset(last, flow.address, flow.resets.get(last))) fail("is reset");
+    } else if (!isLost && last === flow.node)
+      for (const node of way) if (flow.resets.has(node)) flow.resets.set(node, undefined);
+    // A flow's first stray segment at a node is always lost.
+    const isStalled = isLost || (last !== flow.node && flow.resets.get(last) !== performance.now());
+    if (isStalled && scheduler.nowMs > (outageAtMs ?? Infinity) + stallMaxMs) fail("stalls");
   };
   const hasBuckets = operator.wanted.l2.get("l2").servesFromAll;
 
@@ -90,6 +117,12 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     if (lan.guards.size !== guards) [guards, guardsChangedAtMs] = [lan.guards.size, scheduler.nowMs];
     const settledAtMs = guardsChangedAtMs + avoidedAfterMs - 2 * everyMs;
     const isSettling = scheduler.nowMs > settledAtMs && scheduler.nowMs < settledAtMs + 2 * everyMs;
+    const isSwitchSilent = !nodes.some(isReached);
+    for (const node of nodes) {
+      if (isReached(node) || isSwitchSilent) reachedAtMs.set(node, scheduler.nowMs);
+      if (node.hasPower && !isReached(node)) outageAtMs = scheduler.nowMs;
+    }
+    flows = flows.filter(({ node }) => scheduler.nowMs <= reachedAtMs.get(node) + shortFaultMs);
     flows = flows.filter(
       ({ node, service }) => serves(node, service) && !(isSettling && (hasBuckets || guards === 0)),
     );
@@ -113,6 +146,7 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
       node,
       entry,
       formerEntries,
+      resets: new Map(),
     };
   }, everyMs);
   return () => {

@@ -11,12 +11,12 @@ const rulesEndMs = 5_000;
 
 /**
  * docs/dead_nodes.md: a second after a node has lost power, every request reaches a Pod that runs, although the
- * EndpointSlices never change. At other times no node has a rule for that. Returns the function that ends the watch.
+ * EndpointSlices never change. While no node is missing, no node has a rule for that. Returns the function that ends the watch.
  */
 export function watchRequests(world: World, addresses: Addresses, client: Client): () => void {
-  const { scheduler, nodes, operator } = world;
+  const { scheduler, nodes, operator, lan, routers } = world;
   let poweredAtMs = scheduler.nowMs;
-  let unpoweredAtMs = -Infinity;
+  let missedAtMs = -Infinity;
 
   /** The nodes of the Pods that a request may get at that node. */
   const choices = ({ tables }: Host, service: string, address: string): string[] => {
@@ -33,8 +33,8 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
     const dead = nodes.filter(({ hasPower }) => !hasPower).map(({ name }) => name);
     const { nowMs } = scheduler;
     if (dead.length === 0) poweredAtMs = nowMs;
-    else unpoweredAtMs = nowMs;
-    for (const { name, tables } of nowMs > unpoweredAtMs + rulesEndMs ? nodes : [])
+    if (!nodes.every((node) => lan.reaches(routers[0].host, node))) missedAtMs = nowMs;
+    for (const { name, tables } of nowMs > missedAtMs + rulesEndMs ? nodes : [])
       if (tables.list("ip metallb_dead_pods", performance.now()).chains.size > 0)
         scheduler.fail("requests-answered", `${name} avoids Pods, although no node is dead`);
     for (const [service, [address]] of nowMs > poweredAtMs + answeredAfterMs ? addresses.held : []) {

@@ -60,21 +60,46 @@ export interface Segment {
   readonly port: number;
   readonly bucket: number;
   readonly isSyn?: boolean;
+  /** This node has held back a reset of its flow. */
+  readonly isStray?: boolean;
   readonly ttl: number;
 }
 
-/** Where a node sends a TCP segment that it does not know (docs/kernel.md). Undefined: its proxy gets it. */
-export function passedOn(
-  { tables }: Host,
-  segment: Segment,
-): { gateway: string; ttl: number } | "dropped" | undefined {
-  const { address, port, bucket, isSyn, ttl } = segment;
-  const lookUp = (table: string, set: string, key: string) => {
-    const name = `${address.includes(":") ? "ip6" : "ip"} ${table}`;
+type Hop = { gateway: string; ttl: number } | "dropped" | undefined;
+
+const tableName = (address: string, table: string) => `${address.includes(":") ? "ip6" : "ip"} ${table}`;
+
+/** Finds nothing after the table's lease. */
+function leased({ tables }: Host, address: string) {
+  return (table: string, set: string, key: string) => {
+    const name = tableName(address, table);
     return (
       tables.lookUp(name, "lease", "0", performance.now()) && tables.lookUp(name, set, key, performance.now())
     );
   };
+}
+
+/** Whether the node drops a reset that it first had to send at that time. */
+export function delaysReset(host: Host, address: string, firstAtMs: number): boolean {
+  const set = performance.now() < firstAtMs + 1_000 ? "lease" : "settling";
+  return leased(host, address)("metallb_resets", set, "0") !== undefined;
+}
+
+/** Where a node sends a TCP segment that it does not know (docs/kernel.md). Undefined: its proxy gets it. */
+export function passedOn(host: Host, segment: Segment): Hop {
+  return (segment.ttl < 160 && byBucketOrMove(host, segment)) || byRound(host, segment);
+}
+
+function byRound(host: Host, { address, ttl, isSyn, isStray }: Segment): Hop {
+  const set = ttl > 160 || isStray ? "lease" : "settling";
+  if (isSyn || ttl === 160 || !leased(host, address)("metallb_resets", set, "0")) return undefined;
+  const rules = host.tables.rulesOf(tableName(address, "metallb_resets"), "round");
+  const [, firstTtl, gateway] = /set (\d+) dup to (\S+)/.exec(rules.join("\n")) ?? [];
+  return gateway && { gateway, ttl: (ttl > 160 ? ttl : Number(firstTtl)) - 1 };
+}
+
+function byBucketOrMove(host: Host, { address, port, bucket, isSyn, ttl }: Segment): Hop {
+  const lookUp = leased(host, address);
   const chain = lookUp("metallb_buckets", "ports", `${address} . tcp . ${port}`)?.value.replace("jump ", "");
   if (ttl <= 8 || !(chain ?? (!isSyn && lookUp("metallb", "passing", address)))) return undefined;
   if (!chain && ttl === 9) return "dropped";
