@@ -1,31 +1,19 @@
 /**
  * Today's image with its defaults on real Kubernetes, beside other programs. Each gets a cluster of its own. They rest at the
- * same time; then each loses an announcer, ours also with NET_ADMIN. Last, they take turns to get many Services.
+ * same time; then they take turns to get many Services.
  *
  *   --beside X.yaml   another program's manifest; X.tar beside it has its images. May be repeated
- *   --only PART       rest, failover or creation
+ *   --only PART       rest or creation
  *   --runs N          clusters of each program, at rest and for new Services (3)
  *   --settle N        seconds before the time at rest (1,800)
  *   --seconds N       at rest (120)
- *   --failovers N     tries for each row, of about 100 s (5)
  *   --services N      (500)
  *   --rate N          new Services a second (4)
  */
-import { existsSync, rmSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { patienceMs, projectRoot } from "../cluster/harness/cluster.ts";
-import { must } from "../e2e/support/run.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
 import type { Usage } from "./cost/usage.ts";
-import {
-  Installed,
-  type Loss,
-  type Part,
-  type Program,
-  parts,
-  requestsPerSecond,
-} from "./kubernetes/installed.ts";
+import { Installed, type Part, parts } from "./kubernetes/installed.ts";
+import { otherProgram, ownPrograms, type Program } from "./kubernetes/programs.ts";
 import { median, table } from "./measure.ts";
 
 const text = (value: string) => ({ type: "string", default: value }) as const;
@@ -36,16 +24,11 @@ const { values } = parseArgs({
     runs: text("3"),
     settle: text("1800"),
     seconds: text("120"),
-    failovers: text("5"),
     services: text("500"),
     rate: text("4"),
   },
 });
-/** A speaker that has come back takes its addresses again within this time. */
-const failbackMs = 15_000;
-/** Between the power cuts of two clusters, so that their failovers do not compete for the CPU. */
-const turnMs = 7_000;
-const partNames = ["rest", "failover", "creation"];
+const partNames = ["rest", "creation"];
 if (values.only !== undefined && !partNames.includes(values.only))
   throw new Error(`--only takes one of ${partNames.join(", ")}, not "${values.only}"`);
 
@@ -53,20 +36,11 @@ const runs = count("runs");
 const rate = count("rate");
 const settle = count("settle");
 const seconds = count("seconds");
-const failovers = count("failovers");
 const services = count("services");
-const others = values.beside.map(other);
-const directory = temporaryDirectory("image");
-try {
-  const plain = await ours();
-  const manifest = join(projectRoot, "k8s/manifests/with-net-admin");
-  const withNetAdmin = { ...plain, name: "metallb-ts with NET_ADMIN", manifest };
-  if (isWanted("rest") && seconds > 0) await measureRest([plain, ...others]);
-  if (isWanted("failover") && failovers > 0) await measureFailover([withNetAdmin, plain, ...others]);
-  if (isWanted("creation") && services > 0) await measureCreation([plain, ...others]);
-} finally {
-  rmSync(directory, { recursive: true, force: true });
-}
+const others = values.beside.map(otherProgram);
+const programs = [(await ownPrograms()).default, ...others];
+if (isWanted("rest") && seconds > 0) await measureRest(programs);
+if (isWanted("creation") && services > 0) await measureCreation(programs);
 process.exit(0);
 
 function isWanted(part: string): boolean {
@@ -76,20 +50,6 @@ function isWanted(part: string): boolean {
 function count(option: Exclude<keyof typeof values, "beside" | "only">): number {
   if (/^\d+$/.test(values[option])) return Number(values[option]);
   throw new Error(`--${option} takes a whole number, not "${values[option]}"`);
-}
-
-function other(file: string): Program {
-  const manifest = resolve(file);
-  const images = `${manifest.replace(/\.ya?ml$/, "")}.tar`;
-  for (const path of [manifest, images]) if (!existsSync(path)) throw new Error(`--beside needs ${path}`);
-  return { name: basename(images, ".tar"), manifest, images };
-}
-
-async function ours(): Promise<Program> {
-  const images = join(directory, "metallb-ts.tar");
-  const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
-  await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
-  return { name: "metallb-ts", manifest, images };
 }
 
 function sum(usages: readonly Usage[], field: keyof Usage): number {
@@ -139,7 +99,8 @@ function printRuns(
 /** All runs are at the same time, so each has the same machine. */
 async function measureRest(programs: readonly Program[]): Promise<void> {
   const all: Installed[] = [];
-  for (let run = 0; run < runs; run++) all.push(...(await Promise.all(programs.map(Installed.start))));
+  for (let run = 0; run < runs; run++)
+    all.push(...(await Promise.all(programs.map((each) => Installed.start(each)))));
   const endScrapes = await Promise.all(all.map((each) => each.scrape()));
   await Bun.sleep(settle * 1e3);
   const meters = parts.flatMap((part) =>
@@ -155,32 +116,6 @@ async function measureRest(programs: readonly Program[]): Promise<void> {
     }),
   );
   for (const end of endScrapes) await end();
-  for (const { cluster } of all) await cluster.remove();
-}
-
-/** Each try waits about 50 s for Kubernetes, so the clusters wait together. No node boots while requests are counted. */
-async function measureFailover(programs: readonly Program[]): Promise<void> {
-  const all = await Promise.all(programs.map(Installed.start));
-  const rounds: Loss[][] = [];
-  for (let round = 0; round < failovers; round++) {
-    await Promise.all(all.map((each) => each.recover()));
-    await Bun.sleep(failbackMs);
-    rounds.push(
-      await Promise.all(all.map((each, index) => Bun.sleep(index * turnMs).then(() => each.failover()))),
-    );
-  }
-  table(
-    `The announcer loses power, with a Pod on every node and ${requestsPerSecond} new connections a second; ${failovers} times`,
-    ["median (least to most)", "lost requests", "first to last lost, ms"],
-    all.map(({ name }, index) => {
-      const losses = rounds.flatMap((round) => round[index] ?? []);
-      return [
-        name,
-        spread(losses.map(({ requests }) => requests)),
-        spread(losses.map(({ spanMs }) => spanMs)),
-      ];
-    }),
-  );
   for (const { cluster } of all) await cluster.remove();
 }
 

@@ -51,7 +51,13 @@ const benches: readonly Bench[] = [
   },
   {
     name: "kubernetes",
-    description: "on real Kubernetes: at rest, a failover, and new Services; --beside MANIFEST",
+    description: "on real Kubernetes: at rest, and new Services; --beside MANIFEST",
+    limitSeconds: 5_400,
+    lacks: () => Cluster.missing(),
+  },
+  {
+    name: "drill",
+    description: "on real Kubernetes: what clients lose by each fault; --beside MANIFEST",
     limitSeconds: 5_400,
     lacks: () => Cluster.missing(),
   },

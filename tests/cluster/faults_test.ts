@@ -22,11 +22,13 @@ import {
   untilSaid,
 } from "./harness/client.ts";
 import { proxyModes } from "./harness/configuration.ts";
+import { type Fault, faults, healSwitch, stallLimitMs } from "./harness/drill.ts";
 import {
   addressesIn,
   everyFeature,
   routed,
   services,
+  sharedLocal,
   untilAnnouncedBy,
   untilHealthy,
   untilPodsAnswer,
@@ -35,9 +37,9 @@ import {
 } from "./harness/every_feature.ts";
 import { allBut, apply, drain, endDrain, metallb } from "./harness/objects.ts";
 import { type Machine, type NodeName, nodes } from "./harness/plan.ts";
-import { uninstall, untilRolledOut } from "./harness/product.ts";
+import { uninstall } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { afterTest, audit, cluster, system, terminal } from "./harness/shared.ts";
+import { afterTest, audit, cluster, terminal } from "./harness/shared.ts";
 
 /** To each address; a Service has two. The three Pods together open as many to the server outside. */
 const connections = isAll ? 500 : 60;
@@ -45,6 +47,12 @@ const calls = Math.ceil(connections / 3);
 const kept = addressesIn(["single", "shared", "shared-bgp"], "local", "far");
 const [ipv4, ipv6] = services["single-any"].addresses;
 const egressSource = () => ({ ipv4, ipv6 });
+const everyAddress = addressesIn(["single", "shared", "shared-bgp", "bgp"]);
+const drilledConnections = 20;
+/** Four seconds are long enough for the router's BFD. */
+const drilled = Object.values<Fault>(faults).filter((fault) =>
+  isAll ? fault.isHarmless : fault === faults["silent-4"],
+);
 let pods: Pod[];
 
 const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
@@ -112,14 +120,35 @@ for (const proxyMode of inTurn(proxyModes, 1))
 
     test("a restart of all speakers cuts nothing, and no call has another source", () =>
       expectAllSurvive("restart", pods, async () => {
-        await system("rollout", "restart", "daemonset/speaker");
         let isOver = false;
-        const restarting = untilRolledOut().finally(() => (isOver = true));
+        const restarting = faults.update.run(cluster).finally(() => (isOver = true));
         afterTest(() => restarting);
         for (; !isOver; await Bun.sleep(300)) await expectSources(pods, egressSource);
         await untilRoutedTo(3, routed);
         await untilServedBy(...nodes);
       }));
+
+    test.each(drilled)("the drill cuts nothing: $name", async (fault) => {
+      cluster.setNote("fault", fault.name);
+      afterTest(() => healSwitch(cluster));
+      await fault.prepare?.(cluster);
+      const work = async () => {
+        await using held = await holdConnections(cluster, everyAddress, drilledConnections, stallLimitMs);
+        const running = fault.run(cluster);
+        afterTest(() => running);
+        // By now other nodes have taken over from a silent one.
+        await Bun.sleep(1_200);
+        await using later = await holdConnections(cluster, everyAddress, 10, stallLimitMs);
+        await running;
+        await untilRoutedTo(3, routed);
+        await untilPodsAnswer([...sharedLocal, ...withAnyPod], ...nodes);
+        await untilSources(pods, egressSource);
+        const [before, during] = await Promise.all([held.end(), later.end()]);
+        expectNoCut("opened before", before);
+        expectNoCut("opened meanwhile", during);
+      };
+      await expectCallsSurvive(fault.prepare ? pods.slice(1) : pods, 10, work, stallLimitMs);
+    });
 
     test.each(
       inTurn(

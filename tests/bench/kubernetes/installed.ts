@@ -2,67 +2,53 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
 import { metallb, web } from "../../cluster/harness/objects.ts";
-import { macOf, type NodeName, nodes } from "../../cluster/harness/plan.ts";
+import { nodes } from "../../cluster/harness/plan.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
-import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import { LineProcess } from "../../integration/harness/line_process.ts";
 import { type Usage, usageOf } from "../cost/usage.ts";
-
-/** A load balancer that reads MetalLB's resources, and has its Deployment and DaemonSet. */
-export interface Program {
-  readonly name: string;
-  /** A file, or a folder with a kustomization. */
-  readonly manifest: string;
-  /** An archive with the images that the manifest names. */
-  readonly images: string;
-}
+import type { Program } from "./programs.ts";
 
 export const parts = ["controller", "speaker"] as const;
 export type Part = (typeof parts)[number];
 
-/** What a client loses in one failover. */
-export interface Loss {
-  readonly requests: number;
-  /** From the first lost request to the last. */
-  readonly spanMs: number;
-}
-
-export const requestsPerSecond = 20;
-/** kubectl takes CPU time, so it does not run while addresses move, here or in a cluster beside this one. */
-const undisturbedMs = 25_000;
-/** For kube-proxy to follow a change of the endpoints. */
-const proxyDelayMs = 3_000;
+/** Speakers that start together need a moment to agree on the announcers. */
+const agreementMs = 4_000;
 /** One `kubectl apply` has the Services of so many seconds. */
 const batchSeconds = 5;
 const firstAddresses = [240, 241, 242, 243, 244].map((host) => `192.168.1.${host}`);
+const firstObjects = [
+  metallb("IPAddressPool", "first", { addresses: firstAddresses.map((address) => `${address}/32`) }),
+  metallb("IPAddressPool", "many", { addresses: ["10.50.0.0/16"], autoAssign: false }),
+  metallb("L2Advertisement", "all", {}),
+  ...nodes.map((node) => web(node)),
+  ...firstAddresses.map((_, index) => service(`first-${index}`, "first")),
+];
 
-/** One program with five layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
+/** One program with layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
 export class Installed {
-  /** The node of each failover so far. */
-  readonly #cut: NodeName[] = [];
-
   private constructor(
     readonly name: string,
     readonly cluster: Cluster,
+    private readonly addresses: readonly string[],
   ) {}
 
-  static async start({ name, manifest, images }: Program): Promise<Installed> {
+  static async start(
+    { name, manifest, images, variable }: Program,
+    objects = firstObjects,
+    addresses = firstAddresses,
+  ): Promise<Installed> {
     const cluster = await Cluster.create({ keep: false });
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
+    // Every controller runs on the same node.
+    await cluster.kubectl("cordon", "node1", "node2");
     await cluster.kubectl("apply", statSync(manifest).isDirectory() ? "-k" : "-f", manifest);
-    const installed = new Installed(name, cluster);
+    if (variable) await cluster.kubectl("-n", "metallb-system", "set", "env", "daemonset/speaker", variable);
+    const installed = new Installed(name, cluster, addresses);
     await installed.#untilReady();
-    const objects = [
-      metallb("IPAddressPool", "first", { addresses: firstAddresses.map((address) => `${address}/32`) }),
-      metallb("IPAddressPool", "many", { addresses: ["10.50.0.0/16"], autoAssign: false }),
-      metallb("L2Advertisement", "all", {}),
-      ...nodes.map((node) => web(node)),
-      ...firstAddresses.map((_, index) => service(`first-${index}`, "first")),
-    ];
+    await cluster.kubectl("uncordon", ...nodes);
     // A webhook may refuse them until the API server has its certificate.
     await eventually("the objects are accepted", () => installed.#apply(objects), patienceMs, 1_000);
-    await installed.#untilPods(nodes.length);
-    await installed.#untilAnswered();
+    await installed.recover();
     return installed;
   }
 
@@ -128,62 +114,29 @@ export class Installed {
     await eventually(`${count} Services are announced`, areWritten, 3_600_000, 2_000);
   }
 
-  /** Cuts the power of an announcer, and counts until Kubernetes has given up its Pod. The node stays off. */
-  async failover(): Promise<Loss> {
-    const [address, node] = await eventually("a node announces", () => this.#victim(), patienceMs, 1_000);
-    this.#cut.push(node);
-    const cut = async (): Promise<void> => {
-      await this.cluster.stop(node);
-      await Bun.sleep(undisturbedMs);
-      await this.#untilPods(nodes.length - 1);
-      await Bun.sleep(proxyDelayMs);
-      await eventually(`${address} answers again`, () => this.#fetch(address), patienceMs, 500);
+  /** Waits until all Pods are ready, and the Services answer. Returns false if that was so at once. */
+  async recover(): Promise<boolean> {
+    let tries = 0;
+    const isHealthy = async (): Promise<boolean> => {
+      tries++;
+      const { items } = JSON.parse(await this.cluster.kubectl("get", "--raw", "/api/v1/pods"));
+      const ready = items.filter(({ status }) =>
+        status.conditions?.some((each) => each.type === "Ready" && each.status === "True"),
+      );
+      // A speaker and a web server on each node, and the controller.
+      if (ready.length < 2 * nodes.length + 1) return false;
+      for (const address of this.addresses) await this.#fetch(address);
+      return true;
     };
-    // The patience ends before TCP repeats a SYN.
-    const {
-      failed,
-      cut: reset,
-      lossSpanMs,
-    } = await whilePinging(this.cluster, address, cut, {
-      everyMs: 1e3 / requestsPerSecond,
-      patienceMs: 900,
-      isQuiet: true,
-    });
-    return { requests: failed + reset, spanMs: lossSpanMs };
+    await eventually(`${this.name} is healthy`, isHealthy, patienceMs, 2_000);
+    return tries > 1;
   }
 
-  /** Starts the node that is off. */
-  async recover(): Promise<void> {
-    for (const node of nodes) await this.cluster.start(node);
-    await this.#untilPods(nodes.length);
-    await this.#untilReady();
-  }
-
-  /** The announcer that was cut least often, because a node that keeps failing is damped. */
-  async #victim(): Promise<[string, NodeName] | undefined> {
-    await this.#untilAnswered();
-    const announced: [string, NodeName][] = [];
-    for (const address of firstAddresses) {
-      const entry = await this.cluster.exec("client", "ip", "neighbour", "show", address);
-      const node = nodes.find((each) => entry.includes(macOf(each)));
-      if (node) announced.push([address, node]);
-    }
-    const cutsOf = (node: NodeName): number => this.#cut.filter((each) => each === node).length;
-    return announced.sort(([, a], [, b]) => cutsOf(a) - cutsOf(b))[0];
-  }
-
-  /** Until each of the first Services lists this many Pods as ready. */
-  async #untilPods(count: number): Promise<void> {
-    const path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
-    const areListed = async (): Promise<boolean> => {
-      const { items } = JSON.parse(await this.cluster.kubectl("get", "--raw", path));
-      const ready = items
-        .filter(({ metadata }) => metadata.name.startsWith("first-"))
-        .flatMap(({ endpoints }) => endpoints ?? [])
-        .filter(({ conditions }) => conditions.ready);
-      return ready.length === count * firstAddresses.length;
-    };
-    await eventually(`${count} Pods are ready`, areListed, patienceMs, 2_000);
+  /** All at once, so that none remembers a fault. */
+  async replaceSpeakers(): Promise<void> {
+    await this.cluster.kubectl("-n", "metallb-system", "delete", "pods", "-l", "component=speaker");
+    await this.recover();
+    await Bun.sleep(agreementMs);
   }
 
   async #untilReady(): Promise<void> {
@@ -191,13 +144,18 @@ export class Installed {
       await this.cluster.kubectl("-n", "metallb-system", "rollout", "status", workload);
   }
 
-  async #untilAnswered(): Promise<void> {
-    for (const address of firstAddresses)
-      await eventually(`${address} answers`, () => this.#fetch(address), patienceMs, 500);
-  }
-
   #fetch(address: string): Promise<string> {
-    return this.cluster.exec("client", "curl", "-fsS", "-m", "1", "--noproxy", "*", `http://${address}/`);
+    return this.cluster.exec(
+      "client",
+      "curl",
+      "-fsS",
+      "--fail-early",
+      "-m1",
+      "-HConnection: close",
+      "--noproxy",
+      "*",
+      `http://${address}/?[1-20]`,
+    );
   }
 
   #apply(items: object[]): Promise<string> {

@@ -83,10 +83,16 @@ export async function expectCallsSurvive(
   pods: readonly Pod[],
   count: number,
   work: () => Promise<unknown>,
+  patienceMs?: number,
 ): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const hold = (pod: Pod) =>
-    holdConnections({ command: (_, ...argv) => pod.command(...argv) }, Object.values(outside), count);
+    holdConnections(
+      { command: (_, ...argv) => pod.command(...argv) },
+      Object.values(outside),
+      count,
+      patienceMs,
+    );
   const holders = await Promise.all(pods.map(async (pod) => stack.use(await hold(pod))));
   await work();
   const results = await Promise.all(holders.map((each) => each.end()));

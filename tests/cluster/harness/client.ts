@@ -136,7 +136,8 @@ export async function holding(
 
 export function expectNoCut(what: string, results: Record<string, Held>): void {
   const held = Object.entries(results);
-  console.log(`${what}: longest stall ${Math.max(...held.map(([, each]) => each.longestStallMs))} ms`);
+  const [slowest] = held.toSorted(([, a], [, b]) => b.longestStallMs - a.longestStallMs);
+  console.log(`${what}: longest stall ${slowest?.[1].longestStallMs} ms, to ${slowest?.[0]}`);
   expect(held).not.toBeEmpty();
   expect(
     held.flatMap(([address, { cut }]) => (cut > 0 ? `${address}: ${cut} cut` : [])),

@@ -17,8 +17,14 @@ export async function holdConnections(
   lan: Lan,
   addresses: readonly string[],
   count: number,
+  patienceMs = 10_000,
 ): Promise<HeldConnections> {
-  const program = [process.execPath, `${import.meta.dir}/held_connections_child.ts`, `${count}`];
+  const program = [
+    process.execPath,
+    `${import.meta.dir}/held_connections_child.ts`,
+    `${count}`,
+    `${patienceMs}`,
+  ];
   const child = spawnShared(lan.command("client", ...program, ...addresses), {
     stdin: "pipe",
     stdout: "pipe",

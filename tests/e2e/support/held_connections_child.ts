@@ -1,25 +1,25 @@
 /**
- * `COUNT ADDRESS…`: opens COUNT HTTP connections to each address and prints "open". Each asks again and again until
+ * `COUNT PATIENCE_MS ADDRESS…`: opens COUNT HTTP connections to each address and prints "open". Each asks again and again until
  * standard input ends. Then it prints {@link Held} by address.
  */
 import { connect, type Socket } from "node:net";
 
 export interface Held {
   readonly connections: number;
-  /** Reset, closed by the other end, or without an answer for 10 s. */
+  /** Reset, closed by the other end, or without an answer in time. */
   cut: number;
   answers: number;
   /** The longest time between a request and its answer. */
   longestStallMs: number;
 }
 
-const patienceMs = 10_000;
+const patienceMs = Number(process.argv[3]);
 const pauseMinMs = 200;
 /** Of all connections together, so that client and servers can share a small machine. */
 const requestsPerSecondMax = 2_000;
 const openedAtOnce = 50;
 
-if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(3));
+if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(4));
 
 async function main(count: number, addresses: string[]): Promise<void> {
   const pauseMs = Math.max(pauseMinMs, (1_000 * count * addresses.length) / requestsPerSecondMax);

@@ -15,10 +15,6 @@ export interface Pinged {
   readonly cut: number;
   /** The longest time between two answers, measured at the start of their requests. */
   readonly longestGapMs: number;
-  /** When the last request began that failed or was cut, epoch ms. */
-  readonly lastLostAt?: number;
-  /** From the start of the first request that failed or was cut to the start of the last. */
-  readonly lossSpanMs: number;
 }
 
 const everyMs = Number(process.argv[3]);
@@ -28,7 +24,6 @@ if (import.meta.main) await main(process.argv[2] ?? "");
 
 async function main(host: string): Promise<void> {
   const answeredAt: number[] = [];
-  const lostAt: number[] = [];
   const lost = { failed: 0, cut: 0 };
   let isEnding = false;
   void (async () => {
@@ -41,10 +36,7 @@ async function main(host: string): Promise<void> {
     pending.push(
       fetchFrom(host).then((outcome) => {
         if (outcome === "answered") answeredAt.push(at);
-        else if (answeredAt.length > 0) {
-          lost[outcome]++;
-          lostAt.push(at);
-        }
+        else if (answeredAt.length > 0) lost[outcome]++;
       }),
     );
     await Bun.sleep(everyMs);
@@ -55,9 +47,7 @@ async function main(host: string): Promise<void> {
   const pinged: Pinged = {
     answered: answeredAt.length,
     ...lost,
-    lastLostAt: lostAt.length === 0 ? undefined : performance.timeOrigin + Math.max(...lostAt),
     longestGapMs: Math.round(Math.max(0, ...gaps)),
-    lossSpanMs: lostAt.length === 0 ? 0 : Math.round(Math.max(...lostAt) - Math.min(...lostAt)),
   };
   console.log(JSON.stringify(pinged));
 }

@@ -1,0 +1,131 @@
+/** Each fault of tests/cluster/harness/drill.ts, counted at the client. Every program has a real cluster of its own. */
+import { Command, InvalidArgumentError, Option } from "commander";
+import { type Fault, faults, stallLimitMs } from "../cluster/harness/drill.ts";
+import { metallb, web } from "../cluster/harness/objects.ts";
+import { type NodeName, nodes } from "../cluster/harness/plan.ts";
+import { electionOrder } from "../e2e/support/election_order.ts";
+import { holdConnections } from "../e2e/support/held_connections.ts";
+import { whilePinging } from "../e2e/support/http_pinger.ts";
+import { Installed } from "./kubernetes/installed.ts";
+import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
+import { median, table } from "./measure.ts";
+
+const connections = 40;
+/** The patience ends before TCP repeats a SYN. */
+const requests = { everyMs: 50, patienceMs: 900, isQuiet: true };
+/** An address may still move after every Pod is ready. */
+const afterRecoveryMs = 8_000;
+/** Between the faults of two clusters, so that their failovers do not compete for the CPU. */
+const turnMs = 1_500;
+
+const free = Array.from({ length: 50 }, (_, at) => `192.168.1.${200 + at}`);
+const announcedBy = (node: NodeName): string[] =>
+  free.filter((each) => electionOrder(each, nodes)[0] === node);
+const services = [
+  { title: "policy Cluster, announced by node1", policy: "Cluster", address: announcedBy("node1")[0] },
+  { title: "policy Local, announced by node1", policy: "Local", address: announcedBy("node1")[1] },
+  { title: "policy Cluster, announced by node2", policy: "Cluster", address: announcedBy("node2")[0] },
+];
+const addresses = services.map(({ address }) => address);
+const objects = [
+  metallb("IPAddressPool", "drill", { addresses: addresses.map((address) => `${address}/32`) }),
+  metallb("L2Advertisement", "all", {}),
+  ...nodes.map((node) => web(node)),
+  ...services.map(({ policy, address }, at) => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: `web-${at}`, annotations: { "metallb.io/loadBalancerIPs": address } },
+    spec: {
+      type: "LoadBalancer",
+      externalTrafficPolicy: policy,
+      selector: { app: "web" },
+      ports: [{ port: 80 }],
+    },
+  })),
+];
+
+interface Loss {
+  readonly cut: number;
+  readonly lost: number;
+}
+
+const variants = ["net-admin", "default", "takeover-delay"];
+const options = new Command("bun run bench drill")
+  .description(
+    "Faults of node1 on real Kubernetes: cut connections and lost requests. A run takes a quarter of an hour.",
+  )
+  .addOption(besideOption)
+  .addOption(
+    new Option("--faults <names...>", "the rows")
+      .choices(Object.keys(faults))
+      .default(Object.keys(faults), "all"),
+  )
+  .addOption(new Option("--ours <names...>", "our installations").choices(variants).default(variants, "all"))
+  .option("--runs <count>", "of each fault", runCount, 3)
+  .parse()
+  .opts<{ beside: Program[]; faults: string[]; ours: string[]; runs: number }>();
+
+const own = await ownPrograms();
+const programs = [...options.ours.map((name) => own[name]), ...options.beside];
+const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
+/** By fault, run, program and Service. */
+const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[name], []]));
+for (let run = 0; run < options.runs; run++)
+  for (const [fault, runs] of results) {
+    await Promise.all(all.map((each) => each.replaceSpeakers()));
+    const losses = await Promise.all(
+      all.map((each, at) => Bun.sleep(at * turnMs).then(() => drill(each, fault))),
+    );
+    runs.push(losses);
+    const cells = losses.map((each) => each.map(({ cut, lost }) => `${cut}; ${lost}`).join(", "));
+    console.error(`${fault.name}: ${cells.join(" | ")}`);
+  }
+for (const [at, { title }] of services.entries()) print(title, [at]);
+print("all three Services", [...services.keys()]);
+for (const { cluster } of all) await cluster.remove();
+process.exit(0);
+
+function runCount(text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("It is a whole number, 1 or more.");
+}
+
+async function drill(installed: Installed, fault: Fault): Promise<Loss[]> {
+  const { cluster } = installed;
+  await fault.prepare?.(cluster);
+  await using held = await holdConnections(cluster, addresses, connections, stallLimitMs);
+  const over = (async () => {
+    // The clients below need a moment to start.
+    await Bun.sleep(2_000);
+    await fault.run(cluster);
+    await Bun.sleep(afterRecoveryMs);
+    if (await installed.recover()) await Bun.sleep(afterRecoveryMs);
+  })();
+  const pinged = await Promise.all(
+    addresses.map((address) => whilePinging(cluster, address, () => over, requests)),
+  );
+  const ended = await held.end();
+  return pinged.map(({ answered, failed, cut }, at) => {
+    if (answered === 0) throw new Error(`${installed.name} has never answered at ${addresses[at]}`);
+    return { cut: ended[addresses[at]].cut, lost: failed + cut };
+  });
+}
+
+function print(title: string, chosen: readonly number[]): void {
+  const cell = (runs: Loss[][], count: keyof Loss): string => {
+    const sums = runs.map((losses) => chosen.reduce((sum, at) => sum + losses[at][count], 0));
+    const range = new Set([Math.min(...sums), Math.max(...sums)]);
+    return `${median(sums)}${range.size > 1 ? ` (${[...range].join("–")})` : ""}`;
+  };
+  const perSecond = (chosen.length * 1_000) / requests.everyMs;
+  table(
+    `${title}: cut of ${chosen.length * connections} connections; lost of ${perSecond} requests a second. Median (least–most) of ${options.runs} runs`,
+    ["node1", ...programs.map(({ name }) => name)],
+    Array.from(results, ([{ name }, runs]) => [
+      name,
+      ...programs
+        .map((_, at) => runs.map((run) => run[at]))
+        .map((own) => `${cell(own, "cut")}; ${cell(own, "lost")}`),
+    ]),
+  );
+}

@@ -1,0 +1,55 @@
+import { existsSync, rmSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { InvalidArgumentError, Option } from "commander";
+import { patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
+import { must } from "../../e2e/support/run.ts";
+import { temporaryDirectory } from "../../integration/harness/temporary.ts";
+
+/** A load balancer that reads MetalLB's resources, and has its Deployment and DaemonSet. */
+export interface Program {
+  readonly name: string;
+  /** A file, or a folder with a kustomization. */
+  readonly manifest: string;
+  /** An archive with the images that the manifest names. */
+  readonly images: string;
+  /** Of the speakers, as `NAME=value`. */
+  readonly variable?: string;
+}
+
+export const besideOption: Option = new Option(
+  "--beside <X.yaml>",
+  "another program's manifest; X.tar beside it has its images; may be repeated",
+)
+  .default([], "none")
+  .argParser((file, earlier: Program[]) => [...earlier, otherProgram(file)]);
+
+export function otherProgram(file: string): Program {
+  const manifest = resolve(file);
+  const images = `${manifest.replace(/\.ya?ml$/, "")}.tar`;
+  for (const path of [manifest, images])
+    if (!existsSync(path)) throw new InvalidArgumentError(`--beside needs ${path}`);
+  return { name: basename(images, ".tar"), manifest, images };
+}
+
+/** Builds the checkout's image, which is removed when the process ends. */
+export async function ownPrograms(): Promise<Record<string, Program>> {
+  const directory = temporaryDirectory("image");
+  process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
+  const images = join(directory, "metallb-ts.tar");
+  await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
+  const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
+  return {
+    default: { name: "metallb-ts", manifest, images },
+    "net-admin": {
+      name: "with NET_ADMIN",
+      manifest: join(projectRoot, "k8s/manifests/with-net-admin"),
+      images,
+    },
+    "takeover-delay": {
+      name: "--takeover-delay=5s",
+      manifest,
+      images,
+      variable: "METALLB_TAKEOVER_DELAY=5s",
+    },
+  };
+}
