@@ -30,7 +30,7 @@ export const predictionsTexts = {
   "connections.path-blocked":
     "{from} and {to} pass no packets to each other (such pairs: {count}), because a probe from {from} to {gateway} does not return. Between them, serve-from has no effect and a move cuts connections",
   "connections.bgp":
-    "over BGP other nodes get the traffic; each open connection that a router sends to another node is cut",
+    "over BGP other nodes get the traffic; each open connection that a router sends to another node may be cut",
   "connections.rules-fail": "node {node} neither keeps connections nor counts traffic ({problem})",
   "connections.ebpf":
     "on node {node}, Services answer packets that nftables never sees. A proxy takes them first, as those in eBPF or Open vSwitch do, so --net-admin neither keeps connections nor counts traffic",

@@ -182,7 +182,7 @@ export const en = {
     "Moves the addresses of this node to other nodes, one by one. Addresses without another candidate stay:",
   "speaker.undrainHint": "The node is drained. Addresses without another candidate stay on it. To end this:",
   "speaker.drainKeeps":
-    "Open connections at layer 2 stay on this node for up to {duration}. Over BGP they are cut.",
+    "Open connections at layer 2 stay on this node for up to {duration}. Over BGP they may be cut.",
   "speaker.drainCuts":
     "Open connections are cut. Speakers with NET_ADMIN can keep those at layer 2 (--net-admin, --keep-connections).",
   "speaker.connections":
@@ -391,7 +391,7 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.drainHint": "이 노드의 주소를 하나씩 다른 노드로 옮깁니다. 다른 후보가 없는 주소는 그대로 둡니다.",
   "speaker.undrainHint": "드레인된 노드입니다. 다른 후보가 없는 주소는 이 노드에 남아 있습니다. 해제하려면:",
   "speaker.drainKeeps":
-    "레이어 2의 열려 있는 연결은 최대 {duration} 동안 이 노드에 남습니다. BGP 연결은 끊어집니다.",
+    "레이어 2의 열려 있는 연결은 최대 {duration} 동안 이 노드에 남습니다. BGP 연결은 끊어질 수 있습니다.",
   "speaker.drainCuts":
     "열려 있는 연결은 끊어집니다. 스피커에 NET_ADMIN 권한이 있으면 레이어 2 연결을 유지할 수 있습니다(--net-admin, --keep-connections).",
   "speaker.connections": "연결 {count}개가 아직 이 노드를 사용합니다",
