@@ -5,14 +5,14 @@ import { metallb, web } from "../cluster/harness/objects.ts";
 import { type NodeName, nodes } from "../cluster/harness/plan.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
-import { whilePinging } from "../e2e/support/http_pinger.ts";
+import { LineProcess } from "../integration/harness/line_process.ts";
 import { Installed } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
 import { median, table } from "./measure.ts";
 
 const connections = 40;
 /** The patience ends before TCP repeats a SYN. */
-const requests = { everyMs: 50, patienceMs: 900, isQuiet: true };
+const requests = { everyMs: 50, patienceMs: 900 };
 /** An address may still move after every Pod is ready. */
 const afterRecoveryMs = 8_000;
 /** Between the faults of two clusters, so that their failovers do not compete for the CPU. */
@@ -73,8 +73,10 @@ const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[
 for (let run = 0; run < options.runs; run++)
   for (const [fault, runs] of results) {
     await Promise.all(all.map((each) => each.replaceSpeakers()));
+    await Promise.all(all.map(({ cluster }) => fault.prepare?.(cluster)));
+    const drills = await Promise.all(all.map(connectClients));
     const losses = await Promise.all(
-      all.map((each, at) => Bun.sleep(at * turnMs).then(() => drill(each, fault))),
+      drills.map((drill, at) => Bun.sleep(at * turnMs).then(() => drill(fault))),
     );
     runs.push(losses);
     const cells = losses.map((each) => each.map(({ cut, lost }) => `${cut}; ${lost}`).join(", "));
@@ -90,25 +92,24 @@ function runCount(text: string): number {
   throw new InvalidArgumentError("It is a whole number, 1 or more.");
 }
 
-async function drill(installed: Installed, fault: Fault): Promise<Loss[]> {
+/** Returns the function that counts one fault. No client starts during a fault, because that takes CPU time. */
+async function connectClients(installed: Installed): Promise<(fault: Fault) => Promise<Loss[]>> {
   const { cluster } = installed;
-  await fault.prepare?.(cluster);
-  await using held = await holdConnections(cluster, addresses, connections, stallLimitMs);
-  const over = (async () => {
-    // The clients below need a moment to start.
-    await Bun.sleep(2_000);
+  const asking = new LineProcess(
+    cluster.command("client"),
+    `${import.meta.dir}/kubernetes/requests_child.ts`,
+  );
+  const held = await holdConnections(cluster, addresses, connections, stallLimitMs);
+  return async (fault) => {
+    await asking.ask({ addresses, ...requests });
+    await Bun.sleep(1_000);
     await fault.run(cluster);
     await Bun.sleep(afterRecoveryMs);
     if (await installed.recover()) await Bun.sleep(afterRecoveryMs);
-  })();
-  const pinged = await Promise.all(
-    addresses.map((address) => whilePinging(cluster, address, () => over, requests)),
-  );
-  const ended = await held.end();
-  return pinged.map(({ answered, failed, cut }, at) => {
-    if (answered === 0) throw new Error(`${installed.name} has never answered at ${addresses[at]}`);
-    return { cut: ended[addresses[at]].cut, lost: failed + cut };
-  });
+    const [lost, ended] = await Promise.all([asking.ask({}), held.end()]);
+    await asking.end();
+    return addresses.map((address, at) => ({ cut: ended[address].cut, lost: lost[at] }));
+  };
 }
 
 function print(title: string, chosen: readonly number[]): void {

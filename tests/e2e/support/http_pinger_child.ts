@@ -34,7 +34,7 @@ async function main(host: string): Promise<void> {
   while (!isEnding) {
     const at = performance.now();
     pending.push(
-      fetchFrom(host).then((outcome) => {
+      fetchFrom(host, patienceMs, console.error).then((outcome) => {
         if (outcome === "answered") answeredAt.push(at);
         else if (answeredAt.length > 0) lost[outcome]++;
       }),
@@ -54,13 +54,17 @@ async function main(host: string): Promise<void> {
 
 type Outcome = "answered" | "failed" | "cut";
 
-function fetchFrom(host: string): Promise<Outcome> {
+export function fetchFrom(
+  host: string,
+  patienceMs: number,
+  complain?: (text: string) => void,
+): Promise<Outcome> {
   return new Promise((resolve) => {
     const socket = connect({ host, port: 80 });
     let isConnected = false;
     let isEnded = false;
     const end = (outcome: Outcome, cause: string) => {
-      if (!isEnded && outcome === "failed") console.error(`a request to ${host} failed: ${cause}`);
+      if (!isEnded && outcome === "failed") complain?.(`a request to ${host} failed: ${cause}`);
       isEnded = true;
       socket.destroy();
       resolve(outcome);
