@@ -97,7 +97,14 @@ const handlers: {
     events.addressConflict(services, conflict);
   },
 
-  "count-move": ({ change }, { metrics }) => metrics.moved(change),
+  "record-change"({ change }, { metrics, log }) {
+    const { kind, protocol, why } = change;
+    log[kind === "conflict" || kind === "lost" ? "warn" : "info"](`address ${kind}`, {
+      ...change,
+      why: why.code,
+    });
+    if (protocol === "layer2" && kind !== "conflict") metrics.moved(change);
+  },
   "count-decision": (_, { metrics }) => metrics.updates.inc(),
   "count-ring-verdicts": ({ count }, { metrics }) => metrics.ringVerdicts.inc(count),
   "forget-address": ({ address }, { metrics }) => metrics.forget(address),

@@ -192,7 +192,7 @@ describe("the loop", () => {
     for (const [index, address] of addresses.entries()) serve(`s${index}`, address);
     await pass(10);
     await send();
-    const own = new Set([...core.layer2.records.values()].map(({ address }) => address));
+    const own = new Set([...core.parts.layer2.records.values()].map(({ address }) => address));
     expect(own.size).toBeGreaterThan(400);
     expect(own.size).toBeLessThan(700);
     fail("node2");
@@ -279,7 +279,7 @@ describe("the loop", () => {
     for (let index = 1; index < 20; index++) serve(`s${index}`, `192.0.2.${index}`);
     await pass(10);
     await send();
-    const [{ address } = { address: "" }] = core.layer2.records.values();
+    const [{ address } = { address: "" }] = core.parts.layer2.records.values();
     const conflictWith = (other: string) =>
       report({
         ...{ type: "conflict", address, mac: other as never, ownMac: mac, interface: "eth0" },

@@ -1,7 +1,7 @@
 import type { AddressChange, BfdSessionRow, NetAdminState } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
-import type { Members, Speaker } from "#core/speaker/mod.ts";
+import type { Speaker } from "#core/speaker/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
@@ -46,25 +46,25 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   /** Reads the current state at each scrape. */
   watch(speaker: Speaker, bgp: BgpSpeaker): void {
-    this.#announced(speaker);
-    this.#layer2(speaker);
-    this.#conflicts(speaker);
+    this.#announced(speaker.parts);
+    this.#layer2(speaker.parts);
+    this.#conflicts(speaker.parts);
     this.#delivery(speaker);
     this.#bgp(bgp);
-    this.#bfd(speaker);
-    this.#members(speaker.members);
-    this.#ring(() => speaker.node.ring);
+    this.#bfd(speaker.parts);
+    this.#members(speaker.view.members);
+    this.#ring(() => speaker.parts.members.ring);
   }
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
-  watchTraffic(counters: Counters, { traffic }: Speaker): void {
+  watchTraffic(counters: Counters, { parts, view }: Speaker): void {
     const node = this.#node;
     this.live(
       "metallb_traffic_share_ratio",
       "With metallb.io/serve-from: all-nodes, the part of a Service's new connections that this node serves",
       ["service", "node"],
       (gauge) => {
-        for (const [service, share] of traffic.buckets.shares()) gauge.set({ service, node }, share);
+        for (const [service, share] of parts.buckets.shares()) gauge.set({ service, node }, share);
       },
     );
     const families = [
@@ -82,7 +82,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
     const read = (name: string, help: string, value: (state: NetAdminState) => number | undefined): void =>
       this.live(name, help, ["node"], (gauge) => {
-        const current = traffic.state && value(traffic.state);
+        const current = view.netAdmin && value(view.netAdmin);
         if (current !== undefined) gauge.set({ node }, current);
       });
     read(
@@ -104,7 +104,7 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** A conflict's series appears with its first frame, and disappears when the conflict is over. */
-  #conflicts({ layer2 }: Speaker): void {
+  #conflicts({ layer2 }: Speaker["parts"]): void {
     this.live(
       "metallb_speaker_address_conflicts",
       "Other hosts that speak as an address which this node announces or is to announce",
@@ -116,7 +116,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     );
   }
 
-  #delivery({ delivery, node: own }: Speaker): void {
+  #delivery({ parts: { delivery }, view }: Speaker): void {
     const node = this.#node;
     this.live(
       "metallb_speaker_delivery_failing",
@@ -132,7 +132,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 for a Service that answers through another node, but not through this one",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        for (const { service, address: ip, port } of delivery.view()?.failedServices ?? [])
+        for (const { service, address: ip, port } of delivery.state?.failedServices ?? [])
           gauge.set({ node, service, ip, port }, 1);
       },
     );
@@ -141,7 +141,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 for a checked Service that does not answer through this node, which is not the node's fault",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        for (const { service, address: ip, port } of delivery.view()?.unanswered ?? [])
+        for (const { service, address: ip, port } of delivery.report(view).delivery?.unanswered ?? [])
           gauge.set({ node, service, ip, port }, 1);
       },
     );
@@ -150,7 +150,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 while this node answers for another, whose speaker restarts",
       ["node", "absent"],
       (gauge) => {
-        const absent = own.facts?.standsInFor;
+        const absent = view.reported.last(node)?.standsInFor;
         if (absent !== undefined) gauge.set({ node, absent }, 1);
       },
     );
@@ -195,7 +195,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.conflictFrames.remove({ ip: address });
   }
 
-  #announced({ layer2, bgp }: Speaker): void {
+  #announced({ layer2, bgp }: Speaker["parts"]): void {
     const node = this.#node;
     const labels = ["ip", "node", "protocol", "service"];
     this.live("metallb_speaker_announced", "1 for each address this node announces", labels, (gauge) => {
@@ -210,7 +210,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     });
   }
 
-  #layer2({ layer2 }: Speaker): void {
+  #layer2({ layer2 }: Speaker["parts"]): void {
     const node = this.#node;
     const families = [
       ["requests_received", "ARP and NDP requests for announced addresses", "requests"],
@@ -266,7 +266,7 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** Named as in FRR's exporter, whose counters have no `_total`. */
-  #bfd({ bfd }: Speaker): void {
+  #bfd({ bfd }: Speaker["parts"]): void {
     const labels = ["peer", "vrf"];
     const sessions = () =>
       bfd.list().map((session) => ({
@@ -291,7 +291,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
   }
 
-  #members(members: Members): void {
+  #members(members: Speaker["view"]["members"]): void {
     this.live("metallb_speaker_members", "Other speakers by state", ["state"], (gauge) => {
       for (const state of ["alive", "dead", "left"]) gauge.set({ state }, 0);
       for (const { state } of members.list()) gauge.inc({ state });

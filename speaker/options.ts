@@ -1,4 +1,4 @@
-import type { DeliverySettings, NetAdminSettings } from "#core/speaker/mod.ts";
+import type { SpeakerSettings } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
@@ -34,20 +34,15 @@ export interface Connection {
 }
 
 /** The settings of `metallb speaker`, from flags and METALLB_* variables. */
-export interface SpeakerOptions extends DeliverySettings {
+export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "hasDataPlane"> {
   kubeconfig?: string;
   namespace?: string;
-  nodeName: string;
   podName: string;
   /** Address the HTTP server listens on. */
   host: string;
   /** Undefined: no TCP port (`--port=0`). 0: any free port. */
   port: number | undefined;
   unixSocket?: string;
-  /** Address by which the other speakers reach this one. */
-  memberlistAddress: string;
-  /** Port of memberlist; heartbeats use the next one. */
-  memberlistPort: number;
   /** As in MetalLB: without a bind address, or without labels. */
   isMemberlistDisabled?: boolean;
   /** Label selector of the speakers' Pods. */
@@ -68,12 +63,6 @@ export interface SpeakerOptions extends DeliverySettings {
   takeoverDelayMs?: number;
   /** Time between two announcements of an address: a Go duration, 0 for never. */
   gratuitousRefresh?: string;
-  /** Undefined without `--net-admin`. */
-  netAdmin?: NetAdminSettings;
-  loadBalancerClass: string;
-  ignoreExcludeLabel: boolean;
-  /** Decides and shows everything, but sends nothing on the network. */
-  recordOnly: boolean;
   /** Port of /livez and /readyz on loopback, which the manifests probe; 0: none. */
   healthPort?: number;
   /** /metrics over HTTPS, with authorization; undefined: not served. */

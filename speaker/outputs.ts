@@ -49,7 +49,7 @@ export function openOutputs(
     node,
     log,
     clock,
-    interfaces: () => speaker.node.interfaces ?? [],
+    interfaces: () => speaker.view.interfaces ?? [],
     changed: () => version.bump(),
   });
   const proxyChecks = new ProxyChecks({
@@ -92,7 +92,7 @@ export function openOutputs(
     proxyChecks,
     l2Statuses,
     bgpStatuses,
-    counters: options.netAdmin && new Counters(connection, kernel, speaker.traffic, speaker.egress, send),
+    counters: options.netAdmin && new Counters(connection, kernel, speaker, send),
     events,
     metrics,
     version,

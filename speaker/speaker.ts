@@ -48,6 +48,7 @@ export async function runSpeaker(
   const dataPlane = await dataPlaneOf(options, log, secret);
 
   const speaker = new Speaker({ ...options, namespace, hasDataPlane: dataPlane !== undefined }, kernelTables);
+  const { parts, view } = speaker;
   const inbox = new Inbox();
   const { send } = inbox;
   const outputs: Outputs = openOutputs(
@@ -80,18 +81,18 @@ export async function runSpeaker(
       startedAt,
       issues: [...configuration.issues],
     }),
-    sourceOf: (pod) => speaker.egress.sourceOf(pod),
+    sourceOf: (pod) => parts.egress.sourceOf(pod),
     beforeScrape: async () => outputs.counters?.beforeScrape(),
     waitingFor() {
-      if (!speaker.isSynced) return ["Services, nodes and configuration are not listed yet"];
-      return speaker.isTakingOver ? ["this node has not taken its addresses yet"] : [];
+      if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
+      return parts.startup.isTakingOver(view) ? ["this node has not taken its addresses yet"] : [];
     },
     prober: recordOnly
       ? undefined
       : new Prober({
-          interfaces: () => speaker.node.interfaces ?? [],
+          interfaces: () => view.interfaces ?? [],
           pools: () => configuration.ranges,
-          subnets: () => speaker.node.facts?.interfaces ?? [],
+          subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
         }),
   });
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });
@@ -100,7 +101,7 @@ export async function runSpeaker(
       if (ended.signal.aborted) return;
       ended.abort();
       const removal = async (): Promise<void> => {
-        if (speaker.kernel.leavesSomething(clock.steady()) && (await isUninstalled(connection)))
+        if (parts.kernel.leavesSomething(view) && (await isUninstalled(connection)))
           send({ type: "uninstalled" });
       };
       await Promise.all([leave(speaker, outputs, inbox), removal(), connection.recorder.flush()]);
@@ -165,13 +166,13 @@ function stateOf(
   } = options;
   const { netAdmin, ...state } = speaker.state();
   return {
+    ...state,
     version: version.number,
     node,
     pod,
     build,
     recordOnly,
     flags: { ignoreExcludeLabel, loadBalancerClass },
-    ...state,
     netAdmin: netAdmin && { ...netAdmin, connections: counters?.connections },
     traffic: counters?.traffic,
     trafficAt: counters?.readAt,
@@ -184,16 +185,17 @@ function stateOf(
 
 /** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
 async function leave(
-  speaker: Speaker,
+  { parts, view }: Speaker,
   { dataPlane, gossip, bgp, dhcp, metrics }: Outputs,
   inbox: Inbox,
 ): Promise<void> {
   inbox.send({ type: "stop" });
   dhcp.stop();
   metrics.stop();
-  const bfdMs = speaker.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
+  const canHandOver = view.members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
+  const bfdMs = parts.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
   await Promise.all([
-    dataPlane?.stop(Math.max(speaker.canHandOver ? handoverGraceMs : 0, bfdMs), speaker.standIn()),
+    dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), parts.delivery.standIn(view)),
     gossip?.leave(),
     bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
   ]);

@@ -207,6 +207,14 @@ describe("architecture", () => {
     expect(broken).toEqual([]);
   });
 
+  test("only the speaker's list imports a part, so no part can hold another", () => {
+    const own = sources.filter(({ path }) => path.startsWith("core/speaker/"));
+    const parts = own.filter(({ code }) => /\bimplements Part\b/.test(code)).map(({ path }) => path);
+    expect(parts).toContain("core/speaker/traffic/paths.ts");
+    const importers = own.filter(({ imports }) => imports.some((target) => parts.includes(target)));
+    expect(importers.map(({ path }) => path)).toEqual(["core/speaker/speaker.ts"]);
+  });
+
   test("a speaker loads no module that it never uses", () => {
     const loaded = loadedBy("main.ts", "speaker/mod.ts", "speaker/data_plane/worker.ts");
     expect([...loaded]).toContain("core/l2/election/mod.ts");

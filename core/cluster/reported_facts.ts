@@ -33,6 +33,8 @@ export interface SpeakerStanding {
  * here; otherwise a damped node would get its addresses for a moment.
  */
 export class ReportedFacts {
+  /** Grows when received facts are news. */
+  revision = 0;
   readonly #node: string;
   readonly #reported = new Map<string, Reported>();
 
@@ -47,7 +49,9 @@ export class ReportedFacts {
     const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);
     const isAwaited = awaitedSince !== undefined && facts.flaps < flaps && !isCounted;
     this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps, stableSince } : { facts });
-    return awaitedSince !== undefined || !isEqual(before.facts, facts);
+    const isNews = awaitedSince !== undefined || !isEqual(before.facts, facts);
+    if (isNews) this.revision++;
+    return isNews;
   }
 
   /**

@@ -77,7 +77,8 @@ interface Succession {
  * one pass over all Services.
  */
 export class Announcements {
-  readonly addresses = new KnownAddresses();
+  /** Grows with each configuration and decision. */
+  revision = 0;
   readonly #options: AnnouncementsOptions;
   readonly #known = new KnownServices();
   readonly #allocated = new AllocatedAddresses();
@@ -105,7 +106,10 @@ export class Announcements {
   #bgpAdvertisements: readonly BgpAdvertisement[] = [];
   #hasDecided = false;
 
-  constructor(options: AnnouncementsOptions) {
+  constructor(
+    options: AnnouncementsOptions,
+    readonly addresses = new KnownAddresses(),
+  ) {
     this.#options = options;
     const services = {
       groups: this.#groups,
@@ -117,6 +121,7 @@ export class Announcements {
   }
 
   setConfig(config: Config): void {
+    this.revision++;
     this.#history.setDelays(endpointDelays(config));
     this.#pools = config.pools;
     this.#allocated.setPools(config.pools);
@@ -171,28 +176,21 @@ export class Announcements {
     this.#markGroup(key);
   }
 
-  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. If it returns true, call {@link decide}. */
-  setIncumbent(key: string, node: string | undefined): boolean {
-    if (this.#known.setIncumbent(key, node) === node || !this.#layer2.dependsOnIncumbents) return false;
-    this.#markGroup(key);
-    return true;
+  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. */
+  setIncumbent(key: string, node: string | undefined): void {
+    if (this.#known.setIncumbent(key, node) !== node && this.#layer2.dependsOnIncumbents)
+      this.#markGroup(key);
   }
 
-  /**
-   * A node has announced these addresses of the Service, or all of them, so the next one need not probe. If it returns
-   * true, call {@link decide}.
-   */
-  setAnnounced(key: string, addresses?: readonly string[]): boolean {
-    let isChanged = false;
+  /** A node has announced these addresses of the Service, or all of them, so the next one need not probe. */
+  setAnnounced(key: string, addresses?: readonly string[]): void {
     for (const address of this.#groups.addressesOf(key)) {
       if (addresses && !addresses.includes(address)) continue;
       const known = this.addresses.of(address);
       known.wasAnnounced = true;
       // As its backup this node would have probed for it.
-      isChanged ||= known.entry?.place === "second" && known.entry.isProbed === true;
+      if (known.entry?.place === "second" && known.entry.isProbed) this.#markGroup(key);
     }
-    if (isChanged) this.#markGroup(key);
-    return isChanged;
   }
 
   /** The Services with addresses. */
@@ -295,11 +293,12 @@ export class Announcements {
     });
   }
 
-  /** Returns true if the result changes an announcement or a deadline: then call {@link decide}. */
-  setProxyCheck(service: string, result: ProxyCheckResult): boolean {
-    const isChanged = this.#proofs.checked(service, result);
-    if (isChanged) this.#markGroup(service);
-    return isChanged;
+  setProxyCheck(service: string, result: ProxyCheckResult): void {
+    if (this.#proofs.checked(service, result)) this.#markGroup(service);
+  }
+
+  get hasUndecided(): boolean {
+    return this.#marked.size > 0;
   }
 
   /** When to decide again without another change. */
@@ -336,6 +335,7 @@ export class Announcements {
     this.#marked.clear();
     this.#leftAddresses.clear();
     this.#hasDecided = true;
+    this.revision++;
     return { ...layer2, routes };
   }
 

@@ -537,7 +537,8 @@ describe("what a decision reports", () => {
     for (const at of names.map((name) => start(name))) {
       const isBackup = add(at, "web", own).layer2[0]?.after?.place === "second";
       if (isBackup) expect([...at.layer2()]).toMatchObject([{ isProbed: true }]);
-      expect(at.setAnnounced("web", [own])).toBe(isBackup);
+      at.setAnnounced("web", [own]);
+      expect(at.hasUndecided).toBe(isBackup);
       expect(at.decide(momentOf(0)).layer2.map(({ after }) => after?.isProbed)).toEqual(
         isBackup ? [undefined] : [],
       );

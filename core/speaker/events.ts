@@ -1,17 +1,16 @@
+import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
-import type { KernelState, NextHop } from "#core/kernel/mod.ts";
+import type { FoundRoutes, KernelState, NextHop, NftTable, TableName } from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { FlowChange, Probe } from "#core/traffic/mod.ts";
+import type { FlowChange, FoundLinks, Probe, ReturnFacts } from "#core/traffic/mod.ts";
 import type { ProxyCheck } from "./announcements.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
-import type { TcpTarget } from "./members/dead_nodes.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
-import type { BgpView, FoundAreas, KernelArea } from "./part.ts";
 
 /** Everything that can happen to a speaker. A `service` is `namespace/name`. */
 export type SpeakerEvent =
@@ -70,6 +69,28 @@ export type SpeakerEvent =
   | ({ type: "bgp-sessions" } & BgpView)
   /** All sessions have ended, after "stop". */
   | { type: "bgp-stopped" };
+
+export type EventOf<Type extends SpeakerEvent["type"]> = Extract<SpeakerEvent, { type: Type }>;
+
+export interface TcpTarget {
+  readonly address: string;
+  readonly port: number;
+  readonly isPod?: boolean;
+}
+
+export interface BgpView {
+  /** The address of an unnumbered peer is found by its session. */
+  readonly sessions: ReturnFacts["sessions"];
+  readonly imports?: readonly PeerImport[];
+}
+
+/** What can be read of the kernel, each as a whole. */
+export interface FoundAreas {
+  readonly [table: TableName]: NftTable | undefined;
+  readonly routes?: FoundRoutes | { readonly error: string };
+  readonly links?: FoundLinks;
+}
+export type KernelArea = keyof FoundAreas;
 
 export interface KernelOrder {
   /** By part. */
@@ -131,7 +152,8 @@ export type SpeakerAction =
   | { do: "report-routes-refused"; peer: string; why: Reason }
   | { do: "report-conflict"; services: readonly string[]; conflict: Conflict }
   // Metrics, the log and readers of the state
-  | { do: "count-move"; change: AddressChange }
+  /** For the history and the log. */
+  | { do: "record-change"; change: AddressChange }
   | { do: "count-decision" }
   | { do: "count-ring-verdicts"; count: number }
   | { do: "forget-address"; address: string }
@@ -140,3 +162,11 @@ export type SpeakerAction =
   | { do: "publish" }
   /** Only its counters and round trips did. Reading it costs more, the more Services there are. */
   | { do: "publish-measurements"; services: number };
+
+export function log(
+  level: "info" | "warn",
+  message: string,
+  fields?: Record<string, unknown>,
+): SpeakerAction {
+  return { do: "log", level, message, fields };
+}

@@ -1,11 +1,12 @@
-import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
+import type { AddressChange, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { SpeakerAction } from "./events.ts";
 
 /** Changes within this time after the last one join its entry. */
 const togetherMs = 2_000;
 /** Maximum duration of one entry. */
 const entryMaxMs = 30_000;
+/** The latest changes at layer 2 are also listed one by one. */
+const movesMax = 200;
 const entriesMax = 500;
 /** For all entries together. An entry that does not fit keeps only its count. */
 const addressesMax = 16_384;
@@ -49,6 +50,13 @@ export class History {
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
     this.#addresses++;
     this.#trim();
+  }
+
+  report(): Pick<SpeakerState, "history" | "moves"> {
+    const moves = this.changes(movesMax).flatMap(({ kind, protocol, ...move }) =>
+      protocol === "layer2" && kind !== "conflict" ? move : [],
+    );
+    return { history: this.list(), moves };
   }
 
   list(): HistoryEntry[] {
@@ -98,11 +106,4 @@ function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): 
     // A second change of the same address starts a new entry.
     !changes.has(change.address)
   );
-}
-
-/** The line in the log for a change. */
-export function logOf(change: AddressChange): SpeakerAction {
-  const { kind, why } = change;
-  const level = kind === "conflict" || kind === "lost" ? "warn" : "info";
-  return { do: "log", level, message: `address ${kind}`, fields: { ...change, why: why.code } };
 }

@@ -2,153 +2,111 @@ import { isEqual } from "#core/cluster/mod.ts";
 import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";
-import type { SpeakerAction, SpeakerEvent } from "./events.ts";
-import type { FoundAreas, KernelArea, Part, View } from "./part.ts";
+import { type EventOf, type FoundAreas, type KernelArea, log } from "./events.ts";
+import type { Handlers, Part, Results, View, Wishes, Yields } from "./part.ts";
+import type { SpeakerSettings } from "./settings.ts";
+import { RevisedMap } from "./state.ts";
+import { restartLimitMs } from "./traffic/times.ts";
 
-/** After a decision, changes wait this long. */
-const pauseMs = 100;
 const renewEveryMs = 20_000;
 
+type Shares = ReadonlyMap<string, KernelState | undefined>;
+
 /** Collects what the parts want in the kernel into one action, and tells them what came of it. */
-export class WantedKernel {
+export class WantedKernel implements Part {
+  readonly from = "waiting";
+  /** A lease outlasts the speaker by this time, in which other nodes may send packets here. */
+  readonly #restartMs: number;
   #revision = 0;
-  #appliedRevision = 0;
-  /** By part, with the revision in which it last changed. */
-  readonly #shares = new Map<string, { state: KernelState | undefined; revision: number }>();
-  readonly #errors = new Map<string, string | undefined>();
-  #reads: readonly KernelArea[] = [];
+  /** By revision, from the last one that the kernel was given. */
+  readonly #ordered = new Map<number, Shares>();
+  readonly #applied = new RevisedMap<Wishes, { share: KernelState | undefined; error?: string }>();
+  #areas: readonly KernelArea[] = [];
   #found: FoundAreas = {};
   #clients: Clients | undefined;
-  #areClientsChanged = false;
-  #isChanged = false;
-  #pausedUntil: SteadyMs = -Infinity;
   #renewAt: SteadyMs = -Infinity;
   #hasLease = false;
-  #phase: "running" | "stopping" | "stopped" = "running";
+  #isUninstalled = false;
 
-  /**
-   * The kernel gets the shares in the order of the parts. `view` is undefined until there is a configuration. A lease
-   * outlasts the speaker by `restartMs`.
-   */
-  constructor(
-    private readonly parts: Readonly<Record<string, Part>>,
-    private readonly view: (now: SteadyMs) => Omit<View, "found" | "error" | "isPending"> | undefined,
-    private readonly restartMs: number,
-    private readonly actions: SpeakerAction[],
-  ) {}
+  constructor({ standInMs = 0 }: SpeakerSettings) {
+    this.#restartMs = Math.max(restartLimitMs, standInMs);
+  }
 
-  /** Something in the view has. */
-  changed(): void {
-    this.#isChanged = true;
+  readonly handles: Handlers = {
+    "kernel-found": ({ found }) => {
+      this.#found = { ...this.#found, ...found };
+    },
+    kernel: (event, view) => this.#noteResults(event, view),
+    // The last word, unless the product then turns out to be uninstalled.
+    "bgp-stopped": (_, view) =>
+      this.#isUninstalled ? [] : this.#want(leftBehind(view), [], view.now.steadyMs),
+    uninstalled: (_, view) => {
+      this.#isUninstalled = true;
+      const shares = sharesOf(view, ({ kernel }) => kernel && emptied(kernel));
+      return this.#want(shares, [], this.#renewAt);
+    },
+  };
+
+  results(): Partial<Results> {
+    return { found: this.#found, applied: this.#applied };
   }
 
   nextDeadline(): SteadyMs {
-    if (this.#phase !== "running") return Infinity;
-    let at = Math.min(
-      this.#isChanged ? this.#pausedUntil : Infinity,
-      this.#hasLease ? this.#renewAt : Infinity,
-    );
-    for (const name in this.parts) at = Math.min(at, this.parts[name]?.decideAt ?? Infinity);
-    return at;
+    return this.#hasLease ? this.#renewAt : Infinity;
   }
 
-  decide(now: SteadyMs): void {
-    this.#isChanged = false;
-    const view = this.view(now);
-    if (!view || this.#phase !== "running") return;
-    this.#pausedUntil = now + pauseMs;
-    this.#findClients(view);
-    for (const [name, part] of Object.entries(this.parts)) {
-      const isPending = (this.#shares.get(name)?.revision ?? 0) > this.#appliedRevision;
-      part.decide?.({ ...view, found: this.#found, error: this.#errors.get(name), isPending }, now);
+  decide(view: View): Yields {
+    const { config, interfaces = [], nodes, found, wishes, now } = view;
+    let clients = this.#clients;
+    if (found.links && view.changed("config", "interfaces", "nodes", "found")) {
+      const internalIPs = [...nodes.values()].flatMap((node) => node.internalIPs);
+      clients = clientsOf({ links: found.links, interfaces, config, internalIPs });
     }
-    this.update(now);
+    const areas = [...new Set(wishes.values().flatMap(({ reads = [] }) => reads))];
+    const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + renewEveryMs : this.#renewAt;
+    const shares = sharesOf(view, ({ kernel }) => kernel);
+    return this.#want(shares, areas, renewAt, clients);
   }
 
-  /** Decides at once, so that the driver does not restore a route whose link has gone. */
-  found(areas: FoundAreas, now: SteadyMs): void {
-    this.#found = { ...this.#found, ...areas };
-    this.decide(now);
+  leavesSomething(view: View): boolean {
+    return [...leftBehind(view).values()].some((state) => !isEmpty(state ?? {}));
   }
 
-  applied({ revision, parts }: Extract<SpeakerEvent, { type: "kernel" }>): void {
-    this.#appliedRevision = revision;
-    for (const [part, result] of Object.entries(parts)) {
-      const error = result === "done" ? undefined : result.error;
-      if (error !== undefined && error !== this.#errors.get(part))
-        this.actions.push({
-          do: "log",
-          level: "warn",
-          message: "cannot change the kernel",
-          fields: { part, error },
-        });
-      this.#errors.set(part, error);
+  *#noteResults({ revision, parts }: EventOf<"kernel">, { wishes }: View): Yields {
+    for (const earlier of this.#ordered.keys()) if (earlier < revision) this.#ordered.delete(earlier);
+    for (const [name, part] of wishes) {
+      const before = this.#applied.get(part);
+      const share = this.#ordered.get(revision)?.get(name);
+      const error = typeof parts[name] === "object" ? parts[name].error : undefined;
+      if (error !== undefined && error !== before?.error)
+        yield log("warn", "cannot change the kernel", { part: name, error });
+      if (share !== before?.share || error !== before?.error) this.#applied.put(part, { share, error });
     }
-    this.changed();
   }
 
-  /** Passes on what the parts want now. Returns the revision to wait for, or undefined if the kernel has been given all. */
-  update(now: SteadyMs): number | undefined {
-    const reads = [...new Set(Object.values(this.parts).flatMap((part) => part.reads ?? []))];
-    const isDue = now >= this.#renewAt;
-    if (this.#phase === "running")
-      this.#want((part) => part.kernel(), reads, isDue ? now + renewEveryMs : this.#renewAt);
-    return this.#revision > this.#appliedRevision ? this.#revision : undefined;
-  }
-
-  /** The speaker's sessions end from now on, and that must change nothing. */
-  stop(): void {
-    if (this.#phase === "running") this.#phase = "stopping";
-  }
-
-  leavesSomething(now: SteadyMs): boolean {
-    return Object.values(this.parts).some((part) => !isEmpty(part.leftBehind(now) ?? {}));
-  }
-
-  /** The last word, unless the product then turns out to be uninstalled. */
-  leave(now: SteadyMs): void {
-    if (this.#phase !== "stopped") this.#want((part) => part.leftBehind(now), [], now);
-  }
-
-  uninstall(): void {
-    this.#phase = "stopped";
-    this.#want((part) => part.kernel() && emptied(part.kernel() ?? {}), [], this.#renewAt);
-  }
-
-  #findClients({ config, interfaces, nodes }: Pick<View, "config" | "interfaces" | "nodes">): void {
-    const { links } = this.#found;
-    if (!links) return;
-    const internalIPs = [...nodes.values()].flatMap((node) => node.internalIPs);
-    const clients = clientsOf({ links, interfaces, config, internalIPs });
-    this.#areClientsChanged ||= !isEqual(clients, this.#clients);
+  *#want(shares: Shares, reads: readonly KernelArea[], renewAt: SteadyMs, clients = this.#clients): Yields {
+    const before = this.#ordered.get(this.#revision);
+    const isSame = shares.entries().every(([name, state]) => state === before?.get(name));
+    const isRenewed = this.#hasLease && (renewAt !== this.#renewAt || !isEqual(clients, this.#clients));
     this.#clients = clients;
-  }
-
-  #want(
-    shareOf: (part: Part) => KernelState | undefined,
-    reads: readonly KernelArea[],
-    renewAt: SteadyMs,
-  ): void {
-    const revision = this.#revision + 1;
-    const changed = Object.entries(this.parts)
-      .map(([name, part]) => [name, shareOf(part)] as const)
-      .filter(([name, state]) => state !== this.#shares.get(name)?.state);
-    const isRenewed = this.#hasLease && (renewAt !== this.#renewAt || this.#areClientsChanged);
-    this.#areClientsChanged = false;
-    if (changed.length === 0 && !isRenewed && isEqual(reads, this.#reads)) return;
-    for (const [name, state] of changed) this.#shares.set(name, { state, revision });
+    if (isSame && !isRenewed && isEqual(reads, this.#areas)) return;
+    this.#ordered.set(++this.#revision, shares);
     // What is no longer watched would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
-    this.#reads = reads;
-    this.#revision = revision;
+    this.#areas = reads;
     this.#renewAt = renewAt;
-    const wanted = Object.keys(this.parts).flatMap((name) => {
-      const { state } = this.#shares.get(name) ?? {};
-      return state
-        ? [[name, withLease(withClients(state, this.#clients), renewAt + this.restartMs)] as const]
-        : [];
-    });
+    const wanted = [...shares].flatMap(([name, state]) =>
+      state ? [[name, withLease(withClients(state, clients), renewAt + this.#restartMs)] as const] : [],
+    );
     this.#hasLease = wanted.some(([, state]) => hasLease(state));
-    this.actions.push({ do: "set-kernel", wanted: Object.fromEntries(wanted), reads, revision });
+    yield { do: "set-kernel", wanted: Object.fromEntries(wanted), reads, revision: this.#revision };
   }
+}
+
+function sharesOf({ wishes }: View, shareOf: (part: Wishes) => KernelState | undefined): Shares {
+  return new Map(wishes.entries().map(([name, part]) => [name, shareOf(part)]));
+}
+
+function leftBehind(view: View): Shares {
+  return sharesOf(view, (part) => (part.leftBehind ? part.leftBehind(view.now.steadyMs) : part.kernel));
 }

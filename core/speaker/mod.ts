@@ -10,10 +10,11 @@
 
 export { Announcements, type ProxyCheck } from "./announcements.ts";
 export type * from "./data_plane.ts";
-export type { DeliverySettings } from "./delivery/delivery.ts";
 export type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
 export type {
   BfdState,
+  FoundAreas,
+  KernelArea,
   KernelOrder,
   KernelResult,
   ServiceRoute,
@@ -22,5 +23,5 @@ export type {
 } from "./events.ts";
 export { History } from "./history.ts";
 export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
-export type { FoundAreas, KernelArea, NetAdminSettings } from "./part.ts";
-export { type KernelTables, Speaker } from "./speaker.ts";
+export type { KernelTables, SpeakerSettings } from "./settings.ts";
+export { Speaker } from "./speaker.ts";

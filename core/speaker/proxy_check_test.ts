@@ -250,9 +250,11 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
       { service: "default/web", address: vip, healthCheckNodePort: 30_001, port: 80 },
     ]);
 
-    expect(at(first).setProxyCheck("default/web", "not-yet")).toBeFalse();
+    at(first).setProxyCheck("default/web", "not-yet");
+    expect(at(first).hasUndecided).toBeFalse();
     expect(at(first).decide(momentOf(1_100))).toMatchObject({ layer2: [], routes: [] });
-    expect(at(first).setProxyCheck("default/web", "serves")).toBeTrue();
+    at(first).setProxyCheck("default/web", "serves");
+    expect(at(first).hasUndecided).toBeTrue();
     const proven = at(first).decide(momentOf(1_200));
     expect(proven.layer2[0]).toMatchObject({
       before: { winner: third },
@@ -270,7 +272,8 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     const { at, endpoints } = start();
     endpoints(ready(third), ready(first));
     at(first).decide(momentOf(1_000));
-    expect(at(first).setProxyCheck("default/web", result)).toBe(result === "unknown");
+    at(first).setProxyCheck("default/web", result);
+    expect(at(first).hasUndecided).toBe(result === "unknown");
     expect(at(first).nextDeadline()).toBe(1_000 + limitMs);
     at(first).decide(momentOf(999 + limitMs));
     expect(placeAt(at(first))).toEqual(["none", third]);
@@ -311,7 +314,8 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     endpoints(ready(third));
     at(first).decide(momentOf(1_100));
     expect([at(first).proxyChecks(), at(first).nextDeadline()]).toEqual([[], Infinity]);
-    expect(at(first).setProxyCheck("default/web", "serves")).toBeFalse();
+    at(first).setProxyCheck("default/web", "serves");
+    expect(at(first).hasUndecided).toBeFalse();
   });
 
   test("Services that share an address wait for each other", () => {

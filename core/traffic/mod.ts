@@ -24,7 +24,7 @@ export { encodeProbe, isReturned, type Probe, probePort, probeTables } from "./p
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
 export { type ResetRules, type Round, resetTables } from "./reset_rules.ts";
 export { type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
-export { type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
+export { markOf, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export {
   type AddressRule,
   checksIn,

@@ -11,6 +11,7 @@
  *
  * With `metallb.io/egress` the directions are the other way round. A flow's first packet is marked in egress_rules.ts.
  */
+
 import { isEqual } from "#core/cluster/mod.ts";
 import {
   type KernelRoute,
@@ -26,7 +27,14 @@ import {
   type RoutingRule,
   sortedHops,
 } from "#core/kernel/mod.ts";
-import { type AddressRange, type Family, formatAddress, mergeRanges } from "#core/net/mod.ts";
+import {
+  type AddressRange,
+  type Family,
+  formatAddress,
+  mergeRanges,
+  parseAddress,
+  rangeContains,
+} from "#core/net/mod.ts";
 import { words } from "./pass_on.ts";
 import type { ReturnPath } from "./return_paths.ts";
 
@@ -197,4 +205,11 @@ function bitsOf(mask: number): { lowestBit: number; requestBit: number; compared
 
 function hex(value: number): string {
   return `0x${value.toString(16)}`;
+}
+
+/** The statement that sends a packet to the gateway of that address, if it has one. */
+export function markOf(marks: ReturnRules["marks"], text: string): string | undefined {
+  const address = parseAddress(text);
+  return marks.find(({ ranges }) => ranges.some((range) => address && rangeContains(range, address)))
+    ?.setMark;
 }

@@ -3,10 +3,8 @@ import fc from "fast-check";
 import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
 import { KnownAddresses } from "#core/speaker/layer2/addresses.ts";
 import { Layer2Announcer } from "#core/speaker/layer2/announcer.ts";
-import { LocalNode } from "#core/speaker/local_node.ts";
-import { type KnownSpeaker, Members } from "#core/speaker/members/members.ts";
-import type { BackupAddress, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
-import { History, type SpeakerAction } from "#core/speaker/mod.ts";
+import type { BackupAddress, DataPlaneEvent, OwnedAddress, SpeakerAction } from "#core/speaker/mod.ts";
+import { LonePart } from "#core/speaker/testing/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
 import { AnswerPieces } from "../data_plane/answer_pieces.ts";
 import type { Command } from "../data_plane/protocol.ts";
@@ -155,29 +153,18 @@ class Network {
 class Speaker {
   readonly network = new Network();
   readonly #addresses = new KnownAddresses();
-  readonly #actions: SpeakerAction[] = [];
-  readonly #node = new LocalNode(new Members("node1"), 7947);
-  readonly #layer2: Layer2Announcer;
+  readonly #layer2 = new Layer2Announcer({ nodeName: "node1", recordOnly: false }, this.#addresses);
+  readonly #members = { get: () => ({ state: "alive" }), isAlive: () => true, isCapable: () => true };
+  readonly #part = new LonePart(this.#layer2, { config: {}, members: this.#members });
   #now = 0;
 
-  constructor() {
-    const member = { state: "alive", isCapable: true } as KnownSpeaker;
-    this.#layer2 = new Layer2Announcer(
-      { node: "node1", isRecordOnly: false },
-      { addresses: this.#addresses, incumbentOf: () => undefined, *orphansOf() {} },
-      { get: () => member, isAlive: () => true, isCapable: () => true, list: () => [] },
-      new History(),
-      this.#actions,
-    );
-  }
-
-  #decided(changes: Layer2Change[]): void {
-    this.#layer2.decided(changes, { now: momentOf(this.#now), isStarting: false });
+  #decided(layer2: Layer2Change[]): void {
+    this.#part.tick({ decision: { layer2 }, members: { ...this.#members } });
     this.#carryOut();
   }
 
   #carryOut(): void {
-    for (const action of this.#actions.splice(0)) {
+    for (const action of this.#part.actions.splice(0)) {
       this.network.take(action);
     }
   }
@@ -204,13 +191,8 @@ class Speaker {
   /** Handles one report. The addresses of a lost node go to this node or to another one. */
   receive(isFirst: boolean): void {
     const report = this.network.reports.shift();
-    if (report?.type === "taken" || report?.type === "announced" || report?.type === "released")
-      this.#layer2.confirm(report, momentOf(this.#now));
-    else if (report?.type === "interfaces") {
-      this.#node.interfaces = report.interfaces;
-      this.#layer2.setInterfaces(this.#node.usableInterfaces(), momentOf(this.#now));
-    } else if (report?.type === "member") {
-      this.#layer2.speakerLost(report.node);
+    if (report) this.#part.play(report);
+    if (report?.type === "member") {
       const next = isFirst ? "node1" : others.find((node) => node !== report.node);
       const lost = [...this.#addresses.values()]
         .flatMap(({ entry }) => entry ?? [])
@@ -232,7 +214,7 @@ class Speaker {
 
   pass(ms: number): void {
     this.#now += ms;
-    if (this.#layer2.nextDeadline() <= this.#now) this.#layer2.tick(momentOf(this.#now));
+    this.#part.tick({ now: momentOf(this.#now) });
     this.#carryOut();
   }
 

@@ -32,8 +32,7 @@ export class Counters {
   constructor(
     private readonly options: Connection,
     private readonly kernel: Kernel,
-    private readonly wanted: Speaker["traffic"],
-    private readonly egress: Pick<Speaker["egress"], "addresses">,
+    private readonly speaker: Speaker,
     private readonly send: (event: SpeakerEvent) => void,
   ) {}
 
@@ -41,10 +40,10 @@ export class Counters {
   async run(): Promise<void> {
     const { clock, signal, version } = this.options;
     for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
-      const drained = this.wanted.drainedAddresses(clock.steady());
+      const drained = this.speaker.parts.counters.drainedAddresses(clock.steady());
       const before = this.traffic;
       await this.#refresh(
-        Math.max(drained ? 0 : readEveryMs, this.wanted.addressCount * readEveryMsPerAddress),
+        Math.max(drained ? 0 : readEveryMs, this.speaker.parts.counters.addressCount * readEveryMsPerAddress),
       );
       await this.#countFlows();
       if (!drained) this.#received.clear();
@@ -62,7 +61,9 @@ export class Counters {
 
   async #refresh(ageMaxMs: number): Promise<void> {
     const { clock, log } = this.options;
-    if (clock.steady() - this.#triedAt < ageMaxMs || !this.wanted.isCounting) return;
+    // Until then the counters are those of the previous speaker.
+    const applied = this.speaker.view.applied.get(this.speaker.parts.counters);
+    if (clock.steady() - this.#triedAt < ageMaxMs || !applied || applied.error) return;
     this.#reading ??= this.#read()
       .catch((error) => log.debug("cannot read the counters", { error: `${error}` }))
       .finally(() => {
@@ -74,7 +75,7 @@ export class Counters {
 
   async #read(): Promise<void> {
     const tables: NftTable[] = [];
-    for (const [name, table] of this.wanted.kernel()?.tables ?? [])
+    for (const [name, table] of this.speaker.parts.counters.kernel?.tables ?? [])
       if (!isAbsent(table)) tables.push(await this.kernel.readTable(name));
     this.send({ type: "checks-counted", count: tables.reduce((sum, table) => sum + checksIn(table), 0) });
     // Unchanged counters are news too: the traffic has ended.
@@ -85,7 +86,7 @@ export class Counters {
 
   async #countFlows(): Promise<void> {
     const { clock, log } = this.options;
-    const { addresses } = this.egress;
+    const { addresses } = this.speaker.parts.egress;
     if (addresses.size === 0 || clock.steady() < this.#flowsCountedAt + readEveryMs) return;
     this.#flowsCountedAt = clock.steady();
     try {

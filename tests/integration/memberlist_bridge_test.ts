@@ -71,13 +71,13 @@ async function start(
     log,
     new TextEncoder().encode("abcdefghijklmnopqrstuv"),
   );
-  const node: Node = { members: speaker.members, gossip, inbox: new Inbox(), states: [] };
+  const node: Node = { members: speaker.view.members, gossip, inbox: new Inbox(), states: [] };
   running.push(node);
   const outputs = { gossip, log, version: new Version() } as Outputs;
   gossip?.onChange(({ member }) => node.inbox.send({ type: "gossip", member }));
   void runLoop(speaker, node.inbox, systemClock, (action) => {
     carryOut(action, outputs);
-    const state = speaker.members.list()[0]?.state;
+    const state = speaker.view.members.list()[0]?.state;
     if (state !== node.states.at(-1)) node.states.push(state);
   });
   node.inbox.send({ type: "pods", pods: ["node1", "node2"].map(pod) });

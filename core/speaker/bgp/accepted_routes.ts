@@ -1,34 +1,35 @@
 import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "#core/bgp/accepted/mod.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type AcceptedState, isEqual } from "#core/cluster/mod.ts";
 import { type FoundRoutes, isEmpty, type KernelRoute, type KernelState } from "#core/kernel/mod.ts";
 import { formatAddress, formatPrefix, parseAddress, parsePrefix } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { SpeakerAction } from "../events.ts";
-import type { KernelArea, Part, View } from "../part.ts";
+import type { KernelArea } from "../events.ts";
+import { type Part, shareStatus, type View, type Yields } from "../part.ts";
 
 /** For each peer, of the installed routes and of the refused ones. */
 const listedMax = 50;
 
 /** The routes that the node's BGPPeers may give it (`metallb.io/accept-routes`). */
 export class AcceptedRoutesPart implements Part {
+  readonly pauseMs = 100;
   reads: readonly KernelArea[] = [];
-  decideAt: SteadyMs = Infinity;
-  states: readonly AcceptedState[] = [];
-  #wanted: KernelState | undefined;
+  #decideAt: SteadyMs = Infinity;
+  #states: readonly AcceptedState[] = [];
+  kernel: KernelState | undefined;
   #startedAt: SteadyMs | undefined;
   /** The routes of the previous speaker, while the routers have yet to send theirs. */
   #inherited: readonly KernelRoute[] | undefined;
   #planWith: ((peers: readonly PeerImport[]) => RoutePlan) | undefined;
   #peers: readonly PeerImport[] = [];
 
-  constructor(
-    private readonly hasRight: boolean,
-    private readonly actions: SpeakerAction[],
-  ) {}
+  report(): Partial<SpeakerState> {
+    return { accepted: this.#states.length > 0 ? [...this.#states] : undefined };
+  }
 
-  kernel(): KernelState | undefined {
-    return this.#wanted;
+  nextDeadline(): SteadyMs {
+    return this.#decideAt;
   }
 
   /** The routes of peers without graceful restart end with their sessions. */
@@ -36,19 +37,20 @@ export class AcceptedRoutesPart implements Part {
     return this.#planWith && this.#stateOf(this.#planWith(this.#peers.filter(({ restartMs }) => restartMs)));
   }
 
-  decide(view: View, now: SteadyMs): void {
+  *decide(view: View): Yields {
     if (!view.bgp) return;
     const peers = view.bgp.imports ?? [];
-    const isInUse = this.hasRight && (peers.length > 0 || !this.#wanted || !isEmpty(this.#wanted));
+    const isInUse = view.netAdmin && (peers.length > 0 || !this.kernel || !isEmpty(this.kernel));
     this.reads = isInUse ? ["routes"] : [];
-    this.decideAt = Infinity;
-    const before = this.#wanted;
+    this.#decideAt = Infinity;
     const routes = isInUse ? view.found.routes : undefined;
-    const plan = routes && !("error" in routes) ? this.#plan(peers, routes, view, now) : undefined;
+    const plan =
+      routes && !("error" in routes) ? this.#plan(peers, routes, view, view.now.steadyMs) : undefined;
+    const { isPending, error } = shareStatus(view, this);
     // Only what the kernel has been given is reported.
-    if (view.isPending || this.#wanted !== before || (isInUse && !routes)) return;
-    const problem = routes && "error" in routes ? routes.error : view.error;
-    this.#report(peers.map((peer) => stateOf(peer, plan, this.#whyNot(peer, problem))));
+    if (isPending || (isInUse && !routes)) return;
+    const problem = routes && "error" in routes ? routes.error : error;
+    yield* this.#report(peers.map((peer) => stateOf(peer, plan, this.#whyNot(peer, problem, view))));
   }
 
   #plan(peers: readonly PeerImport[], { main, foreign }: FoundRoutes, view: View, now: SteadyMs): RoutePlan {
@@ -59,12 +61,12 @@ export class AcceptedRoutesPart implements Part {
       ...peers.map(({ isComplete, restartMs = 0 }) => (isComplete ? 0 : restartMs)),
     );
     this.#inherited = now < this.#startedAt + awaitedMs ? (this.#inherited ?? main.routes) : [];
-    if (this.#inherited.length > 0) this.decideAt = this.#startedAt + awaitedMs;
+    if (this.#inherited.length > 0) this.#decideAt = this.#startedAt + awaitedMs;
     const networks = clusterNetworks(view);
     this.#peers = peers;
     this.#planWith = (some) => planRoutes(some, foreign, networks);
     const plan = this.#planWith(peers);
-    if (!isEqual(this.#stateOf(plan), this.#wanted)) this.#wanted = this.#stateOf(plan);
+    if (!isEqual(this.#stateOf(plan), this.kernel)) this.kernel = this.#stateOf(plan);
     return plan;
   }
 
@@ -73,22 +75,26 @@ export class AcceptedRoutesPart implements Part {
     return { main: { routes: [...byPrefix.values()], rules: [] } };
   }
 
-  #whyNot({ peer, isOverLimit, limit }: PeerImport, problem: string | undefined): Reason | undefined {
-    if (!this.hasRight) return reason("accept.no-right", { peer });
+  #whyNot(
+    { peer, isOverLimit, limit }: PeerImport,
+    problem: string | undefined,
+    view: View,
+  ): Reason | undefined {
+    if (!view.netAdmin) return reason("accept.no-right", { peer });
     if (problem !== undefined) return reason("accept.failed", { peer, problem });
     return isOverLimit ? reason("accept.limit", { peer, limit }) : undefined;
   }
 
-  #report(states: AcceptedState[]): void {
-    if (isEqual(states, this.states)) return;
+  *#report(states: AcceptedState[]): Yields {
+    if (isEqual(states, this.#states)) return;
     for (const { peer, problem: why } of states)
-      if (why && why.code !== this.states.find((state) => state.peer === peer)?.problem?.code)
-        this.actions.push(
+      if (why && why.code !== this.#states.find((state) => state.peer === peer)?.problem?.code)
+        yield* [
           { do: "log", level: "warn", message: reasonText(why), fields: { protocol: "bgp", peer } },
           { do: "report-routes-refused", peer, why },
-        );
-    this.states = states;
-    this.actions.push({ do: "publish" });
+        ];
+    this.#states = states;
+    yield { do: "publish" };
   }
 }
 

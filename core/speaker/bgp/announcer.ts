@@ -1,44 +1,74 @@
 import { BgpRecords } from "#core/bgp/routes/mod.ts";
-import type { Moment } from "#core/time/mod.ts";
-import type { ServiceRoute, SpeakerAction } from "../events.ts";
-import { type History, logOf } from "../history.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
+import { isDraining, peersOf } from "#core/cluster/mod.ts";
+import type { BgpPeer } from "#core/config/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { EventOf } from "../events.ts";
+import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import type { SpeakerSettings } from "../settings.ts";
 
-/** Records which routers were sent this node's routes, and reports each change. */
-export class BgpAnnouncer {
+/** Gives the sessions their peers and routes, and records which routers were sent each route. */
+export class BgpAnnouncer implements Part {
+  readonly from = "starting";
+  #peers: readonly BgpPeer[] = [];
   readonly records: BgpRecords;
   /** Services for which a `nodeAssigned` event was written. A session that comes back does not change the announcer. */
   readonly #assigned = new Set<string>();
 
-  constructor(
-    { node, isRecordOnly }: { node: string; isRecordOnly: boolean },
-    private readonly history: History,
-    private readonly actions: SpeakerAction[],
-  ) {
-    this.records = new BgpRecords(node, { isRecordOnly });
+  constructor({ nodeName, recordOnly }: SpeakerSettings) {
+    this.records = new BgpRecords(nodeName, { isRecordOnly: recordOnly });
   }
 
-  /** `isStarting`: these are the first routes of this speaker, and most likely existed before. */
-  progressed(
-    services: ReadonlyMap<string, readonly ServiceRoute[]>,
-    when: { now: Moment; isStarting: boolean },
-  ): void {
+  readonly handles: Handlers = {
+    "routes-progressed": (event, view) => this.#progressed(event, view),
+    "bgp-sessions": ({ sessions }) => {
+      const isRouting = sessions.some(({ state }) => state === "Established") || undefined;
+      return [{ do: "set-facts", facts: { isRouting } }, { do: "publish" }];
+    },
+  };
+
+  results(): Partial<Results> {
+    return { routes: this.records, peers: this.#peers };
+  }
+
+  report(): Partial<SpeakerState> {
+    const addresses = this.records.list();
+    const routes = addresses.flatMap(({ address: prefix, state, services, peers = [], since }) =>
+      state === "announced" ? { prefix, services: [...services], peers: [...peers], since } : [],
+    );
+    return { addresses, routes };
+  }
+
+  nextDeadline(): SteadyMs {
+    return this.records.nextDeadline();
+  }
+
+  *decide({ changed, settings, nodes, config, decision, now }: View): Yields {
+    this.records.tick(now);
+    if (changed("config", "nodes") && !settings.recordOnly) {
+      const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
+      this.#peers = peersOf(node, config.peers);
+      yield { do: "set-peers", peers: this.#peers, isDraining: isDraining(node) };
+    }
+    if (changed("decision") && decision.routes.length > 0)
+      yield* [{ do: "change-routes", changes: decision.routes }, { do: "publish" }];
+  }
+
+  *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: View): Yields {
     for (const [service, routes] of services) {
-      for (const change of this.records.setService(service, routes, when)) {
-        this.history.add(change);
-        this.actions.push(logOf(change));
-      }
+      for (const change of this.records.setService(service, routes, {
+        now,
+        isStarting: phase === "starting",
+      }))
+        yield { do: "record-change", change };
       const sent = routes.flatMap(({ peers }) => peers).filter(({ state }) => state === "sent");
-      this.actions.push({
-        do: "write-bgp-status",
-        service,
-        peers: [...new Set(sent.map(({ peer }) => peer))],
-      });
+      yield { do: "write-bgp-status", service, peers: [...new Set(sent.map(({ peer }) => peer))] };
       if (routes.length === 0) this.#assigned.delete(service);
       else if (this.records.isAnnounced(service) && !this.#assigned.has(service)) {
         this.#assigned.add(service);
-        this.actions.push({ do: "report-assigned", service, protocol: "bgp" });
+        yield { do: "report-assigned", service, protocol: "bgp" };
       }
     }
-    this.actions.push({ do: "publish" });
+    yield { do: "publish" };
   }
 }

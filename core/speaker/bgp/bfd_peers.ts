@@ -1,60 +1,51 @@
-import type { BfdSessionRow } from "#core/cluster/mod.ts";
+import type { BfdSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
-import type { BfdState, SpeakerAction } from "../events.ts";
+import { type BfdState, log, type SpeakerAction } from "../events.ts";
+import type { Handlers, Part, View, Yields } from "../part.ts";
 
 /**
  * Chooses the BGP peers that BFD watches, and reports BFD's state to BGP. The data plane runs the sessions. BGP does
  * not wait for them to come up, but goes down with them (RFC 5882 §3.2, §4.2).
  */
-export class BfdPeers {
-  #peers: readonly BgpPeer[] = [];
-  #profiles: readonly BfdProfile[] = [];
-  /** By BGPPeer name. */
-  #addresses: ReadonlyMap<string, string> = new Map();
+export class BfdPeers implements Part {
   /** By key. Without `status` the data plane has not reported it yet. */
   #sessions = new Map<string, WantedSession & { status?: BfdSessionStatus }>();
 
-  constructor(
-    private readonly isConnected: (address: IpAddress) => boolean,
-    private readonly actions: SpeakerAction[],
-  ) {}
+  readonly handles: Handlers = {
+    bfd: ({ sessions }) => this.#update(sessions),
+    // Routers may take the end of BFD for a failure, so it ends after BGP.
+    "bgp-stopped": () => this.#choose([]),
+  };
 
   get isWatching(): boolean {
     return this.#sessions.size > 0;
   }
 
-  /** The BGPPeers of this node, and all profiles. */
-  setPeers(peers: readonly BgpPeer[], profiles: readonly BfdProfile[]): void {
-    this.#peers = peers;
-    this.#profiles = profiles;
-    this.#choose();
+  /** The BGP sessions know the addresses of unnumbered peers. */
+  decide({ peers, config, bgp, tables }: View): Yields {
+    const addresses = new Map(bgp?.sessions.map(({ peer, address }) => [peer, address]));
+    const paths = { addressOf: (peer: string) => addresses.get(peer), isConnected: tables.isConnected };
+    return this.#choose(wantedSessions(peers, config.bfdProfiles, paths));
   }
 
-  /** The BGP sessions, which know the addresses of unnumbered peers. */
-  setSessions(sessions: readonly { readonly peer: string; readonly address: string }[]): void {
-    this.#addresses = new Map(sessions.map(({ peer, address }) => [peer, address]));
-    this.#choose();
+  report(): Partial<SpeakerState> {
+    return { bfd: this.list() };
   }
 
-  update(statuses: readonly BfdSessionStatus[]): void {
+  *#update(statuses: readonly BfdSessionStatus[]): Yields {
     for (const status of statuses) {
       const session = this.#sessions.get(status.key);
       if (!session) continue;
       const { settings, peers, status: previous } = session;
       session.status = status;
-      if (status.problem && status.problem !== previous?.problem)
-        this.actions.push({ do: "log", level: "warn", message: status.problem });
+      if (status.problem && status.problem !== previous?.problem) yield log("warn", status.problem);
       const state = clientState(status);
       if (previous && clientState(previous) === state) continue;
       const why = state === "up" ? undefined : (status.diagnostic ?? status.remoteDiagnostic);
       const fields = { peer: peers.join(", "), address: peerText(settings), state: status.state, why };
-      this.actions.push(
-        { do: "log", level: "info", message: "BFD session", fields },
-        stateForBgp(settings, state),
-        { do: "publish" },
-      );
+      yield* [log("info", "BFD session", fields), stateForBgp(settings, state), { do: "publish" }];
     }
   }
 
@@ -68,10 +59,8 @@ export class BfdPeers {
     });
   }
 
-  #choose(): void {
+  *#choose(wanted: readonly WantedSession[]): Yields {
     const previous = [...this.#sessions.values()];
-    const addressOf = (peer: string) => this.#addresses.get(peer);
-    const wanted = wantedSessions(this.#peers, this.#profiles, { addressOf, isConnected: this.isConnected });
     this.#sessions = new Map(wanted.map((each) => [each.settings.key, each]));
     for (const { settings, status } of previous) {
       if (!status) continue;
@@ -83,11 +72,11 @@ export class BfdPeers {
       if (isSamePath) next.status = status;
       // The state of a session that is replaced or removed no longer counts. Any other is repeated for BGP sessions that
       // started since.
-      this.actions.push(stateForBgp(settings, isSamePath ? clientState(status) : "adminDown"));
+      yield stateForBgp(settings, isSamePath ? clientState(status) : "adminDown");
     }
     const sessions = wanted.map(({ settings }) => settings);
     if (JSON.stringify(sessions) !== JSON.stringify(previous.map(({ settings }) => settings)))
-      this.actions.push({ do: "set-bfd-sessions", sessions }, { do: "publish" });
+      yield* [{ do: "set-bfd-sessions", sessions }, { do: "publish" }];
   }
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
-import type { SpeakerAction } from "../events.ts";
+import { LonePart } from "../testing/mod.ts";
 import { BfdPeers, wantedSessions } from "./bfd_peers.ts";
 
 const profile: BfdProfile = {
@@ -43,8 +43,14 @@ function report(change: Partial<BfdSessionStatus> = {}): BfdSessionStatus {
 }
 
 function lab(peers: BgpPeer[] = [peer], profiles = [profile]) {
-  const actions: SpeakerAction[] = [];
-  const bfd = new BfdPeers(() => true, actions);
+  const watching = new BfdPeers();
+  const part = new LonePart(watching, {});
+  const { actions } = part;
+  const bfd = Object.assign(watching, {
+    setPeers: (peers, bfdProfiles) => part.tick({ peers, config: { bfdProfiles } }),
+    setSessions: (sessions) => part.tick({ bgp: { sessions } }),
+    update: (sessions) => part.play({ type: "bfd", sessions }),
+  });
   bfd.setPeers(peers, profiles);
   return {
     bfd,

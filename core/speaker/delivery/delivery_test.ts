@@ -104,6 +104,9 @@ function cluster({
   return { speaker, actions, play, start, last, node, facts, member, service, announce };
 }
 
+const isTakingOver = ({ parts, view }) => parts.startup.isTakingOver(view);
+const standInOf = ({ parts, view }) => parts.delivery.standIn(view);
+
 describe("the sample", () => {
   test("goes to the node's MAC, and is compared with the other nodes; nothing is announced before its result", () => {
     const { speaker, start, play, last, service } = cluster();
@@ -118,9 +121,9 @@ describe("the sample", () => {
         references: [{ target: target("eth1", "node2") }, { target: target("eth1", "node3") }],
       },
     ]);
-    expect([last("answer"), last("set-peers"), speaker.isTakingOver]).toEqual([undefined, undefined, true]);
+    expect([last("answer"), last("set-peers"), isTakingOver(speaker)]).toEqual([undefined, undefined, true]);
     play(passed);
-    expect([last("answer").addresses.length, speaker.isTakingOver]).toEqual([1, false]);
+    expect([last("answer").addresses.length, isTakingOver(speaker)]).toEqual([1, false]);
   });
 
   test("uses the node port between subnets", () => {
@@ -144,7 +147,7 @@ describe("the sample", () => {
   ])("leaves out a Service with %s, and does not wait", (_, more) => {
     const { speaker, start, last, service } = cluster();
     start(...service(1, more));
-    expect([last("check-delivery").checks, speaker.isTakingOver]).toEqual([[], false]);
+    expect([last("check-delivery").checks, isTakingOver(speaker)]).toEqual([[], false]);
   });
 
   test("stays small, keeps its first Service, takes in one that changed, and reaches all in time", () => {
@@ -248,7 +251,7 @@ describe("the sample", () => {
     ]);
     play(passed);
     announce();
-    expect(speaker.standIn()?.targets).toHaveLength(2);
+    expect(standInOf(speaker)?.targets).toHaveLength(2);
   });
 
   test("names the namespaces that have one announcer, also through the other family of a Service", () => {
@@ -269,7 +272,7 @@ describe("the sample", () => {
     start(...[2, 3, 4].flatMap((number) => service(number, { namespace: "tenant" })));
     play(...service(1), passed);
     announce();
-    expect(speaker.standIn().targets.map(({ address }) => address)).toContain("10.0.0.1");
+    expect(standInOf(speaker).targets.map(({ address }) => address)).toContain("10.0.0.1");
   });
 
   test("says which Services have all their Pods on this node", () => {
@@ -405,7 +408,7 @@ describe("a stand-in", () => {
     start(...service(1));
     play(passed, facts("node2", { standsInFor: "node9" }));
     announce();
-    expect(speaker.standIn()).toMatchObject({
+    expect(standInOf(speaker)).toMatchObject({
       node: "node3",
       limitMs: 60_000,
       targets: [{ from: "eth3", macs: [macOf("node1")] }],
@@ -421,7 +424,7 @@ describe("a stand-in", () => {
     start(...service(1));
     play(passed, facts("node3", { failingAddresses: undefined }));
     announce();
-    expect(speaker.standIn()).toMatchObject({ node: "node2", test: undefined });
+    expect(standInOf(speaker)).toMatchObject({ node: "node2", test: undefined });
   });
 
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([
@@ -438,7 +441,7 @@ describe("a stand-in", () => {
     given.play(passed);
     given.announce();
     given.play(...events(given));
-    expect(given.speaker.standIn()).toBeUndefined();
+    expect(standInOf(given.speaker)).toBeUndefined();
   });
 
   function watchedBy(...watchers: string[]) {

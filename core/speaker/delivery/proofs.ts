@@ -12,7 +12,7 @@ import {
   type Tally,
 } from "#core/delivery/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
-import type { SpeakerAction } from "../events.ts";
+import type { Yields } from "../part.ts";
 import { namespaceOf } from "./sample.ts";
 
 /*
@@ -48,8 +48,6 @@ export interface ProvedServices {
   /** The value of its annotation `metallb.io/probe`. */
   requestOf(service: string): string | undefined;
   poolOf(service: string): string | undefined;
-  /** It answered, and has stopped. */
-  stopped(service: string): void;
 }
 
 interface Entry {
@@ -73,6 +71,8 @@ interface Running {
 }
 
 export class Proofs {
+  /** Services that answered, and have stopped. Whoever reads the list empties it. */
+  readonly stopped: string[] = [];
   readonly #entries = new Map<string, readonly Entry[]>();
   readonly #changed = new Set<string>();
   readonly #round = new Round(firstProofId);
@@ -84,14 +84,9 @@ export class Proofs {
   #nextBatchAt: SteadyMs = Infinity;
   #isNews = false;
 
-  constructor(
-    private readonly source: ProvedServices,
-    private readonly actions: SpeakerAction[],
-  ) {}
-
   /** The Service, its endpoints or its announcement changed. */
-  changed(service: string): void {
-    if (this.#entries.has(service) || this.source.announcedOf(service).length > 0) this.#changed.add(service);
+  changed(service: string, source: ProvedServices): void {
+    if (this.#entries.has(service) || source.announcedOf(service).length > 0) this.#changed.add(service);
   }
 
   /** The node or its routers changed. */
@@ -106,14 +101,14 @@ export class Proofs {
   }
 
   /** One address for each router that forwards none of a pool and family. */
-  notForwarded(): NotForwarded[] {
+  notForwarded(source: ProvedServices): NotForwarded[] {
     const routed = this.list().filter(({ routers }) => routers);
     const all = routed.flatMap(({ service, address, routers = [] }) =>
       routers.flatMap(({ peer, result }) => (result === "unknown" ? [] : { peer, service, address, result })),
     );
     if (all.every(({ result }) => result === "forwards")) return [];
     const keyOf = ({ peer, service, address }: NotForwarded): string =>
-      `${peer} ${this.source.poolOf(service)} ${address.includes(":")}`;
+      `${peer} ${source.poolOf(service)} ${address.includes(":")}`;
     return [...Map.groupBy(all, keyOf).values()]
       .filter((same) => same.every(({ result }) => result === "drops"))
       .flatMap((same) => same.slice(0, 1).map(({ peer, service, address }) => ({ peer, service, address })));
@@ -129,19 +124,19 @@ export class Proofs {
   }
 
   /** Call it at {@link nextDeadline}. */
-  tick(now: Moment): void {
+  *tick(now: Moment, source: ProvedServices): Yields {
     this.#running = this.#running.filter((running) => {
       const result = running.attempt.end();
       if (result) this.#conclude(running, result, now);
       return !result;
     });
     // An address with many silent ports takes many rounds, and must not keep the others waiting.
-    if (now.steadyMs >= this.#batchAt + batchGapMs.urgent) this.#beginBatch(now);
+    if (now.steadyMs >= this.#batchAt + batchGapMs.urgent) this.#beginBatch(now, source);
     const requests = this.#round.begin(this.#running.flatMap(({ attempt }) => attempt.begin()));
-    if (requests.length > 0) this.actions.push({ do: "send-tries", requests });
+    if (requests.length > 0) yield { do: "send-tries", requests };
     this.#roundEndsAt = now.steadyMs + roundMs;
     if (this.#running.length === 0) this.#schedule();
-    if (this.#isNews) this.actions.push({ do: "publish" });
+    if (this.#isNews) yield { do: "publish" };
     this.#isNews = false;
   }
 
@@ -157,9 +152,9 @@ export class Proofs {
     }
   }
 
-  #update(service: string): void {
+  #update(service: string, source: ProvedServices): void {
     const before = this.#entries.get(service) ?? [];
-    const entries = this.source.announcedOf(service).map((address): Entry => {
+    const entries = source.announcedOf(service).map((address): Entry => {
       const fresh = { service, address, dueAt: 0, triedAt: -Infinity, changedAt: 0, isUrgent: true };
       const entry = before.find((each) => each.address === address) ?? fresh;
       return Object.assign(entry, { isUrgent: true, dueAt: entry.triedAt + againMs.soonest });
@@ -169,9 +164,9 @@ export class Proofs {
     else this.#entries.delete(service);
   }
 
-  #beginBatch(now: Moment): void {
+  #beginBatch(now: Moment, source: ProvedServices): void {
     const { steadyMs } = now;
-    for (const service of this.#changed) this.#update(service);
+    for (const service of this.#changed) this.#update(service, source);
     this.#changed.clear();
     const isRested = steadyMs >= this.#restBatchAt + batchGapMs.atRest;
     if (isRested) this.#restBatchAt = steadyMs;
@@ -188,13 +183,13 @@ export class Proofs {
     this.#batchAt = steadyMs;
     const room = Math.min(batchMax, 4 * batchMax - busy.size);
     for (const entry of inTurns(due, ({ service }) => namespaceOf(service)).slice(0, room))
-      this.#begin(entry, now);
+      this.#begin(entry, now, source);
   }
 
-  #begin(entry: Entry, now: Moment): void {
+  #begin(entry: Entry, now: Moment, source: ProvedServices): void {
     const { service, address, doubts, proof } = entry;
-    const plan = this.source.planOf(service, address);
-    const request = this.source.requestOf(service);
+    const plan = source.planOf(service, address);
+    const request = source.requestOf(service);
     Object.assign(entry, { triedAt: now.steadyMs, isUrgent: false, dueAt: Infinity });
     if (typeof plan === "string") {
       entry.doubts = undefined;
@@ -239,7 +234,7 @@ export class Proofs {
       this.#again(entry, now.steadyMs);
       return;
     }
-    if (proof?.result === "answers" && result === "silent") this.source.stopped(entry.service);
+    if (proof?.result === "answers" && result === "silent") this.stopped.push(entry.service);
     const path = {
       result,
       port: found.port,

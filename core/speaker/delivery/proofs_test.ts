@@ -14,7 +14,6 @@ const first = "203.0.113.1";
 class Node {
   readonly addresses = new Map();
   readonly requests = new Map();
-  readonly actions = [];
   reply = (_way, _target) => "answered";
   macs = ["02:00:00:00:00:01"];
   ports = [{ port: 80 }];
@@ -33,28 +32,26 @@ class Node {
       routers: hasRouter ? [{ peer: "tor", toNode }] : [],
       isOnLink: !hasRouter,
     });
-    const source = {
+    this.source = {
       planOf,
       announcedOf: (service) => this.addresses.get(service) ?? [],
       requestOf: (service) => this.requests.get(service),
       poolOf: () => "pool",
-      stopped() {},
     };
-    this.proofs = new Proofs(source, this.actions);
+    this.proofs = new Proofs();
     this.announce("default/web", first);
   }
 
   announce(service, ...addresses) {
     this.addresses.set(service, addresses);
-    this.proofs.changed(service);
+    this.proofs.changed(service, this.source);
   }
 
   run(forMs) {
     const endsAt = this.now + forMs;
     while (this.proofs.nextDeadline() <= endsAt) {
       this.now = Math.max(this.now + 1, this.proofs.nextDeadline());
-      this.proofs.tick({ steadyMs: this.now, wallMs: this.now });
-      for (const action of this.actions.splice(0)) {
+      for (const action of [...this.proofs.tick({ steadyMs: this.now, wallMs: this.now }, this.source)]) {
         if (action.do === "publish") this.publishes++;
         for (const { id, by, tries } of action.requests ?? []) {
           const tallies = tries.map((each) => this.#send(by, each));
@@ -144,7 +141,7 @@ describe("an announced address", () => {
     node.syns = [];
     for (let n = 0; n < 100; n++) {
       node.requests.set("default/web", `request ${n}`);
-      node.proofs.changed("default/web");
+      node.proofs.changed("default/web", node.source);
       node.run(100);
     }
     expect(node.run(1_500)).toMatchObject([{ probe: { request: "request 99" } }]);
@@ -156,7 +153,7 @@ describe("an announced address", () => {
     node.run(5_000);
     node.reply = () => undefined;
     node.requests.set("default/web", "now");
-    node.proofs.changed("default/web");
+    node.proofs.changed("default/web", node.source);
     expect(node.run(1_000)[0].probe).toBeUndefined();
     expect(node.run(4_000)).toMatchObject([{ result: "silent", probe: { request: "now" } }]);
   });
@@ -170,10 +167,12 @@ describe("a router", () => {
     const node = new Node(true);
     node.reply = dropping;
     expect(results(node.run(12_000))).toEqual(["drops"]);
-    expect(node.proofs.notForwarded()).toEqual([{ peer: "tor", service: "default/web", address: first }]);
+    expect(node.proofs.notForwarded(node.source)).toEqual([
+      { peer: "tor", service: "default/web", address: first },
+    ]);
     node.reply = () => "answered";
     expect(results(node.run(6_000))).toEqual(["forwards"]);
-    expect(node.proofs.notForwarded()).toEqual([]);
+    expect(node.proofs.notForwarded(node.source)).toEqual([]);
   });
 
   test("that drops one address is not blamed for the pool", () => {
@@ -181,7 +180,7 @@ describe("a router", () => {
     node.reply = dropping;
     node.announce("default/other", "203.0.113.2");
     expect(results(node.run(12_000))).toEqual(["drops", "forwards"]);
-    expect(node.proofs.notForwarded()).toEqual([]);
+    expect(node.proofs.notForwarded(node.source)).toEqual([]);
   });
 
   test("may take 6 s to install a route", () => {

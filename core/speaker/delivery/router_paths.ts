@@ -1,7 +1,7 @@
-import type { BgpRecords } from "#core/bgp/routes/mod.ts";
 import { sharedLinks } from "#core/cluster/mod.ts";
 import type { RouterPath } from "#core/delivery/mod.ts";
 import { type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
+import type { View } from "../part.ts";
 import type { CheckingNodes } from "./check_paths.ts";
 
 interface Session {
@@ -15,20 +15,13 @@ export class RouterPaths {
   #routers: readonly (Session & { readonly mac: Mac })[] = [];
   #established = "";
 
-  /** `nodePort` is a TCP port that is open between the nodes. */
-  constructor(
-    private readonly routes: Pick<BgpRecords, "isSent">,
-    private readonly neighbourMacs: () => ReadonlyMap<string, string>,
-    private readonly nodePort: number,
-  ) {}
-
   /** Returns true if other sessions are established now. The kernel has just resolved their routers. */
-  setSessions(sessions: readonly Session[]): boolean {
-    const up = sessions.filter(({ state }) => state === "Established");
+  follow({ bgp, tables }: View): boolean {
+    const up = (bgp?.sessions ?? []).filter(({ state }) => state === "Established");
     const established = up.map(({ peer, address }) => `${peer} ${address}`).join();
     if (established === this.#established) return false;
     this.#established = established;
-    const macs = this.neighbourMacs();
+    const macs = tables.neighbourMacs();
     this.#routers = up.flatMap((session) => {
       const mac = macs.get(session.address);
       return mac === undefined ? [] : { ...session, mac };
@@ -37,12 +30,12 @@ export class RouterPaths {
   }
 
   /** To each router that was sent a route for this address of the Service. */
-  of(service: string, address: string, nodes: CheckingNodes): RouterPath[] {
+  of(service: string, address: string, nodes: CheckingNodes, { routes, settings }: View): RouterPath[] {
     const isIpv6 = address.includes(":");
     return this.#routers.flatMap(({ peer, address: router, mac }) => {
-      const other = this.routes.isSent(service, peer, isIpv6) && nodeBeside(router, isIpv6, nodes);
+      const other = routes.isSent(service, peer, isIpv6) && nodeBeside(router, isIpv6, nodes);
       if (!other) return [];
-      const toNode = { ...other, port: this.nodePort, macs: [mac], isRouter: true } as const;
+      const toNode = { ...other, port: settings.memberlistPort, macs: [mac], isRouter: true } as const;
       return { peer, toNode };
     });
   }

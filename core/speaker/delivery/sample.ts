@@ -1,7 +1,8 @@
 import { assert } from "#core/bytes/mod.ts";
 import { inTurns } from "#core/delivery/mod.ts";
-import type { ServiceView } from "#core/ipam/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { View } from "../part.ts";
+import { whyUncheckable } from "./check_paths.ts";
 
 const sampleMax = 16;
 /** Changed Services of one namespace that one update takes into the sample. */
@@ -11,13 +12,7 @@ const rotation = { count: 4, everyMs: 10_000 };
 /** Services that one update looks at, so that its cost does not grow with the cluster. */
 const searchedMax = 256;
 
-export interface SampledServices {
-  /** All with an address, as `namespace/name`. */
-  services(): Iterable<string>;
-  readonly serviceCount: number;
-  addressesOf(service: string): readonly string[];
-  known(service: string): { readonly view: Pick<ServiceView, "externalTrafficPolicy"> | undefined };
-}
+type SampledServices = View["announcements"];
 
 /**
  * The few Services that a node is checked for. Namespaces take turns to get in, and the one with the most makes room,
@@ -35,11 +30,6 @@ export class DeliverySample {
   #namespaces: string[][] = [];
   #turn = 0;
 
-  constructor(
-    private readonly source: SampledServices,
-    private readonly isCheckable: (service: string) => boolean,
-  ) {}
-
   /** See `ServiceCheck.tenant`. */
   tenantOf(service: string): string {
     return this.#namespaces.length === 1 ? service : namespaceOf(service);
@@ -51,31 +41,32 @@ export class DeliverySample {
   }
 
   /** The Service or its endpoints changed. */
-  changed(service: string): void {
+  changed(service: string, source: SampledServices): void {
     const revision = this.revisions.get(service);
     if (revision !== undefined) this.revisions.set(service, revision + 1);
-    else this.prefer(service);
+    else if (source.addressesOf(service).length > 0) this.prefer(service);
   }
 
   /** Takes it in with the next update. */
   prefer(service: string): void {
-    if (this.source.addressesOf(service).length === 0) return;
     const others = this.#changed.get(namespaceOf(service))?.filter((each) => each !== service) ?? [];
     this.#changed.set(namespaceOf(service), [service, ...others].slice(0, changedMax));
   }
 
   /** The `kept` stay, and take no room from others. */
-  update(kept: ReadonlySet<string>, now: SteadyMs): void {
-    const { revisions, source } = this;
+  update(kept: ReadonlySet<string>, view: View): void {
+    const { revisions } = this;
+    const source = view.announcements;
+    const now = view.now.steadyMs;
     const isRotating = now >= this.rotateAt;
-    if (isRotating || this.rotateAt === Infinity || source.serviceCount <= searchedMax) this.#list();
-    for (const service of revisions.keys()) if (!this.isCheckable(service)) revisions.delete(service);
+    if (isRotating || this.rotateAt === Infinity || source.serviceCount <= searchedMax) this.#list(source);
+    for (const service of revisions.keys()) if (!isCheckable(service, view)) revisions.delete(service);
     const changed = inTurns([...this.#changed.values()].flat(), namespaceOf);
-    for (const service of changed.slice(0, sampleMax)) this.#add(service);
+    for (const service of changed.slice(0, sampleMax)) this.#add(service, view);
     this.#changed.clear();
     const size = revisions.size - kept.intersection(revisions).size;
-    this.#search(Math.max(sampleMax - size, isRotating ? rotation.count : 0));
-    this.#evict(kept);
+    this.#search(Math.max(sampleMax - size, isRotating ? rotation.count : 0), view);
+    this.#evict(kept, source);
     assert(
       revisions.size - kept.intersection(revisions).size <= sampleMax,
       "only kept Services exceed the sample",
@@ -84,50 +75,57 @@ export class DeliverySample {
     else if (isRotating || this.rotateAt === Infinity) this.rotateAt = now + rotation.everyMs;
   }
 
-  #list(): void {
+  #list(source: SampledServices): void {
     const families = new Set<boolean>();
-    for (const service of this.source.services())
-      for (const address of this.source.addressesOf(service)) families.add(address.includes(":"));
+    for (const service of source.services())
+      for (const address of source.addressesOf(service)) families.add(address.includes(":"));
     this.families = families;
-    this.#namespaces = [...Map.groupBy(this.source.services(), namespaceOf).values()];
+    this.#namespaces = [...Map.groupBy(source.services(), namespaceOf).values()];
   }
 
-  #add(service: string): boolean {
-    if (this.revisions.has(service) || !this.isCheckable(service)) return false;
+  #add(service: string, view: View): boolean {
+    if (this.revisions.has(service) || !isCheckable(service, view)) return false;
     this.revisions.set(service, 0);
     return true;
   }
 
   /** Continues where the last search stopped. */
-  #search(wanted: number): void {
+  #search(wanted: number, view: View): void {
     const all = this.#namespaces;
     const longest = all.reduce((most, { length }) => Math.max(most, length), 0);
     let left = wanted;
     for (let count = Math.min(searchedMax, all.length * longest); count > 0 && left > 0; count--) {
       const services = all[this.#turn % all.length] ?? [];
       const next = services[Math.floor(this.#turn++ / all.length) % services.length];
-      if (next !== undefined && this.#add(next)) left--;
+      if (next !== undefined && this.#add(next, view)) left--;
     }
   }
 
   /** The oldest of the largest namespace go. The first of each kind stays: only a Service that passed can fail at once. */
-  #evict(kept: ReadonlySet<string>): void {
+  #evict(kept: ReadonlySet<string>, source: SampledServices): void {
     const others = [...this.revisions.keys()].filter((service) => !kept.has(service));
     if (others.length <= sampleMax) return;
-    const firsts = [...Map.groupBy(others, (service) => this.#kindOf(service)).values()].flatMap((same) =>
-      same.slice(0, 1),
+    const firsts = [...Map.groupBy(others, (service) => this.#kindOf(service, source)).values()].flatMap(
+      (same) => same.slice(0, 1),
     );
     const wanted = inTurns(new Set([...firsts, ...others.toReversed()]), namespaceOf);
     for (const service of wanted.slice(sampleMax)) this.revisions.delete(service);
   }
 
   /** Equal for Services that take the same way through a node. */
-  #kindOf(service: string): string {
-    const families = new Set(this.source.addressesOf(service).map((address) => address.includes(":")));
-    return `${this.source.known(service).view?.externalTrafficPolicy} ${[...families]}`;
+  #kindOf(service: string, source: SampledServices): string {
+    const families = new Set(source.addressesOf(service).map((address) => address.includes(":")));
+    return `${source.known(service).view?.externalTrafficPolicy} ${[...families]}`;
   }
 }
 
 export function namespaceOf(service: string): string {
   return service.slice(0, service.indexOf("/"));
+}
+
+function isCheckable(key: string, { announcements, settings }: View): boolean {
+  const service = announcements.announced(key);
+  return (
+    service !== undefined && !whyUncheckable(service, settings.nodeName) && announcements.isCandidate(key)
+  );
 }

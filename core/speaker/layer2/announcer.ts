@@ -1,4 +1,6 @@
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type AddressChange, sameEach } from "#core/cluster/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   electionEvent,
   type Layer2Event,
@@ -8,30 +10,26 @@ import {
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
-import type { Announcements } from "../announcements.ts";
-import type { BackupAddress, DataPlaneEvent } from "../data_plane.ts";
-import type { SpeakerAction } from "../events.ts";
-import { type History, logOf } from "../history.ts";
-import type { Members } from "../members/members.ts";
+import type { BackupAddress, OwnedAddress } from "../data_plane.ts";
+import type { EventOf, SpeakerAction } from "../events.ts";
+import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import type { SpeakerSettings } from "../settings.ts";
+import type { KnownAddresses } from "./addresses.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
 
-type EventOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { type: Type }>;
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
 /** The times of events have whole seconds, and this node's event must be newer than the other node's. */
 const eventStepMs = 1_000;
-
-interface Decision {
-  readonly now: Moment;
-  /** The first decision of this speaker, about addresses that were most likely announced before. */
-  readonly isStarting: boolean;
-}
+/** fe80::/10 (RFC 4291 §2.4): announcements over IPv6 come from such an address. */
+const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 /**
  * Feeds the results of elections and the events of the data plane to the records of this node's addresses, and turns
  * their changes into actions.
  */
-export class Layer2Announcer {
+export class Layer2Announcer implements Part {
+  readonly from = "starting";
   readonly records: Layer2Records;
   readonly #node: string;
   /** Failures of other speakers: those that the data plane reported, and those that the election has taken into account. */
@@ -39,6 +37,12 @@ export class Layer2Announcer {
   #lossesDecided = 0;
   /** Failed speakers whose addresses were not yet searched for those without a successor. */
   readonly #lostNodes = new Set<string>();
+  /** Those that were searched. */
+  readonly #absentNodes = new Set<string>();
+  /** The last orders. */
+  #orders: OwnedAddress[] = [];
+  #statuses: Results["layer2Statuses"] = { revision: 0, services: new Set() };
+  #written = new Set<string>();
   /** Handovers end one by one, even thousands at once; the data plane gets one order for all of them. */
   #areOrdersChanged = false;
   /** Services for which a `nodeAssigned` event was written. */
@@ -52,151 +56,176 @@ export class Layer2Announcer {
   readonly #macs = new Map<string, readonly string[]>();
 
   constructor(
-    { node, isRecordOnly }: { node: string; isRecordOnly: boolean },
-    private readonly announcements: Pick<Announcements, "addresses" | "incumbentOf" | "orphansOf">,
-    private readonly members: Pick<Members, "get" | "isAlive" | "isCapable" | "list">,
-    private readonly history: History,
-    private readonly actions: SpeakerAction[],
+    { nodeName, recordOnly }: SpeakerSettings,
+    private readonly addresses: KnownAddresses,
   ) {
-    this.#node = node;
-    this.records = new Layer2Records(node, { isRecordOnly, addresses: announcements.addresses });
+    this.#node = nodeName;
+    this.records = new Layer2Records(nodeName, { isRecordOnly: recordOnly, addresses });
+  }
+
+  readonly handles: Handlers = {
+    taken: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
+    announced: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
+    released: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
+    conflict: (event, view) => (isMetallbSpeaker(event.mac, view) ? [] : this.#conflict(event, view)),
+    // Counters alone do not wake readers; they are delivered with the next change.
+    counters: ({ addresses }) => this.records.count(addresses),
+    interfaces: (_, view) => this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
+    "self-check": (_, view) =>
+      view.interfaces && this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
+    facts: ({ node }, view) => {
+      const { macs = [] } = view.reported.last(node) ?? {};
+      if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return [];
+      this.#macs.set(node, macs);
+      return this.#report(
+        this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), view.now),
+        view,
+      );
+    },
+    // The data plane may have taken over from it already.
+    member: ({ node, state, isAnswering }) => {
+      if (state === "alive" || isAnswering) return;
+      this.#lossesReported++;
+      this.#lostNodes.add(node);
+    },
+    // A node that was cut off learns only so that it was replaced.
+    incumbent: ({ service, node }, { now }) => {
+      if (node === undefined || !this.#assigned.has(service)) return;
+      if (node !== this.#node) this.#displaced.add(service);
+      else if (this.#displaced.delete(service)) {
+        this.#regained.add(service);
+        this.#reassignAt = now.steadyMs + eventStepMs;
+      }
+    },
+    service: (event, view) => this.#annotated(event, view),
+    // The search takes an election for each address of the failed node, so it comes in the tick after the takeover.
+    tick: (_, view) =>
+      this.#lossesDecided === this.#lossesReported && !view.isStopped ? this.#findOrphans(view) : [],
+  };
+
+  results(): Partial<Results> {
+    return { layer2: this.records, layer2Statuses: this.#statuses };
+  }
+
+  report(): Partial<SpeakerState> {
+    const { records } = this;
+    return {
+      addresses: records.list(),
+      announcements: records.announcements(),
+      conflicts: records.conflicts(),
+    };
   }
 
   nextDeadline(): SteadyMs {
-    return this.#areOrdersChanged || this.#areLossesDecided()
-      ? -Infinity
-      : Math.min(this.records.nextDeadline(), this.#reassignAt);
+    const hasWork = this.#areOrdersChanged || this.#lostNodes.size + this.#written.size > 0;
+    return hasWork ? -Infinity : Math.min(this.records.nextDeadline(), this.#reassignAt);
   }
 
-  tick(now: Moment): void {
-    if (this.records.nextDeadline() <= now.steadyMs) this.#report(this.records.tick(now), now);
-    if (this.#areOrdersChanged) this.#order();
-    if (this.#reassignAt <= now.steadyMs) this.#reassign();
-    // The search takes an election for each address of the failed node, so it comes after the takeover.
-    if (this.#areLossesDecided()) for (const node of this.#lostNodes) this.#findOrphans(node, now);
+  *decide(view: View): Yields {
+    const { now, members } = view;
+    if (this.records.nextDeadline() <= now.steadyMs) yield* this.#report(this.records.tick(now), view);
+    if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
+    for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);
+    const changes = view.changed("decision") ? view.decision.layer2 : [];
+    if (view.changed("members") || changes.length > 0) yield* this.#decided(changes, view);
+    if (view.changed("held") || this.#areOrdersChanged) yield this.#order(view);
+    yield* this.#backUp(changes);
+    // After a partition both sides may have announced, so the remaining announcer sends its frames again.
+    if (view.changed("reunions") && view.reunions > 0) yield* this.#announceAgain();
+    if (this.#written.size === 0) return;
+    this.#statuses = { revision: this.#statuses.revision + 1, services: this.#written };
+    this.#written = new Set();
   }
 
-  /** Applies the changes of one decision. */
-  decided(changes: readonly Layer2Change[], decision: Decision): void {
-    const { now, isStarting } = decision;
+  *#decided(changes: readonly Layer2Change[], view: View): Yields {
     // Even the same orders make the data plane drop what it took over in vain.
     this.#areOrdersChanged ||= this.#lossesReported > this.#lossesDecided;
     this.#lossesDecided = this.#lossesReported;
-    this.#apply(
-      changes.flatMap((change) => this.#eventsOf(change, decision)),
-      now,
-    );
+    const events = changes.flatMap((change) => this.#eventsOf(change, view));
+    yield* this.#apply(events, view);
     const leftover = this.records.moving().flatMap(({ address, to, takenFor }): AddressEvent[] => {
       if (takenFor !== undefined) return [[address, { type: "decided", loss: this.#lossesDecided }]];
-      return to === undefined || (!isStarting && this.#canTake(to))
-        ? []
-        : [[address, { type: "released", to }]];
+      return to === undefined || canTake(to, view) ? [] : [[address, { type: "released", to }]];
     });
-    this.#apply(leftover, now);
-    if (this.#areOrdersChanged) this.#order();
-    this.#backUp(changes);
+    yield* this.#apply(leftover, view);
   }
 
-  /** The data plane took an address over, announced it, or stopped answering for it. */
-  confirm(event: EventOf<"taken" | "announced" | "released">, now: Moment): void {
-    this.#apply([[event.address, this.#confirmation(event)]], now);
+  *#annotated({ service, view: after, previous }: EventOf<"service">, view: View): Yields {
+    if (!after || !previous) return;
+    const { addresses, announcedAgain } = serviceAnnotations;
+    const isChanged = (name: string) => after.annotations[name] !== previous.annotations[name];
+    if (isChanged(addresses.name)) yield* this.#writeStatus(service, view);
+    if (isChanged(announcedAgain.name) && announcedAgain.name in after.annotations)
+      yield* this.#announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
   }
 
-  conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, now: Moment): void {
-    this.#apply([[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]], now);
+  *#conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, view: View): Yields {
+    yield* this.#apply(
+      [[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]],
+      view,
+    );
     const record = this.records.get(address);
     const conflict = record?.conflicts.find((each) => each.mac === mac);
     if (record && conflict)
-      this.actions.push({
-        do: "report-conflict",
-        services: record.services,
-        conflict: shownConflict(conflict),
-      });
-  }
-
-  /** Undefined until the data plane has listed them. */
-  setInterfaces(interfaces: readonly NodeInterface[] | undefined, now: Moment): void {
-    if (interfaces) this.#report(this.records.setInterfaces(interfaces, now), now);
-  }
-
-  /** Sets the MACs of a speaker, which may be this one. */
-  setMacs(node: string, macs: readonly string[], now: Moment): void {
-    if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return;
-    this.#macs.set(node, macs);
-    this.#report(this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), now), now);
-  }
-
-  /** Another speaker failed or left. The data plane may have taken over from it already. */
-  speakerLost(node: string): void {
-    this.#lossesReported++;
-    this.#lostNodes.add(node);
+      yield { do: "report-conflict", services: record.services, conflict: shownConflict(conflict) };
   }
 
   /** It announces again the addresses that only it can announce. */
-  speakerBack(node: string): void {
-    this.#lostNodes.delete(node);
-    for (const known of this.announcements.addresses.values())
-      if (known.lost?.from === node) known.lost = undefined;
+  #speakerBack(node: string): void {
+    this.#absentNodes.delete(node);
+    for (const known of this.addresses.values()) if (known.lost?.from === node) known.lost = undefined;
   }
 
   /** Sends gratuitous frames for everything that this node announces, or only for these addresses. */
-  announceAgain(only?: readonly string[]): void {
+  *#announceAgain(only?: readonly string[]): Yields {
     const addresses = this.records
       .values()
       .flatMap(({ address, state }) =>
         state === "announced" && (only?.includes(address) ?? true) ? address : [],
       );
-    if (addresses.length > 0) this.actions.push({ do: "announce-again", addresses });
+    if (addresses.length > 0) yield { do: "announce-again", addresses };
   }
 
-  /** The ServiceL2Status objects name this announcer now. A node that was cut off learns only so that it was replaced. */
-  incumbentChanged(service: string, node: string | undefined, now: Moment): void {
-    if (node === undefined || !this.#assigned.has(service)) return;
-    if (node !== this.#node) this.#displaced.add(service);
-    else if (this.#displaced.delete(service)) {
-      this.#regained.add(service);
-      this.#reassignAt = now.steadyMs + eventStepMs;
-    }
-  }
-
-  #reassign(): void {
+  *#reassign(): Yields {
     for (const service of this.#regained.difference(this.#displaced))
-      this.actions.push({ do: "report-assigned", service, protocol: "layer2" });
+      yield { do: "report-assigned", service, protocol: "layer2" };
     this.#regained.clear();
     this.#reassignAt = Infinity;
   }
 
   /** Updates the ServiceL2Status and writes MetalLB's event. */
-  writeStatus(service: string): void {
+  *#writeStatus(service: string, view: View): Yields {
+    this.#written.add(service);
     const addresses = this.records.ofService(service);
     if (!addresses.some(({ state, standIn }) => state === "announced" && !standIn))
       for (const services of [this.#assigned, this.#displaced, this.#regained]) services.delete(service);
     else if (!this.#assigned.has(service)) {
       this.#assigned.add(service);
       // After a restart the speaker finds that it announced the Service before.
-      if (this.announcements.incumbentOf(service) !== this.#node)
-        this.actions.push({ do: "report-assigned", service, protocol: "layer2" });
+      if (view.announcements.incumbentOf(service) !== this.#node)
+        yield { do: "report-assigned", service, protocol: "layer2" };
     }
-    this.actions.push({ do: "write-l2-status", service, addresses });
+    yield { do: "write-l2-status", service, addresses };
   }
 
-  #eventsOf(change: Layer2Change, { now, isStarting }: Decision): AddressEvent[] {
+  #eventsOf(change: Layer2Change, view: View): AddressEvent[] {
+    const { now } = view;
     const { address, before, after } = change;
-    const known = this.announcements.addresses.get(address);
+    const known = this.addresses.get(address);
     if (known && !after) known.lost = undefined;
     // Most addresses belong to other nodes.
     if (!known || (!known.local && after?.winner !== this.#node && !after?.blocked && !after?.standIn))
       return [];
-    const incumbentOf = (service: string) => this.announcements.incumbentOf(service);
+    const incumbentOf = (service: string) => view.announcements.incumbentOf(service);
     const event = electionEvent(change, {
       node: this.#node,
       now,
-      isStarting,
+      isStarting: view.phase === "starting",
       record: known.local?.record,
       lost: known.lost,
       incumbentOf,
-      member: (name) => this.members.get(name),
-      canTake: (name) => !isStarting && this.#canTake(name),
+      member: (name) => view.members.get(name),
+      canTake: (name) => canTake(name, view),
     });
     if (event) return [[address, event]];
     const from = after?.services.map(incumbentOf).find(Boolean);
@@ -206,7 +235,7 @@ export class Layer2Announcer {
 
   #confirmation(event: EventOf<"taken" | "announced" | "released">): Layer2Event {
     if (event.type === "announced") return { type: "sent", on: event.interfaces, at: event.at };
-    const { entry, local } = this.announcements.addresses.get(event.address) ?? {};
+    const { entry, local } = this.addresses.get(event.address) ?? {};
     // The handover may have got another target while the event was under way; no second event would follow.
     if (event.type === "released") return { type: "released", to: local?.record.to ?? event.to };
     const {
@@ -218,7 +247,7 @@ export class Layer2Announcer {
   }
 
   /** Tells the data plane for which addresses this node is the backup. */
-  #backUp(changes: readonly Layer2Change[]): void {
+  *#backUp(changes: readonly Layer2Change[]): Yields {
     const addresses: BackupAddress[] = [];
     const unwanted: string[] = [];
     for (const { address, before, after } of changes) {
@@ -231,80 +260,103 @@ export class Layer2Announcer {
         });
       else if (before?.place === "second") unwanted.push(address);
     }
-    if (addresses.length + unwanted.length > 0) this.actions.push({ do: "back-up", addresses, unwanted });
+    if (addresses.length + unwanted.length > 0) yield { do: "back-up", addresses, unwanted };
   }
 
-  #areLossesDecided(): boolean {
-    return this.#lostNodes.size > 0 && this.#lossesDecided === this.#lossesReported;
+  *#findOrphans(view: View): Yields {
+    for (const node of this.#lostNodes) if (!view.members.isAlive(node)) yield* this.#orphansOf(node, view);
+    this.#lostNodes.clear();
   }
 
   /** Addresses that only the failed node could announce: no other node takes them over, or would report the loss. */
-  #findOrphans(from: string, now: Moment): void {
-    this.#lostNodes.delete(from);
-    const at = this.members.get(from)?.lastHeardAt ?? now.wallMs;
+  *#orphansOf(from: string, view: View): Yields {
+    const { now } = view;
+    this.#absentNodes.add(from);
+    const at = view.members.get(from)?.lastHeardAt ?? now.wallMs;
     const why = reason("move.no-successor", { from });
     // Only one of the speakers that see the same loss reports it: the first by name.
-    const isFirst = this.members
+    const isFirst = view.members
       .list()
       .every(({ node, state, isCapable }) => state !== "alive" || !isCapable || this.#node < node);
-    for (const address of this.announcements.orphansOf(from)) {
-      const known = this.announcements.addresses.get(address);
+    for (const address of view.announcements.orphansOf(from)) {
+      const known = this.addresses.get(address);
       if (!known || known.lost || known.local) continue;
       known.lost = { from, at: momentAt(at, now) };
       if (!isFirst) continue;
-      this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why }, now);
-      this.actions.push({ do: "publish" });
+      yield* this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why }, now);
+      yield { do: "publish" };
     }
   }
 
-  /** The node is alive and takes part in handovers. */
-  #canTake(node: string): boolean {
-    return this.members.isAlive(node) && this.members.isCapable(node);
+  *#apply(events: readonly AddressEvent[], view: View): Yields {
+    yield* this.#report(this.records.apply(events, view.now), view);
   }
 
-  #apply(events: readonly AddressEvent[], now: Moment): void {
-    this.#report(this.records.apply(events, now), now);
-  }
-
-  #order(): void {
+  /** For an address that is held, the data plane goes on as before: with nothing, as a stand-in, or with its own answers. */
+  #order({ held }: View): SpeakerAction {
+    const before = new Map(held.size > 0 ? this.#orders.map((order) => [order.address, order]) : []);
+    const orders = this.records.orders();
+    const whileHeld = (order: OwnedAddress, last = before.get(order.address)) =>
+      last?.macs ? last : last ? order : [];
+    this.#orders =
+      held.size > 0
+        ? orders.flatMap((order) => (held.has(order.address) ? whileHeld(order) : order))
+        : orders;
     this.#areOrdersChanged = false;
-    this.actions.push({ do: "answer", addresses: this.records.orders(), losses: this.#lossesDecided });
+    return { do: "answer", addresses: this.#orders, losses: this.#lossesDecided };
   }
 
-  #report({ areOrdersChanged, changes, updates }: Layer2Outcome, now: Moment): void {
+  *#report({ areOrdersChanged, changes, updates }: Layer2Outcome, view: View): Yields {
     this.#areOrdersChanged ||= areOrdersChanged;
     const services = new Set<string>();
     for (const { address, before, after } of updates) {
-      if (!after || after.state === "withdrawn") this.actions.push({ do: "forget-address", address });
+      if (!after || after.state === "withdrawn") yield { do: "forget-address", address };
       else if (isWithoutInterface(after.why) && after.why.code !== before?.why.code)
-        this.actions.push({ do: "report-failure", services: after.services, why: after.why });
+        yield { do: "report-failure", services: after.services, why: after.why };
       for (const each of before?.services ?? []) services.add(each);
       for (const each of after?.services ?? []) services.add(each);
     }
-    for (const change of changes) this.#addToHistory(change, now);
-    for (const service of services) this.writeStatus(service);
-    if (updates.length > 0) this.actions.push({ do: "publish" });
+    for (const change of changes) yield* this.#addToHistory(change, view.now);
+    for (const service of services) yield* this.#writeStatus(service, view);
+    if (updates.length > 0) yield { do: "publish" };
   }
 
-  #addToHistory(change: AddressChange, now: Moment): void {
-    this.history.add(change);
-    this.actions.push(logOf(change));
+  *#addToHistory(change: AddressChange, now: Moment): Yields {
+    yield { do: "record-change", change };
     const { kind, address, why, from, tookMs = 0 } = change;
     if (kind === "conflict") return;
-    const known = this.announcements.addresses.get(address);
+    const known = this.addresses.get(address);
     if (known) known.lost = kind === "lost" ? { from, at: momentAt(change.at, now) } : undefined;
-    this.actions.push({ do: "count-move", change });
     if (why.code !== "move.node-lost" || from === undefined) return;
-    this.actions.push({
-      do: "report-takeover",
-      services: known?.local?.record.services ?? [],
-      address,
-      from,
-      tookMs,
-    });
+    yield { do: "report-takeover", services: known?.local?.record.services ?? [], address, from, tookMs };
   }
 }
 
 function isWithoutInterface({ code }: Reason): boolean {
   return code === "state.no-interface" || code === "state.no-such-interface";
+}
+
+/** The node is alive and takes part in handovers. A speaker that starts has nothing to hand over. */
+function canTake(node: string, { members, phase }: View): boolean {
+  return phase !== "starting" && members.isAlive(node) && members.isCapable(node);
+}
+
+/** MetalLB's speakers do not report their MACs, but the kernel knows them from memberlist packets. */
+function isMetallbSpeaker(mac: string, { members, tables }: View): boolean {
+  const others = members.list().filter(({ isCapable }) => !isCapable);
+  const macs = others.length > 0 ? tables.neighbourMacs() : undefined;
+  return others.some(({ address }) => macs?.get(address) === mac);
+}
+
+function usableInterfaces({ interfaces = [], faults }: View): NodeInterface[] {
+  return interfaces
+    .filter(({ isUsable }) => isUsable)
+    .map(({ name, mac, addresses }) => ({
+      name,
+      mac,
+      families: addresses.some((text) => linkLocalText.test(text)) ? ["ipv4", "ipv6"] : ["ipv4"],
+      faults: Object.fromEntries(
+        faults.filter((each) => each.interface === name).map(({ family, why }) => [family, why]),
+      ),
+    }));
 }

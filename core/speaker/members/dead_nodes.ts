@@ -3,9 +3,11 @@
  * working, and so does a closed port. So when a speaker falls silent, its node's kernel is asked by TCP, on several ports
  * and through a Pod. A refusal is an answer too. The node is dead only if nothing answers.
  */
+
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { SpeakerAction } from "../events.ts";
-import type { Members } from "./members.ts";
+import { log, type SpeakerAction, type TcpTarget } from "../events.ts";
+import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import { podsIn } from "./pods.ts";
 
 /** Between two questions to a node that answers, to one that has just ceased to, and to a dead one. */
 const askEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
@@ -14,12 +16,6 @@ const silenceMs = { afterHeartbeats: 150, alone: 500 } as const;
 /** A thread without CPU asks nothing, so the time alone is no evidence. */
 const questionsMin = 3;
 const kubeletPort = 10_250;
-
-export interface TcpTarget {
-  readonly address: string;
-  readonly port: number;
-  readonly isPod?: boolean;
-}
 
 interface AskedNode {
   address: string;
@@ -33,119 +29,88 @@ interface AskedNode {
   isDead: boolean;
 }
 
-export class DeadNodes {
+export class DeadNodes implements Part {
+  readonly from = "joining";
   readonly #asked = new Map<string, AskedNode>();
-  #suspects: readonly string[] = [];
-  #isOutdated = false;
   #isStarted = false;
 
-  /** `podOn` gives a port of a Pod that Kubernetes lists on that node. `changed` is called when {@link names} or {@link isKnown} may have. */
-  constructor(
-    private readonly members: Pick<Members, "list">,
-    private readonly memberlistPort: number,
-    private readonly podOn: (node: string) => TcpTarget | undefined,
-    private readonly changed: (now: SteadyMs) => void,
-    private readonly actions: SpeakerAction[],
-  ) {}
-
-  get names(): ReadonlySet<string> {
-    return new Set(this.#asked.keys().filter((node) => this.isDead(node)));
-  }
-
-  /** Every node without a speaker has answered, or is dead. */
-  get isKnown(): boolean {
-    const isKnown = ({ absence, hasAnswered, isDead }: AskedNode) => !absence || isDead || hasAnswered;
-    return this.#isStarted && !this.#isOutdated && this.#asked.values().every(isKnown);
-  }
-
-  isDead(node: string): boolean {
-    return this.#asked.get(node)?.isDead ?? false;
-  }
-
-  /** Every live speaker has had time to send a heartbeat. */
-  start(): void {
-    this.#isStarted = this.#isOutdated = true;
-  }
-
-  membersChanged(): void {
-    this.#isOutdated = this.#isStarted;
-  }
-
-  /** Asking them before the ring's verdict keeps a failover short. */
-  setSuspects(nodes: readonly string[]): void {
-    this.#suspects = nodes;
-    this.membersChanged();
-  }
-
-  answered(node: string, { isPod }: TcpTarget, now: SteadyMs): void {
-    const asked = this.#asked.get(node);
-    if (!asked) return;
-    const { isDead: wasDead, hasAnswered } = asked;
-    asked.hasAnswered = true;
-    // A node that boots answers before its kubelet has said that the old Pods are gone.
-    asked.isDead &&= !isPod && this.podOn(node) !== undefined;
-    asked.questions = 0;
-    asked.askAt = now + askEveryMs.answering;
-    if (asked.isDead !== wasDead)
-      this.actions.push({
-        do: "log",
-        level: "info",
-        message: "node answers again",
-        fields: { member: node },
+  readonly handles: Handlers = {
+    "node-answered": ({ node, target }, view) => {
+      const asked = this.#asked.get(node);
+      if (!asked) return;
+      Object.assign(asked, {
+        hasAnswered: true,
+        questions: 0,
+        askAt: view.now.steadyMs + askEveryMs.answering,
       });
-    if (asked.isDead !== wasDead || (!hasAnswered && asked.absence)) this.changed(now);
+      // A node that boots answers before its kubelet has said that the old Pods are gone.
+      if (!asked.isDead || (!target.isPod && podOn(node, view))) return;
+      asked.isDead = false;
+      return [log("info", "node answers again", { member: node }), { do: "publish" }];
+    },
+  };
+
+  results(): Partial<Results> {
+    const isKnown = ({ absence, hasAnswered, isDead }: AskedNode) => !absence || isDead || hasAnswered;
+    return {
+      deadNodes: new Set(this.#asked.keys().filter((node) => this.#asked.get(node)?.isDead)),
+      areDeadNodesKnown: this.#isStarted && this.#asked.values().every(isKnown),
+    };
   }
 
   nextDeadline(): SteadyMs {
-    let at = this.#isOutdated ? -Infinity : Infinity;
-    for (const { askAt } of this.#asked.values()) at = Math.min(at, askAt);
-    return at;
+    return Math.min(...this.#asked.values().map(({ askAt }) => askAt));
   }
 
-  tick(now: SteadyMs): void {
-    const before = this.#isOutdated ? undefined : this.names.size;
-    if (this.#isOutdated) this.#follow(now);
+  *decide(view: View): Yields {
+    this.#isStarted = view.isRingSettled;
+    if (this.#isStarted && view.changed("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
-      this.#judge(node, asked, now);
-      if (asked.askAt <= now) this.#ask(node, asked, now);
+      yield* this.#judge(node, asked, view.now.steadyMs);
+      if (asked.askAt <= view.now.steadyMs) yield this.#ask(node, asked, view);
     }
-    if (this.names.size !== before) this.changed(now);
   }
 
-  #follow(now: SteadyMs): void {
-    this.#isOutdated = false;
+  /** Asking suspects before the ring's verdict keeps a failover short. */
+  #follow({ members, suspects, now: { steadyMs: now } }: View): void {
     const before = new Map(this.#asked);
     this.#asked.clear();
-    for (const { node, address, state, by } of this.members.list()) {
+    for (const { node, address, state, by } of members.list()) {
       const absence = state === "alive" ? undefined : state === "dead" && by === "ring" ? "failed" : "other";
-      if (!absence && !this.#suspects.includes(node)) continue;
+      if (!absence && !suspects.includes(node)) continue;
       const fresh = { askAt: now, questions: 0, silentSince: now, hasAnswered: false, isDead: false };
       const known = before.get(node);
       this.#asked.set(node, { ...(known && (absence || !known.absence) ? known : fresh), address, absence });
     }
   }
 
-  #judge(node: string, asked: AskedNode, now: SteadyMs): void {
+  *#judge(node: string, asked: AskedNode, now: SteadyMs): Yields {
     const { absence, questions, silentSince, hasAnswered, isDead } = asked;
     const neededMs = absence === "failed" && !hasAnswered ? silenceMs.afterHeartbeats : silenceMs.alone;
     if (!absence || questions < questionsMin || now < silentSince + neededMs) return;
-    if (!isDead)
-      this.actions.push({
-        do: "log",
-        level: "warn",
-        message: "node answers nothing",
-        fields: { member: node },
-      });
+    if (!isDead) yield* [log("warn", "node answers nothing", { member: node }), { do: "publish" }];
     asked.isDead = true;
   }
 
   /** A kubelet logs each such connection, and a Pod may, so they are asked only if memberlist's port is silent. */
-  #ask(node: string, asked: AskedNode, now: SteadyMs): void {
+  #ask(node: string, asked: AskedNode, view: View): SpeakerAction {
     const { address, questions, isDead } = asked;
     const others =
-      questions > 0 || isDead ? [{ address, port: kubeletPort }, this.podOn(node) ?? []].flat() : [];
-    this.actions.push({ do: "ask-node", node, targets: [{ address, port: this.memberlistPort }, ...others] });
-    if (asked.questions++ === 0) asked.silentSince = now;
-    asked.askAt = now + (isDead ? askEveryMs.dead : askEveryMs.silent);
+      questions > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
+    if (asked.questions++ === 0) asked.silentSince = view.now.steadyMs;
+    asked.askAt = view.now.steadyMs + (isDead ? askEveryMs.dead : askEveryMs.silent);
+    return { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
   }
+}
+
+/** A port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by a refusal. */
+function podOn(node: string, { readyPods, deadPods, announcements }: View): TcpTarget | undefined {
+  const former = deadPods.map(({ service, slice }) => [service, [slice]] as const);
+  for (const [service, slices] of [...readyPods, ...former])
+    for (const slice of announcements.addressesOf(service).length > 0 ? slices : []) {
+      const port = (slice.ports.find(({ protocol }) => protocol === "TCP") ?? slice.ports[0])?.port;
+      const address = port && podsIn(slice).find((pod) => pod.node === node)?.address;
+      if (port && address) return { address, port, isPod: true };
+    }
+  return undefined;
 }

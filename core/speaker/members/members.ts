@@ -76,6 +76,7 @@ export interface MembersOptions {
  *    not every node believes it is alone.
  */
 export class Members {
+  revision = 0;
   readonly #node: string;
   readonly #isDisabled: boolean;
   readonly #pods = new Map<string, { address: string; isReady: boolean; since: WallMs }>();
@@ -95,11 +96,13 @@ export class Members {
 
   /** Every live speaker has had time to send a heartbeat. */
   settle(): void {
+    this.revision++;
     this.#isSettled = true;
   }
 
   /** Sets the speakers' current Pods. */
   setPods(pods: Iterable<SpeakerPod>, now: WallMs): void {
+    this.revision++;
     const present = new Set<string>();
     for (const pod of pods) {
       if (pod.nodeName === undefined || pod.podIP === undefined || pod.nodeName === this.#node) continue;
@@ -125,6 +128,7 @@ export class Members {
    */
   updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, since: Moment): boolean {
     const before = this.get(node)?.state;
+    this.revision++;
     this.#verdicts.set(node, { state, since, lastHeardAt });
     if (state !== "dead") this.#outsideRing.delete(node);
     return before === "dead" && this.get(node)?.state === "alive";
@@ -140,6 +144,7 @@ export class Members {
   updateFromMemberlist(member: GossipMember, now: Moment): boolean {
     const before = this.get(member.node)?.state;
     if (member.node !== this.#node) {
+      this.revision++;
       this.#gossip.set(member.node, member);
       this.#gossipSince.set(member, momentAt(member.since, now).steadyMs);
     }
@@ -160,6 +165,7 @@ export class Members {
       else {
         this.#awaited.delete(node);
         this.#outsideRing.add(node);
+        this.revision++;
         found.push(node);
       }
     }

@@ -1,5 +1,9 @@
-import type { NetAdminSettings } from "../part.ts";
-import { type KernelTables, Speaker, type SpeakerSettings } from "../speaker.ts";
+import type { SpeakerAction, SpeakerEvent } from "../events.ts";
+import type { Part, View } from "../part.ts";
+import { RunningPart } from "../running_part.ts";
+import type { KernelTables, NetAdminSettings, SpeakerSettings } from "../settings.ts";
+import { Speaker } from "../speaker.ts";
+import { applyEvent, RevisedMap } from "../state.ts";
 
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {
@@ -30,4 +34,34 @@ export function testSpeaker(
     },
     { neighbourMacs: () => new Map(), isConnected: () => true, ...kernel },
   );
+}
+
+/** One part by itself. The test writes to its view what the other parts would. */
+export class LonePart {
+  readonly view: View;
+  readonly actions: SpeakerAction[] = [];
+  readonly #running: RunningPart;
+
+  constructor(part: Part, given: Partial<View>) {
+    const fixed = {
+      phase: "running" as const,
+      now: { wallMs: 0, steadyMs: 0 },
+      wishes: new RevisedMap<string, Part>(),
+    };
+    const view = Object.assign({ ...testSpeaker().view, ...fixed }, given);
+    this.view = view;
+    this.#running = new RunningPart(part, view);
+  }
+
+  play(event: SpeakerEvent): void {
+    applyEvent(this.view, event);
+    this.actions.push(...this.#running.handle(event));
+  }
+
+  /** The part decides if it is due. */
+  tick(changes: Partial<View> = {}): void {
+    Object.assign(this.view, changes);
+    this.play({ type: "tick" });
+    if (this.#running.dueAt(true) <= this.view.now.steadyMs) this.actions.push(...this.#running.decide());
+  }
 }

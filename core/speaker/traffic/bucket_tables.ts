@@ -1,9 +1,8 @@
 import { assert } from "#core/bytes/mod.ts";
 import { type AnnouncedService, isEqual, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
-import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import type { Moment, SteadyMs } from "#core/time/mod.ts";
+import type { KernelState } from "#core/kernel/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
-  type Advertisements,
   type BucketRules,
   bucketHomes,
   bucketNodesOf,
@@ -15,19 +14,10 @@ import {
   proxyDelayMs,
   shareOf,
 } from "#core/traffic/mod.ts";
-import type { Announcements } from "../announcements.ts";
-import type { NetAdminSettings, Part } from "../part.ts";
-import type { Paths } from "./paths.ts";
-
-/** Only UDP flows that send within this time after a change are passed on, so that later ones depend on no other node. */
-export const udpLearningMs = 10_000;
-
-export interface TrafficSettings {
-  readonly nodeName: string;
-  readonly ignoreExcludeLabel: boolean;
-  /** Without it there are no rules. */
-  readonly netAdmin?: NetAdminSettings;
-}
+import { changedServices, type Part, type Results, type View } from "../part.ts";
+import type { SpeakerSettings } from "../settings.ts";
+import { PassingNodes } from "./passing_nodes.ts";
+import { rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** The other nodes that this one can pass packets to, and itself. */
 interface Group {
@@ -45,28 +35,24 @@ export class BucketTables implements Part {
   readonly #ending = new Map<string, SteadyMs>();
   /** Services with a node whose first Pod is new, and when that changes. */
   readonly #young = new Map<string, SteadyMs>();
-  readonly #outdated = new Set<string>();
-  #config: Advertisements = { l2Advertisements: [], bgpAdvertisements: [] };
+  readonly #passing: PassingNodes;
   #nodes: readonly NodeFacts[] = [];
   /** By link. */
   readonly #groups = new Map<string, Group>();
-  #rules: BucketRules | undefined;
-  #wanted: KernelState | undefined;
+  #shared: ReadonlySet<string> = new Set();
   #lacksDup = false;
+  rules: BucketRules | undefined;
+  kernel: KernelState | undefined;
+  gateways: ReadonlySet<string> | undefined;
+  /** Traffic that this node attracts may belong to other nodes. */
+  delaysStartMs: number | undefined;
 
-  constructor(
-    private readonly settings: TrafficSettings,
-    private readonly announcements: Pick<Announcements, "announced" | "holdersOf">,
-    private readonly paths: Pick<Paths, "gatewayTo" | "linkOf">,
-  ) {}
-
-  /** Undefined until the first {@link update}. */
-  get rules(): BucketRules | undefined {
-    return this.#rules;
+  constructor(private readonly settings: SpeakerSettings) {
+    this.#passing = new PassingNodes(settings.nodeName);
   }
 
-  kernel(): KernelState | undefined {
-    return this.#wanted;
+  results(): Partial<Results> {
+    return { shared: this.#shared, passingNodes: this.#passing.names };
   }
 
   /**
@@ -74,42 +60,15 @@ export class BucketTables implements Part {
    * without the annotation, and only looks for the old ones elsewhere. Sticky clients would lose their Pod by that.
    */
   leftBehind(now: SteadyMs): KernelState | undefined {
-    if (!this.#rules || this.#lacksDup) return this.#wanted;
-    const { node: own } = this.#rules;
-    const ports = this.#rules.ports.map((rule): PortRule => {
+    if (!this.rules || this.#lacksDup) return this.kernel;
+    const { node: own } = this.rules;
+    const ports = this.rules.ports.map((rule): PortRule => {
       const { bucketNodes, isSticky } = rule.table;
       if (isSticky || !bucketNodes.some(({ node, weight }) => node === own && weight > 0)) return rule;
       const alone = bucketNodes.map((each) => ({ ...each, weight: Number(each.node === own) }));
       return { ...rule, table: bucketTable(alone, false), learnsUdpUntilMs: now + udpLearningMs };
     });
-    return bucketTables({ ...this.#rules, ports }, this.#wanted);
-  }
-
-  /** The kernel cannot pass packets on. */
-  giveUp(): void {
-    if (!this.#lacksDup) this.#wanted &&= emptied(this.#wanted);
-    this.#lacksDup = true;
-  }
-
-  /** Call {@link serviceChanged} for all Services too. */
-  setConfig(config: Advertisements): void {
-    this.#config = config;
-  }
-
-  isOn(service: AnnouncedService | undefined): boolean {
-    const { l2Advertisements, bgpAdvertisements } = this.#config;
-    return service !== undefined && isServedFromAll(service, l2Advertisements, bgpAdvertisements);
-  }
-
-  serviceChanged(service: string): void {
-    this.#outdated.add(service);
-  }
-
-  /** The nodes that may have connections, with this one. Also after a change of the paths. */
-  setNodes(nodes: readonly NodeFacts[]): void {
-    this.#nodes = nodes;
-    this.#groups.clear();
-    for (const service of this.#services.keys()) this.#outdated.add(service);
+    return bucketTables({ ...this.rules, ports }, this.kernel);
   }
 
   /** This node's share of each Service's first address, if it has one. */
@@ -124,42 +83,70 @@ export class BucketTables implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(...this.#ending.values(), ...this.#young.values());
+    return Math.min(...this.#ending.values(), ...this.#young.values(), this.#passing.nextDeadline());
   }
 
-  /** {@link rules} stays the same object if nothing has changed. */
-  update(now: Moment): void {
-    const { nodeName: node } = this.settings;
-    for (const times of [this.#ending, this.#young])
-      for (const [service, atMs] of times) if (atMs <= now.steadyMs) this.#outdated.add(service);
+  decide(view: View): void {
+    if (!view.netAdmin) return;
+    const { paths, nodeFacts, now } = view;
+    this.delaysStartMs = rulesLimitMs;
+    // The previous speaker's buckets stay until this one has proved its paths.
+    if (!this.rules && view.phase === "checking" && view.probing.awaited.size > 0) return;
+    const areNodesNew = view.changed("paths", "deadNodes") || this.#passing.nextDeadline() <= now.steadyMs;
+    if (areNodesNew) {
+      this.#nodes = this.#passing.among(nodeFacts, view.deadNodes, now.steadyMs);
+      this.#groups.clear();
+    }
+    const { lacksDup = false } = view.netAdmin;
+    const isChanged = this.#updateServices(view, areNodesNew) || !this.rules || lacksDup !== this.#lacksDup;
+    if (isChanged) {
+      const ports = [...this.#services.values()].flat();
+      this.#lacksDup = lacksDup;
+      this.#shared = new Set(ports.map(({ address }) => address));
+      this.rules = { node: this.settings.nodeName, ports };
+      this.kernel = bucketTables({ ...this.rules, ports: lacksDup ? [] : ports }, this.kernel);
+    }
+    if (isChanged || areNodesNew) {
+      const byLink = new Map(this.#shared.values().map((address) => [paths.linkOf(address), address]));
+      const of = (address: string) =>
+        nodeFacts.flatMap(({ name }) => paths.possibleGateway(name, address) ?? []);
+      this.gateways = new Set(byLink.values().flatMap(of));
+    }
+    if (this.#shared.size === 0 || view.applied.has(this)) this.delaysStartMs = undefined;
+  }
+
+  /** Returns true if a rule has changed. */
+  #updateServices(view: View, areNodesNew: boolean): boolean {
+    const known = this.#services;
+    const open = new Set([...changedServices(view, known.keys()), ...(areNodesNew ? known.keys() : [])]);
+    for (const [service, atMs] of [...this.#ending, ...this.#young])
+      if (atMs <= view.now.steadyMs) open.add(service);
     let isChanged = false;
     // The loop also visits the Services that are added to the set meanwhile.
-    for (const service of this.#outdated) {
-      const before = this.#services.get(service) ?? [];
-      const after = this.#rulesOf(service, before, now);
+    for (const service of open) {
+      const before = known.get(service) ?? [];
+      const after = this.#rulesOf(service, before, view);
       for (const { address } of [...before, ...after])
-        for (const holder of this.announcements.holdersOf(address)) this.#outdated.add(holder);
+        for (const holder of view.announcements.holdersOf(address)) open.add(holder);
       if (isEqual(before, after)) continue;
       isChanged = true;
-      if (after.length > 0) this.#services.set(service, after);
-      else this.#services.delete(service);
+      if (after.length > 0) known.set(service, after);
+      else known.delete(service);
     }
-    this.#outdated.clear();
-    if (!isChanged && this.#rules) return;
-    const ports = [...this.#services.values()].flat();
-    this.#rules = { node, ports };
-    this.#wanted = bucketTables({ ...this.#rules, ports: this.#lacksDup ? [] : ports }, this.#wanted);
+    return isChanged;
   }
 
-  #rulesOf(key: string, before: readonly PortRule[], now: Moment): PortRule[] {
-    const { announcements, settings } = this;
+  #rulesOf(key: string, before: readonly PortRule[], view: View): PortRule[] {
+    const { announcements, settings, config, now } = view;
+    const isOn = (each: AnnouncedService) =>
+      isServedFromAll(each, config.l2Advertisements, config.bgpAdvertisements);
     const service = announcements.announced(key);
     const holders = (service?.view.ingress ?? []).map((address) =>
       [...announcements.holdersOf(address)].flatMap((holder) =>
         holder === key ? (service ?? []) : (announcements.announced(holder) ?? []),
       ),
     );
-    const isWanted = holders.flat().some((each) => this.isOn(each));
+    const isWanted = holders.flat().some(isOn);
     const endsAtMs = this.#ending.get(key) ?? now.steadyMs + (settings.netAdmin?.keepConnectionsMs ?? 0);
     for (const times of [this.#ending, this.#young]) times.delete(key);
     if (!service || (!isWanted && (before.length === 0 || endsAtMs <= now.steadyMs))) return [];
@@ -172,10 +159,10 @@ export class BucketTables implements Part {
       this.#young.set(key, now.steadyMs + Math.min(...leftMs.filter((ms) => ms > 0)) + 1);
 
     return service.view.ingress.map((address, at): PortRule => {
-      const { nodes, gateways } = this.#groupFor(address);
+      const { nodes, gateways } = this.#groupFor(address, view);
       const sharing = holders[at] ?? [];
-      const found = this.isOn(service)
-        ? bucketNodesOf(service, sharing, { ...settings, nodes }, this.#config, now.wallMs)
+      const found = isOn(service)
+        ? bucketNodesOf(service, sharing, { ...settings, nodes }, config, now.wallMs)
         : keepersOf(sharing, nodes);
       // Others may see this node's first Pod sooner. Then it must pass their packets on; one table does that for all.
       const bucketNodes = found.some(({ node }) => node === settings.nodeName) ? found : keepersOf([], nodes);
@@ -193,19 +180,16 @@ export class BucketTables implements Part {
     });
   }
 
-  #groupFor(address: string): Group {
-    const link = this.paths.linkOf(address);
+  #groupFor(address: string, { paths, settings }: View): Group {
+    const link = paths.linkOf(address);
     const known = this.#groups.get(link);
     if (known) return known;
-    const own = this.#own();
-    const gateways = new Map(this.#nodes.map(({ name }) => [name, this.paths.gatewayTo(name, address)]));
-    const nodes = this.#nodes.filter((node) => node === own || gateways.get(node.name) !== undefined);
+    const gateways = new Map(this.#nodes.map(({ name }) => [name, paths.gatewayTo(name, address)]));
+    const nodes = this.#nodes.filter(
+      ({ name }) => name === settings.nodeName || gateways.get(name) !== undefined,
+    );
     const group = { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), gateways };
     this.#groups.set(link, group);
     return group;
-  }
-
-  #own(): NodeFacts | undefined {
-    return this.#nodes.find(({ name }) => name === this.settings.nodeName);
   }
 }

@@ -7,7 +7,8 @@ import { noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { proxyDelayMs } from "#core/traffic/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
-import { joinDelayMs, restartLimitMs } from "./passing_nodes.ts";
+import { joinDelayMs } from "./passing_nodes.ts";
+import { restartLimitMs } from "./times.ts";
 
 const names = ["node1", "node2", "node3"];
 const allNodes = { "metallb.io/serve-from": "all-nodes" };
@@ -70,7 +71,7 @@ class Node1 {
   }
 
   get rules() {
-    return this.speaker.traffic.buckets.rules;
+    return this.speaker.parts.buckets.rules;
   }
 
   get now() {

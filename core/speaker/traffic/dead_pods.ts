@@ -1,13 +1,11 @@
 import { isEqual } from "#core/cluster/mod.ts";
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
-import { formatAddress, parseAddress, parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { deadPodTables, type PodPort, type SteeredPort } from "#core/traffic/mod.ts";
-import type { Announcements } from "../announcements.ts";
-import type { SpeakerAction } from "../events.ts";
-import type { TcpTarget } from "../members/dead_nodes.ts";
-import type { Part, View } from "../part.ts";
+import { podsIn, podsOn } from "../members/pods.ts";
+import { type Part, type Results, shareStatus, type View, type Yields } from "../part.ts";
 
 /** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
 const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
@@ -21,77 +19,59 @@ const protocols = new Map([
 
 /** While a node is dead and Kubernetes still lists its Pods as ready, sends the requests to our addresses to the other Pods. */
 export class DeadPods implements Part {
-  decideAt: SteadyMs = Infinity;
-  readonly #pods = new Map<string, readonly ReadyPods[]>();
-  /** Pods of dead nodes that were listed until a moment ago, the oldest first. */
-  #former: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
-  #deadNodes: ReadonlySet<string> = new Set();
+  readonly from = "joining";
+  readonly pauseMs = 100;
+  kernel: KernelState | undefined;
+  /** `untilMs` is Infinity while Kubernetes lists them. */
+  #dead: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
   #rules: Parameters<typeof deadPodTables> | undefined;
-  #wanted: KernelState | undefined;
   /** The UDP flows that were made to choose again, as `address pod`. */
   #forgotten = new Set<string>();
 
-  /** `isOn`: the flag is, and no proxy takes the packets before nftables. Undefined without NET_ADMIN. */
-  constructor(
-    private readonly isOn: () => boolean | undefined,
-    private readonly announcements: Pick<Announcements, "addressesOf">,
-    private readonly actions: SpeakerAction[],
-  ) {}
-
-  setPods(service: string, pods: readonly ReadyPods[], now: SteadyMs): void {
-    for (const slice of this.#deadNodes.size > 0 ? (this.#pods.get(service) ?? []) : []) {
-      const dead = slice.pods.split(",").filter((pod) => this.#deadNodes.has(pod.split(" ")[1] ?? ""));
-      if (dead.length > 0)
-        this.#former.push({ service, slice: { ...slice, pods: dead.join() }, untilMs: now + proxyLagMs });
-    }
-    if (pods.length > 0) this.#pods.set(service, pods);
-    else this.#pods.delete(service);
+  results(): Partial<Results> {
+    return { deadPods: this.#dead };
   }
 
-  /** A port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by a refusal. */
-  podOn(node: string): TcpTarget | undefined {
-    const former = this.#former.map(({ service, slice }) => [service, [slice]] as const);
-    for (const [service, slices] of [...this.#pods, ...former])
-      for (const slice of this.announcements.addressesOf(service).length > 0 ? slices : []) {
-        const port = (slice.ports.find(({ protocol }) => protocol === "TCP") ?? slice.ports[0])?.port;
-        const address = port && podsIn(slice).find((pod) => pod.node === node)?.address;
-        if (port && address) return { address, port, isPod: true };
-      }
-    return undefined;
+  nextDeadline(): SteadyMs {
+    return this.#dead[0]?.untilMs ?? Infinity;
   }
 
-  kernel(): KernelState | undefined {
-    return this.#wanted;
-  }
-
-  leftBehind(): KernelState | undefined {
-    return this.#wanted;
-  }
-
-  decide({ deadNodes, areDeadNodesKnown, isSettled, services, isPending, error }: View, now: SteadyMs): void {
-    this.#deadNodes = deadNodes;
-    const isKept = ({ slice, untilMs }: { slice: ReadyPods; untilMs: SteadyMs }) =>
-      untilMs > now && podsIn(slice).every(({ node }) => deadNodes.has(node));
-    this.#former = this.#former.filter(isKept);
-    this.decideAt = this.#former[0]?.untilMs ?? Infinity;
-    const former = Map.groupBy(this.#former, ({ service }) => service);
+  *decide(view: View): Yields {
+    const { netAdmin, deadNodes, isSettled } = view;
     // The previous speaker's rules stay until this one knows as much.
-    if (this.isOn() === undefined || (!this.#wanted && !areDeadNodesKnown)) return;
-    const all = this.isOn() && deadNodes.size > 0 ? [...this.#pods] : [];
-    const ports = all.flatMap(([service, listed]) => {
-      const slices = [...listed, ...(former.get(service) ?? []).map(({ slice }) => slice)];
-      const view = services.get(service);
-      return view ? steeredPorts(view, this.announcements.addressesOf(service), slices, deadNodes) : [];
+    if (!netAdmin || (!this.kernel && !view.areDeadNodesKnown)) return;
+    const { isPending, error } = shareStatus(view, this);
+    this.#dead =
+      netAdmin.avoidsDeadNodes && !netAdmin.ebpfProxy && deadNodes.size > 0 ? this.#findDead(view) : [];
+    const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
+      const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
+      const service = view.services.get(key);
+      return service ? steeredPorts(service, view.announcements.addressesOf(key), slices, deadNodes) : [];
     });
     const mayReturn = ports.length > 0 && !isSettled;
     if (!isEqual([ports, mayReturn], this.#rules)) {
       this.#rules = [ports, mayReturn];
-      this.#wanted = deadPodTables(ports, mayReturn);
-    } else if (!mayReturn && !isPending && error === undefined) this.#forgetFlows(ports);
+      this.kernel = deadPodTables(ports, mayReturn);
+    } else if (!mayReturn && !isPending && error === undefined) yield* this.#forgetFlows(ports);
+  }
+
+  /** Those that end first come first. */
+  #findDead({ readyPods, deadNodes, announcements, now }: View) {
+    const listedOf = (service: string) =>
+      readyPods.get(service)?.flatMap((slice) => podsOn(deadNodes, slice)) ?? [];
+    const former = this.#dead.flatMap(({ service, slice: before, untilMs }) =>
+      podsOn(deadNodes, before)
+        .filter((slice) => untilMs > now.steadyMs && !listedOf(service).some((each) => isEqual(each, slice)))
+        .map((slice) => ({ service, slice, untilMs: Math.min(untilMs, now.steadyMs + proxyLagMs) })),
+    );
+    const listed = [...announcements.services()].flatMap((service) =>
+      listedOf(service).map((slice) => ({ service, slice, untilMs: Infinity })),
+    );
+    return [...former, ...listed];
   }
 
   /** UDP has no reset. A flow would stay with its dead Pod for as long as it sends. */
-  #forgetFlows(ports: readonly SteeredPort[]): void {
+  *#forgetFlows(ports: readonly SteeredPort[]): Yields {
     const all = new Map(
       ports
         .filter(({ protocol }) => protocol === "udp")
@@ -101,7 +81,7 @@ export class DeadPods implements Part {
     );
     const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
     this.#forgotten = new Set(all.keys());
-    if (flows.length > 0) this.actions.push({ do: "forget-udp-flows", flows });
+    if (flows.length > 0) yield { do: "forget-udp-flows", flows };
   }
 }
 
@@ -112,10 +92,8 @@ function steeredPorts(
   slices: readonly ReadyPods[],
   deadNodes: ReadonlySet<string>,
 ): SteeredPort[] {
-  if (addresses.length === 0 || view.externalTrafficPolicy === "Local" || otherProxyLabel in view.labels)
-    return [];
+  if (view.externalTrafficPolicy === "Local" || otherProxyLabel in view.labels) return [];
   const pods = slices.flatMap((slice) => podsIn(slice).map((pod) => ({ ...pod, ports: slice.ports })));
-  if (!pods.some(({ node }) => deadNodes.has(node))) return [];
   const sources = view.sourceRanges?.flatMap((text) => parsePrefix(text.trim()) ?? []).map(prefixToRange);
   return addresses.flatMap((address) =>
     view.ports.flatMap(({ name, protocol: written, port }) => {
@@ -138,13 +116,4 @@ function steeredPorts(
       return { address, protocol, port, living, dead, isSticky: view.hasSessionAffinity === true, sources };
     }),
   );
-}
-
-/** Whoever may write an EndpointSlice chooses these texts, and they go into a script. */
-function podsIn({ pods }: ReadyPods): { address: string; node: string }[] {
-  return pods.split(",").flatMap((pod) => {
-    const [text = "", node = ""] = pod.split(" ");
-    const address = parseAddress(text);
-    return address ? { address: formatAddress(address), node } : [];
-  });
 }

@@ -1,6 +1,6 @@
-import { type AnnouncedService, type EgressState, isEqual, type NodeFacts } from "#core/cluster/mod.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
+import { type AnnouncedService, type EgressState, isEqual } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
-import type { LocalPod } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { type AddressRange, hostPrefix, mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -9,6 +9,7 @@ import {
   egressTables,
   type FlowChange,
   familyOf,
+  markOf,
   type PortRange,
   portsOfSlices,
   type ReplyRule,
@@ -17,11 +18,7 @@ import {
   whyNoEgress,
   withoutPorts,
 } from "#core/traffic/mod.ts";
-import type { Announcements } from "../announcements.ts";
-import type { SpeakerAction } from "../events.ts";
-import type { Part, View } from "../part.ts";
-import type { ReturnPaths } from "./return_paths.ts";
-import type { Traffic } from "./traffic.ts";
+import { type Handlers, type Part, shareStatus, type View, type Yields } from "../part.ts";
 
 /** One source address, with all Services that call out from it. */
 interface Source {
@@ -39,31 +36,34 @@ const allPorts: PortRange = { first: 1, last: 65_535 };
 
 /** `metallb.io/egress`: this node's Pods get their Service's address, and the replies for other nodes' Pods go there. */
 export class Egress implements Part {
+  readonly from = "starting";
+  readonly pauseMs = 100;
+  gateways: ReadonlySet<string> | undefined;
   /** The Services that ask for it. */
   readonly #asking = new Set<string>();
-  /** By Service, also of those that do not ask yet. */
-  readonly #pods = new Map<string, readonly LocalPod[]>();
-  /** Undefined until the speaker has decided what it announces. */
-  #nodes: readonly NodeFacts[] | undefined;
   #rules: EgressRules | undefined;
-  #wanted: KernelState | undefined;
+  kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
   #counts: Counts = new Map();
   /** By Pod: the last change for which its flows were made to begin again. */
   #inForce: ReadonlyMap<string, FlowChange> = new Map();
 
-  constructor(
-    private readonly node: string,
-    private readonly announcements: Pick<Announcements, "announced" | "holdersOf" | "known" | "receiversOf">,
-    private readonly traffic: Pick<Traffic, "state" | "paths" | "isPassing">,
-    private readonly returnPaths: Pick<ReturnPaths, "markOf">,
-    private readonly actions: SpeakerAction[],
-  ) {}
+  readonly handles: Handlers = {
+    service: ({ service, view }) => {
+      if (asksForEgress(view ?? {})) this.#asking.add(service);
+      else this.#asking.delete(service);
+    },
+    "flows-counted": ({ counts }) => {
+      const isNews = !isEqual(counts, this.#counts);
+      this.#counts = counts;
+      return isNews ? [{ do: "publish" }] : [];
+    },
+  };
 
   /** For the Services with Pods on this node. */
-  get state(): EgressState[] | undefined {
+  report(): Partial<SpeakerState> {
     const states = this.#states.map((each) => ({ ...each, ...this.#counts.get(each.address) }));
-    return states.length > 0 ? states : undefined;
+    return { egress: states.length > 0 ? states : undefined };
   }
 
   /** Those that Pods on this node call out from. */
@@ -77,55 +77,28 @@ export class Egress implements Part {
     return change?.rule === "came" ? change.address : undefined;
   }
 
-  kernel(): KernelState | undefined {
-    return this.#wanted;
-  }
-
-  leftBehind(): KernelState | undefined {
-    return this.#wanted;
-  }
-
-  serviceChanged(service: string): void {
-    if (asksForEgress(this.announcements.known(service).view ?? {})) this.#asking.add(service);
-    else this.#asking.delete(service);
-  }
-
-  setPods(service: string, pods: readonly LocalPod[]): void {
-    if (pods.length > 0) this.#pods.set(service, pods);
-    else this.#pods.delete(service);
-  }
-
-  setNodes(nodes: readonly NodeFacts[]): void {
-    this.#nodes = nodes;
-  }
-
-  counted(counts: Counts): void {
-    if (!isEqual([...counts], [...this.#counts])) this.actions.push({ do: "publish" });
-    this.#counts = counts;
-  }
-
-  decide(view: View): void {
-    if (!this.traffic.state || !this.#nodes || !view.found.links) return;
+  *decide(view: View): Yields {
+    if (!view.netAdmin || !view.found.links) return;
+    const { isPending, error } = shareStatus(view, this);
     const plan = new Plan();
     const all = this.#sources(view);
     for (const source of all) this.#planSource(source, view, plan);
-    this.traffic.paths.setUsed(plan.gateways, "egress");
+    this.gateways = plan.gateways;
     const rules: EgressRules = {
       sources: plan.sources,
-      replies: all.map((source) => this.#replyRule(source, view.deadNodes)),
-      inside: plan.sources.length > 0 ? insideOf(view, this.#nodes) : [],
+      replies: all.map((source) => this.#replyRule(source, view)),
+      inside: plan.sources.length > 0 ? insideOf(view) : [],
     };
-    if (!isEqual(plan.states, this.#states)) this.actions.push({ do: "publish" });
+    if (!isEqual(plan.states, this.#states)) yield { do: "publish" };
     this.#states = plan.states;
     if (!isEqual(rules, this.#rules)) {
       this.#rules = rules;
-      this.#wanted = egressTables(rules);
-    } else if (!view.isPending && view.error === undefined) this.#renewFlows(plan, rules.inside);
+      this.kernel = egressTables(rules);
+    } else if (!isPending && error === undefined) yield* this.#renewFlows(plan, rules.inside);
   }
 
   /** A Pod of several Services gets the address of the first by name. */
-  #sources({ config }: View): Source[] {
-    const { announcements } = this;
+  #sources({ config, announcements }: View): Source[] {
     const holdersOf = (address: string): AnnouncedService[] =>
       [...announcements.holdersOf(address)].flatMap((key) => announcements.announced(key) ?? []);
     const allowed = [...this.#asking].sort().flatMap((key) => {
@@ -151,11 +124,12 @@ export class Egress implements Part {
 
   #planSource(source: Source, view: View, plan: Plan): void {
     const { address, services, callers, slices, servicePorts } = source;
-    const { node } = this;
+    const node = view.settings.nodeName;
+    const { error } = shareStatus(view, this);
     if (!callers.includes(node)) return;
-    const receivers = new Set(services.flatMap(([key]) => this.announcements.receiversOf(key, address)));
+    const receivers = new Set(services.flatMap(([key]) => view.announcements.receiversOf(key, address)));
     const others = [...receivers].filter((name) => name !== node);
-    for (const name of others) plan.use(this.traffic.paths.possibleGateway(name, address));
+    for (const name of others) plan.use(view.paths.possibleGateway(name, address));
     const slice = slices.get(node);
     const ports = callers.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
     const onLinks = view.found.links?.addresses.flatMap((each) => (each.name === "lo" ? [] : each.address));
@@ -166,12 +140,12 @@ export class Egress implements Part {
       const destinations = egressDestinations(service.view);
       if (destinations?.every(({ first }) => first.family !== familyOf(address))) continue;
       const params = { service: key, node };
-      const listed = (this.#pods.get(key) ?? []).filter((pod) => familyOf(pod.address) === familyOf(address));
+      const listed = (view.localPods.get(key) ?? []).filter(
+        (pod) => familyOf(pod.address) === familyOf(address),
+      );
       const whyNot =
-        (isKept ? undefined : this.#whyNoReplies(params, address, receivers.size, others)) ??
-        (view.error === undefined
-          ? undefined
-          : reason("egress.rules-fail", { ...params, problem: view.error })) ??
+        (isKept ? undefined : this.#whyNoReplies(params, address, receivers.size, others, view)) ??
+        (error === undefined ? undefined : reason("egress.rules-fail", { ...params, problem: error })) ??
         (callers.length > 1 && !ports
           ? reason("egress.no-slice", { ...params, pool: service.pool })
           : undefined);
@@ -201,7 +175,7 @@ export class Egress implements Part {
         ports,
         isAnyProtocol: !ports && others.length === 0,
         destinations,
-        setMark: this.returnPaths.markOf(address),
+        setMark: markOf(view.returnMarks, address),
       });
     }
   }
@@ -212,30 +186,29 @@ export class Egress implements Part {
     address: string,
     receiverCount: number,
     others: readonly string[],
+    { netAdmin, passingNodes, paths, nodeFacts }: View,
   ): Reason | undefined {
-    const { traffic } = this;
-    if (traffic.state?.ebpfProxy) return reason("egress.bypassed", params);
+    if (netAdmin?.ebpfProxy) return reason("egress.bypassed", params);
     if (receiverCount === 0) return reason("egress.unannounced", params);
     const isAble = (name: string): boolean =>
-      traffic.isPassing(name) &&
-      traffic.paths.gatewayTo(name, address) !== undefined &&
-      this.#nodes?.find((each) => each.name === name)?.facts?.knowsEgress === true;
+      passingNodes?.has(name) === true &&
+      paths.gatewayTo(name, address) !== undefined &&
+      nodeFacts.find((each) => each.name === name)?.facts?.knowsEgress === true;
     const announcer = others.find((name) => !isAble(name));
     return announcer === undefined ? undefined : reason("egress.no-path", { ...params, announcer });
   }
 
   /** With all slices, so that the first reply to a new Pod finds its way. */
-  #replyRule({ address, callers, slices, servicePorts }: Source, dead: ReadonlySet<string>): ReplyRule {
+  #replyRule({ address, callers, slices, servicePorts }: Source, view: View): ReplyRule {
+    const node = view.settings.nodeName;
     const gatewayTo = (name: string): string | undefined =>
-      dead.has(name) ? undefined : this.traffic.paths.gatewayTo(name, address);
+      view.deadNodes.has(name) ? undefined : view.paths.gatewayTo(name, address);
     const [only, ...more] = callers;
     const homes =
-      only !== undefined && only !== this.node && more.length === 0
-        ? [[only, allPorts] as const]
-        : [...slices];
+      only !== undefined && only !== node && more.length === 0 ? [[only, allPorts] as const] : [...slices];
     const [before, after] = [
-      callers.filter((name) => name < this.node),
-      callers.filter((name) => name > this.node),
+      callers.filter((name) => name < node),
+      callers.filter((name) => name > node),
     ].map((names) => names.map(gatewayTo).find(Boolean));
     return {
       address,
@@ -249,7 +222,7 @@ export class Egress implements Part {
     };
   }
 
-  #renewFlows({ pods, sources }: Plan, inside: readonly AddressRange[]): void {
+  *#renewFlows({ pods, sources }: Plan, inside: readonly AddressRange[]): Yields {
     const inForce = new Map<string, FlowChange>();
     for (const { address, pods, destinations } of sources)
       for (const pod of pods) inForce.set(pod, { pod, address, rule: "came", inside, destinations });
@@ -264,7 +237,7 @@ export class Egress implements Part {
     for (const [pod, after] of inForce)
       if (!isEqual(essence(after), essence(this.#inForce.get(pod)))) changes.push(after);
     this.#inForce = inForce;
-    if (changes.length > 0) this.actions.push({ do: "renew-flows", changes });
+    if (changes.length > 0) yield { do: "renew-flows", changes };
   }
 }
 
@@ -280,9 +253,12 @@ class Plan {
   }
 }
 
-function insideOf({ nodes, services }: View, facts: readonly NodeFacts[]): AddressRange[] {
+function insideOf({ nodes, services, nodeFacts }: View): AddressRange[] {
   const blocks = new Set(services.values().flatMap(({ clusterIpBlocks = [] }) => clusterIpBlocks));
-  const hosts = facts.flatMap(({ addresses = [], facts }) => [...addresses, ...(facts?.linkAddresses ?? [])]);
+  const hosts = nodeFacts.flatMap(({ addresses = [], facts }) => [
+    ...addresses,
+    ...(facts?.linkAddresses ?? []),
+  ]);
   const prefixes = [
     ...nodes.values().flatMap(({ podCIDRs = [] }) => podCIDRs),
     ...blocks.values().map((block) => `${block}/${familyOf(block) === "ipv4" ? 24 : 112}`),

@@ -1,9 +1,7 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { DeadNodes } from "../members/dead_nodes.ts";
+import { restartLimitMs } from "./times.ts";
 
-/** A node whose speaker is gone still forwards packets, unless it is shutting down or dead. */
-export const restartLimitMs = 30_000;
 /** A node that joins gets new connections only after this time: by then every other node looks for them there. */
 export const joinDelayMs = 2_000;
 
@@ -14,13 +12,11 @@ export class PassingNodes {
   readonly #joiningUntilMs = new Map<string, SteadyMs>();
   #isFirst = true;
 
-  constructor(
-    private readonly own: string,
-    private readonly deadNodes: Pick<DeadNodes, "isDead">,
-  ) {}
+  constructor(private readonly own: string) {}
 
-  has(node: string): boolean {
-    return this.#untilMs.has(node);
+  /** Undefined before the first {@link among}. */
+  get names(): ReadonlySet<string> | undefined {
+    return this.#isFirst ? undefined : new Set(this.#untilMs.keys());
   }
 
   nextDeadline(): SteadyMs {
@@ -28,11 +24,11 @@ export class PassingNodes {
   }
 
   /** With this node. One that has just joined is listed without `passesOn`, so that it has no weight yet. */
-  among(nodes: readonly NodeFacts[], now: SteadyMs): NodeFacts[] {
+  among(nodes: readonly NodeFacts[], dead: ReadonlySet<string>, now: SteadyMs): NodeFacts[] {
     const before = new Map(this.#untilMs);
     this.#untilMs.clear();
     for (const { name, hasSpeaker, facts, isShuttingDown } of nodes) {
-      const isGone = !hasSpeaker && (isShuttingDown || this.deadNodes.isDead(name));
+      const isGone = !hasSpeaker && (isShuttingDown || dead.has(name));
       const lastMs = isGone ? now : Math.min(before.get(name) ?? now, now + restartLimitMs);
       const untilMs = hasSpeaker && facts?.passesOn ? Infinity : lastMs;
       if (untilMs <= now) continue;

@@ -6,7 +6,8 @@
  * are still found in seconds: a node that loses probes tries all its paths, and all nodes try a gateway that one of
  * them reports as blocked.
  */
-import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
+
+import { isEqual, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import {
   type Family,
@@ -27,9 +28,17 @@ import {
   returnsProbes,
   subnetsIn,
 } from "#core/traffic/mod.ts";
-import type { Announcements } from "../announcements.ts";
-import type { KernelResult, SpeakerAction } from "../events.ts";
-import type { Part } from "../part.ts";
+import { log } from "../events.ts";
+import {
+  changedServices,
+  type Handlers,
+  type Part,
+  type ProvedPaths,
+  type Results,
+  type View,
+  type Yields,
+} from "../part.ts";
+import type { SpeakerSettings } from "../settings.ts";
 
 export const probesPerTurn = 16;
 export const turnMs = 1_000;
@@ -54,7 +63,7 @@ interface ProbedPath {
   doubts: number;
 }
 
-export class Paths implements Part {
+export class Paths implements Part, ProvedPaths {
   /** Grows when {@link gatewayTo} may have other results. */
   revision = 0;
   /** By gateway, beginning after this node, so that nodes have their turns at different times. */
@@ -66,14 +75,12 @@ export class Paths implements Part {
   #subnets: readonly Prefix[] = [];
   /** By link: the Service that its probes are for. */
   readonly #targets = new Map<string, { service: string; address: string; port: number; isTcp: boolean }>();
-  readonly #changedServices = new Set<string>();
   #used: ReadonlySet<string> = new Set();
-  readonly #usedBy = new Map<string, ReadonlySet<string>>();
   #blocked: readonly string[] = [];
   #blockedForOthers: ReadonlySet<string> = new Set();
   /** A family keeps its table while its links have no carrier, because the first probes come with the carrier. */
   readonly #families = new Set<Family>();
-  #wanted: KernelState | undefined;
+  kernel: KernelState | undefined;
   #rules: "awaited" | "done" | "failed" = "awaited";
   /** Those whose verdict is in doubt. They are probed without a pause. */
   readonly #due = new Set<string>();
@@ -81,24 +88,27 @@ export class Paths implements Part {
   #turnAt: SteadyMs = -Infinity;
   #nextInTurn = 0;
 
-  /** `mayBePassed`: whether the Service's packets may ever be. Without such a Service no probe is sent. */
-  constructor(
-    private readonly node: string,
-    private readonly announcements: Pick<Announcements, "services" | "addressesOf" | "known">,
-    private readonly actions: SpeakerAction[],
-    private readonly mayBePassed: (service: string) => boolean,
-  ) {}
+  constructor(private readonly settings: Pick<SpeakerSettings, "nodeName">) {}
 
-  kernel(): KernelState | undefined {
-    return this.#wanted;
+  readonly handles: Handlers = {
+    kernel: ({ parts: { probes }, lacking }) => {
+      if (probes) this.#rules = probes === "done" && !lacking.includes("passing") ? "done" : "failed";
+    },
+    "paths-probed": ({ returned }, { isCutOff }) => this.#probed(returned, isCutOff),
+  };
+
+  results(): Partial<Results> {
+    return {
+      paths: this,
+      probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
+    };
   }
 
   /** Other nodes go on probing until they learn that this speaker has left. */
   leftBehind(): KernelState | undefined {
-    return this.#used.size > 0 ? this.#wanted : this.#wanted && emptied(this.#wanted);
+    return this.#used.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
   }
 
-  /** The next hop to a node, if that path is proved. */
   gatewayTo(node: string, address: string): string | undefined {
     const to = this.#nodes.get(node);
     const gateway = to && this.#own && gatewayTo(to, this.#own, address);
@@ -106,7 +116,6 @@ export class Paths implements Part {
     return (this.#paths.get(gateway)?.isProved ?? this.#inherited.has(node)) ? gateway : undefined;
   }
 
-  /** The same, whatever the probes say. */
   possibleGateway(node: string, address: string): string | undefined {
     const to = this.#nodes.get(node);
     return to && this.#own && pathTo(to, this.#own, address)?.gateway;
@@ -116,7 +125,6 @@ export class Paths implements Part {
     return linkOf(this.#subnets, address);
   }
 
-  /** An address of each link that has Services, with the node's subnet that holds it. Smaller subnets come first. */
   links(): { address: string; subnet: Prefix | undefined }[] {
     const subnets = this.#subnets.toSorted((a, b) => b.length - a.length);
     return Array.from(this.#targets.values(), ({ address }) => {
@@ -125,75 +133,57 @@ export class Paths implements Part {
     }).sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
   }
 
-  /** Whether a verdict is awaited for that gateway, or for any. */
-  isInDoubt(gateway?: string): boolean {
-    return this.#rules !== "failed" && (gateway === undefined ? this.#due.size > 0 : this.#due.has(gateway));
-  }
-
-  serviceChanged(service: string): void {
-    this.#changedServices.add(service);
-  }
-
-  /** With the nodes, if they have changed. */
-  update(nodes: readonly NodeFacts[] | undefined): void {
-    const changed = this.#changedServices;
+  *decide(view: View): Yields {
+    if (!view.settings.netAdmin) return;
     const subnets = this.#subnets;
-    if (nodes) this.#setNodes(nodes);
+    const areNodesNew = view.changed("nodeFacts");
+    if (areNodesNew) this.#setNodes(view.nodeFacts);
     const targets = [...this.#targets.values()];
-    const isAnew = !isEqual(subnets, this.#subnets) || targets.some(({ service }) => changed.has(service));
+    const targeted = targets.map(({ service }) => service);
+    const changed = changedServices(view, targeted);
+    const isAnew = !isEqual(subnets, this.#subnets) || targeted.some((service) => changed.has(service));
     if (isAnew) this.#targets.clear();
-    for (const service of isAnew ? this.announcements.services() : changed) this.#offer(service);
-    changed.clear();
-    if (nodes || !isEqual(targets, [...this.#targets.values()])) this.#findPaths();
-  }
-
-  /** The gateways that packets are passed to, or would be. */
-  setUsed(gateways: ReadonlySet<string>, by = "traffic"): void {
-    this.#usedBy.set(by, gateways);
-    const used = this.#usedBy.values().reduce((all, each) => all.union(each));
+    for (const service of isAnew ? view.announcements.services() : changed) this.#offer(service, view);
+    if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
+    const used = new Set(view.wishes.values().flatMap(({ gateways }) => gateways ?? []));
     this.#makeDue(used.difference(this.#used));
     this.#used = used;
-  }
-
-  applied(result: KernelResult | undefined, lacksDup: boolean): void {
-    if (result !== undefined) this.#rules = result === "done" && !lacksDup ? "done" : "failed";
+    if (this.nextDeadline() <= view.now.steadyMs) yield* this.#probe(view.now.steadyMs);
   }
 
   nextDeadline(): SteadyMs {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
-    if (this.isInDoubt()) return -Infinity;
+    if (this.#due.size > 0) return -Infinity;
     if (this.#used.size > 0) return this.#turnAt + turnMs;
     return this.#blocked.length > 0 ? this.#turnAt + idleTurnMs : Infinity;
   }
 
-  tick(now: SteadyMs): void {
-    if (this.nextDeadline() > now) return;
+  *#probe(now: SteadyMs): Yields {
     const probed = [...this.#paths.values()].filter(({ isProbed }) => isProbed);
     const inTurn = now >= this.#turnAt + turnMs ? this.#turn(probed, now) : [];
     const due = probed.filter(({ probe }) => this.#due.has(probe.gateway));
     this.#sent = [...new Set([...inTurn, ...due])].slice(0, probesAtOnceMax);
-    if (this.#sent.length > 0)
-      this.actions.push({ do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) });
+    if (this.#sent.length > 0) yield { do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) };
   }
 
   /** `returned`: the gateways whose probes came back. A node that is cut off learns nothing about single paths. */
-  probed(returned: readonly string[], isCutOff = false): void {
+  *#probed(returned: readonly string[], isCutOff: boolean): Yields {
     const sent = this.#sent;
     this.#sent = [];
     // A firewall may have removed this node's own rules.
     if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
     const { revision } = this;
-    for (const path of sent) if (path.isProbed) this.#count(path, returned.includes(path.probe.gateway));
-    if (this.revision !== revision) this.#publish();
+    for (const path of sent)
+      if (path.isProbed) yield* this.#count(path, returned.includes(path.probe.gateway));
+    if (this.revision !== revision) yield* this.#publish();
   }
 
-  #count(path: ProbedPath, isBack: boolean): void {
+  *#count(path: ProbedPath, isBack: boolean): Yields {
     path.doubts = isBack === path.isProved ? 0 : path.doubts + 1;
     if (path.doubts === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
     if (path.doubts >= resultsToChange || (isBack && path.isProved === undefined)) {
       const message = isBack ? "a path carries passed packets again" : "a path drops passed packets";
-      if (!isBack || path.isProved === false)
-        this.actions.push({ do: "log", level: isBack ? "info" : "warn", message, fields: { ...path.probe } });
+      if (!isBack || path.isProved === false) yield log(isBack ? "info" : "warn", message, { ...path.probe });
       path.isProved = isBack;
       path.doubts = 0;
       this.revision++;
@@ -216,42 +206,52 @@ export class Paths implements Part {
 
   #setNodes(nodes: readonly NodeFacts[]): void {
     const sorted = nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    const at = sorted.findIndex(({ name }) => name === this.node);
+    const at = sorted.findIndex(({ name }) => name === this.settings.nodeName);
     this.#nodes = new Map(
       [...sorted.slice(at + 1), ...sorted.slice(0, at + 1)].map((each) => [each.name, each]),
     );
     const isInherited = (node: NodeFacts): boolean =>
       this.#inherited.has(node.name) || (subnetsIn(node.facts).length > 0 && !returnsProbes(node));
     this.#inherited = new Set(nodes.filter(isInherited).map(({ name }) => name));
-    const facts = this.#nodes.get(this.node)?.facts;
+    const facts = this.#nodes.get(this.settings.nodeName)?.facts;
     this.#subnets = subnetsIn(facts);
     const blocked = new Set(
       nodes.flatMap(({ name, facts }) =>
-        name === this.node ? [] : (facts?.blockedPaths ?? []).map((text) => text.replace(/\/.*/, "")),
+        name === this.settings.nodeName
+          ? []
+          : (facts?.blockedPaths ?? []).map((text) => text.replace(/\/.*/, "")),
       ),
     );
     this.#makeDue(blocked.symmetricDifference(this.#blockedForOthers));
     this.#blockedForOthers = blocked;
     for (const address of facts?.linkAddresses ?? []) this.#families.add(familyOf(address));
     const wanted = facts?.linkAddresses && probeTables([...this.#families]);
-    if (wanted && !isEqual(wanted, this.#wanted)) this.#wanted = wanted;
+    if (wanted && !isEqual(wanted, this.kernel)) this.kernel = wanted;
   }
 
-  #offer(service: string): void {
-    if (!this.mayBePassed(service)) return;
-    const { ports = [] } = this.announcements.known(service).view ?? {};
+  /** Without a Service whose packets may ever be passed on, no probe is sent. */
+  #offer(service: string, { announcements, settings, config }: View): void {
+    if (settings.netAdmin?.keepConnectionsMs === 0) {
+      const found = announcements.announced(service);
+      if (
+        !found ||
+        !(found.callers || isServedFromAll(found, config.l2Advertisements, config.bgpAdvertisements))
+      )
+        return;
+    }
+    const { ports = [] } = announcements.known(service).view ?? {};
     const { port, protocol } = ports.find((each) => each.protocol === "TCP") ?? ports[0] ?? {};
     const isTcp = protocol === "TCP";
-    for (const address of this.announcements.addressesOf(service)) {
+    for (const address of announcements.addressesOf(service)) {
       const known = this.#targets.get(this.linkOf(address));
       if (port && (!known || (isTcp && !known.isTcp)))
         this.#targets.set(this.linkOf(address), { service, address, port, isTcp });
     }
   }
 
-  #findPaths(): void {
+  *#findPaths(): Yields {
     const before = this.#paths;
-    const own = this.#nodes.get(this.node);
+    const own = this.#nodes.get(this.settings.nodeName);
     this.#paths = new Map();
     for (const to of this.#nodes.values())
       for (const { address, port } of own && to !== own && returnsProbes(to) ? this.#targets.values() : []) {
@@ -265,20 +265,19 @@ export class Paths implements Part {
       }
     for (const gateway of this.#due) if (!this.#paths.get(gateway)?.isProbed) this.#due.delete(gateway);
     this.revision++;
-    this.#publish();
+    yield* this.#publish();
   }
 
-  #publish(): void {
+  *#publish(): Yields {
     const failed = [...this.#paths.values()].filter(({ isProved }) => isProved === false);
     const texts = failed.map(({ probe: { gateway }, subnet }) =>
       subnet && failed.length > blockedMax ? formatPrefix(subnet) : hostPrefix(gateway),
     );
     const blockedPaths = [...new Set(texts)];
-    if (!isEqual(blockedPaths, this.#blocked))
-      this.actions.push({ do: "set-facts", facts: { blockedPaths } });
+    if (!isEqual(blockedPaths, this.#blocked)) yield { do: "set-facts", facts: { blockedPaths } };
     this.#blocked = blockedPaths;
     // Its own facts come back from the data plane a moment later.
-    const own = this.#nodes.get(this.node);
+    const own = this.#nodes.get(this.settings.nodeName);
     this.#own = own?.facts && { ...own, facts: { ...own.facts, blockedPaths } };
   }
 }

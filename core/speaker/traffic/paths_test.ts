@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { view } from "#core/ipam/testing/services.ts";
 import { parsePrefix } from "#core/net/mod.ts";
+import { LonePart, netAdmin } from "../testing/mod.ts";
 import { idleTurnMs, Paths, probesPerTurn, resultsToChange, turnMs } from "./paths.ts";
 
 const address = "10.0.200.1";
@@ -19,41 +20,42 @@ const node = (at: number, facts = {}, more = {}) => ({
 });
 
 class Node1 {
-  readonly actions = [];
-  readonly paths = new Paths(
-    "node1",
-    {
+  readonly paths = new Paths({ nodeName: "node1" });
+  readonly part = new LonePart(this.paths, {
+    config: {},
+    settings: { netAdmin },
+    announcements: {
       services: () => ["default/web"],
       addressesOf: () => [address],
       known: () => ({ view: view("web", { ingress: [address] }) }),
+      announced() {},
     },
-    this.actions,
-    () => this.mayPass,
-  );
+  });
+  readonly actions = this.part.actions;
   readonly nodes;
-  mayPass = true;
   nowMs = 0;
   blocked: string[] = [];
   drops = (_gateway: string) => false;
 
   constructor(count: number) {
     this.nodes = Array.from({ length: count }, (_, at) => node(at + 1));
-    this.paths.update(this.nodes);
-    this.paths.applied("done", false);
+    this.tick({ nodeFacts: this.nodes });
+    this.part.play({ type: "kernel", parts: { probes: "done" }, lacking: [] });
   }
 
   /** Returns the gateways of the probes that it has sent meanwhile. */
   wait(ms: number): string[] {
     const sent = [];
     const endMs = this.nowMs + ms;
-    while (this.paths.nextDeadline() <= endMs && this.nowMs <= endMs) {
-      this.nowMs = Math.max(this.nowMs, this.paths.nextDeadline());
-      this.paths.tick(this.nowMs);
+    const dueAt = () => (this.actions.some(({ probes }) => probes) ? 0 : this.paths.nextDeadline());
+    while (dueAt() <= endMs && this.nowMs <= endMs) {
+      this.nowMs = Math.max(this.nowMs, dueAt());
+      this.tick();
       const gateways = this.actions
         .splice(0)
         .flatMap(({ probes = [] }) => probes.map(({ gateway }) => gateway));
       this.nowMs += gateways.some(this.drops) ? 250 : 2;
-      this.paths.probed(gateways.filter((gateway) => !this.drops(gateway)));
+      this.part.play({ type: "paths-probed", returned: gateways.filter((gateway) => !this.drops(gateway)) });
       for (const { facts } of this.actions.splice(0)) this.blocked = facts?.blockedPaths ?? this.blocked;
       sent.push(...gateways);
     }
@@ -61,8 +63,17 @@ class Node1 {
     return sent;
   }
 
+  tick(changes = {}): void {
+    this.part.tick({ now: { steadyMs: this.nowMs }, ...changes });
+  }
+
+  use(gateways): void {
+    this.part.view.wishes.put("moves", { gateways });
+    this.tick();
+  }
+
   useAll(): this {
-    this.paths.setUsed(new Set(this.nodes.slice(1).map(({ addresses }) => addresses[0])));
+    this.use(new Set(this.nodes.slice(1).map(({ addresses }) => addresses[0])));
     this.wait(100);
     return this;
   }
@@ -77,8 +88,8 @@ test("a path is closed until its probe returns, and then costs nothing while it 
   expect(own.open).toBe(0);
   expect(own.wait(3_600_000)).toEqual([ipOf(2), ipOf(3)]);
   expect(own.open).toBe(2);
-  own.paths.setUsed(new Set([ipOf(3)]));
-  expect(own.paths.isInDoubt(ipOf(3))).toBe(true);
+  own.use(new Set([ipOf(3)]));
+  expect(own.part.view.probing.awaited.has(ipOf(3))).toBe(true);
   expect(new Set(own.wait(10_000))).toEqual(new Set([ipOf(3)]));
 });
 
@@ -109,14 +120,14 @@ test("among 200 nodes, one whose packets are all dropped closes all its paths in
 test("among 200 nodes, a gateway that another node reports is tried at once", () => {
   const own = new Node1(200).useAll();
   own.drops = (gateway) => gateway === ipOf(77);
-  own.paths.update(own.nodes.with(5, node(6, { blockedPaths: [`${ipOf(77)}/32`] })));
+  own.tick({ nodeFacts: own.nodes.with(5, node(6, { blockedPaths: [`${ipOf(77)}/32`] })) });
   own.wait(2_100);
   expect([own.open, own.blocked]).toEqual([198, [`${ipOf(77)}/32`]]);
 });
 
 test("a path is closed while the other node's probes fail", () => {
   const own = new Node1(3).useAll();
-  own.paths.update(own.nodes.with(1, node(2, { blockedPaths: [`${ipOf(1)}/32`] })));
+  own.tick({ nodeFacts: own.nodes.with(1, node(2, { blockedPaths: [`${ipOf(1)}/32`] })) });
   expect(own.paths.gatewayTo("node2", address)).toBeUndefined();
 });
 
@@ -133,7 +144,9 @@ test("a blocked path that is not in use is tried now and then", () => {
 test("a verdict lasts while the other speaker restarts, and an older speaker needs none", () => {
   const own = new Node1(3).useAll();
   own.drops = () => true;
-  own.paths.update([node(1), node(2, {}, { standIn: "node3" }), node(3, { linkAddresses: undefined })]);
+  own.tick({
+    nodeFacts: [node(1), node(2, {}, { standIn: "node3" }), node(3, { linkAddresses: undefined })],
+  });
   expect([own.wait(20_000), own.open]).toEqual([[], 2]);
 });
 
@@ -141,7 +154,7 @@ test("a node whose older speaker is updated stays open until its probes fail", (
   const own = new Node1(1);
   own.drops = () => true;
   for (const facts of [{ linkAddresses: undefined }, { passesOn: undefined }, {}]) {
-    own.paths.update([node(1), node(2, facts)]);
+    own.tick({ nodeFacts: [node(1), node(2, facts)] });
     expect(own.paths.gatewayTo("node2", address)).toBe(ipOf(2));
   }
   own.wait(3_000);
@@ -152,9 +165,14 @@ test("a node that passes no Service's packets sends no probe, and reports no pat
   const own = new Node1(3);
   own.drops = () => true;
   own.wait(5_000);
-  own.mayPass = false;
-  own.paths.serviceChanged("default/web");
-  own.paths.update(undefined);
+  own.tick({ settings: { netAdmin: { keepConnectionsMs: 0 } }, config: {} });
   expect(own.actions.at(-1)).toEqual({ do: "set-facts", facts: { blockedPaths: [] } });
   expect(own.wait(60_000)).toEqual([]);
+});
+
+test("a node that is cut off closes no path", () => {
+  const own = new Node1(3).useAll();
+  own.drops = () => true;
+  own.part.play({ type: "cut-off", isCutOff: true });
+  expect([own.wait(20_000).length > 0, own.open]).toEqual([true, 2]);
 });

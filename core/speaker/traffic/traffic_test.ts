@@ -8,10 +8,8 @@ import { parsePrefix } from "#core/net/mod.ts";
 import { type AddressRule, trafficTables } from "#core/traffic/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
-import { udpLearningMs } from "./bucket_tables.ts";
 import { bypassedAfterMs } from "./bypass.ts";
-import { restartLimitMs } from "./passing_nodes.ts";
-import { rulesLimitMs } from "./traffic.ts";
+import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 const address = "10.0.0.1";
 const service = "default/web";
@@ -212,11 +210,11 @@ describe("a planned move", () => {
   });
 
   test("leaves connections on the drained node until its time is over", () => {
-    const { traffic } = new Node("node1", only("node1"))
+    const { counters: traffic } = new Node("node1", only("node1"))
       .play(...only("node2"))
-      .play(released("node2")).speaker;
+      .play(released("node2")).speaker.parts;
     expect([hourMs, 1_000 + hourMs].map((at) => traffic.drainedAddresses(at)?.size)).toEqual([1, 0]);
-    expect(taking().speaker.traffic.drainedAddresses(1_000)).toBeUndefined();
+    expect(taking().speaker.parts.counters.drainedAddresses(1_000)).toBeUndefined();
   });
 });
 

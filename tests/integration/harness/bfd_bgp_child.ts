@@ -6,7 +6,7 @@
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { familyBits, maskAddress, parseAddress } from "#core/net/mod.ts";
 import { BfdPeers } from "#core/speaker/bgp/bfd_peers.ts";
-import type { SpeakerAction } from "#core/speaker/mod.ts";
+import { LonePart } from "#core/speaker/testing/mod.ts";
 import { BgpSpeaker } from "#speaker/bgp/mod.ts";
 import { peerSettings } from "#speaker/bgp/peer_settings.ts";
 import { DataPlane } from "#speaker/data_plane/mod.ts";
@@ -23,21 +23,21 @@ const dataPlane = new DataPlane({
   gratuitousRefreshMs: 60_000,
   excludedInterfaces: [],
 });
-const actions: SpeakerAction[] = [];
-const bfd = new BfdPeers(kernelTables.isConnected, actions);
+const bfd = new BfdPeers();
+const part = new LonePart(bfd, { tables: kernelTables });
 const bgp = new BgpSpeaker({
   nodeName: "speaker",
-  onChange: (sessions) => withBfd(() => bfd.setSessions(sessions)),
+  onChange: (sessions) => withBfd(() => part.tick({ bgp: { sessions } })),
   log: (level, peer, message) => log.push(`${level} ${peer}: ${message}`),
 });
 dataPlane.onEvent((report) => {
-  if (report.type === "bfd") withBfd(() => bfd.update(report.sessions));
+  if (report.type === "bfd") withBfd(() => part.play(report));
   else if (report.type === "problem") log.push(report.message);
 });
 
 function withBfd(change: () => void): void {
   change();
-  for (const action of actions.splice(0)) {
+  for (const action of part.actions.splice(0)) {
     if (action.do === "set-bfd-sessions") dataPlane.send(action);
     else if (action.do === "set-bfd-state") bgp.bfdChanged(action.address, action.vrf, action.state);
     else if (action.do === "log") log.push(JSON.stringify([action.message, action.fields]));
@@ -58,7 +58,7 @@ function busy(ms: number): void {
 async function stop(): Promise<void> {
   await Promise.all([
     dataPlane.stop(2_000),
-    bgp.stop("the test ends").then(() => withBfd(() => bfd.setPeers([], []))),
+    bgp.stop("the test ends").then(() => withBfd(() => part.tick({ peers: [] }))),
   ]);
 }
 
@@ -90,7 +90,7 @@ async function obey(command: BfdBgpCommand): Promise<BfdBgpState> {
       }),
     );
     bgp.setPeers(peerSettings(peers));
-    withBfd(() => bfd.setPeers(peers, profiles));
+    withBfd(() => part.tick({ peers, config: { bfdProfiles: profiles } }));
   } else if (command.do === "churn") {
     // Services are created and deleted while other work blocks the main thread.
     for (let each = 0; each < command.changes; each++) {

@@ -160,8 +160,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     seed: 6,
     hasFlows: true,
     file: "core/speaker/traffic/traffic.ts",
-    find: "if (this.#held.size === 0) return action;",
-    replace: "return action;",
+    find: "new Set(this.#held.keys())",
+    replace: "new Set()",
   },
   /** A node is dead as soon as its speaker is gone. */
   "speaker-taken-for-node": {
@@ -176,9 +176,9 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "stalled-loop": {
     breaks: "on-time",
     seed: 716,
-    file: "core/speaker/speaker.ts",
+    file: "core/speaker/elections.ts",
     find: "this.#announcements.setEndpoints(",
-    replace: `if (this.#phase === "running") Bun.sleepSync(2_000); $&`,
+    replace: `if (this.#isElecting) Bun.sleepSync(2_000); $&`,
   },
 };
 

@@ -1,0 +1,149 @@
+import {
+  decodeSpeakerFacts,
+  type NodeFacts,
+  nodeFacts,
+  ReportedFacts,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
+import type { RingState } from "#core/membership/ring/mod.ts";
+import { momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { type EventOf, log, type SpeakerAction } from "../events.ts";
+import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import type { SpeakerSettings } from "../settings.ts";
+import { Members } from "./members.ts";
+import { ringPeers } from "./ring_peers.ts";
+import { membersView, ringView } from "./ring_view.ts";
+
+const messages = { alive: "speaker joined", dead: "speaker failed", left: "speaker left" } as const;
+/** A node cannot fail twice within this time, because it must send a heartbeat in between. */
+const sameVerdictMs = 500;
+
+/** The other speakers and their facts. It also tells the ring and memberlist what the other has found. */
+export class Membership implements Part {
+  readonly from = "joining";
+  ring: RingState<WallMs> | undefined;
+  readonly #members: Members;
+  readonly #reported: ReportedFacts;
+  #nodeFacts: readonly NodeFacts[] = [];
+  #factsDueAt: SteadyMs = Infinity;
+  #reunions = 0;
+
+  constructor({ nodeName, isMemberlistDisabled }: SpeakerSettings) {
+    this.#members = new Members(nodeName, { isDisabled: isMemberlistDisabled });
+    this.#reported = new ReportedFacts(nodeName);
+  }
+
+  readonly handles: Handlers = {
+    settled: (_, view) => {
+      this.#members.settle();
+      return this.#review(view);
+    },
+    pods: ({ pods }, { now, settings, nodes }) => {
+      this.#members.setPods(pods, now.wallMs);
+      return [
+        { do: "set-ring", peers: ringPeers(settings, this.#members, nodes) },
+        { do: "join", addresses: this.#members.list().map(({ address }) => address) },
+        this.#probeRate(),
+      ];
+    },
+    member: (event, view) => this.#fromRing(event, view),
+    gossip: (event, view) => this.#fromMemberlist(event, view),
+    "ask-member": ({ node }) => [{ do: "ask-member", node }],
+    facts: ({ node, facts: bytes }) => {
+      const facts = decodeSpeakerFacts(bytes);
+      if (typeof facts === "string")
+        return [log("warn", "cannot read the facts of a speaker", { member: node, fault: facts })];
+      this.#reported.receive(node, facts);
+      return [{ do: "publish" }];
+    },
+    ring: (event, view) => this.#ringReported(event, view),
+  };
+
+  results(): Partial<Results> {
+    const { watchers = [] } = this.ring ?? {};
+    return {
+      members: this.#members,
+      reported: this.#reported,
+      nodeFacts: this.#nodeFacts,
+      reunions: this.#reunions,
+      watchers,
+    };
+  }
+
+  report({ deadNodes, settings }: View): Partial<SpeakerState> {
+    const members = this.#members.list();
+    return {
+      members: membersView(members, this.ring).map((each) =>
+        deadNodes.has(each.node) ? { ...each, isNodeDead: true } : each,
+      ),
+      ring: this.ring && ringView(this.ring, members, settings.memberlistPort + 1),
+    };
+  }
+
+  nextDeadline(): SteadyMs {
+    return Math.min(this.#members.nextDeadline(), this.#factsDueAt);
+  }
+
+  *decide(view: View): Yields {
+    const { members, reported, nodes, now } = view;
+    if (this.#members.nextDeadline() <= now.steadyMs) yield* this.#review(view);
+    this.#nodeFacts = nodeFacts(nodes.values(), (name) => {
+      const isAlive = members.isAlive(name);
+      const { state, by } = members.get(name) ?? {};
+      const standing = {
+        isAlive,
+        hasFailed: state === "dead" && by !== "pod",
+        isCapable: members.isCapable(name),
+      };
+      return { hasSpeaker: isAlive, facts: this.#reported.of(name, standing, now) };
+    });
+    this.#factsDueAt = reported.nextDeadline(now.steadyMs);
+  }
+
+  *#fromRing({ node, state, lastHeardAt, at, isAnswering }: EventOf<"member">, view: View): Yields {
+    if (isAnswering) {
+      this.#members.setOutsideRing(node, lastHeardAt, momentAt(at, view.now));
+      return yield* this.#review(view, [node]);
+    }
+    yield log("info", messages[state], { member: node, state });
+    if (this.#members.updateFromRing(node, state, lastHeardAt, momentAt(at, view.now))) this.#reunions++;
+    // So MetalLB's speakers learn of a failure as fast as ours.
+    if (state === "dead") yield { do: "declare-dead", node };
+    yield* this.#review(view);
+  }
+
+  *#fromMemberlist({ member }: EventOf<"gossip">, view: View): Yields {
+    if (this.#members.updateFromMemberlist(member, view.now)) this.#reunions++;
+    const { state, by } = this.#members.get(member.node) ?? {};
+    yield { do: "set-gone", nodes: this.#members.goneForMemberlist() };
+    yield* this.#review(view);
+    if (member.state === "suspect" && by === "ring" && state === "alive")
+      yield { do: "confirm-alive", node: member.node };
+  }
+
+  *#ringReported({ ring, isRefresh }: EventOf<"ring">, { announcements }: View): Yields {
+    const known = this.ring?.verdicts ?? [];
+    // Each event converts its times by the wall clock, which may have been set in between.
+    const fresh = ring.verdicts.filter(
+      ({ node, at }) => !known.some((one) => one.node === node && Math.abs(one.at - at) < sameVerdictMs),
+    );
+    this.ring = ring;
+    yield* [{ do: "count-ring-verdicts", count: fresh.length }, this.#probeRate()];
+    yield isRefresh
+      ? { do: "publish-measurements", services: announcements.serviceCount }
+      : { do: "publish" };
+  }
+
+  *#review({ now }: View, outsideRing: readonly string[] = []): Yields {
+    for (const member of [...outsideRing, ...this.#members.review(now.steadyMs)]) {
+      this.#reunions++;
+      yield log("warn", "speaker is alive, but its heartbeats do not arrive", { member });
+    }
+    yield* [this.#probeRate(), { do: "publish" }];
+  }
+
+  /** A ring that misses heartbeats may need memberlist's verdict. */
+  #probeRate(): SpeakerAction {
+    return { do: "probe-rarely", isRare: this.#members.areAllInRing && !this.ring?.hasSilentTarget };
+  }
+}
