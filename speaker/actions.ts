@@ -6,7 +6,7 @@ import type { ServiceEvents } from "./cluster/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
 import type { ProxyChecks } from "./delivery/mod.ts";
 import type { DhcpPools } from "./dhcp/mod.ts";
-import type { Reconciler } from "./kernel/mod.ts";
+import type { kernelAsker, Reconciler } from "./kernel/mod.ts";
 import type { L2Statuses } from "./layer2/mod.ts";
 import type { Gossip, nodeAsker } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
@@ -21,6 +21,7 @@ export interface Outputs {
   readonly bgp: BgpSpeaker;
   readonly routes: Routes;
   readonly reconciler: Reconciler;
+  readonly askKernel: ReturnType<typeof kernelAsker>;
   readonly dhcp: DhcpPools;
   readonly proxyChecks: ProxyChecks;
   readonly l2Statuses: L2Statuses;
@@ -55,10 +56,9 @@ const handlers: {
   "set-facts": toDataPlane,
 
   "set-kernel": (order, { reconciler }) => reconciler.set(order),
-  "resolve-neighbours": ({ hops }, { reconciler }) => void reconciler.resolveNeighbours(hops),
-  "probe-paths": ({ probes }, { reconciler }) => void reconciler.probe(probes),
-  "renew-flows": ({ changes }, { reconciler }) => void reconciler.renewFlows(changes),
-  "forget-udp-flows": ({ flows }, { reconciler }) => void reconciler.forgetUdpFlows(flows),
+  "resolve-neighbours": (request, { askKernel }) => void askKernel(request),
+  "probe-paths": (request, { askKernel }) => void askKernel(request),
+  "forget-flows": (request, { askKernel }) => void askKernel(request),
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));

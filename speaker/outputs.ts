@@ -7,7 +7,7 @@ import { BgpSpeaker, openBgpStatuses, Routes } from "./bgp/mod.ts";
 import { ServiceEvents } from "./cluster/mod.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
-import { type Kernel, LinuxKernel, Reconciler } from "./kernel/mod.ts";
+import { type Kernel, kernelAsker, LinuxKernel, Reconciler } from "./kernel/mod.ts";
 import { L2Statuses } from "./layer2/mod.ts";
 import { nodeAsker } from "./members/mod.ts";
 import type { Connection } from "./options.ts";
@@ -79,6 +79,7 @@ export function openOutputs(
   return {
     dataPlane,
     gossip,
+    askKernel: kernelAsker(kernel, send, connection),
     askNode: nodeAsker(send, signal),
     bgp,
     routes,

@@ -3,10 +3,17 @@ import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
-import type { FoundRoutes, KernelState, NextHop, NftTable, TableName } from "#core/kernel/mod.ts";
+import type {
+  FlowSelection,
+  FoundRoutes,
+  KernelState,
+  NextHop,
+  NftTable,
+  TableName,
+} from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { FlowChange, FoundLinks, Probe, ReturnFacts } from "#core/traffic/mod.ts";
+import type { FoundLinks, Probe, ReturnFacts } from "#core/traffic/mod.ts";
 import type { ProxyCheck } from "./announcements.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
@@ -120,10 +127,8 @@ export type SpeakerAction =
   | ({ do: "set-kernel" } & KernelOrder)
   | { do: "resolve-neighbours"; hops: readonly NextHop[] }
   | { do: "probe-paths"; probes: readonly Probe[] }
-  /** Deletes the conntrack entries of UDP flows to that address of a Service and that Pod. */
-  | { do: "forget-udp-flows"; flows: readonly { address: string; pod: string }[] }
-  /** Deletes the conntrack entries that these changes have outdated. */
-  | { do: "renew-flows"; changes: readonly FlowChange[] }
+  /** Deletes their conntrack entries. */
+  | { do: "forget-flows"; flows: readonly FlowSelection[] }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }

@@ -16,7 +16,6 @@ export { type BucketNode, bucketHomes, searchOrder, shareOf } from "./buckets.ts
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { deadPodTables, type PodPort, type SteeredPort } from "./dead_pod_rules.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
-export { type FlowChange, isOutdatedFlow } from "./egress_flows.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
 export { familyOf, roundNodesMax } from "./pass_on.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";

@@ -1,10 +1,13 @@
 /** The only place where the speaker starts `nft`, `ip` and `conntrack`. */
 import { networkInterfaces } from "node:os";
 import type { Clock } from "#clock/mod.ts";
+import { assert } from "#core/bytes/mod.ts";
 import {
   type Flow,
+  type FlowSelection,
   type FoundRoutes,
   ipScript,
+  lacksSource,
   type NextHop,
   type NftTable,
   nftScript,
@@ -17,7 +20,7 @@ import {
 } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import type { KernelArea } from "#core/speaker/mod.ts";
-import { type FlowChange, type FoundLinks, familyOf, isOutdatedFlow, type Probe } from "#core/traffic/mod.ts";
+import { type FoundLinks, familyOf, type Probe } from "#core/traffic/mod.ts";
 import {
   changedTables,
   defaultGateways,
@@ -35,6 +38,13 @@ import { ProbeSocket } from "./probes.ts";
 export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
 
 const linkLocalOrLoopback = /^(fe[89ab].:|127\.|::1$)/;
+const flowFlags = {
+  protocol: "--proto",
+  source: "--orig-src",
+  destination: "--orig-dst",
+  replySource: "--reply-src",
+  replyDestination: "--reply-dst",
+} as const;
 const ipFlags = { ipv4: "-4", ipv6: "-6" } as const;
 
 /** The methods throw if a program is missing or fails. All but {@link readLinks} need CAP_NET_ADMIN. */
@@ -165,22 +175,23 @@ export class LinuxKernel {
     return counts;
   }
 
-  async renewFlows(change: FlowChange): Promise<void> {
-    const family = ["--family", familyOf(change.pod)];
+  async forgetFlows(selections: readonly FlowSelection[]): Promise<void> {
     const lines: string[] = [];
-    await eachFlow([...family, "--orig-src", change.pod], (flow) => {
-      const { source, destination, sourcePort, destinationPort } = flow.original;
-      const ends = `-s ${source} -d ${destination} --sport ${sourcePort} --dport ${destinationPort}`;
-      if (isOutdatedFlow(change, flow)) lines.push(`--delete --proto ${flow.protocol} ${ends}\n`);
-    });
-    if (lines.length > 0) await run(["conntrack", "--load-file", "-"], lines.join(""));
-  }
-
-  async forgetUdpFlows(flows: readonly { address: string; pod: string }[]): Promise<void> {
-    const lines = flows.map(
-      ({ address, pod }) => `--delete --proto udp --orig-dst ${address} --reply-src ${pod}\n`,
-    );
-    await run(["conntrack", "--load-file", "-"], lines.join(""));
+    for (const { lackingSource, ...fields } of selections) {
+      const filter = Object.entries(fields).flatMap(([name, value]) =>
+        value ? [flowFlags[name as keyof typeof fields], value] : [],
+      );
+      assert(filter.length > 0, "no selection is of all flows");
+      if (!lackingSource) lines.push(filter.join(" "));
+      else
+        await eachFlow(["--family", familyOf(lackingSource.address), ...filter], (flow) => {
+          const { source, destination, sourcePort, destinationPort } = flow.original;
+          const ends = `-s ${source} -d ${destination} --sport ${sourcePort} --dport ${destinationPort}`;
+          if (lacksSource(flow, lackingSource)) lines.push(`--proto ${flow.protocol} ${ends}`);
+        });
+    }
+    if (lines.length > 0)
+      await run(["conntrack", "--load-file", "-"], lines.map((line) => `--delete ${line}\n`).join(""));
   }
 
   /** Returns the gateways whose probes came back. */

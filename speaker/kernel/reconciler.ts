@@ -8,7 +8,6 @@ import { type Clock, Deadline, sleep } from "#clock/mod.ts";
 import {
   difference,
   type KernelState,
-  type NextHop,
   type NftTable,
   noTable,
   type TableName,
@@ -17,7 +16,6 @@ import {
 } from "#core/kernel/mod.ts";
 import type { FoundAreas, KernelArea, KernelOrder, KernelResult, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { FlowChange, Probe } from "#core/traffic/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Kernel } from "./linux.ts";
 
@@ -70,37 +68,6 @@ export class Reconciler {
     for (const area of order.reads) if (!this.#order.reads.includes(area)) this.#known.delete(area);
     this.#order = order;
     this.#run();
-  }
-
-  async resolveNeighbours(hops: readonly NextHop[]): Promise<void> {
-    const unresolved: NextHop[] = [];
-    for (const hop of hops) if (!(await this.kernel.isResolved(hop).catch(() => true))) unresolved.push(hop);
-    this.options.send({ type: "neighbours", unresolved });
-  }
-
-  async probe(probes: readonly Probe[]): Promise<void> {
-    const { send, log, clock } = this.options;
-    const returned = await this.kernel.probe(probes).catch(async (error) => {
-      log.warn("cannot probe the paths to other nodes", { error: messageOf(error) });
-      await sleep(clock, retryMs, this.#stopped.signal);
-      return [];
-    });
-    send({ type: "paths-probed", returned });
-  }
-
-  async forgetUdpFlows(flows: Parameters<Kernel["forgetUdpFlows"]>[0]): Promise<void> {
-    await this.kernel
-      .forgetUdpFlows(flows)
-      .catch((error) => this.options.log.warn("cannot end UDP flows", { error: messageOf(error) }));
-  }
-
-  async renewFlows(changes: readonly FlowChange[]): Promise<void> {
-    for (const change of changes)
-      await this.kernel
-        .renewFlows(change)
-        .catch((error) =>
-          this.options.log.warn("cannot end a Pod's flows", { pod: change.pod, error: messageOf(error) }),
-        );
   }
 
   /** The last order is still carried out. */

@@ -132,7 +132,13 @@ describe.skipIf(lacking !== undefined)(
         expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
         await proxyChooses("A");
         await avoid();
-        await driver.state({ forget: ["client", "C"].map((name) => ({ address, pod: addressOf(name) })) });
+        await driver.state({
+          forget: ["client", "C"].map((name) => ({
+            protocol: "udp",
+            destination: address,
+            replySource: addressOf(name),
+          })),
+        });
         expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
           expect.stringMatching(/A|B/),
           "C",

@@ -76,12 +76,18 @@ export class DeadPods implements Part {
       ports
         .filter(({ protocol }) => protocol === "udp")
         .flatMap(({ address, dead }) =>
-          dead.map((pod) => [`${address} ${pod.address}`, { address, pod: pod.address }] as const),
+          dead.map(
+            (pod) =>
+              [
+                `${address} ${pod.address}`,
+                { protocol: "udp", destination: address, replySource: pod.address },
+              ] as const,
+          ),
         ),
     );
     const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
     this.#forgotten = new Set(all.keys());
-    if (flows.length > 0) yield { do: "forget-udp-flows", flows };
+    if (flows.length > 0) yield { do: "forget-flows", flows };
   }
 }
 

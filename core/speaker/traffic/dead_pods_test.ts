@@ -58,7 +58,7 @@ class Node1 {
   play(...events): this {
     for (const event of events)
       for (const action of this.speaker.apply(event, this.now)) {
-        if (action.do === "forget-udp-flows") this.forgotten.push(...action.flows);
+        if (action.do === "forget-flows") this.forgotten.push(...action.flows);
         for (const target of action.do === "ask-node" ? action.targets : []) {
           this.asked.add(target.port);
           if (this.open.includes(target.port))
@@ -188,7 +188,9 @@ test("UDP flows choose again, once, when the node has not returned in time", () 
   const dns = { name: "dns", protocol: "UDP", port: 53 };
   const node = new Node1([service({ ports: [web, dns] }), endpoints(slice(names), slice(names, dns))]).lose();
   expect(node.wait(4_900).forgotten).toEqual([]);
-  expect(node.wait(30_000).forgotten).toEqual([{ address: "10.0.0.1", pod: "10.244.3.5" }]);
+  expect(node.wait(30_000).forgotten).toEqual([
+    { protocol: "udp", destination: "10.0.0.1", replySource: "10.244.3.5" },
+  ]);
 });
 
 describe("open connections to the dead node's Pods", () => {

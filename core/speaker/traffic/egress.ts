@@ -1,13 +1,12 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type AnnouncedService, type EgressState, isEqual } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
-import type { KernelState } from "#core/kernel/mod.ts";
+import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import { type AddressRange, hostPrefix, mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
   type EgressRules,
   egressTables,
-  type FlowChange,
   familyOf,
   markOf,
   type PortRange,
@@ -30,6 +29,7 @@ interface Source {
   readonly servicePorts: readonly number[];
 }
 
+type PodRule = Pick<SourceRule, "address" | "destinations"> & { readonly isPaused?: true };
 type Counts = ReadonlyMap<string, Pick<EgressState, "flows" | "answered">>;
 
 const allPorts: PortRange = { first: 1, last: 65_535 };
@@ -45,8 +45,8 @@ export class Egress implements Part {
   kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
   #counts: Counts = new Map();
-  /** By Pod: the last change for which its flows were made to begin again. */
-  #inForce: ReadonlyMap<string, FlowChange> = new Map();
+  /** By Pod: the rule for which its flows were last made to begin again. */
+  #inForce: ReadonlyMap<string, PodRule> = new Map();
 
   readonly handles: Handlers = {
     service: ({ service, view }) => {
@@ -73,8 +73,8 @@ export class Egress implements Part {
 
   /** The address that a Pod on this node calls out from, once its rule is in the kernel. */
   sourceOf(pod: string): string | undefined {
-    const change = this.#inForce.get(pod);
-    return change?.rule === "came" ? change.address : undefined;
+    const rule = this.#inForce.get(pod);
+    return rule?.isPaused ? undefined : rule?.address;
   }
 
   *decide(view: View): Yields {
@@ -223,21 +223,23 @@ export class Egress implements Part {
   }
 
   *#renewFlows({ pods, sources }: Plan, inside: readonly AddressRange[]): Yields {
-    const inForce = new Map<string, FlowChange>();
+    const inForce = new Map<string, PodRule>();
     for (const { address, pods, destinations } of sources)
-      for (const pod of pods) inForce.set(pod, { pod, address, rule: "came", inside, destinations });
-    const changes: FlowChange[] = [];
-    for (const [pod, before] of this.#inForce) {
-      const { address, isPaused } = pods.get(pod) ?? {};
-      if (address !== before.address) changes.push({ pod, address: before.address, rule: "went" });
-      else if (!inForce.has(pod)) inForce.set(pod, isPaused ? { pod, address, rule: "paused" } : before);
+      for (const pod of pods) inForce.set(pod, { address, destinations });
+    const flows: FlowSelection[] = [];
+    for (const [source, before] of this.#inForce) {
+      const { address, isPaused } = pods.get(source) ?? {};
+      if (address !== before.address) flows.push({ source, replyDestination: before.address });
+      else if (!inForce.has(source)) inForce.set(source, isPaused ? { ...before, isPaused } : before);
     }
-    // New ranges inside the cluster outdate no flow.
-    const essence = (change: FlowChange | undefined): unknown => change && { ...change, inside: undefined };
-    for (const [pod, after] of inForce)
-      if (!isEqual(essence(after), essence(this.#inForce.get(pod)))) changes.push(after);
+    for (const [source, rule] of inForce) {
+      if (isEqual(rule, this.#inForce.get(source))) continue;
+      // Replies may not arrive during a pause. TCP finds that out by itself, or outlasts it.
+      if (rule.isPaused) flows.push({ source, protocol: "udp", replyDestination: rule.address });
+      else flows.push({ source, lackingSource: { ...rule, inside } });
+    }
     this.#inForce = inForce;
-    if (changes.length > 0) yield { do: "renew-flows", changes };
+    if (flows.length > 0) yield { do: "forget-flows", flows };
   }
 }
 

@@ -109,7 +109,12 @@ class Node1 {
   #carryOut(action) {
     if (action.do === "answer") this.isAnswering = action.addresses.length > 0;
     if (action.do === "change-routes") this.hasRoute = action.changes.at(-1).after.length > 0;
-    if (action.do === "renew-flows") this.renewed.push(...action.changes.map(({ rule }) => rule));
+    for (const { lackingSource, protocol, replyDestination } of action.do === "forget-flows"
+      ? action.flows
+      : []) {
+      expect(lackingSource?.address ?? replyDestination).toBe(address);
+      this.renewed.push(lackingSource ? "came" : protocol === "udp" ? "paused" : "went");
+    }
     if (action.do === "probe-paths")
       return [
         { type: "paths-probed", returned: this.isGuarded ? [] : action.probes.map(({ gateway }) => gateway) },

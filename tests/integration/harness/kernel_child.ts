@@ -6,6 +6,7 @@ import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
 const log = { debug() {}, warn() {} };
 let [revision, result, found, repairs, calls] = [0, undefined, {}, [], []];
 let returned: string[] = [];
+let kernel: LinuxKernel;
 let reconciler: Reconciler | undefined;
 
 for await (const line of console) {
@@ -18,8 +19,8 @@ for await (const line of console) {
     continue;
   }
   if (restart) await start(restart.protocol);
-  if (forget) await reconciler.forgetUdpFlows(forget);
-  if (probes) await reconciler.probe(probes);
+  if (forget) await kernel.forgetFlows(forget);
+  if (probes) returned = await kernel.probe(probes);
   if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
   while (order && result?.revision !== revision) await Bun.sleep(2);
   const state = { ...result, returned, found, repairs, calls, now: systemClock.steady() };
@@ -30,14 +31,13 @@ process.exit();
 async function start(protocol: number): Promise<void> {
   await reconciler?.stop();
   [found, repairs, calls] = [{}, [], []];
-  const kernel = new LinuxKernel(protocol, systemClock);
+  kernel = new LinuxKernel(protocol, systemClock);
   for (const name of ["readTable", "readRoutes", "apply"]) {
     const method = kernel[name].bind(kernel);
     kernel[name] = (...args) => calls.push(name) && method(...args);
   }
   const send = (event) => {
     if (event.type === "kernel") result = event;
-    else if (event.type === "paths-probed") returned = event.returned;
     else Object.assign(found, event.found);
   };
   reconciler = new Reconciler(kernel, {

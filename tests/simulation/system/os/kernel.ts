@@ -50,7 +50,7 @@ export function kernelOf(host: Host): Kernel {
     },
     isResolved: async () => true,
     countConnections: async () => 0,
-    async forgetUdpFlows() {},
+    async forgetFlows() {},
     close() {},
   };
 }

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
 import { parseFlow } from "#core/kernel/mod.ts";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { isOutdatedFlow } from "./egress_flows.ts";
+import { lacksSource } from "./flows.ts";
 
 const [pod, address, node, server] = ["10.244.1.5", "192.0.2.1", "10.0.0.1", "198.51.100.1"];
 const ranges = (text: string) => [prefixToRange(parsePrefix(text))];
-const came = { rule: "came", inside: ranges("10.0.0.0/24") };
+const came = { inside: ranges("10.0.0.0/24") };
 const flow = (head: string, to: string, seenAs: string, answeredBy = to) =>
   parseFlow(
     `${head} src=${pod} dst=${to} sport=40000 dport=25 ${head.includes("SYN") ? "[UNREPLIED] " : ""}src=${answeredBy} dst=${seenAs} sport=25 dport=2000 mark=0 use=1`,
@@ -26,10 +26,6 @@ test.each([
     flow(open, server, node),
     false,
   ],
-  ["a connection from the address", { rule: "went" }, flow(open, server, address), true],
-  ["another connection", { rule: "went" }, flow(open, server, node), false],
-  ["a connection during a pause", { rule: "paused" }, flow(open, server, address), false],
-  ["a UDP flow during a pause", { rule: "paused" }, flow(udp, server, address), true],
 ])("whether %s must begin again", (_, change, found, expected) => {
-  expect(isOutdatedFlow({ pod, address, ...change }, found)).toBe(expected);
+  expect(lacksSource(found, { address, ...change })).toBe(expected);
 });
