@@ -90,6 +90,7 @@ export interface Results {
   readonly paths: ProvedPaths;
   /** The gateways that are probed in turn, and those whose verdict is awaited. */
   readonly probing: Readonly<Record<"used" | "awaited", ReadonlySet<string>>>;
+  readonly blockedPaths: readonly string[];
   /** The nodes whose rules are in place, also while their speaker restarts. Undefined until the paths are proved. */
   readonly passingNodes: ReadonlySet<string> | undefined;
   /** The addresses that have buckets. */

@@ -23,7 +23,7 @@ export class Settling implements Part {
     return this.#isSettled ? Infinity : this.#untilMs;
   }
 
-  decide({ nodeFacts, deadNodes, isCutOff, members, settings, now }: View): void {
+  decide({ nodeFacts, blockedPaths, deadNodes, isCutOff, members, settings, now }: View): void {
     const delayMs = settings.netAdmin?.resetDelayMs;
     if (!delayMs) return;
     // Such a node cannot tell whether the others are gone, so it waits until it hears them again.
@@ -31,7 +31,7 @@ export class Settling implements Part {
     const living = nodeFacts.flatMap(({ name, hasSpeaker, facts }) =>
       hasSpeaker ? [name, facts?.blockedPaths] : [],
     );
-    const known = [living, deadNodes, this.#isCutOff];
+    const known = [living, blockedPaths, deadNodes, this.#isCutOff];
     if (!isEqual(known, this.#known)) this.#untilMs = now.steadyMs + delayMs;
     this.#known = known;
     this.#isSettled = now.steadyMs >= this.#untilMs;

@@ -184,9 +184,10 @@ describe("a Pod's rule", () => {
     expect(own.play(config()).source).toBe(inSlice);
   });
 
-  test("exists only while the announcer can pass the replies on", () => {
+  test("exists only while the announcer can pass the replies on, and for --reset-delay after that", () => {
     const own = new Node1(drained("node1"));
     own.isGuarded = true;
+    expect(own.play().source).toBe(inSlice);
     expect([own.play().source, own.why]).toEqual([undefined, "egress.no-path"]);
     own.isGuarded = false;
     expect([own.play().source, own.renewed]).toEqual([inSlice, ["came", "paused", "came"]]);
@@ -201,6 +202,15 @@ describe("a Pod's rule", () => {
       .play(facts("node2"))
       .play(node("node3"), drained("node2"));
     expect([own.source, own.renewed]).toEqual([inSlice, ["came"]]);
+  });
+
+  test("stays while the announcer boots, and has no rules yet", () => {
+    const member = (state) => ({ type: "member", node: "node2", state, lastHeardAt: 0, at: 0 });
+    const own = new Node1(drained("node1"), drained("node3"))
+      .play({ type: "settled" }, member("dead"))
+      .play();
+    own.play(member("alive"), facts("node2", { passesOn: undefined, flaps: 1 }));
+    expect([own.source, own.play(facts("node2", { flaps: 1 })).renewed]).toEqual([inSlice, ["came"]]);
   });
 
   test("costs a node without such a Pod no NAT chain", () => {

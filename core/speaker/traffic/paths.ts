@@ -100,6 +100,7 @@ export class Paths implements Part, ProvedPaths {
   results(): Partial<Results> {
     return {
       paths: this,
+      blockedPaths: this.#blocked,
       probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
     };
   }
