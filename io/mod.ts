@@ -38,7 +38,6 @@ export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.
 export { everyEtherType, loopbackIndex, PacketSocket } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { outputOf } from "./programs.ts";
-export { RateLimit } from "./rate_limit.ts";
 export { routerFilter } from "./router_filter.ts";
 export { defaultInterfaces, ipv4Setting, strictInterfaces } from "./rp_filter.ts";
 export { preferShortSlices } from "./scheduling.ts";

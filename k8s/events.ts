@@ -1,9 +1,9 @@
 import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
 import { type Clock, momentOf, systemClock } from "#clock/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
-import { TokenBucket } from "./token_bucket.ts";
 import { type KubeClient, KubeError, type ObjectOf, resources } from "./types.ts";
 
 /** The object an event is about (core/v1 ObjectReference). */
@@ -69,7 +69,11 @@ export class EventRecorder {
   readonly #clock: Clock;
   /** Ordered by last use, so that the first entry is removed first. */
   readonly #recorded = new Map<string, Series>();
-  readonly #buckets = new Map<string, TokenBucket>();
+  readonly #buckets = new RateLimit({
+    capacity: burstPerObject,
+    refillMs: refillPerObjectMs,
+    keysMax: rememberedMax,
+  });
   readonly #queue: Queued[] = [];
   #forgotAt: SteadyMs = -Infinity;
   #senders = 0;
@@ -85,7 +89,7 @@ export class EventRecorder {
   record(subject: EventSubject, type: EventType, reason: string, message: string): void {
     const { wallMs, steadyMs } = momentOf(this.#clock);
     const about = `${subject.kind}/${subject.namespace ?? ""}/${subject.name}/${subject.uid ?? ""}`;
-    if (!this.#bucket(about, steadyMs).take(steadyMs)) return;
+    if (!this.#buckets.admit(steadyMs, about)) return;
     const key = `${about}/${type}/${reason}/${message}`;
     let series = this.#recorded.get(key);
     if (series && steadyMs - series.seenAt > forgetAfterMs) series = undefined;
@@ -116,14 +120,6 @@ export class EventRecorder {
     return this.#senders === 0 ? Promise.resolve() : this.#idle.promise;
   }
 
-  #bucket(about: string, now: SteadyMs): TokenBucket {
-    const bucket = this.#buckets.get(about) ?? new TokenBucket(burstPerObject, refillPerObjectMs, now);
-    this.#buckets.delete(about);
-    this.#buckets.set(about, bucket);
-    trim(this.#buckets, rememberedMax);
-    return bucket;
-  }
-
   /** Ordered by last use: the search ends at the first one that is recent enough. */
   #forget(now: SteadyMs): void {
     trim(this.#recorded, rememberedMax);
@@ -133,10 +129,7 @@ export class EventRecorder {
       if (isQueued || now - seenAt <= forgetAfterMs) break;
       this.#recorded.delete(key);
     }
-    for (const [about, bucket] of this.#buckets) {
-      if (!bucket.isFull(now)) break;
-      this.#buckets.delete(about);
-    }
+    this.#buckets.prune(now);
   }
 
   #enqueue(event: Queued): void {

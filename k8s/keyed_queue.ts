@@ -1,5 +1,6 @@
+import type { Clock } from "#clock/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Clock, TokenBucket } from "#k8s/mod.ts";
 
 interface Limits {
   /** Later additions of a key within this time are handled together with the first. */
@@ -22,7 +23,7 @@ export class KeyedQueue {
   /** In order of arrival, each with its earliest time. */
   readonly #due = new Map<string, SteadyMs>();
   readonly #running = new Set<string>();
-  readonly #bucket: TokenBucket;
+  readonly #bucket: RateLimit;
   #wakesAt: SteadyMs = Infinity;
   #cancelWake = () => {};
   #pausedUntil: SteadyMs = 0;
@@ -33,7 +34,7 @@ export class KeyedQueue {
     this.#clock = clock;
     this.#limits = limits;
     this.#work = work;
-    this.#bucket = new TokenBucket(limits.burst, limits.refillMs, clock.steady());
+    this.#bucket = new RateLimit({ capacity: limits.burst, refillMs: limits.refillMs });
   }
 
   /** Keys that are waiting or being processed. */
@@ -88,7 +89,7 @@ export class KeyedQueue {
       }
       if (at > now) next = Math.min(next, at);
       else if (!this.#running.has(key)) {
-        if (!this.#bucket.take(now)) {
+        if (!this.#bucket.admit(now)) {
           // Requests in a row cost this process, and all that watch the objects, less than one request per wake-up.
           this.pause(Math.min(this.#due.size, Math.ceil(this.#limits.burst / 2)) * this.#limits.refillMs);
           next = this.#pausedUntil;

@@ -69,7 +69,6 @@ export {
 } from "./object_reconciler.ts";
 export { ownPod, type PodReference } from "./own_pod.ts";
 export { secretValue } from "./secret_value.ts";
-export { TokenBucket } from "./token_bucket.ts";
 export * from "./types.ts";
 export { isOlderVersion } from "./types.ts";
 export * from "./views/mod.ts";

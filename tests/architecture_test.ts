@@ -18,7 +18,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
 };
 
-/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time. */
+/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time and equal. */
 const coreArrows: Readonly<Record<string, readonly string[]>> = {
   bytes: [],
   duration: [],
@@ -147,7 +147,8 @@ describe("architecture", () => {
           .map((target) => ({ target, to: target.split("/")[1] as string }))
           .filter(
             ({ target, to }) =>
-              target.startsWith("core/") && ![from, "time", ...(coreArrows[from] ?? [])].includes(to),
+              target.startsWith("core/") &&
+              ![from, "time", "equal", ...(coreArrows[from] ?? [])].includes(to),
           )
           .map(({ target }) => `${source.path} imports ${target}`);
       });
@@ -194,7 +195,8 @@ describe("architecture", () => {
       { by: /^sandbox\/api_server\/(testing\/)?[^/]+$/, target: /^k8s\/(certificates\/)?mod\.ts$/ },
       {
         by: /^sandbox\/api_server\//,
-        target: /^sandbox\/api_server\/|^(k8s\/built_in|core\/(schema|net|bytes|input|time)|yaml)\/mod\.ts$/,
+        target:
+          /^sandbox\/api_server\/|^(k8s\/built_in|core\/(schema|net|bytes|input|time|equal)|yaml)\/mod\.ts$/,
       },
     ];
     const broken = sources

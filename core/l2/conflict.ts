@@ -1,5 +1,4 @@
 import type { Mac } from "#core/net/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
 import { arpOffsets, arpOperation } from "./arp.ts";
 import { macBytes, readU16, readU32, sameMacBytes } from "./ethernet.ts";
 import { isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
@@ -56,29 +55,3 @@ export const conflictIntervalMs = 1_000;
  * 5227 §2.4).
  */
 export const defendIntervalMs = 10_000;
-const rememberedMax = 1_024;
-
-/** Limits reports and defences, however many frames another host sends. */
-export class ConflictLimiter {
-  readonly #intervalMs: number;
-  readonly #admittedAt = new Map<string, SteadyMs>();
-
-  constructor(intervalMs: number) {
-    this.#intervalMs = intervalMs;
-  }
-
-  /** True if this conflict should be reported or defended now. A defence is against all hosts: its `mac` is "". */
-  admit(address: string, mac: Mac, interfaceName: string, now: SteadyMs): boolean {
-    const id = `${address} ${mac} ${interfaceName}`;
-    const last = this.#admittedAt.get(id);
-    if (last !== undefined && now - last < this.#intervalMs) return false;
-    this.#admittedAt.delete(id);
-    this.#admittedAt.set(id, now);
-    // Oldest first.
-    for (const oldest of this.#admittedAt.keys()) {
-      if (this.#admittedAt.size <= rememberedMax) break;
-      this.#admittedAt.delete(oldest);
-    }
-    return true;
-  }
-}

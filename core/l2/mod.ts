@@ -21,7 +21,6 @@ export {
   type Ipv4Number,
 } from "./arp.ts";
 export {
-  ConflictLimiter,
   conflictIntervalMs,
   defendIntervalMs,
   foreignClaim,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { addressToBytes, parseAddress } from "#core/net/mod.ts";
-import { ConflictLimiter, OwnedTable } from "./mod.ts";
+import { OwnedTable } from "./mod.ts";
 
 const ipBytes = (text: string) => {
   const address = parseAddress(text);
@@ -67,14 +67,4 @@ test("OwnedTable finds an IPv6 address by all of its bytes, though others end al
   owned.remove("2001:db8::1");
   expect(at("2001:db8::1")).toBeUndefined();
   expect(at("2001:db8:1::1")).toBe("2001:db8:1::1");
-});
-
-test("ConflictLimiter admits a foreign host once in its interval for each address and interface", () => {
-  const limiter = new ConflictLimiter(1_000);
-  const mac = "02:00:00:00:00:99";
-  expect(limiter.admit("192.0.2.1", mac, "eth0", 0)).toBeTrue();
-  expect(limiter.admit("192.0.2.1", mac, "eth0", 999)).toBeFalse();
-  expect(limiter.admit("192.0.2.2", mac, "eth0", 999)).toBeTrue();
-  expect(limiter.admit("192.0.2.1", mac, "eth1", 999)).toBeTrue();
-  expect(limiter.admit("192.0.2.1", mac, "eth0", 1_000)).toBeTrue();
 });

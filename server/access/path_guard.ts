@@ -1,6 +1,6 @@
+import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PathAccess, PathAccessPort } from "../ports/access.ts";
-import { RateLimit } from "./rate_limit.ts";
 import { isPlausible, tokenDigest } from "./token_check.ts";
 
 export type GuardResult =
@@ -21,7 +21,7 @@ const rememberedMax = 1_000;
 /** Asks the API server who may read a path, and caches the answers because scrapers come every few seconds. */
 export class PathGuard {
   readonly #access: PathAccessPort;
-  readonly #failures = new RateLimit<SteadyMs>({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
+  readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
   /** By path and digest of the token, oldest first. */
   readonly #remembered = new Map<string, { result: PathAccess; until: SteadyMs }>();
   /** Requests under way: simultaneous requests with the same token share one. */

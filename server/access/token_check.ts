@@ -1,7 +1,7 @@
+import { RateLimit } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import type { Client } from "./client.ts";
-import { RateLimit } from "./rate_limit.ts";
 import { withTimeout } from "./with_timeout.ts";
 
 export type TokenResult =
@@ -29,7 +29,7 @@ export class TokenCheck {
    * Users behind one proxy have a limit each. A client can make up the names that tell them apart, so wider limits hold
    * for each forwarded address and for the peer.
    */
-  readonly #failures: readonly [RateLimit, (client: Client) => string][] = [
+  readonly #failures: readonly [RateLimit<WallMs>, (client: Client) => string][] = [
     [
       new RateLimit({ capacity: 10, refillMs: 6_000, keysMax }),
       (one) => `${one.peer} ${one.forwardedFor} ${one.browser}`,

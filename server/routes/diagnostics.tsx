@@ -1,7 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Context, Hono } from "hono";
 import * as v from "valibot";
-import { RateLimit } from "../access/rate_limit.ts";
+import { RateLimit } from "#core/rate/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
@@ -17,8 +19,8 @@ const usersMax = 1_000;
 /** Network questions and the support bundle, with the token of the logged-in user. */
 export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
-  const probes = new RateLimit({ capacity: 10, refillMs: 3_000, keysMax: usersMax });
-  const bundles = new RateLimit({ capacity: 2, refillMs: 60_000, keysMax: usersMax });
+  const probes = new RateLimit<WallMs>({ capacity: 10, refillMs: 3_000, keysMax: usersMax });
+  const bundles = new RateLimit<WallMs>({ capacity: 2, refillMs: 60_000, keysMax: usersMax });
   /** One bundle at a time, because it is in memory until it is sent. */
   let isBundling = false;
 

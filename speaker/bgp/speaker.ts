@@ -3,9 +3,9 @@ import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { RateLimit } from "#io/mod.ts";
 import { type Dial, dialPeer } from "./dial.ts";
 import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
 import { type InterfaceAddress, interfaceAddresses } from "./next_hops.ts";
@@ -236,11 +236,13 @@ export class BgpSpeaker {
 
   #logOf(peer: PeerSettings): SessionDependencies["log"] {
     const { log } = this.#options;
-    const limit = new RateLimit(logLinesPerMinute, 60_000);
+    const limit = new RateLimit({ capacity: logLinesPerMinute, refillMs: 60_000 / logLinesPerMinute });
+    const notices = new RateLimit({ capacity: 1, refillMs: 60_000 });
     return (level, message) => {
-      if (limit.admit(this.#dependencies.clock.steady())) log?.(level, peerLabel(peer), message);
-      else if (limit.isJustExceeded)
-        log?.("warn", peerLabel(peer), "the session changes too often; it is not logged for up to a minute");
+      const now = this.#dependencies.clock.steady();
+      if (limit.admit(now)) log?.(level, peerLabel(peer), message);
+      else if (notices.admit(now))
+        log?.("warn", peerLabel(peer), "the session changes too often; not every change is logged");
     };
   }
 

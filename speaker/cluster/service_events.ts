@@ -1,8 +1,9 @@
 import type { AddressConflict } from "#core/cluster/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Clock, type EventRecorder, TokenBucket } from "#k8s/mod.ts";
+import type { Clock, EventRecorder } from "#k8s/mod.ts";
 
 interface Options {
   readonly recorder: Pick<EventRecorder, "record">;
@@ -36,11 +37,10 @@ export interface Takeover {
 export class ServiceEvents {
   readonly #options: Options;
   readonly #reportedAt = new Map<string, SteadyMs>();
-  readonly #losses: TokenBucket;
+  readonly #losses = new RateLimit({ capacity: lossesBurst, refillMs: lossRefillMs });
 
   constructor(options: Options) {
     this.#options = options;
-    this.#losses = new TokenBucket(lossesBurst, lossRefillMs, options.clock.steady());
   }
 
   /** This node began to announce a Service. */
@@ -70,7 +70,7 @@ export class ServiceEvents {
     const { node, clock } = this.#options;
     const seconds = (tookMs / 1000).toFixed(2);
     for (const service of services) {
-      if (!this.#losses.take(clock.steady())) return;
+      if (!this.#losses.admit(clock.steady())) return;
       this.#record(
         service,
         "Warning",

@@ -1,5 +1,6 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { ConflictLimiter, defendIntervalMs, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
+import { defendIntervalMs, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
 import type { Layer2Reports } from "./layer2_reports.ts";
@@ -25,7 +26,7 @@ export class Frames {
   readonly #reports: Layer2Reports;
   readonly #problems: Problems;
   readonly #user: FramesUser;
-  readonly #defences = new ConflictLimiter(defendIntervalMs);
+  readonly #defences = new RateLimit({ capacity: 1, refillMs: defendIntervalMs, keysMax: 1_024 });
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(Math.max(...protocols.map((each) => each.frameBytes)));
@@ -98,7 +99,7 @@ export class Frames {
 
   /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). */
   defend(port: Port, entry: Owned, now: SteadyMs): void {
-    if (this.#defences.admit(entry.address, "", port.name, now)) this.announce(port, entry, now);
+    if (this.#defences.admit(now, `${entry.address} ${port.name}`)) this.announce(port, entry, now);
   }
 
   send(port: Port, frame: Uint8Array, what: string, now: SteadyMs): boolean {

@@ -1,9 +1,9 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { ConflictLimiter, conflictIntervalMs, type Owned, type OwnedTable } from "#core/l2/mod.ts";
+import { conflictIntervalMs, type Owned, type OwnedTable } from "#core/l2/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { AddressCounters, DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { RateLimit } from "#io/mod.ts";
 
 /** For each address. */
 const countersIntervalMs = 500;
@@ -27,7 +27,7 @@ interface Place {
 export class Layer2Reports {
   readonly #clock: TimeSource;
   readonly #report: (report: DataPlaneEvent) => void;
-  readonly #conflicts = new ConflictLimiter(conflictIntervalMs);
+  readonly #conflicts = new RateLimit({ capacity: 1, refillMs: conflictIntervalMs, keysMax: 1_024 });
   readonly #rivals = new WeakMap<Owned, RateLimit>();
   /** Where each address was announced. */
   readonly #announcedOn = new Map<Owned, readonly Place[]>();
@@ -78,8 +78,10 @@ export class Layer2Reports {
     phase: "probe" | "owned",
     now: SteadyMs,
   ): void {
-    if (!this.#conflicts.admit(entry.address, mac, on.name, now)) return;
-    const rivals = this.#rivals.get(entry) ?? new RateLimit(rivalsMax, conflictIntervalMs);
+    if (!this.#conflicts.admit(now, `${entry.address} ${mac} ${on.name}`)) return;
+    const rivals =
+      this.#rivals.get(entry) ??
+      new RateLimit({ capacity: rivalsMax, refillMs: conflictIntervalMs / rivalsMax });
     this.#rivals.set(entry, rivals);
     if (!rivals.admit(now)) return;
     this.#report({

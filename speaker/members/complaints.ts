@@ -1,6 +1,6 @@
 import type { Endpoint, FaultCode, MemberlistAction, WireFault } from "#core/membership/memberlist/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
-import { RateLimit } from "#io/mod.ts";
 
 /** A problem that keeps a peer, or this node, out of the ring. */
 export type ComplaintCode =
@@ -48,7 +48,7 @@ const meanings: Partial<Record<FaultCode, string>> = {
 export class Complaints {
   readonly #byKey = new Map<string, Complaint & { seenAt: SteadyMs; loggedAt: SteadyMs | undefined }>();
   /** With more senders than the list holds, each complaint looks new. */
-  readonly #lines = new RateLimit(complaintsMax, logEveryMs);
+  readonly #lines = new RateLimit({ capacity: complaintsMax, refillMs: logEveryMs / complaintsMax });
   readonly #log: (complaint: Complaint) => void;
 
   constructor(log: (complaint: Complaint) => void) {

@@ -1,5 +1,6 @@
 import type { Endpoint } from "#core/membership/memberlist/mod.ts";
-import { muteSocket, RateLimit } from "#io/mod.ts";
+import { RateLimit } from "#core/rate/mod.ts";
+import { muteSocket } from "#io/mod.ts";
 
 /** How often a send is repeated after the error of an earlier one. */
 const repeatsMax = 8;
@@ -15,7 +16,7 @@ const windowMs = 1_000;
  */
 export class Datagrams {
   readonly #socket: Bun.udp.Socket<"uint8array">;
-  readonly #limit = new RateLimit(windowDatagramsMax, windowMs);
+  readonly #limit = new RateLimit({ capacity: windowDatagramsMax, refillMs: windowMs / windowDatagramsMax });
   #unmute: Timer | undefined;
   #isClosed = false;
 

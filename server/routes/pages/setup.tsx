@@ -1,8 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Context, Hono } from "hono";
 import * as v from "valibot";
+import { RateLimit } from "#core/rate/mod.ts";
 import type { SetupRequest } from "#core/setup/mod.ts";
-import { RateLimit } from "../../access/rate_limit.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { SetupPort } from "../../ports.ts";
 import { keepOpen } from "../../serve.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
@@ -26,7 +28,7 @@ const suggestedAsns = { myASN: "64512", peerASN: "64513" };
 export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   if (!setup) return app;
-  const tests = new RateLimit({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
+  const tests = new RateLimit<WallMs>({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
 
   app.get("/setup", async (c) => {
     const chosen = v.parse(protocol, c.req.query("protocol"));

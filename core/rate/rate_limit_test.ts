@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { RateLimit } from "./rate_limit.ts";
+import { RateLimit } from "./mod.ts";
 
 describe("RateLimit", () => {
   test("allows a burst, then one attempt per refill, and returns the time to wait", () => {
