@@ -1,10 +1,6 @@
 import type { Clock } from "#clock/mod.ts";
-import {
-  type ClusterEvent,
-  type ClusterState,
-  isEqual,
-  type ValidatedConfiguration,
-} from "#core/cluster/mod.ts";
+import type { ClusterEvent, ClusterState, ValidatedConfiguration } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
 import { healthOf, isAnnouncedElsewhere, issuesOf, speakerRows } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";

@@ -1,4 +1,4 @@
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { rowOf } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type {

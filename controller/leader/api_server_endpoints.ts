@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { isEqual } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { KubeError, resources, sleep } from "#k8s/mod.ts";

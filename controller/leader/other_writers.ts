@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";

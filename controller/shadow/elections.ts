@@ -1,4 +1,5 @@
-import { type ClusterState, isEqual } from "#core/cluster/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { ServiceBook, TraceStep } from "#core/ipam/mod.ts";
 import type { Layer2Election } from "#core/l2/election/mod.ts";
 import type { ShadowElection } from "#core/report/mod.ts";

@@ -1,5 +1,6 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { compareText, isEqual } from "./equal.ts";
+import { compareText } from "./order.ts";
 import type { AddressConflict, AddressRecord, SpeakerState } from "./shapes/mod.ts";
 
 type Announcement = SpeakerState["announcements"][number];

@@ -7,7 +7,6 @@ export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
 export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
-export { compareNames, compareText, isEqual } from "./equal.ts";
 export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
@@ -34,6 +33,7 @@ export {
   whyAddressIsForeign,
   whyNodeIsExcluded,
 } from "./nodes.ts";
+export { compareNames, compareText } from "./order.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export {

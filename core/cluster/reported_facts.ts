@@ -1,5 +1,5 @@
+import { isEqual } from "#core/equal/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
-import { isEqual } from "./equal.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
 

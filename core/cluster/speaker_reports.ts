@@ -1,7 +1,7 @@
+import { isEqual } from "#core/equal/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
 import { egressFaultsSince } from "./egress_faults.ts";
-import { isEqual } from "./equal.ts";
 import { MoveHistory } from "./move_history.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { TrafficHistory } from "./traffic_history.ts";

@@ -7,6 +7,7 @@
  */
 
 import type { Config, ConfigFinding } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import {
   type Decision,
   type EndpointView,
@@ -19,7 +20,6 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
-import { isEqual } from "./equal.ts";
 import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
 import type { Instant } from "./shapes/mod.ts";

@@ -1,5 +1,6 @@
-import { isDraining, isEqual } from "#core/cluster/mod.ts";
+import { isDraining } from "#core/cluster/mod.ts";
 import { type Annotated, annotationsOfKind, serviceAnnotations } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
 
 export type Edit = NonNullable<HistoryRow["edit"]>;

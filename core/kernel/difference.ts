@@ -7,7 +7,7 @@
  * the tables' marks lead to them.
  */
 import { sha256 } from "#core/bytes/mod.ts";
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {

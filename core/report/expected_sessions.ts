@@ -1,5 +1,6 @@
-import { type ClusterState, cachedByRevision, isEqual, peersOf, whyDown } from "#core/cluster/mod.ts";
+import { type ClusterState, cachedByRevision, peersOf, whyDown } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { clusterOf } from "./nodes.ts";

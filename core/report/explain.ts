@@ -1,5 +1,6 @@
-import { type ClusterState, isEqual, selectsPool } from "#core/cluster/mod.ts";
+import { type ClusterState, selectsPool } from "#core/cluster/mod.ts";
 import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "./addresses_on_nodes.ts";

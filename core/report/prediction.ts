@@ -5,14 +5,9 @@
  */
 
 import { sha256 } from "#core/bytes/mod.ts";
-import {
-  type ClusterEvent,
-  type ClusterState,
-  compareNames,
-  drainAnnotation,
-  isEqual,
-} from "#core/cluster/mod.ts";
+import { type ClusterEvent, type ClusterState, compareNames, drainAnnotation } from "#core/cluster/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";

@@ -1,6 +1,8 @@
 /** By which gateways replies leave (docs/several_networks.md). */
-import { type ClusterState, compareNames, isEqual } from "#core/cluster/mod.ts";
+
+import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type Config, formatGateway, type Pool, peersOfPool } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { namedNodes } from "./speakers.ts";

@@ -1,12 +1,13 @@
 /* Steering and the routes from routers, for explanations, predictions, problems and a peer's page. */
+
 import {
   type AcceptedState,
   type ClusterState,
   compareNames,
-  isEqual,
   matchingAdvertisements,
 } from "#core/cluster/mod.ts";
 import { formatFilters, matchesFilter } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
 import { compareAddress, parsePrefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";

@@ -1,5 +1,6 @@
-import { type ClusterState, configurationAfter, isEqual } from "#core/cluster/mod.ts";
+import { type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
 import { type ConfigIssue, listOfKind, type Resource } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { lintFindings } from "#core/report/mod.ts";

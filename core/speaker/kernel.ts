@@ -1,4 +1,4 @@
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";

@@ -1,4 +1,4 @@
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerEvent } from "./events.ts";
 import { type Part, phases, type View, type Wishes, type Yields } from "./part.ts";

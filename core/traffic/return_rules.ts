@@ -12,7 +12,7 @@
  * With `metallb.io/egress` the directions are the other way round. A flow's first packet is marked in egress_rules.ts.
  */
 
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import {
   type KernelRoute,
   type KernelState,

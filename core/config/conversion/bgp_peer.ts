@@ -1,4 +1,5 @@
-import { type Json, type JsonObject, sameJson } from "./json.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import type { Json, JsonObject } from "./json.ts";
 
 export type PeerVersion = "v1beta1" | "v1beta2";
 
@@ -90,7 +91,7 @@ function lostOf(spec: JsonObject, converted: JsonObject, from: PeerVersion): Kep
   const back = translate(converted, from);
   const fields: Record<string, Json> = {};
   for (const name of new Set([...Object.keys(spec), ...Object.keys(back)])) {
-    if (!sameJson(spec[name], back[name])) fields[name] = spec[name] ?? null;
+    if (!isEqual(spec[name], back[name])) fields[name] = spec[name] ?? null;
   }
   if (Object.keys(fields).length === 0) return undefined;
   const both = Object.keys(fields).flatMap((name) => {
@@ -111,7 +112,7 @@ function agrees(
   const other = alternatives[name];
   if (other !== undefined && !both.includes(other) && isSet(spec, other)) return false;
   const expected = translate(value === null ? {} : { [name]: value }, from)[name];
-  return sameJson(expected, spec[name]);
+  return isEqual(expected, spec[name]);
 }
 
 function isSet(spec: JsonObject, name: string): boolean {

@@ -4,10 +4,10 @@ import {
   type AddressChange,
   type AddressState,
   type Conflict,
-  isEqual,
   sameEach,
   withdrawnMs,
 } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";

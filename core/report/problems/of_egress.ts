@@ -1,6 +1,8 @@
 /** Pods that should call out from their Service's address, and do not. */
-import { type ClusterState, cachedByRecord, compareNames, isEqual } from "#core/cluster/mod.ts";
+
+import { type ClusterState, cachedByRecord, compareNames } from "#core/cluster/mod.ts";
 import { asksForEgress } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { isProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { egressOf, isNewFault } from "../egress.ts";

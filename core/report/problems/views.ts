@@ -1,5 +1,7 @@
 /** The problems as `/api/v1`, the console and `status` show them. */
-import { type ClusterState, compareNames, isEqual } from "#core/cluster/mod.ts";
+
+import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { type ProblemEffect, problemTable, type Subject } from "#core/problem/mod.ts";
 import { poolRefusals } from "../pool_refusals.ts";
 import type { AttentionItem, Problem } from "../shapes/overview.ts";

@@ -1,6 +1,6 @@
 import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "#core/bgp/accepted/mod.ts";
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { type AcceptedState, isEqual } from "#core/cluster/mod.ts";
+import type { AcceptedState, SpeakerState } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { type FoundRoutes, isEmpty, type KernelRoute, type KernelState } from "#core/kernel/mod.ts";
 import { formatAddress, formatPrefix, parseAddress, parsePrefix } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";

@@ -1,12 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import {
-  failureChange,
-  isDeliveryKnown,
-  isEqual,
-  type NodeFacts,
-  unroutedAddress,
-} from "#core/cluster/mod.ts";
+import { failureChange, isDeliveryKnown, type NodeFacts, unroutedAddress } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   checkIntervalMs,
@@ -18,6 +12,7 @@ import {
   type StandInRequest,
   type Target,
 } from "#core/delivery/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";

@@ -1,4 +1,4 @@
-import { type AddressProof, isEqual } from "#core/cluster/mod.ts";
+import type { AddressProof } from "#core/cluster/mod.ts";
 import {
   Attempt,
   type AttemptResult,
@@ -11,6 +11,7 @@ import {
   type ServiceCheck,
   type Tally,
 } from "#core/delivery/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { Yields } from "../part.ts";
 import { namespaceOf } from "./sample.ts";

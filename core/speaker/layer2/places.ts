@@ -1,6 +1,7 @@
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
-import { dampedUntilMs, isEqual, sameEach, sharedLinks, stableAtMs } from "#core/cluster/mod.ts";
+import { dampedUntilMs, sameEach, sharedLinks, stableAtMs } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type {
   Layer2Change,
   Layer2Election,

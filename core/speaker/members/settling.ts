@@ -3,7 +3,7 @@
  * cannot be undone waits for that: a reset, the end of a UDP flow, a call from the wrong source address.
  */
 
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Part, Results, View } from "../part.ts";
 

@@ -1,5 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
-import { type AnnouncedService, isEqual, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import { type AnnouncedService, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {

@@ -1,4 +1,4 @@
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";

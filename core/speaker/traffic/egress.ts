@@ -1,6 +1,6 @@
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { type AnnouncedService, type EgressState, isEqual } from "#core/cluster/mod.ts";
+import type { AnnouncedService, EgressState, SpeakerState } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import { type AddressRange, hostPrefix, mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";

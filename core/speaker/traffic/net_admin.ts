@@ -1,4 +1,5 @@
-import { isEqual, type NetAdminState } from "#core/cluster/mod.ts";
+import type { NetAdminState } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Handlers, Part, Results, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import { Bypass } from "./bypass.ts";

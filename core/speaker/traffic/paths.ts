@@ -7,7 +7,8 @@
  * them reports as blocked.
  */
 
-import { isEqual, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import { isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import {
   type Family,

@@ -1,4 +1,4 @@
-import { isEqual } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
 import { type ResetRules, type Round, resetTables, roundNodesMax } from "#core/traffic/mod.ts";

@@ -1,6 +1,6 @@
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { isEqual, type ReturnGateway, type ReturnPathState } from "#core/cluster/mod.ts";
+import type { ReturnGateway, ReturnPathState, SpeakerState } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { isEmpty, type Routing } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type FoundLinks, type ReturnRules, returnPaths, returnRules } from "#core/traffic/mod.ts";

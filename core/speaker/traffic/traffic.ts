@@ -1,4 +1,5 @@
-import { isEqual, type NodeFacts } from "#core/cluster/mod.ts";
+import type { NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";

@@ -1,5 +1,6 @@
+import { isEqual } from "#core/equal/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
-import { isEqual, type KubeObject, record, text } from "../object.ts";
+import { type KubeObject, record, text } from "../object.ts";
 import { forbiddenRequest, notFound } from "../status_error.ts";
 import type { Store } from "../store/mod.ts";
 import type { User } from "../users.ts";

@@ -1,6 +1,6 @@
 import { type ASTNode, Environment, Optional, type ParseResult } from "@marcbachmann/cel-js";
+import { isEqual } from "#core/equal/mod.ts";
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from "#k8s/built_in/mod.ts";
-import { isEqual } from "../object.ts";
 import type { Schema, ValidationRule } from "../schema/mod.ts";
 import { registerKubernetesFunctions } from "./functions.ts";
 import { children, SchemaTypes, undeclaredField } from "./types.ts";

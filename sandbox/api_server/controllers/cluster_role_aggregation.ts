@@ -1,5 +1,6 @@
+import { isEqual } from "#core/equal/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
-import { isEqual, type KubeObject, records } from "../object.ts";
+import { type KubeObject, records } from "../object.ts";
 import { type ApiContext, updateObject } from "../operations/mod.ts";
 import { labelSelectorText, parseLabelSelector } from "../selectors/mod.ts";
 

@@ -1,5 +1,6 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { apiVersionOf, type Kind } from "../kinds/mod.ts";
-import { isEqual, isRecord, type KubeObject, record, records, text } from "../object.ts";
+import { isRecord, type KubeObject, record, records, text } from "../object.ts";
 import { type ApiContext, timestamp, updateObject } from "../operations/mod.ts";
 import { labelSelectorText, parseLabelSelector } from "../selectors/mod.ts";
 import type { Collection } from "../store/mod.ts";

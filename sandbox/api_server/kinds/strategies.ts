@@ -1,6 +1,7 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { dnsLabel, duplicate, type FieldError, forbidden, invalid, required } from "#k8s/built_in/mod.ts";
-import { isEqual, isRecord, type KubeObject, record, records, text } from "../object.ts";
+import { isRecord, type KubeObject, record, records, text } from "../object.ts";
 import { labelSelectorText, parseLabelSelector } from "../selectors/mod.ts";
 import type { Strategy } from "./kind.ts";
 

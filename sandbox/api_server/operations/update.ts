@@ -1,6 +1,7 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { invalid } from "#k8s/built_in/mod.ts";
 import type { Kind } from "../kinds/mod.ts";
-import { isEqual, isRecord, type KubeObject } from "../object.ts";
+import { isRecord, type KubeObject } from "../object.ts";
 import { isSameOwnership, trackUpdate } from "../patch/mod.ts";
 import { badRequest, conflict, invalidObject, modified, notFound } from "../status_error.ts";
 import { Stored } from "../store/mod.ts";

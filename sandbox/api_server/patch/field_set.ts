@@ -1,4 +1,5 @@
-import { isEqual, isRecord } from "../object.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { isRecord } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { childSchema, isNamedField, itemStep, type Merging, mergingOf } from "./merge.ts";
 

@@ -1,4 +1,5 @@
-import { isEqual, isRecord, type KubeObject } from "../object.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { isRecord, type KubeObject } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { compare, difference, type FieldSet, fieldSet, leaf, union } from "./field_set.ts";
 

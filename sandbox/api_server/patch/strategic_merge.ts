@@ -1,4 +1,5 @@
-import { isEqual, isRecord, updateField } from "../object.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { isRecord, updateField } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { badRequest } from "../status_error.ts";
 

@@ -1,3 +1,4 @@
+import { isEqual } from "#core/equal/mod.ts";
 import {
   completeSpec,
   type FieldError,
@@ -8,7 +9,7 @@ import {
   type ServiceSpec,
   validateServiceSpec,
 } from "#k8s/built_in/mod.ts";
-import { isEqual, type KubeObject, records } from "../../object.ts";
+import { type KubeObject, records } from "../../object.ts";
 import type { Strategy } from "../kind.ts";
 import { allocate, type Holdings, type ServiceAllocator } from "./allocator.ts";
 

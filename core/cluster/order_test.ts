@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { compareNames } from "./equal.ts";
+import { compareNames } from "./order.ts";
 
 test("numbers within names count by their value", () => {
   const names = [
