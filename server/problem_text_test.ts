@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { problemCodes } from "#core/problem/mod.ts";
-import { reason, remedyTexts } from "#core/reason/mod.ts";
+import { problemCodes, problemTable } from "#core/problem/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { words } from "./i18n/mod.ts";
 import { remedyAfter } from "./problem_text.ts";
 
@@ -24,12 +24,12 @@ test("a problem's message has its remedy, for events and kubectl", () => {
 
 test("a reason that is a problem too gives its own remedy", () => {
   const problem = { code: "service.partial", why: reason("bgp.session-down", { peer: "tor" }) };
-  expect(en.remedy(problem)).toBe(remedyTexts["bgp.session-down"]);
+  expect(en.remedy(problem)).toBe(problemTable["bgp.session-down"].remedy.en);
 });
 
 test("a Service's summary is followed by the remedy once, and never by one without its values", () => {
   const problem = { code: "conflict.two-nodes", why: reason("conflict.two-nodes", { nodes: "a, b" }) };
-  expect(remedyAfter(en.cause(problem.why), problem, en)).toBe(remedyTexts["conflict.two-nodes"]);
+  expect(remedyAfter(en.cause(problem.why), problem, en)).toBe(problemTable["conflict.two-nodes"].remedy.en);
   expect(remedyAfter(en.reason(problem.why), problem, en)).toBeUndefined();
   expect(remedyAfter("", { code: "service.stuck-in-deletion" }, en)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 /**
  * What can be wrong, as one table. The console, `/api/v1`, `status`, `explain`, events, previews and `docs/problems.md`
- * read a problem's severity, effect and action here. `core/report/problems` finds the problems.
+ * read a problem's severity, effect, texts and action here. `core/report/problems` finds the problems.
  *
  * ```ts
  * problemTable["lint.rp-filter-bgp"].effect; // "unreachable"
@@ -11,7 +11,14 @@ export {
   type ProblemKind,
   type ProblemRow,
   problemKinds,
-  type RemedyCode,
 } from "./row.ts";
 export { type Subject, type SubjectKind, subjectKinds } from "./subject.ts";
-export { isProblemCode, type ProblemCode, problemCodes, problemLink, problemTable, rowOf } from "./table.ts";
+export {
+  isProblemCode,
+  type ProblemCode,
+  problemCodes,
+  problemLink,
+  problemMessages,
+  problemTable,
+  rowOf,
+} from "./table.ts";

@@ -1,5 +1,3 @@
-import type { ReasonCode } from "#core/reason/mod.ts";
-
 /** Groups of problems with one title. `/api/v1` had these before it had codes. */
 export const problemKinds = [
   "speaker-silent",
@@ -49,8 +47,6 @@ export type ProblemEffect =
   /** Requests from some networks may be lost. We do not know where the clients are, so they count as reachable. */
   | "some-clients";
 
-export type RemedyCode = Extract<ReasonCode, `remedy.${string}`>;
-
 export interface ProblemRow {
   readonly kind: ProblemKind;
   /** "info" needs no attention. One that may be intended is critical while Services are down or wait because of it. */
@@ -63,7 +59,13 @@ export interface ProblemRow {
   /** The next object of the same `kubectl apply` may end it. */
   readonly awaitsObject: boolean;
   /** A problem with one of these reasons is a part of this one, if this one's subject is among its causes. */
-  readonly explains: readonly ReasonCode[];
-  /** The button on its card. The remedy in words is in `core/reason/texts/remedies.ts`. */
-  readonly action?: RemedyCode;
+  readonly explains: readonly string[];
+  /** The button on its card. */
+  readonly action?: `remedy.${string}`;
+  /** The fault. `{name}` stands for a parameter; in Korean a particle follows a noun after it, so that it fits any value. */
+  readonly text: Readonly<Record<"en" | "ko", string>>;
+  /** What an admin does. It can have the parameters of the text, unless the problem is also reported with other reasons. */
+  readonly remedy: Readonly<Record<"en" | "ko", string>>;
+  /** Explanations and lists repeat it for each Service or node, so its message lacks the remedy. */
+  readonly isRepeated?: true;
 }

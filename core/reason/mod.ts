@@ -9,5 +9,4 @@
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
 export type { Reason, ReasonCode, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";
-export { causeTexts, reasonTexts } from "./texts/mod.ts";
-export { type RemediedCode, remedyTexts, withRemedies } from "./texts/remedies.ts";
+export { reasonTexts } from "./texts/mod.ts";

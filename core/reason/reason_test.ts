@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import { isProblemCode, problemTable } from "#core/problem/mod.ts";
 import { formerNames } from "./former_names.ts";
-import { type ReasonCode, reason, reasonText, reasonTexts } from "./mod.ts";
+import { isReasonCode, type ReasonCode, reason, reasonText, reasonTexts } from "./mod.ts";
 
 const code = "rule.peer-source-family";
 const sentence = '"::1" is not of the family of spec.peerAddress "192.0.2.1"';
@@ -32,4 +33,11 @@ test.each(Object.entries(formerNames))(
 
 test("no parameter is named by a number or a single letter", () => {
   expect(Object.values(reasonTexts).filter((text) => /\{(\w|\w+\d)\}/.test(text))).toEqual([]);
+});
+
+test("a problem explains only reasons that exist, and each finding of a lint is a problem", () => {
+  const explained = Object.values(problemTable).flatMap(({ explains }) => explains);
+  const findings = Object.keys(reasonTexts).filter((code) => /^(lint|annotation|egress)\./.test(code));
+  expect(explained.filter((code) => !isReasonCode(code))).toEqual([]);
+  expect(findings.filter((code) => !isProblemCode(code))).toEqual([]);
 });

@@ -1,12 +1,5 @@
-import {
-  causeTexts,
-  hiddenValue,
-  type Reason,
-  type RemediedCode,
-  reason,
-  reasonTexts,
-  remedyTexts,
-} from "#core/reason/mod.ts";
+import { type ProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
+import { hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import {
   formatCount,
@@ -18,8 +11,7 @@ import {
 } from "./format.ts";
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
-import { causesKo, reasonsKo } from "./reasons_ko/mod.ts";
-import { remediesKo } from "./reasons_ko/remedies.ts";
+import { reasonsKo } from "./reasons_ko/mod.ts";
 import { type Arguments, fill } from "./template.ts";
 
 type Messages = typeof messagesEn;
@@ -35,7 +27,7 @@ export interface Words {
   /** The same without a remedy, for where that has its own place. */
   cause(why: Reason): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
-  remedy(problem: { readonly code: RemediedCode; readonly why?: Reason }): string;
+  remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
   number(value: number): string;
   count(decimal: string): string;
   share(used: number, totalDecimal: string): string;
@@ -47,14 +39,9 @@ export interface Words {
 /** A reason's values name protocols in English. */
 const protocolsKo: Readonly<Record<string, string>> = { "layer 2": "L2", "layer 2 or BGP": "L2 또는 BGP" };
 
-const templates = {
-  en: { reasons: reasonTexts, causes: causeTexts, remedies: remedyTexts },
-  ko: { reasons: reasonsKo, causes: causesKo, remedies: remediesKo },
-};
-
 function wordsOf(language: Language): Words {
   const messages: Record<MessageKey, string> = language === "ko" ? messagesKo : messagesEn;
-  const { reasons, causes, remedies } = templates[language];
+  const reasons = language === "ko" ? reasonsKo : reasonTexts;
   const sentence = (template: string, why: Reason): string => {
     const params = shown(reason(why.code, why.params).params);
     if (language === "en") return fill(template, params);
@@ -68,9 +55,9 @@ function wordsOf(language: Language): Words {
       return fill(messages[key], grouped(language, values[0] ?? {}));
     },
     reason: (why) => sentence(reasons[why.code], why),
-    cause: (why) => sentence(causes[why.code], why),
+    cause: (why) => sentence(rowOf(why)?.text[language] ?? reasons[why.code], why),
     remedy({ code, why = reason(code) }) {
-      return sentence(remedies[Object.hasOwn(remedies, why.code) ? (why.code as RemediedCode) : code], why);
+      return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
     },
     number: (value) => formatNumber(language, value),
     count: (decimal) => formatCount(language, decimal),

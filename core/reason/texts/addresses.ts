@@ -22,8 +22,6 @@ export const addressesTexts = {
   "service.assigned": 'address {address} assigned from pool "{pool}"',
   "service.kept": 'address {address} kept, from pool "{pool}"',
   "pool.none": "no IPAddressPool is configured in the namespace of the controller",
-  "pool.all-vanished":
-    "there is no IPAddressPool any more. Services keep their addresses, and no new ones are allocated until there is a pool",
   "pool.chosen": 'pool "{pool}" serves this Service',
   "pool.unknown": 'there is no IPAddressPool named "{pool}"; known pools: {known}',
   "pool.exhausted": 'pool "{pool}" has no free {family} address: {used} of {total} are in use',
@@ -115,11 +113,6 @@ export const addressesTexts = {
   "dhcp.ended": 'pool "{pool}" no longer has a DHCP lease of {address}',
   "address.kept-sharing":
     "address {address} is kept for a moment, so that the Services that share it can be changed too: {details}",
-  "service.other-writer": 'another program (field manager "{manager}") keeps overwriting status.loadBalancer',
-  "service.unknown-writer":
-    "another program keeps overwriting status.loadBalancer; the audit log of the API server names it",
-  "service.annotation-removed":
-    "another program keeps removing the annotation metallb.io/ip-allocated-from-pool, so the controller writes it less and less often. The address stays",
   "dhcp.host-name-malformed":
     'metallb.io/dhcp-host-name is "{value}"; allowed are 1 to 63 letters, digits and hyphens, with no hyphen at either end',
   "dhcp.host-name": 'the DHCP client sends the host name "{hostName}"',

@@ -5,7 +5,6 @@ export const announcementsTexts = {
   "announce.other-pool": 'this {protocol} advertisement does not select pool "{pool}"',
   "announce.service-not-selected":
     "this {protocol} advertisement selects Services by labels that this Service does not have",
-  "announce.no-endpoints": "the Service has no endpoint that is ready",
   "announce.no-local-endpoints":
     "externalTrafficPolicy is Local, and node {node} has no ready endpoint of the Service",
   "announce.node-not-selected": "no advertisement selects node {node} (nodeSelectors)",
@@ -41,17 +40,8 @@ export const announcementsTexts = {
   "announce.not-delivering": "node {node} fails the delivery check; nodes that pass it come first",
   "announce.service-not-delivered":
     "the Service does not answer the delivery check through node {node}; other nodes come first",
-  "delivery.service-failed":
-    "SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves, and not even it while a namespace that works shares its address",
-  "pods.on-dead-node":
-    "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and get requests through {by}",
-  "pods.all-on-dead-node": "all ready Pods are on {nodes}, which answers nothing",
   "pods.avoided":
     "{nodes} answers nothing, and its Pods are still listed as ready. New connections avoid them, and go to the other Pods",
-  "delivery.pod-network":
-    "{count} Services answer only through the nodes that have their Pods, so their addresses go there",
-  "delivery.address-blocked":
-    "{address}, port {port}, does not answer through {nodes}, but its node port {nodePort} does. Either the network drops this address, or kube-proxy has no rule for it",
   "delivery.unchecked":
     'SYNs from the nodes to {address}, port {port}, get no answer through {nodes}. A policy may admit only clients, or nothing may listen. The annotation metallb.io/delivery-check: "false" ends the tries',
   "proof.answers": "{by} sent a SYN for {address}, port {port}, through {node}, and a SYN-ACK came back",
@@ -77,14 +67,8 @@ export const announcementsTexts = {
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",
   "proof.elsewhere": "no speaker announces the address",
-  "delivery.failed":
-    "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}",
   "delivery.failed-by-others":
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was tried",
-  "delivery.unanswered":
-    "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves",
-  "bgp.no-graceful-restart":
-    "BGPPeer {peer} asks for graceful restart, but the router did not agree with {nodes}. A speaker's restart withdraws its routes and cuts connections",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain)",
   "announce.damped":
     "node {node} failed {flaps} times within a short time; other nodes come first until {until}",
@@ -113,23 +97,8 @@ export const announcementsTexts = {
   "announce.other-node": "node {node} comes first now, and node {announcer} still answers",
   "announce.over-bgp": "node {node} announces this address over BGP",
   "announce.all-nodes": "{count} nodes announce this address over BGP",
-  "conflict.owned":
-    "another host, MAC {mac}, uses {address} on interface {interface} of node {node}, which announces it with MAC {ownMac}",
-  "conflict.probe":
-    "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
-  "conflict.two-nodes": "several nodes report that they announce the address: {nodes}",
-  "conflict.on-node":
-    "node {node} has {address} on its interface {interface}, so its kernel answers for it and other nodes do not announce it",
-  "conflict.strict-arp":
-    "kube-proxy runs in IPVS mode without strictARP, so these nodes answer ARP for every address on {interface}: {nodes}",
-  "conflict.arp-ignore":
-    "addresses of Services, such as {address}, are on the interface {interface} of these nodes, so their kernels answer ARP for them: {nodes}",
   "node.down": "the other speakers have lost node {node} too, so it is down or cut off",
   "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node may be the cause",
-  "ring.blocked":
-    "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s",
-  "ring.cut-off":
-    "the speaker of node {node} runs, but it and most other speakers take each other for failed, so two nodes may answer for one address",
   "move.first": "announced for the first time",
   "move.node-lost": "node {from} stopped answering",
   "move.left": "the speaker on node {from} was stopped",

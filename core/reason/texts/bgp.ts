@@ -1,12 +1,6 @@
 /** Why a router was not sent a route (the speaker's BGP sessions). */
 export const bgpTexts = {
-  "bgp.session-down": "the BGP session with {peer} is not established",
   "bgp.session-failing": "the BGP session with {peer} is not established: {error}",
-  "bgp.other-as": "router {address} says AS {actual}, BGPPeer {peer} says {asked}",
-  "bgp.not-forwarded":
-    "the router of BGPPeer {peer} was sent a route for {address}, but does not forward SYNs from {nodes} to it",
-  "bgp.restart-cuts":
-    "BGPPeer {peer} has no graceful restart, so each update of the speakers withdraws their routes and cuts open connections",
   "bgp.overdue":
     "the route has waited for more than 15 s to be sent to {peer}. Check the session's page and the router's load",
   "bgp.queued": "the route is about to be sent to {peer}",

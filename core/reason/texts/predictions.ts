@@ -27,17 +27,8 @@ export const predictionsTexts = {
     "node {to} cannot pass connections on to node {from}, which needs a speaker of metallb-ts and an address of that family in the same subnet",
   "connections.unproved":
     "open connections may be cut: node {to} cannot probe its path to node {from}. Both speakers need this release and working rules with --net-admin",
-  "connections.path-blocked":
-    "{from} and {to} pass no packets to each other (such pairs: {count}), because a probe from {from} to {gateway} does not return. Between them, serve-from has no effect and a move cuts connections",
   "connections.bgp":
     "over BGP other nodes get the traffic; each open connection that a router sends to another node may be cut",
-  "connections.rules-fail": "node {node} neither keeps connections nor counts traffic ({problem})",
-  "connections.ebpf":
-    "on node {node}, Services answer packets that nftables never sees. A proxy takes them first, as those in eBPF or Open vSwitch do, so --net-admin neither keeps connections nor counts traffic",
-  "connections.no-dup":
-    "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
-  "connections.no-passing":
-    "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot pass packets on, and serve only what they receive",
   "predict.no-node": 'there is no node "{node}"',
   "predict.stays": "no other node can announce it, so it stays on node {node}",
   "predict.stays-local":

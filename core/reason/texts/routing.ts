@@ -30,11 +30,6 @@ export const routingTexts = {
   "accept.service-network": "it would take traffic for the cluster IPs in {subnet}",
   "accept.next-hop": "its next hop {address} is not another host on a network of the node",
   "accept.better-path": "BGPPeer {peer} has a better path",
-  "accept.limit":
-    "BGPPeer {peer} sends more than {limit} routes that metallb.io/accept-routes matches. The others are not installed; the session stays up",
-  "accept.no-right":
-    "BGPPeer {peer} has metallb.io/accept-routes, but the speaker runs without --net-admin, so it installs no route. Addresses are still announced",
-  "accept.failed": "the routes of BGPPeer {peer} cannot be installed: {problem}",
   "predict.accepted-routes":
     "nodes will install the routes of BGPPeer {peer} that match {prefix}; which these are depends on the router",
   "predict.removed-routes":

@@ -1,9 +1,11 @@
 /* The changes that the console and `status` offer for a problem. Each goes through the preview like any other change. */
+
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { l2Annotations, poolAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
-import { problemTable, type RemedyCode, type Subject } from "#core/problem/mod.ts";
+import { problemTable, type Subject } from "#core/problem/mod.ts";
+import type { ReasonCode } from "#core/reason/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { subnetsOf } from "../nodes.ts";
 import { annotationsOf, storedObject } from "../objects.ts";
@@ -15,7 +17,7 @@ type Target = Remedy["target"];
 /** Undefined: it cannot be mended in this way now. */
 type Mend = (state: ClusterState, target: Target, why: Reason) => Remedy | undefined;
 
-const mends: Readonly<Record<RemedyCode, Mend>> = {
+const mends: Readonly<Record<Extract<ReasonCode, `remedy.${string}`>, Mend>> = {
   "remedy.edit": edit,
   "remedy.add-addresses": (_, target) => ({ label: reason("remedy.add-addresses"), target }),
   "remedy.use-as": useRouterAs,

@@ -23,8 +23,6 @@ export const addressesKo = {
   "service.assigned": '"{pool}" 풀에서 {address} 주소를 할당했습니다',
   "service.kept": '"{pool}" 풀의 {address} 주소를 계속 사용합니다',
   "pool.none": "컨트롤러의 네임스페이스에 IPAddressPool이 하나도 없습니다",
-  "pool.all-vanished":
-    "IPAddressPool이 모두 없어졌습니다. 서비스는 주소를 계속 사용하며, 풀이 생길 때까지 새로 할당하지 않습니다",
   "pool.chosen": '"{pool}" 풀에서 이 서비스에 할당합니다',
   "pool.unknown": '"{pool}" IPAddressPool이 없습니다. 사용할 수 있는 풀: {known}',
   "pool.exhausted": '"{pool}" 풀에 남은 {family} 주소가 없습니다. {total}개 중 {used}개를 쓰고 있습니다',
@@ -121,11 +119,6 @@ export const addressesKo = {
   "dhcp.ended": '"{pool}" 풀에 {address} 주소의 DHCP 임대가 더 이상 없습니다',
   "address.kept-sharing":
     "{address} 주소를 공유하는 다른 서비스도 변경할 수 있도록 이 주소를 잠시 유지합니다: {details}",
-  "service.other-writer": '다른 프로그램(필드 매니저 "{manager}")이 status.loadBalancer를 계속 덮어씁니다',
-  "service.unknown-writer":
-    "다른 프로그램이 status.loadBalancer를 계속 덮어씁니다. 어떤 프로그램인지는 API 서버의 감사 로그에 나옵니다",
-  "service.annotation-removed":
-    "다른 프로그램이 metallb.io/ip-allocated-from-pool 애너테이션을 계속 지워, 컨트롤러가 다시 기록하는 간격을 늘립니다. 주소는 유지됩니다",
   "dhcp.host-name-malformed":
     'metallb.io/dhcp-host-name 값이 "{value}"입니다. 영문자, 숫자, 하이픈으로 1~63자를 쓸 수 있으며 하이픈은 양 끝에 올 수 없습니다',
   "dhcp.host-name": 'DHCP 클라이언트가 보내는 호스트 이름은 "{hostName}"입니다',

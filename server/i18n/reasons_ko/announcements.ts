@@ -6,7 +6,6 @@ export const announcementsKo = {
   "announce.other-pool": '이 {protocol} 광고 설정은 "{pool}" 풀을 선택하지 않습니다',
   "announce.service-not-selected":
     "이 {protocol} 광고 설정은 레이블로 서비스를 선택하는데, 이 서비스에는 그 레이블이 없습니다",
-  "announce.no-endpoints": "서비스에 준비된 엔드포인트가 없습니다",
   "announce.no-local-endpoints":
     "externalTrafficPolicy가 Local인데 {node} 노드에 준비된 엔드포인트가 없습니다",
   "announce.node-not-selected": "{node} 노드를 선택하는 광고 설정이 없습니다(nodeSelectors)",
@@ -43,17 +42,8 @@ export const announcementsKo = {
   "announce.not-delivering": "{node} 노드가 전달 점검에 실패했습니다. 점검을 통과한 노드가 우선합니다",
   "announce.service-not-delivered":
     "{node} 노드를 거치면 이 서비스가 전달 점검에 응답하지 않습니다. 다른 노드가 우선합니다",
-  "delivery.service-failed":
-    "{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이면 옮기지 않습니다",
-  "pods.on-dead-node":
-    "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있고, {by} 노드가 그 파드로 요청을 보냅니다",
-  "pods.all-on-dead-node": "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
   "pods.avoided":
     "{nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있습니다. 새 연결은 이 파드를 피해 다른 파드로 갑니다",
-  "delivery.pod-network":
-    "서비스 {count}개가 자기 파드가 있는 노드를 거칠 때만 응답하므로 주소를 그 노드로 옮깁니다",
-  "delivery.address-blocked":
-    "{nodes} 노드를 거쳐 {address}의 {port} 포트는 응답하지 않지만 노드 포트 {nodePort}번은 응답합니다. 네트워크가 이 주소를 막거나 kube-proxy에 이 주소의 규칙이 없습니다",
   "delivery.unchecked":
     '노드에서 {address}의 {port} 포트로 보낸 SYN이 {nodes} 노드를 거쳐 응답을 받지 못합니다. 정책이 클라이언트만 허용하거나 수신 대기 중인 프로그램이 없을 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 시도를 멈춥니다',
   "proof.answers":
@@ -80,14 +70,8 @@ export const announcementsKo = {
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
   "proof.elsewhere": "이 주소를 광고하는 스피커가 없습니다",
-  "delivery.failed":
-    "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다",
   "delivery.failed-by-others":
     "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다",
-  "delivery.unanswered":
-    "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다",
-  "bgp.no-graceful-restart":
-    "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain)",
   "announce.damped":
     "{node} 노드에 짧은 시간 동안 장애가 {flaps}번 났습니다. {until}까지 다른 노드가 우선합니다",
@@ -116,23 +100,8 @@ export const announcementsKo = {
   "announce.other-node": "지금은 {node} 노드가 먼저지만 아직 {announcer} 노드가 응답합니다",
   "announce.over-bgp": "{node} 노드가 이 주소를 BGP로 광고합니다",
   "announce.all-nodes": "노드 {count}개가 이 주소를 BGP로 광고합니다",
-  "conflict.owned":
-    "{node} 노드가 광고하는 {address} 주소(MAC {ownMac})를 {interface} 인터페이스에서 다른 호스트(MAC {mac})도 사용합니다",
-  "conflict.probe":
-    "{node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. 그 호스트가 사용을 중지하면 광고합니다",
-  "conflict.two-nodes": "여러 노드가 이 주소를 광고한다고 보고합니다: {nodes}",
-  "conflict.on-node":
-    "{node} 노드의 {interface} 인터페이스에 {address} 주소가 있어 커널이 응답하고, 다른 노드는 광고하지 않습니다",
-  "conflict.strict-arp":
-    "kube-proxy가 strictARP 없이 IPVS 모드로 실행되어 다음 노드가 {interface}의 모든 주소에 대한 ARP에 응답합니다: {nodes}",
-  "conflict.arp-ignore":
-    "{address} 등 서비스의 주소가 다음 노드의 {interface} 인터페이스에 있어 커널이 ARP에 응답합니다: {nodes}",
   "node.down": "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나 네트워크가 끊겼습니다",
   "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다",
-  "ring.blocked":
-    "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다",
-  "ring.cut-off":
-    "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다",
   "move.first": "처음으로 광고했습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",
   "move.left": "{from} 노드의 스피커가 중지되었습니다",

@@ -1,13 +1,7 @@
 import type { ReasonCode } from "#core/reason/mod.ts";
 
 export const bgpKo = {
-  "bgp.session-down": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다",
   "bgp.session-failing": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다: {error}",
-  "bgp.other-as": "{address} 라우터의 AS 번호는 {actual}, BGPPeer {peer}에 설정된 번호는 {asked}입니다",
-  "bgp.not-forwarded":
-    "{peer} 피어의 라우터에 {address} 경로를 보냈지만, 라우터가 {nodes} 노드의 SYN을 그 주소로 전달하지 않습니다",
-  "bgp.restart-cuts":
-    "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 경로가 철회되고 열려 있는 연결이 끊어집니다",
   "bgp.overdue":
     "경로가 {peer}에 전송되기를 15초 넘게 기다리고 있습니다. 세션 페이지와 라우터의 부하를 확인하세요",
   "bgp.queued": "곧 {peer} 피어로 경로를 보냅니다",

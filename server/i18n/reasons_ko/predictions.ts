@@ -25,17 +25,8 @@ export const predictionsKo = {
     "{to} 노드는 {from} 노드로 연결을 넘길 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 주소 체계의 주소가 필요합니다",
   "connections.unproved":
     "열린 연결이 끊길 수 있습니다. {to} 노드가 {from} 노드로 가는 경로를 시험하지 못합니다. 두 스피커 모두 이 릴리스여야 하고 --net-admin의 규칙이 동작해야 합니다",
-  "connections.path-blocked":
-    "{from} 노드가 {gateway} 주소로 보낸 시험 패킷이 돌아오지 않아 {from} 노드와 {to} 노드는 서로 패킷을 넘기지 않습니다(이런 노드 쌍: {count}개). 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
   "connections.bgp":
     "BGP 트래픽을 받는 노드가 바뀝니다. 라우터가 다른 노드로 보내는 연결은 끊어질 수 있습니다",
-  "connections.rules-fail": "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem})",
-  "connections.ebpf":
-    "{node} 노드에서는 nftables가 보지 못한 패킷에 서비스가 응답합니다. eBPF나 Open vSwitch 같은 프록시가 패킷을 먼저 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
-  "connections.no-dup":
-    "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",
-  "connections.no-passing":
-    "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 넘길 수 없어 직접 받은 트래픽만 처리합니다",
   "predict.no-node": '"{node}" 노드가 없습니다',
   "predict.stays": "다른 노드가 광고할 수 없어 {node} 노드에 남습니다",
   "predict.stays-local":

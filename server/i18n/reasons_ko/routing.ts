@@ -33,11 +33,6 @@ export const routingKo = {
   "accept.service-network": "{subnet} 범위의 클러스터 IP로 가는 트래픽을 가로채게 됩니다",
   "accept.next-hop": "넥스트 홉 {address} 주소가 노드의 네트워크에 있는 다른 호스트가 아닙니다",
   "accept.better-path": "BGPPeer {peer}의 경로가 더 좋습니다",
-  "accept.limit":
-    "BGPPeer {peer}에서 metallb.io/accept-routes 조건에 맞는 경로가 {limit}개보다 많이 옵니다. 나머지는 설치하지 않으며 세션은 유지됩니다",
-  "accept.no-right":
-    "BGPPeer {peer}에 metallb.io/accept-routes가 있지만 스피커가 --net-admin 없이 실행 중이어서 경로를 설치하지 않습니다. 주소는 계속 광고됩니다",
-  "accept.failed": "BGPPeer {peer}의 경로를 설치할 수 없습니다: {problem}",
   "predict.accepted-routes":
     "노드는 BGPPeer {peer}의 경로 중 {prefix} 조건에 맞는 것을 설치합니다. 어떤 경로인지는 라우터에 달려 있습니다",
   "predict.removed-routes":

@@ -1,0 +1,93 @@
+import type { ProblemRow } from "../row.ts";
+import { fault, finding, freeAddress } from "./common.ts";
+
+export const addressRows = {
+  "conflict.two-nodes": {
+    ...fault,
+    kind: "address-conflict",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "several nodes report that they announce the address: {nodes}",
+      ko: "여러 노드가 이 주소를 광고한다고 보고합니다: {nodes}",
+    },
+    remedy: {
+      en: "Check that their speakers reach each other and the API server",
+      ko: "이 노드들의 스피커가 서로, 그리고 API 서버와 통신하는지 확인하세요",
+    },
+  },
+  "conflict.owned": {
+    ...fault,
+    kind: "address-conflict",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    explains: ["conflict.owned"],
+    text: {
+      en: "another host, MAC {mac}, uses {address} on interface {interface} of node {node}, which announces it with MAC {ownMac}",
+      ko: "{node} 노드가 광고하는 {address} 주소(MAC {ownMac})를 {interface} 인터페이스에서 다른 호스트(MAC {mac})도 사용합니다",
+    },
+    remedy: freeAddress,
+  },
+  "conflict.probe": {
+    ...fault,
+    kind: "address-conflict",
+    severity: "critical",
+    effect: "unannounced",
+    needsSpeakers: true,
+    explains: ["conflict.probe"],
+    text: {
+      en: "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
+      ko: "{node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. 그 호스트가 사용을 중지하면 광고합니다",
+    },
+    remedy: freeAddress,
+  },
+  "conflict.on-node": {
+    ...finding,
+    kind: "address-conflict",
+    effect: "some-clients",
+    needsSpeakers: true,
+    explains: ["conflict.on-node"],
+    text: {
+      en: "node {node} has {address} on its interface {interface}, so its kernel answers for it and other nodes do not announce it",
+      ko: "{node} 노드의 {interface} 인터페이스에 {address} 주소가 있어 커널이 응답하고, 다른 노드는 광고하지 않습니다",
+    },
+    remedy: {
+      en: "Stop the program that put it there, such as kube-vip or keepalived, and remove the address from the interface",
+      ko: "주소를 설정한 프로그램(kube-vip, keepalived 등)을 중지하고 인터페이스에서 주소를 제거하세요",
+    },
+  },
+  "conflict.strict-arp": {
+    ...fault,
+    kind: "address-conflict",
+    severity: "critical",
+    effect: "some-clients",
+    needsSpeakers: true,
+    explains: ["conflict.strict-arp"],
+    text: {
+      en: "kube-proxy runs in IPVS mode without strictARP, so these nodes answer ARP for every address on {interface}: {nodes}",
+      ko: "kube-proxy가 strictARP 없이 IPVS 모드로 실행되어 다음 노드가 {interface}의 모든 주소에 대한 ARP에 응답합니다: {nodes}",
+    },
+    remedy: {
+      en: "Run metallb strictarp enable --restart. Where kube-proxy has no ConfigMap, give it --ipvs-strict-arp; in K3s that is --kube-proxy-arg=ipvs-strict-arp=true",
+      ko: "metallb strictarp enable --restart 명령을 실행하세요. kube-proxy에 ConfigMap이 없으면 --ipvs-strict-arp 플래그를 지정하세요. K3s에서는 --kube-proxy-arg=ipvs-strict-arp=true입니다",
+    },
+  },
+  "conflict.arp-ignore": {
+    ...fault,
+    kind: "address-conflict",
+    severity: "critical",
+    effect: "some-clients",
+    needsSpeakers: true,
+    explains: ["conflict.arp-ignore"],
+    text: {
+      en: "addresses of Services, such as {address}, are on the interface {interface} of these nodes, so their kernels answer ARP for them: {nodes}",
+      ko: "{address} 등 서비스의 주소가 다음 노드의 {interface} 인터페이스에 있어 커널이 ARP에 응답합니다: {nodes}",
+    },
+    remedy: {
+      en: "Remove the addresses, or set the sysctls net.ipv4.conf.all.arp_ignore=1 and net.ipv4.conf.all.arp_announce=2",
+      ko: "주소를 제거하거나 sysctl net.ipv4.conf.all.arp_ignore=1과 net.ipv4.conf.all.arp_announce=2를 설정하세요",
+    },
+  },
+} as const satisfies Record<string, ProblemRow>;

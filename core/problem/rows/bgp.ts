@@ -1,0 +1,122 @@
+import type { ProblemRow } from "../row.ts";
+import { checkNftables, fault, finding, giveNetAdmin, sessionDown } from "./common.ts";
+
+export const bgpRows = {
+  "bgp.session-down": {
+    ...fault,
+    kind: "session-down",
+    severity: "critical",
+    effect: "unannounced",
+    needsSpeakers: true,
+    explains: sessionDown,
+    action: "remedy.edit",
+    isRepeated: true,
+    text: {
+      en: "the BGP session with {peer} is not established",
+      ko: "{peer} 피어와 BGP 세션이 맺어지지 않았습니다",
+    },
+    remedy: {
+      en: "Compare the BGPPeer's address, AS numbers and password with the router's, and open its TCP port",
+      ko: "BGPPeer의 주소, AS 번호, 비밀번호를 라우터의 설정과 비교하고 라우터의 TCP 포트를 여세요",
+    },
+  },
+  "bgp.other-as": {
+    ...fault,
+    kind: "session-down",
+    severity: "critical",
+    effect: "unannounced",
+    needsSpeakers: true,
+    explains: sessionDown,
+    action: "remedy.use-as",
+    isRepeated: true,
+    text: {
+      en: "router {address} says AS {actual}, BGPPeer {peer} says {asked}",
+      ko: "{address} 라우터의 AS 번호는 {actual}, BGPPeer {peer}에 설정된 번호는 {asked}입니다",
+    },
+    remedy: {
+      en: "Correct spec.peerASN, the node's metallb.io/bgp-peer-asn, or the router",
+      ko: "spec.peerASN, 노드의 metallb.io/bgp-peer-asn, 라우터의 설정 중 틀린 것을 고치세요",
+    },
+  },
+  "bgp.not-forwarded": {
+    ...finding,
+    kind: "routes-not-used",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "the router of BGPPeer {peer} was sent a route for {address}, but does not forward SYNs from {nodes} to it",
+      ko: "{peer} 피어의 라우터에 {address} 경로를 보냈지만, 라우터가 {nodes} 노드의 SYN을 그 주소로 전달하지 않습니다",
+    },
+    remedy: {
+      en: "Check the router's import policy and prefix lists: FRR discards every eBGP route without a route map. If only a firewall keeps the nodes from these addresses, add bgp.not-forwarded to the BGPPeer's annotation metallb.io/ignore-findings",
+      ko: "라우터의 수신 정책과 prefix-list를 확인하세요. FRR은 route-map이 없으면 eBGP 경로를 모두 버립니다. 방화벽이 노드의 접근만 막는 것이라면 BGPPeer의 metallb.io/ignore-findings 애너테이션에 bgp.not-forwarded를 추가하세요",
+    },
+  },
+  "bgp.no-graceful-restart": {
+    ...fault,
+    kind: "no-graceful-restart",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "BGPPeer {peer} asks for graceful restart, but the router did not agree with {nodes}. A speaker's restart withdraws its routes and cuts connections",
+      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다",
+    },
+    remedy: { en: "Turn on the router's helper mode", ko: "라우터의 헬퍼 모드를 켜세요" },
+  },
+  "bgp.restart-cuts": {
+    ...finding,
+    kind: "no-graceful-restart",
+    severity: "info",
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.graceful-restart",
+    text: {
+      en: "BGPPeer {peer} has no graceful restart, so each update of the speakers withdraws their routes and cuts open connections",
+      ko: "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 경로가 철회되고 열려 있는 연결이 끊어집니다",
+    },
+    remedy: {
+      en: "Set spec.enableGracefulRestart: true; if it is false, create the BGPPeer again. That resets the sessions once",
+      ko: "spec.enableGracefulRestart: true를 설정하세요. 값이 false이면 BGPPeer를 다시 만들어야 합니다. 이때 세션이 한 번 재설정됩니다",
+    },
+  },
+  "accept.limit": {
+    ...fault,
+    kind: "routes-not-installed",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "BGPPeer {peer} sends more than {limit} routes that metallb.io/accept-routes matches. The others are not installed; the session stays up",
+      ko: "BGPPeer {peer}에서 metallb.io/accept-routes 조건에 맞는 경로가 {limit}개보다 많이 옵니다. 나머지는 설치하지 않으며 세션은 유지됩니다",
+    },
+    remedy: {
+      en: "Narrow the filter, or raise metallb.io/accept-routes-limit",
+      ko: "조건을 좁히거나 metallb.io/accept-routes-limit 값을 늘리세요",
+    },
+  },
+  "accept.no-right": {
+    ...fault,
+    kind: "routes-not-installed",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "BGPPeer {peer} has metallb.io/accept-routes, but the speaker runs without --net-admin, so it installs no route. Addresses are still announced",
+      ko: "BGPPeer {peer}에 metallb.io/accept-routes가 있지만 스피커가 --net-admin 없이 실행 중이어서 경로를 설치하지 않습니다. 주소는 계속 광고됩니다",
+    },
+    remedy: giveNetAdmin,
+  },
+  "accept.failed": {
+    ...fault,
+    kind: "routes-not-installed",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "the routes of BGPPeer {peer} cannot be installed: {problem}",
+      ko: "BGPPeer {peer}의 경로를 설치할 수 없습니다: {problem}",
+    },
+    remedy: checkNftables,
+  },
+} as const satisfies Record<string, ProblemRow>;

@@ -1,0 +1,195 @@
+import type { ProblemRow } from "../row.ts";
+import { checkNftables, fault, finding, openPorts } from "./common.ts";
+
+export const nodeRows = {
+  "speaker.silent": {
+    ...fault,
+    kind: "speaker-silent",
+    severity: "critical",
+    effect: "unannounced",
+    needsSpeakers: true,
+    explains: [
+      "announce.speaker-absent",
+      "announce.not-yet",
+      "bgp.session-down",
+      "bgp.not-forwarded",
+      "delivery.failed",
+      "delivery.failed-by-others",
+      "egress.no-path",
+    ],
+    text: { en: "the controller gets no answer from a speaker", ko: "스피커가 컨트롤러에 응답하지 않습니다" },
+    remedy: {
+      en: "Check its node and its Pod. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947",
+      ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
+    },
+  },
+  "ring.blocked": {
+    ...fault,
+    kind: "ring-blocked",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s",
+      ko: "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다",
+    },
+    remedy: openPorts,
+  },
+  "ring.cut-off": {
+    ...fault,
+    kind: "ring-blocked",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "the speaker of node {node} runs, but it and most other speakers take each other for failed, so two nodes may answer for one address",
+      ko: "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다",
+    },
+    remedy: openPorts,
+  },
+  "node.shared-mac": {
+    ...finding,
+    kind: "shared-mac",
+    effect: "some-requests",
+    needsSpeakers: true,
+    text: {
+      en: "{nodes} have the MAC {mac} on one link, so the switch sends their frames now to one, now to another",
+      ko: "같은 링크에서 {nodes}의 MAC이 모두 {mac}입니다. 스위치가 프레임을 이 노드들에 번갈아 보냅니다",
+    },
+    remedy: {
+      en: "Give each its own MAC. Clones of a virtual machine also need their own /etc/machine-id",
+      ko: "노드마다 다른 MAC을 지정하세요. 복제한 가상 머신은 /etc/machine-id도 달라야 합니다",
+    },
+  },
+  "delivery.failed": {
+    ...fault,
+    kind: "node-not-delivering",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}",
+      ko: "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다",
+    },
+    remedy: {
+      en: "Check its forwarding, firewall, routes to Pods and kube-proxy",
+      ko: "포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요",
+    },
+  },
+  "delivery.pod-network": {
+    ...fault,
+    kind: "service-not-delivered",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "{count} Services answer only through the nodes that have their Pods, so their addresses go there",
+      ko: "서비스 {count}개가 자기 파드가 있는 노드를 거칠 때만 응답하므로 주소를 그 노드로 옮깁니다",
+    },
+    remedy: {
+      en: "Check the Pod network between {nodes}: its agent, its routes or tunnel, and firewalls",
+      ko: "{nodes} 노드 사이의 파드 네트워크(에이전트, 경로나 터널, 방화벽)를 확인하세요",
+    },
+  },
+  "pods.on-dead-node": {
+    ...fault,
+    kind: "dead-pods",
+    severity: "critical",
+    effect: "some-requests",
+    needsSpeakers: true,
+    text: {
+      en: "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and get requests through {by}",
+      ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있고, {by} 노드가 그 파드로 요청을 보냅니다",
+    },
+    remedy: {
+      en: "If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy; externalTrafficPolicy: Local always does",
+      ko: "노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙이세요. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다",
+    },
+  },
+  "pods.all-on-dead-node": {
+    ...fault,
+    kind: "dead-pods",
+    severity: "critical",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "all ready Pods are on {nodes}, which answers nothing",
+      ko: "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
+    },
+    remedy: {
+      en: "If the node is off, give it the taint node.kubernetes.io/out-of-service:NoExecute, so that they start elsewhere. Run Pods on several nodes",
+      ko: "노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 파드가 다른 노드에서 시작하게 하세요. 파드는 여러 노드에 두세요",
+    },
+  },
+  "connections.rules-fail": {
+    ...fault,
+    explains: ["egress.rules-fail", "egress.no-path"],
+    kind: "nftables",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "node {node} neither keeps connections nor counts traffic ({problem})",
+      ko: "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem})",
+    },
+    remedy: checkNftables,
+  },
+  "connections.ebpf": {
+    ...fault,
+    kind: "nftables",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "on node {node}, Services answer packets that nftables never sees. A proxy takes them first, as those in eBPF or Open vSwitch do, so --net-admin neither keeps connections nor counts traffic",
+      ko: "{node} 노드에서는 nftables가 보지 못한 패킷에 서비스가 응답합니다. eBPF나 Open vSwitch 같은 프록시가 패킷을 먼저 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
+    },
+    remedy: {
+      en: "Use kube-proxy, or run the speakers without --net-admin",
+      ko: "kube-proxy를 쓰거나 스피커를 --net-admin 없이 실행하세요",
+    },
+  },
+  "connections.no-passing": {
+    ...finding,
+    kind: "nftables",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot pass packets on, and serve only what they receive",
+      ko: "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 넘길 수 없어 직접 받은 트래픽만 처리합니다",
+    },
+    remedy: {
+      en: "Their speakers need this release, --net-admin, and an address of that family in a subnet of another node",
+      ko: "스피커에 이 릴리스와 --net-admin이 필요하고, 다른 노드의 서브넷에 같은 주소 체계의 주소가 있어야 합니다",
+    },
+  },
+  "connections.path-blocked": {
+    ...finding,
+    kind: "path-blocked",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "{from} and {to} pass no packets to each other (such pairs: {count}), because a probe from {from} to {gateway} does not return. Between them, serve-from has no effect and a move cuts connections",
+      ko: "{from} 노드가 {gateway} 주소로 보낸 시험 패킷이 돌아오지 않아 {from} 노드와 {to} 노드는 서로 패킷을 넘기지 않습니다(이런 노드 쌍: {count}개). 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
+    },
+    remedy: {
+      en: "A passed packet has a client's source address: look at the switch's port security or source guard, at rp_filter on {to}, and at the firewall's output on {from}",
+      ko: "넘기는 패킷의 출발지는 클라이언트 주소입니다. 스위치의 포트 보안이나 소스 가드, {to} 노드의 rp_filter, {from} 노드 방화벽의 output 규칙을 확인하세요",
+    },
+  },
+  "connections.no-dup": {
+    ...fault,
+    kind: "nftables",
+    severity: "info",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
+      ko: "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",
+    },
+    remedy: {
+      en: "Install the modules nft_dup_ipv4 and nft_fib_ipv4, and restart the speaker",
+      ko: "nft_dup_ipv4와 nft_fib_ipv4 모듈을 설치하고 스피커를 재시작하세요",
+    },
+  },
+} as const satisfies Record<string, ProblemRow>;

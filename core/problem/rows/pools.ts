@@ -1,0 +1,213 @@
+import type { ProblemRow } from "../row.ts";
+import { addRange, exclude, finding, noCandidate } from "./common.ts";
+
+export const poolRows = {
+  "pool.full": {
+    ...finding,
+    kind: "pool-full",
+    effect: "waiting",
+    needsSpeakers: false,
+    explains: ["pool.exhausted", "pool.exhausted-kept-back", "pool.all-failed"],
+    action: "remedy.add-addresses",
+    isRepeated: true,
+    text: {
+      en: 'pool "{pool}" has no address for another Service',
+      ko: "“{pool}” 풀에 다른 서비스에 줄 주소가 없습니다",
+    },
+    remedy: addRange,
+  },
+  "pool.nearly-full": {
+    ...finding,
+    kind: "pool-nearly-full",
+    effect: "none",
+    needsSpeakers: false,
+    action: "remedy.add-addresses",
+    text: {
+      en: '{used} % of the addresses of pool "{pool}" are taken',
+      ko: "“{pool}” 풀의 주소 중 {used} %가 사용 중입니다",
+    },
+    remedy: addRange,
+  },
+  "lint.pool-unadvertised": {
+    ...finding,
+    kind: "pool-unadvertised",
+    effect: "unannounced",
+    needsSpeakers: false,
+    awaitsObject: true,
+    explains: ["announce.no-advertisement"],
+    action: "remedy.announce",
+    text: {
+      en: "no L2Advertisement or BGPAdvertisement selects this pool, so its addresses cannot be reached",
+      ko: "이 풀을 선택한 L2Advertisement나 BGPAdvertisement가 없어 풀의 주소에 접속할 수 없습니다",
+    },
+    remedy: {
+      en: "Create one with the pool in spec.ipAddressPools",
+      ko: "spec.ipAddressPools에 이 풀을 지정한 광고 설정을 만드세요",
+    },
+  },
+  "lint.nodes-excluded": {
+    ...finding,
+    effect: "unannounced",
+    needsSpeakers: false,
+    explains: noCandidate,
+    action: "remedy.edit",
+    text: {
+      en: "every node that may announce this pool ({nodes}) has the label node.kubernetes.io/exclude-from-external-load-balancers, so none does",
+      ko: "이 풀을 광고할 수 있는 모든 노드({nodes})에 node.kubernetes.io/exclude-from-external-load-balancers 레이블이 있어 어느 노드도 광고하지 않습니다",
+    },
+    remedy: {
+      en: "Remove the label, or start the speakers with --ignore-exclude-lb (Helm: speaker.ignoreExcludeLB=true)",
+      ko: "레이블을 지우거나 스피커를 --ignore-exclude-lb 플래그로 시작하세요(Helm: speaker.ignoreExcludeLB=true)",
+    },
+  },
+  "lint.interface-missing": {
+    ...finding,
+    effect: "unannounced",
+    needsSpeakers: true,
+    explains: noCandidate,
+    action: "remedy.every-interface",
+    text: {
+      en: "no node that may announce this pool has a usable interface of those that its L2Advertisements name ({interfaces}). The nodes have: {subnets}",
+      ko: "이 풀을 광고할 수 있는 노드 중 L2Advertisement에 지정된 인터페이스({interfaces})를 쓸 수 있는 노드가 없습니다. 노드의 인터페이스: {subnets}",
+    },
+    remedy: { en: "Correct spec.interfaces, or remove it", ko: "spec.interfaces를 고치거나 지우세요" },
+  },
+  "lint.outside-subnets": {
+    ...finding,
+    effect: "unreachable",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "{range} is in no subnet of the nodes that may announce it ({subnets}), so no host asks for these addresses by ARP or NDP",
+      ko: "{range} 범위는 광고할 수 있는 노드의 어느 서브넷({subnets})에도 속하지 않아, 이 주소를 ARP나 NDP로 묻는 호스트가 없습니다",
+    },
+    remedy: {
+      en: "Choose free addresses of the nodes' subnet, or announce the pool over BGP. If a router has a route to them on that link, add lint.outside-subnets to the pool's annotation metallb.io/ignore-findings",
+      ko: "노드 서브넷의 빈 주소를 쓰거나 풀을 BGP로 광고하세요. 라우터에 해당 링크로 가는 경로가 있다면 풀의 metallb.io/ignore-findings 애너테이션에 lint.outside-subnets를 추가하세요",
+    },
+  },
+  "lint.subnet-on-some-nodes": {
+    ...finding,
+    effect: "unreachable",
+    needsSpeakers: true,
+    action: "remedy.require-route",
+    text: {
+      en: "{range} is in the subnet {subnet}, which some nodes have ({having}) and others do not ({lacking}), so an address that one of the others announces cannot be reached",
+      ko: "{range} 범위가 속한 {subnet} 서브넷이 일부 노드({having})에만 있습니다. 나머지 노드({lacking})가 광고하는 주소에는 접속할 수 없습니다",
+    },
+    remedy: {
+      en: 'Annotate the L2Advertisement with metallb.io/require-connected-route: "true", or give it nodeSelectors',
+      ko: 'L2Advertisement에 metallb.io/require-connected-route: "true" 애너테이션이나 nodeSelectors를 설정하세요',
+    },
+  },
+  "lint.subnet-on-other-interface": {
+    ...finding,
+    effect: "unreachable",
+    needsSpeakers: true,
+    action: "remedy.every-interface",
+    text: {
+      en: "{range} is in a subnet of an interface that the pool's L2Advertisements do not name ({subnets}), so no node answers there",
+      ko: "{range} 범위는 풀의 L2Advertisement에 없는 인터페이스의 서브넷({subnets})에 속해 그곳에서 응답하는 노드가 없습니다",
+    },
+    remedy: {
+      en: "Add that interface to spec.interfaces",
+      ko: "해당 인터페이스를 spec.interfaces에 추가하세요",
+    },
+  },
+  "lint.bgp-inside-subnet": {
+    ...finding,
+    effect: "some-clients",
+    needsSpeakers: true,
+    awaitsObject: true,
+    action: "remedy.announce-layer2",
+    text: {
+      en: "{range} is announced over BGP only, but overlaps the nodes' subnet {subnet}: hosts in that subnet ask by ARP or NDP, and no node answers",
+      ko: "{range} 범위는 BGP로만 광고되지만 노드의 {subnet} 서브넷과 겹칩니다. 이 서브넷의 호스트는 ARP나 NDP로 묻는데 응답하는 노드가 없습니다",
+    },
+    remedy: {
+      en: "Add an L2Advertisement for the pool, or choose addresses outside the subnet",
+      ko: "풀에 L2Advertisement를 추가하거나 서브넷 밖의 주소를 쓰세요",
+    },
+  },
+  "lint.subnet-edge": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.exclude",
+    text: {
+      en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}: a Service that gets it cannot be reached",
+      ko: "{range} 범위에 노드 서브넷 {subnet}의 네트워크 주소 또는 브로드캐스트 주소({address})가 있습니다. 이 주소를 받은 서비스에는 접속할 수 없습니다",
+    },
+    remedy: exclude,
+  },
+  "lint.gateway": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.exclude",
+    text: {
+      en: "{range} contains the gateway {address}: a Service that gets it takes the whole network's traffic",
+      ko: "{range} 범위에 게이트웨이 주소 {address}도 있습니다. 서비스에 할당되면 네트워크 전체의 트래픽을 가로챕니다",
+    },
+    remedy: exclude,
+  },
+  "lint.node-address": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    action: "remedy.exclude",
+    text: {
+      en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}): a Service that gets it takes the node's traffic",
+      ko: "{range} 범위에 노드 {count}개의 InternalIP가 있습니다(예: {node} 노드의 {address}). 서비스에 할당되면 노드의 트래픽을 가로챕니다",
+    },
+    remedy: exclude,
+  },
+  "lint.pod-cidr": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    action: "remedy.edit",
+    text: {
+      en: "{range} overlaps {cidr}, from which node {node} gives Pods their addresses",
+      ko: "{range} 범위가 {node} 노드의 파드 대역 {cidr}에 겹칩니다",
+    },
+    remedy: { en: "Choose addresses outside the Pod network", ko: "파드 네트워크 밖의 주소를 쓰세요" },
+  },
+  "lint.cluster-ip": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    action: "remedy.edit",
+    text: {
+      en: "{range} contains clusterIPs of Services ({count}, such as {address} of {service})",
+      ko: "{range} 범위에 clusterIP {count}개가 있습니다(예: {service} 서비스의 {address})",
+    },
+    remedy: { en: "Choose addresses outside the Service network", ko: "서비스 네트워크 밖의 주소를 쓰세요" },
+  },
+  "lint.namespace-missing": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    awaitsObject: true,
+    action: "remedy.edit",
+    text: {
+      en: 'there is no namespace "{namespace}", so this entry selects nothing',
+      ko: '"{namespace}" 네임스페이스가 없어 이 항목은 아무것도 선택하지 않습니다',
+    },
+    remedy: {
+      en: "Correct the name, or create the namespace",
+      ko: "이름을 고치거나 네임스페이스를 만드세요",
+    },
+  },
+  "lint.namespace-name": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    action: "remedy.edit",
+    text: {
+      en: '"{text}" cannot be the name of a namespace, so this entry selects nothing',
+      ko: '"{text}" 값은 네임스페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다',
+    },
+    remedy: { en: "Write one name in each entry", ko: "항목마다 이름을 하나씩 쓰세요" },
+  },
+} as const satisfies Record<string, ProblemRow>;

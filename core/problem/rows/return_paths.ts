@@ -1,0 +1,100 @@
+import type { ProblemRow } from "../row.ts";
+import { checkNftables, finding, giveNetAdmin, nameRouter } from "./common.ts";
+
+export const returnPathRows = {
+  "lint.rp-filter": {
+    ...finding,
+    effect: "some-clients",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "on {nodes}, requests from other networks arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
+      ko: "{nodes} 노드에서 {interface} 인터페이스로 들어오는 다른 네트워크의 요청이 버려집니다. rp_filter가 strict이고 기본 경로는 다른 인터페이스를 씁니다",
+    },
+    remedy: {
+      en: "Set metallb.io/return-via to the gateway on {interface}",
+      ko: "metallb.io/return-via에 {interface} 쪽 게이트웨이를 지정하세요",
+    },
+  },
+  "lint.rp-filter-bgp": {
+    ...finding,
+    effect: "unreachable",
+    needsSpeakers: true,
+    action: "remedy.return-via-peer",
+    text: {
+      en: "on {nodes}, requests from the router arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
+      ko: "{nodes} 노드에서 {interface} 인터페이스로 들어오는 라우터의 요청이 버려집니다. rp_filter가 strict이고 기본 경로는 다른 인터페이스를 씁니다",
+    },
+    remedy: { en: "Set metallb.io/return-via to peer", ko: "metallb.io/return-via를 peer로 지정하세요" },
+  },
+  "lint.return-no-peer": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    awaitsObject: true,
+    action: "remedy.edit",
+    text: {
+      en: "metallb.io/return-via is peer, but no BGPAdvertisement sends this pool to a BGPPeer",
+      ko: "metallb.io/return-via가 peer인데 이 풀을 BGPPeer에 보내는 BGPAdvertisement가 없습니다",
+    },
+    remedy: { en: "Add one, or name a gateway", ko: "BGPAdvertisement를 추가하거나 게이트웨이를 지정하세요" },
+  },
+  "lint.return-outside-subnets": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "the gateway {gateway} of metallb.io/return-via is in no subnet of any node, so replies follow the nodes' own routes",
+      ko: "metallb.io/return-via의 {gateway} 게이트웨이가 어느 노드의 서브넷에도 없어서 응답이 노드의 기존 경로를 따릅니다",
+    },
+    remedy: nameRouter,
+  },
+  "lint.return-no-right": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "metallb.io/return-via has no effect on {nodes}",
+      ko: "{nodes} 노드에서는 metallb.io/return-via가 적용되지 않습니다",
+    },
+    remedy: giveNetAdmin,
+  },
+  "lint.return-rules-fail": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "the rules for metallb.io/return-via cannot be installed on {nodes} ({problem})",
+      ko: "{nodes} 노드에 metallb.io/return-via 규칙을 설치할 수 없습니다({problem})",
+    },
+    remedy: checkNftables,
+  },
+  "lint.return-gateway-silent": {
+    ...finding,
+    effect: "some-clients",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "the gateway {gateway} of metallb.io/return-via does not answer ARP or NDP from {nodes}, so replies to other networks are lost",
+      ko: "metallb.io/return-via의 {gateway} 게이트웨이가 {nodes} 노드의 ARP나 NDP에 응답하지 않아 다른 네트워크로 가는 응답이 유실됩니다",
+    },
+    remedy: nameRouter,
+  },
+  "lint.return-peer-unusable": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: true,
+    action: "remedy.edit",
+    text: {
+      en: "BGPPeer {peer} cannot be the gateway for replies on {nodes}. It must be in a subnet of the node, and IPv6 replies need a session over IPv6",
+      ko: "{nodes} 노드에서는 {peer} BGPPeer를 응답 게이트웨이로 쓸 수 없습니다. 피어가 노드의 서브넷에 있어야 하고, IPv6 응답에는 IPv6 세션이 필요합니다",
+    },
+    remedy: {
+      en: "Correct its peerAddress, or name a gateway in metallb.io/return-via",
+      ko: "peerAddress를 고치거나 metallb.io/return-via에 게이트웨이를 지정하세요",
+    },
+  },
+} as const satisfies Record<string, ProblemRow>;

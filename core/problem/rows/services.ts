@@ -1,0 +1,197 @@
+import type { ProblemRow } from "../row.ts";
+import { correctTargetPort, fault, finding, seeExplain, separateWriters } from "./common.ts";
+
+export const serviceRows = {
+  "service.pending": {
+    ...fault,
+    kind: "service-pending",
+    severity: "warning",
+    effect: "waiting",
+    needsSpeakers: false,
+    action: "remedy.any-address",
+    text: { en: "the Service has no address", ko: "서비스에 주소가 없습니다" },
+    remedy: {
+      en: "Correct what the Service asks for, or give it a pool with free addresses. metallb explain shows each pool's answer",
+      ko: "서비스의 요청을 고치거나 빈 주소가 있는 풀을 마련하세요. 각 풀의 결과는 metallb explain에 나옵니다",
+    },
+  },
+  "service.unannounced": {
+    ...fault,
+    explains: ["egress.unannounced"],
+    kind: "no-announcer",
+    severity: "critical",
+    effect: "unannounced",
+    needsSpeakers: true,
+    text: {
+      en: "the Service has an address that no node announces",
+      ko: "서비스의 주소를 광고하는 노드가 없습니다",
+    },
+    remedy: seeExplain,
+  },
+  "announce.no-endpoints": {
+    ...fault,
+    kind: "no-announcer",
+    severity: "warning",
+    effect: "unannounced",
+    needsSpeakers: false,
+    isRepeated: true,
+    text: { en: "the Service has no endpoint that is ready", ko: "서비스에 준비된 엔드포인트가 없습니다" },
+    remedy: {
+      en: "Check its spec.selector, and that its Pods are ready",
+      ko: "서비스의 spec.selector와 파드의 준비 상태를 확인하세요",
+    },
+  },
+  "service.partial": {
+    ...fault,
+    kind: "service-partial",
+    severity: "warning",
+    effect: "partial",
+    needsSpeakers: true,
+    text: {
+      en: "the Service is announced, but a node or a BGP peer is missing",
+      ko: "서비스가 광고되지만 일부 노드나 BGP 피어가 빠져 있습니다",
+    },
+    remedy: seeExplain,
+  },
+  "delivery.unanswered": {
+    ...fault,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves",
+      ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다",
+    },
+    remedy: {
+      en: 'Check the application and its network policies. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
+      ko: '애플리케이션과 네트워크 정책을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
+    },
+  },
+  "delivery.address-blocked": {
+    ...fault,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "{address}, port {port}, does not answer through {nodes}, but its node port {nodePort} does. Either the network drops this address, or kube-proxy has no rule for it",
+      ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트는 응답하지 않지만 노드 포트 {nodePort}번은 응답합니다. 네트워크가 이 주소를 막거나 kube-proxy에 이 주소의 규칙이 없습니다",
+    },
+    remedy: {
+      en: "Check kube-proxy's log, and port security and spoofing protection on the switch",
+      ko: "kube-proxy의 로그와 스위치의 포트 보안, 스푸핑 방지 설정을 확인하세요",
+    },
+  },
+  "delivery.service-failed": {
+    ...fault,
+    kind: "service-not-delivered",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves, and not even it while a namespace that works shares its address",
+      ko: "{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이면 옮기지 않습니다",
+    },
+    remedy: {
+      en: 'Check its network policies and the firewall of its endpoints. If they admit clients and not the nodes, annotate it with metallb.io/delivery-check: "false"',
+      ko: '네트워크 정책과 엔드포인트의 방화벽을 확인하세요. 클라이언트만 허용하고 노드는 막는 설정이라면 metallb.io/delivery-check: "false" 애너테이션을 붙이세요',
+    },
+  },
+  "service.no-port-served": {
+    ...finding,
+    kind: "port-unserved",
+    effect: "unreachable",
+    needsSpeakers: false,
+    text: {
+      en: 'no port of the Service has endpoints: port {port} has targetPort "{wanted}", and no ready Pod has a port of that name',
+      ko: '서비스의 어느 포트에도 엔드포인트가 없습니다. 포트 {port}의 targetPort는 "{wanted}"인데, 준비된 파드에 그 이름의 포트가 없습니다',
+    },
+    remedy: correctTargetPort,
+  },
+  "service.port-unserved": {
+    ...finding,
+    kind: "port-unserved",
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: 'port {port} refuses connections: it has targetPort "{wanted}", and no ready Pod has a port of that name',
+      ko: '{port} 포트가 연결을 거부합니다. targetPort는 "{wanted}"인데, 준비된 파드에 그 이름의 포트가 없습니다',
+    },
+    remedy: correctTargetPort,
+  },
+  "service.stuck-in-deletion": {
+    ...finding,
+    kind: "stuck-in-deletion",
+    effect: "none",
+    needsSpeakers: false,
+    explains: ["address.taken", "address.sharing-key", "address.sharing-policy", "address.port-taken"],
+    text: {
+      en: "Service {service} is being deleted, but keeps its address while it has the finalizer {finalizer}",
+      ko: "{service} 서비스는 삭제 중이지만 {finalizer} 파이널라이저가 있는 동안 주소를 계속 차지합니다",
+    },
+    remedy: {
+      en: "If the program that set it is gone, such as a former load balancer, run: {command}",
+      ko: "이전 로드 밸런서처럼 이를 설정한 프로그램이 이제 없다면 다음을 실행하세요: {command}",
+    },
+  },
+  "service.other-writer": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: 'another program (field manager "{manager}") keeps overwriting status.loadBalancer',
+      ko: '다른 프로그램(필드 매니저 "{manager}")이 status.loadBalancer를 계속 덮어씁니다',
+    },
+    remedy: separateWriters,
+  },
+  "service.unknown-writer": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: "another program keeps overwriting status.loadBalancer; the audit log of the API server names it",
+      ko: "다른 프로그램이 status.loadBalancer를 계속 덮어씁니다. 어떤 프로그램인지는 API 서버의 감사 로그에 나옵니다",
+    },
+    remedy: separateWriters,
+  },
+  "service.annotation-removed": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: "another program keeps removing the annotation metallb.io/ip-allocated-from-pool, so the controller writes it less and less often. The address stays",
+      ko: "다른 프로그램이 metallb.io/ip-allocated-from-pool 애너테이션을 계속 지워, 컨트롤러가 다시 기록하는 간격을 늘립니다. 주소는 유지됩니다",
+    },
+    remedy: {
+      en: "Let that program ignore the annotation; the Service's field managers are: {manager}",
+      ko: "그 프로그램이 이 애너테이션을 무시하도록 설정하세요. 서비스의 필드 매니저: {manager}",
+    },
+  },
+  "lint.other-class": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: 'the Service has the loadBalancerClass {class}, so another load balancer serves it, but its address {address} is of pool "{pool}". We neither announce this address nor give it to another Service',
+      ko: "이 서비스는 loadBalancerClass 값이 {class}이므로 다른 로드 밸런서가 처리하지만, {address} 주소는 “{pool}” 풀에 속합니다. 이 주소는 광고하지도, 다른 서비스에 할당하지도 않습니다",
+    },
+    remedy: {
+      en: "Create the Service with our class, or take the address out of the pool",
+      ko: "서비스를 이 제품의 클래스로 다시 만들거나 풀에서 주소를 빼세요",
+    },
+  },
+  "lint.local-without-selector": {
+    ...finding,
+    effect: "none",
+    needsSpeakers: false,
+    text: {
+      en: "externalTrafficPolicy is Local and spec.selector is empty, so MetalLB lets it share {address} with Service {other}, whose policy is Cluster: a node without a local endpoint may attract and drop its traffic",
+      ko: "externalTrafficPolicy가 Local이고 spec.selector가 비어 있어, 정책이 Cluster인 {other} 서비스와 {address} 주소를 공유합니다. 로컬 엔드포인트가 없는 노드가 트래픽을 받아 버릴 수 있습니다",
+    },
+    remedy: {
+      en: "Give both the policy Cluster, or separate addresses",
+      ko: "두 서비스의 정책을 Cluster로 맞추거나 주소를 따로 쓰세요",
+    },
+  },
+} as const satisfies Record<string, ProblemRow>;
