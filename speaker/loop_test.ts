@@ -7,9 +7,9 @@ import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { carryOut } from "./actions.ts";
 import { SpeakerConfiguration } from "./cluster/configuration.ts";
 import { sendClusterEvents } from "./cluster/events.ts";
+import type { Connection } from "./connection.ts";
 import { Inbox, runLoop } from "./loop.ts";
 import { SpeakerMetrics } from "./metrics.ts";
-import type { Connection } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { Version } from "./status.ts";
 

@@ -1,11 +1,10 @@
-import type { AddressChange, BfdSessionRow, NetAdminState } from "#core/cluster/mod.ts";
+import type { AddressChange, AddressTraffic, BfdSessionRow, NetAdminState } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
-import type { Counters } from "./traffic/mod.ts";
 
 /** A speaker's metrics. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -57,7 +56,10 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
-  watchTraffic(counters: Counters, { parts, view }: Speaker): void {
+  watchTraffic(
+    counters: { traffic: AddressTraffic[]; connections?: number },
+    { parts, view }: Speaker,
+  ): void {
     const node = this.#node;
     this.live(
       "metallb_traffic_share_ratio",

@@ -1,37 +1,5 @@
 import type { SpeakerSettings } from "#core/speaker/mod.ts";
-import type { Logger } from "#io/mod.ts";
-import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
-import type { openDataPlane } from "./data_plane/mod.ts";
-import type { Kernel } from "./kernel/mod.ts";
-import type { SpeakerMetrics } from "./metrics.ts";
-import type { Version } from "./status.ts";
-
-/** What tests replace: the clock, the connection to the API server, the data plane, the kernel. */
-export interface SpeakerDependencies {
-  /** Ends the process at once, so that the kubelet starts it again. */
-  exit?: () => void;
-  clock?: Clock;
-  connect?: typeof connectKubernetes;
-  dataPlaneOf?: typeof openDataPlane;
-  kernel?: Kernel;
-}
-
-/** A running speaker's connection to the cluster, with what it is observed by. */
-export interface Connection {
-  readonly options: SpeakerOptions;
-  readonly client: KubeClient;
-  /** MetalLB's namespace. */
-  readonly namespace: string;
-  readonly cluster: SpeakerCaches;
-  readonly recorder: EventRecorder;
-  readonly metrics: SpeakerMetrics;
-  readonly version: Version;
-  readonly log: Logger;
-  readonly clock: Clock;
-  /** Aborted when the speaker stops. */
-  readonly signal: AbortSignal;
-}
 
 /** The settings of `metallb speaker`, from flags and METALLB_* variables. */
 export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "hasDataPlane"> {

@@ -5,12 +5,12 @@ import { ownPod, sharedValue } from "#k8s/mod.ts";
 import type { Outputs } from "./actions.ts";
 import { BgpSpeaker, openBgpStatuses, Routes } from "./bgp/mod.ts";
 import { ServiceEvents } from "./cluster/mod.ts";
+import type { Connection } from "./connection.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
 import { type Kernel, kernelAsker, LinuxKernel, Reconciler } from "./kernel/mod.ts";
 import { L2Statuses } from "./layer2/mod.ts";
 import { nodeAsker } from "./members/mod.ts";
-import type { Connection } from "./options.ts";
 import { Counters } from "./traffic/mod.ts";
 
 /** Opens what a speaker acts on. What they learn from the network is sent back as events. */

@@ -3,8 +3,8 @@ import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess, TokenReviewer } from "#k8s/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { createSpeakerServer, registryMetrics, serve, serveHealth } from "#server/speaker/mod.ts";
+import type { Connection } from "./connection.ts";
 import type { Prober } from "./layer2/mod.ts";
-import type { Connection } from "./options.ts";
 
 /** What the endpoints answer with. */
 interface Endpoints {

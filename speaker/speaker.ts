@@ -12,13 +12,14 @@ import {
 } from "#k8s/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
 import { isUninstalled, SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
+import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel/mod.ts";
 import { Prober } from "./layer2/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
 import { openMemberlist, ringSecret, watchOwnAddress } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
-import type { Connection, SpeakerDependencies, SpeakerOptions } from "./options.ts";
+import type { SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { serveSpeaker } from "./serving.ts";
 import { contactState, Version } from "./status.ts";

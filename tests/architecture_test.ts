@@ -89,7 +89,7 @@ const speakerArrows: Readonly<Record<string, readonly string[]>> = {
 /** Top-level folders with subfolders, and what every subfolder may import. */
 const divided = [
   { room: "sandbox", below: sandboxArrows, isShared: /^sandbox\/(error|options)\.ts$/ },
-  { room: "speaker", below: speakerArrows, isShared: /^speaker\/options\.ts$/ },
+  { room: "speaker", below: speakerArrows, isShared: /^speaker\/(options|connection)\.ts$/ },
 ];
 
 /** Identifiers that would bring time, randomness, concurrency or I/O into core. */
@@ -215,6 +215,19 @@ describe("architecture", () => {
     expect(parts).toContain("core/speaker/traffic/paths.ts");
     const importers = own.filter(({ imports }) => imports.some((target) => parts.includes(target)));
     expect(importers.map(({ path }) => path)).toEqual(["core/speaker/speaker.ts"]);
+  });
+
+  test("the speaker's files and what they share with the controller import each other in no circle", () => {
+    const own = sources.filter(({ path }) =>
+      /^(speaker|core\/(speaker|cluster|kernel|traffic|problem|reason))\//.test(path),
+    );
+    const importsOf = new Map(own.map(({ path, imports }) => [path, imports]));
+    const isInCircle = (path: string): boolean => {
+      const reached = new Set(importsOf.get(path));
+      for (const each of reached) for (const next of importsOf.get(each) ?? []) reached.add(next);
+      return reached.has(path);
+    };
+    expect([...importsOf.keys()].filter(isInCircle)).toEqual([]);
   });
 
   test("a speaker loads no module that it never uses", () => {

@@ -1,6 +1,5 @@
 import { asksForEgress, matchesAnySelector, type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
-import type { EndpointHistory } from "./endpoint_history.ts";
 import type { NodeAddresses } from "./nodes.ts";
 import type { AnnouncedService } from "./types.ts";
 
@@ -8,7 +7,7 @@ import type { AnnouncedService } from "./types.ts";
 export function announcedServiceOf(
   service: string,
   { view, pool, endpoints }: Pick<AnnouncedService, "view" | "pool" | "endpoints">,
-  history: EndpointHistory,
+  history: { of(service: string): AnnouncedService["endpointsSince"] },
   nodeAddresses: NodeAddresses,
   pools: readonly Pool[],
 ): AnnouncedService {

@@ -1,4 +1,4 @@
-import type { ReasonCode } from "./reason.ts";
+import type { ReasonCode } from "./texts/mod.ts";
 
 /**
  * The names that parameters had in earlier releases, by their present names. `/api/v1` promises that parameters stay, so

@@ -7,6 +7,6 @@
  * ```
  */
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
-export type { Reason, ReasonCode, ReasonParams } from "./reason.ts";
+export type { Reason, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";
-export { reasonTexts } from "./texts/mod.ts";
+export { type ReasonCode, reasonTexts } from "./texts/mod.ts";

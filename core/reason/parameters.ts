@@ -1,4 +1,4 @@
-import type { ReasonCode } from "./reason.ts";
+import type { ReasonCode } from "./texts/mod.ts";
 
 /**
  * What a parameter of a reason tells about the users of a cluster.

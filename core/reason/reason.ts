@@ -1,7 +1,6 @@
 import { formerNames } from "./former_names.ts";
-import { reasonTexts } from "./texts/mod.ts";
+import { type ReasonCode, reasonTexts } from "./texts/mod.ts";
 
-export type ReasonCode = keyof typeof reasonTexts;
 export type ReasonParams = Readonly<Record<string, string | number>>;
 
 /** The reason for a decision: its code, and the values for the message. */

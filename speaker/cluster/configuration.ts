@@ -12,7 +12,7 @@ import {
   isDefined,
   configResources as resourceOf,
 } from "#k8s/mod.ts";
-import type { Connection } from "../options.ts";
+import type { Connection } from "../connection.ts";
 import { configResources, issuesOfNode, issuesOn, onConfigChange, onRelabelled } from "./config_objects.ts";
 import { HeldConfiguration } from "./held_configuration.ts";
 

@@ -1,6 +1,6 @@
 import { sleep } from "#clock/mod.ts";
 import { KubeError, type KubeObject, resources, speakerSelector } from "#k8s/mod.ts";
-import type { Connection } from "../options.ts";
+import type { Connection } from "../connection.ts";
 
 /** An uninstall deletes the speakers' Pods one after the other. */
 const deletionMs = 1_000;

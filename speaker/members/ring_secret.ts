@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { secretValue } from "#k8s/mod.ts";
-import type { Connection, SpeakerOptions } from "../options.ts";
+import type { Connection } from "../connection.ts";
+import type { SpeakerOptions } from "../options.ts";
 
 const key = "secretkey";
 

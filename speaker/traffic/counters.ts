@@ -4,8 +4,8 @@ import { isAbsent, type NftTable } from "#core/kernel/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { checksIn, trafficIn } from "#core/traffic/mod.ts";
+import type { Connection } from "../connection.ts";
 import type { Kernel } from "../kernel/mod.ts";
-import type { Connection } from "../options.ts";
 
 const checkEveryMs = 5_000;
 /** The counters are read this often if no scrape asks for them, and less often with many addresses. */

@@ -30,3 +30,5 @@ export const reasonTexts = {
   ...statesTexts,
   ...schemaTexts,
 } as const satisfies Record<string, string>;
+
+export type ReasonCode = keyof typeof reasonTexts;
