@@ -6,13 +6,13 @@ export async function whilePinging(
   lan: { command(station: "client", ...argv: string[]): string[] },
   address: string,
   work: () => Promise<unknown>,
-  { everyMs = 10, patienceMs = 1_000, isQuiet = false } = {},
+  { everyMs = 10, patienceMs = 1_000 } = {},
 ): Promise<Pinged> {
   const program = [process.execPath, `${import.meta.dir}/http_pinger_child.ts`, address];
   const child = spawnShared(lan.command("client", ...program, `${everyMs}`, `${patienceMs}`), {
     stdin: "pipe",
     stdout: "pipe",
-    stderr: isQuiet ? "ignore" : "inherit",
+    stderr: "inherit",
   });
   try {
     await Bun.sleep(500);
