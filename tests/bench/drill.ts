@@ -70,9 +70,15 @@ const programs = [...options.ours.map((name) => own[name]), ...options.beside];
 const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
 /** By fault, run, program and Service. */
 const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[name], []]));
+/** Flap damping begins with a node's third failure, so the speakers are replaced after two. */
+let failures = 0;
 for (let run = 0; run < options.runs; run++)
   for (const [fault, runs] of results) {
-    await Promise.all(all.map((each) => each.replaceSpeakers()));
+    if (failures >= 2 || fault === faults.repeated) {
+      await Promise.all(all.map((each) => each.replaceSpeakers()));
+      failures = 0;
+    }
+    failures += fault === faults.repeated ? 3 : 1;
     await Promise.all(all.map(({ cluster }) => fault.prepare?.(cluster)));
     const drills = await Promise.all(all.map(connectClients));
     const losses = await Promise.all(
