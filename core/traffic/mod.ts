@@ -21,7 +21,7 @@ export { familyOf, roundNodesMax } from "./pass_on.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
 export { encodeProbe, isReturned, type Probe, probePort, probeTables } from "./probe.ts";
 export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
-export { type ResetRules, type Round, resetTables } from "./reset_rules.ts";
+export { type ResetRules, resetTables, type StrayRound } from "./reset_rules.ts";
 export { type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
 export { markOf, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export {

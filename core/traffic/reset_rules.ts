@@ -32,10 +32,10 @@ export interface ResetRules {
   /** Until then no stray segment gets a reset. */
   readonly settlingUntilMs: SteadyMs;
   /** The first that has the address applies. */
-  readonly rounds: readonly Round[];
+  readonly rounds: readonly StrayRound[];
 }
 
-export interface Round {
+export interface StrayRound {
   /** Of the addresses; undefined: all of the gateway's family. */
   readonly subnet: Prefix | undefined;
   /** To the next node. */
@@ -74,7 +74,7 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     lease: leaseSet,
   };
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
-  const toNextNode = ({ subnet, gateway, nodes }: Round): string[] => {
+  const toNextNode = ({ subnet, gateway, nodes }: StrayRound): string[] => {
     const begin = `${ttl} set ${roundEndTtl + nodes}`;
     return [
       isOnRound(family),

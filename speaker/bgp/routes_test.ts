@@ -3,7 +3,6 @@ import type { BgpRoute, RouteChange } from "#core/bgp/routes/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { BgpAnnouncer } from "#core/speaker/bgp/announcer.ts";
-import { History, type SpeakerAction } from "#core/speaker/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
 import { Routes } from "./routes.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
@@ -20,11 +19,12 @@ function change(service: string, after: BgpRoute[], before: BgpRoute[] = []): Ro
 /** The real BGP speaker; every peer leads to the same router, which sees all sessions. */
 function open(router = new FakeRouter(64513)) {
   const servicePeers = new Map<string, readonly string[]>();
-  const actions: SpeakerAction[] = [];
-  const announcer = new BgpAnnouncer({ node: "node1", isRecordOnly: false }, new History(), actions);
+  const announcer = new BgpAnnouncer({ nodeName: "node1", recordOnly: false });
   const routes = new Routes(speakerFor(router).speaker, (services) => {
-    announcer.progressed(services, { now: momentOf(0), isStarting: false });
-    for (const action of actions.splice(0))
+    const actions = [
+      ...announcer.handles["routes-progressed"]({ services }, { now: momentOf(0), phase: "running" }),
+    ];
+    for (const action of actions)
       if (action.do === "write-bgp-status") servicePeers.set(action.service, action.peers);
   });
   return { router, routes, servicePeers };

@@ -1,7 +1,7 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
-import { type ResetRules, type Round, resetTables, roundNodesMax } from "#core/traffic/mod.ts";
+import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#core/traffic/mod.ts";
 import type { Part, View } from "../part.ts";
 
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
@@ -25,7 +25,7 @@ export class Resets implements Part {
   }
 
   /** Nodes follow each other by name. */
-  #rounds({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: View): Round[] {
+  #rounds({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: View): StrayRound[] {
     const others = nodeFacts
       .flatMap(({ name, facts }) => (facts?.knowsRounds && passingNodes?.has(name) ? name : []))
       .sort();
