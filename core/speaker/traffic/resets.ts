@@ -3,17 +3,21 @@ import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
 import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#core/traffic/mod.ts";
 import type { Part, View } from "../part.ts";
+import { rulesLimitMs } from "./times.ts";
 
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 export class Resets implements Part {
   /** It stays while the speaker restarts, because the other nodes' rounds lead through this one. */
   kernel: KernelState | undefined;
+  /** After a boot this node may not know which one has had its addresses, and would reset that one's connections. */
+  delaysStartMs: number | undefined;
   #rules: ResetRules | undefined;
 
   decide(view: View): void {
     const settings = view.settings.netAdmin;
     if (!settings || !view.passingNodes) return;
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
+    this.delaysStartMs = isOn && !view.applied.has(this) ? rulesLimitMs : undefined;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
       settlingUntilMs: view.settlingUntilMs,
