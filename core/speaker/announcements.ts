@@ -259,6 +259,12 @@ export class Announcements {
     return winner === undefined ? blocked && { blocked } : { node: winner };
   }
 
+  /** The node that announces the address at layer 2 while this one is missing. */
+  backupOf(address: string): string | undefined {
+    const [holder = ""] = this.holdersOf(address);
+    return this.#layer2.electionOf(holder, address)?.winnerWithout(this.#options.node);
+  }
+
   /** The nodes to which the network sends the packets for that address of the Service. For single Services only. */
   receiversOf(key: string, address: string): string[] {
     const service = this.announced(key);

@@ -181,8 +181,11 @@ export class Traffic implements Part {
     const incumbents = after.services.map((service) => view.announcements.incumbentOf(service));
     // While this node waited for its proxy, the others counted on it. So the winner without it may never have announced.
     const hasWaited = before?.whyIneligible?.code === "announce.serving-unproven";
-    const from =
+    const known =
       (hasWaited && current) || (before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node);
+    // The backup may not have been able to write its status.
+    const from =
+      (known === this.#node && startsAfterFailover(view) && view.announcements.backupOf(address)) || known;
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
     if (from !== this.#node && !this.#held.has(address))
@@ -291,4 +294,10 @@ export class Traffic implements Part {
 
 function isElected(address: string, { announcements }: View): boolean {
   return announcements.addresses.get(address)?.entry?.place === "first";
+}
+
+/** The others have found this node dead, and none has stood in for it. */
+function startsAfterFailover({ phase, reported, nodeFacts, settings: { nodeName } }: View): boolean {
+  if (phase !== "starting" || !reported.last(nodeName)?.flaps) return false;
+  return nodeFacts.every(({ facts }) => facts?.standsInFor !== nodeName);
 }

@@ -269,6 +269,17 @@ test.each([
   expect(node.isAnswering).toBe(announcer === "node1");
 });
 
+test("a node that boots passes on to its backup, although no status names that one", () => {
+  const booted = [
+    ...only("node1"),
+    status("node1"),
+    endpoints("node1", "node2"),
+    facts("node1", { flaps: 1 }),
+  ];
+  expect(new Node("node1", booted)).toMatchObject({ next: "node2", isAnswering: false });
+  expect(new Node("node1", [...booted, facts("node3", { standsInFor: "node1" })]).rule).toBeUndefined();
+});
+
 test("a stand-in that hands the address back gets no packets", () => {
   const node = new Node("node1", [...only("node1"), facts("node2", { standsInFor: "node1" })]);
   expect(node.play(status("node2")).rule).toBeUndefined();

@@ -37,9 +37,6 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
   const reachedAtMs = new Map<Host, number>();
   /** The last time at which a node with power was cut off. Before the first, no flow may need a delayed reset or a round. */
   let outageAtMs: number | undefined;
-  /** A node that has just booted may: without a ServiceL2Status it learns of the last announcer only in the handover. */
-  const unpoweredAtMs = new Map<Host, number>();
-  const hasBooted = (node: Host): boolean => scheduler.nowMs < unpoweredAtMs.get(node) + stallMaxMs;
   const entriesOf = (address: string): Host[] =>
     [
       ...client.answered(address),
@@ -103,7 +100,7 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     const fail = (what: string) =>
       scheduler.fail("flows-kept", `a flow to ${flow.address} on ${flow.node.name} ${what} after ${names}`);
     const isReset = !isLost && last !== flow.node && serves(last, flow.service);
-    if (isReset && outageAtMs === undefined && !hasBooted(last)) fail("is reset");
+    if (isReset && outageAtMs === undefined) fail("is reset");
     else if (isReset) {
       flow.resets.set(last, flow.resets.get(last) ?? performance.now());
       if (!delaysReset(last, flow.address, flow.resets.get(last))) fail("is reset");
@@ -123,7 +120,6 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     const isSwitchSilent = !nodes.some(isReached);
     for (const node of nodes) {
       if (isReached(node) || isSwitchSilent) reachedAtMs.set(node, scheduler.nowMs);
-      if (!node.hasPower) unpoweredAtMs.set(node, scheduler.nowMs);
       if (node.hasPower && !isReached(node)) outageAtMs = scheduler.nowMs;
     }
     flows = flows.filter(({ node }) => scheduler.nowMs <= reachedAtMs.get(node) + shortFaultMs);
