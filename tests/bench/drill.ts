@@ -10,7 +10,9 @@ import { Installed } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
 import { median, table } from "./measure.ts";
 
-const connections = 40;
+const connections = 20;
+/** Between two requests on a connection. More traffic would use up two cores, and overload is a fault of its own. */
+const pauseMs = 400;
 /** The patience ends before TCP repeats a SYN. */
 const requests = { everyMs: 50, patienceMs: 900 };
 /** An address may still move after every Pod is ready. */
@@ -105,7 +107,7 @@ async function connectClients(installed: Installed): Promise<(fault: Fault) => P
     cluster.command("client"),
     `${import.meta.dir}/kubernetes/requests_child.ts`,
   );
-  const held = await holdConnections(cluster, addresses, connections, stallLimitMs);
+  const held = await holdConnections(cluster, addresses, connections, stallLimitMs, pauseMs);
   return async (fault) => {
     await asking.ask({ addresses, ...requests });
     await Bun.sleep(1_000);

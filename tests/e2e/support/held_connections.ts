@@ -18,12 +18,14 @@ export async function holdConnections(
   addresses: readonly string[],
   count: number,
   patienceMs = 10_000,
+  pauseMs = 200,
 ): Promise<HeldConnections> {
   const program = [
     process.execPath,
     `${import.meta.dir}/held_connections_child.ts`,
     `${count}`,
     `${patienceMs}`,
+    `${pauseMs}`,
   ];
   const child = spawnShared(lan.command("client", ...program, ...addresses), {
     stdin: "pipe",

@@ -1,5 +1,5 @@
 /**
- * `COUNT PATIENCE_MS ADDRESS…`: opens COUNT HTTP connections to each address and prints "open". Each asks again and again until
+ * `COUNT PATIENCE_MS PAUSE_MS ADDRESS…`: opens COUNT HTTP connections to each address and prints "open". Each asks again and again until
  * standard input ends. Then it prints {@link Held} by address.
  */
 import { connect, type Socket } from "node:net";
@@ -14,12 +14,12 @@ export interface Held {
 }
 
 const patienceMs = Number(process.argv[3]);
-const pauseMinMs = 200;
+const pauseMinMs = Number(process.argv[4]);
 /** Of all connections together, so that client and servers can share a small machine. */
 const requestsPerSecondMax = 2_000;
 const openedAtOnce = 50;
 
-if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(4));
+if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(5));
 
 async function main(count: number, addresses: string[]): Promise<void> {
   const pauseMs = Math.max(pauseMinMs, (1_000 * count * addresses.length) / requestsPerSecondMax);
