@@ -49,7 +49,6 @@ const handlers: {
   "set-gone": toDataPlane,
   answered: toDataPlane,
   "set-bfd-sessions": toDataPlane,
-  "check-delivery": toDataPlane,
   "send-tries": toDataPlane,
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,

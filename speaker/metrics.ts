@@ -125,7 +125,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 while this node fails the delivery check as a whole; the labels say what was tried",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        const { service, address: ip, port } = delivery.state?.failure ?? {};
+        const { service, address: ip, port } = delivery.failures.node.failure ?? {};
         if (service !== undefined) gauge.set({ node, service, ip, port }, 1);
       },
     );
@@ -134,7 +134,7 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 for a Service that answers through another node, but not through this one",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        for (const { service, address: ip, port } of delivery.state?.failedServices ?? [])
+        for (const { service, address: ip, port } of delivery.failures.services)
           gauge.set({ node, service, ip, port }, 1);
       },
     );

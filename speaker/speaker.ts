@@ -196,7 +196,7 @@ async function leave(
   const canHandOver = view.members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
   const bfdMs = parts.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
   await Promise.all([
-    dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), parts.delivery.standIn(view)),
+    dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), parts["stand-ins"].choose(view)),
     gossip?.leave(),
     bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
   ]);

@@ -9,8 +9,14 @@ const relapseMs = 600_000;
 /** Keeps the failure of a node or of one Service for a while after its end, so that addresses do not flap. */
 export class Hold {
   failure: DeliveryFailure | undefined;
+  since: SteadyMs = -Infinity;
   #holdMs = holdMs.first;
   #failingAt: SteadyMs = -Infinity;
+
+  /** Another failure would be a relapse. */
+  isRecent(now: SteadyMs): boolean {
+    return now - this.#failingAt < relapseMs;
+  }
 
   update(current: DeliveryFailure | undefined, now: SteadyMs): void {
     if (!current) {
@@ -18,8 +24,8 @@ export class Hold {
       return;
     }
     if (!this.failure) {
-      const isRelapse = now - this.#failingAt < relapseMs;
-      this.#holdMs = isRelapse ? Math.min(2 * this.#holdMs, holdMs.max) : holdMs.first;
+      this.since = now;
+      this.#holdMs = this.isRecent(now) ? Math.min(2 * this.#holdMs, holdMs.max) : holdMs.first;
       this.failure = current;
     }
     this.#failingAt = now;

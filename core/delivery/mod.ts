@@ -3,14 +3,14 @@
  * SYN, as a client would. The same check tells a stand-in that a node still works while its speaker restarts.
  *
  * ```ts
- * const check = new DeliveryCheck();
- * check.set(sample, now);
- * for (const { id, by, tries } of check.tick(now)) send(by, id, tries); // later: check.result(id, tallies, now)
+ * const table = new CheckTable();
+ * table.set("default/web", [{ address: "192.0.2.1", path: "node", role: "leading", tenant: "default" }], now);
+ * for (const { id, by, tries } of table.tick(now, planOf)) send(by, id, tries); // later: table.result(id, tallies, now)
  * ```
  */
 export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";
-export { Attempt, type AttemptResult, type RouterResult } from "./attempt.ts";
-export { checkIntervalMs, DeliveryCheck } from "./delivery_check.ts";
+export { CheckTable, isAsked, leadingMax } from "./check_table.ts";
+export { Failures } from "./failures.ts";
 export {
   type DeliveryMessage,
   decodeDelivery,
@@ -18,7 +18,8 @@ export {
   encodeDelivery,
   testAnswersMax,
 } from "./messages.ts";
-export { type CheckRequest, firstProofId, Round } from "./round.ts";
+export type { CheckRequest } from "./round.ts";
+export { type CheckRow, checkIntervalMs, isIpv6, isPassing, unknownsMax, type WantedRow } from "./row.ts";
 export {
   decodeSegment,
   decodeTunnelled,
@@ -31,6 +32,6 @@ export {
 } from "./segment.ts";
 export { replyWithinMs, Sender, type SenderLinks, type Source, sourcePortCount } from "./sender.ts";
 export { type AnswerTest, StandIn, type StandInRequest, StandInSearch, type TestAnswer } from "./stand_in.ts";
-export { inTurns } from "./turns.ts";
+export { inTurns, namespaceOf } from "./turns.ts";
 export type * from "./types.ts";
 export { clusterIpServices } from "./whole_node.ts";

@@ -1,6 +1,5 @@
 import { triesMax } from "./messages.ts";
-import type { RoundPart } from "./trial.ts";
-import type { Tally, Tries } from "./types.ts";
+import type { Finding, Tally, Tries } from "./types.ts";
 
 export interface CheckRequest {
   readonly id: number;
@@ -9,33 +8,37 @@ export interface CheckRequest {
   readonly tries: readonly Tries[];
 }
 
-/** The sample's requests have lower ids, and those for proofs begin here. */
-export const firstProofId: number = 2 ** 30;
+/** What one node sends to one target. */
+export type RoundPart = Tries & Pick<CheckRequest, "by">;
 
-/** The requests of the current round, and the parts that wait for their results. */
+/** One check of one row. It yields the parts of each round, and gets their tallies; none for a message that was lost. */
+export type Trial<Result = Finding> = Generator<(RoundPart | undefined)[], Result, (Tally | undefined)[]>;
+
+/** The requests of the current round, and their results. */
 export class Round {
+  readonly tallies = new Map<RoundPart | undefined, Tally | undefined>();
   readonly #awaited = new Map<number, readonly RoundPart[]>();
   #count = 0;
-
-  constructor(private readonly firstId: 0 | typeof firstProofId) {}
 
   /** One request for each node that sends something, or more if its tries do not fit. Earlier results are too late. */
   begin(parts: readonly RoundPart[]): CheckRequest[] {
     this.#awaited.clear();
+    this.tallies.clear();
     const requests: CheckRequest[] = [];
     for (const [by, own] of Map.groupBy(parts, (part) => part.by))
       while (own.length > 0) {
-        const id = this.firstId + (this.#count++ % firstProofId);
-        const some = own.splice(0, triesMax);
-        this.#awaited.set(id, some);
-        requests.push({ id, by, tries: some.map(({ tries }) => tries) });
+        const id = this.#count++ % 2 ** 30;
+        const tries = own.splice(0, triesMax);
+        this.#awaited.set(id, tries);
+        requests.push({ id, by, tries });
       }
     return requests;
   }
 
   /** True if it was the round's last result. */
   result(id: number, tallies: readonly Tally[]): boolean {
-    for (const [index, part] of this.#awaited.get(id)?.entries() ?? []) part.record(tallies[index]);
+    for (const [index, part] of this.#awaited.get(id)?.entries() ?? [])
+      this.tallies.set(part, tallies[index]);
     return this.#awaited.delete(id) && this.#awaited.size === 0;
   }
 }

@@ -5,3 +5,7 @@ export function inTurns<Item>(items: Iterable<Item>, tenantOf: (item: Item) => s
     .sort((a, b) => a.place - b.place)
     .map(({ item }) => item);
 }
+
+export function namespaceOf(service: string): string {
+  return service.slice(0, service.indexOf("/"));
+}

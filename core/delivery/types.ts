@@ -46,31 +46,15 @@ export interface Path {
   readonly nodePort?: Target;
 }
 
-/** A router that was sent the route for an address. */
-export interface RouterPath {
-  readonly peer: string;
+/** How a router is checked that was sent the route for an address. */
+export interface RouterCheck {
   /** Through the router to another node. */
   readonly toNode: Target;
-}
-
-/** An address for which the router of that BGPPeer has a route that it does not use. */
-export interface NotForwarded {
-  readonly peer: string;
-  readonly service: string;
-  readonly address: string;
+  readonly asker: Path;
 }
 
 /** How this node is checked for one address of a Service. */
 export interface ServiceCheck {
-  /** `namespace/name`. */
-  readonly service: string;
-  /** Who can make it fail: its namespace. A Service that can harm no other namespace is its own tenant. */
-  readonly tenant: string;
-  readonly address: string;
-  /** Set if Services of several namespaces have one announcer with this one. `group` is their first address. */
-  readonly sharing?: { readonly group: string; readonly namespaceCount: number };
-  /** The address is the cluster IP of a Service that no tenant controls. */
-  readonly isClusterIp: boolean;
   /** TCP; at least one. */
   readonly ports: readonly { readonly port: number; readonly nodePort?: number }[];
   /** externalTrafficPolicy Local. */
@@ -78,14 +62,11 @@ export interface ServiceCheck {
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
   readonly hasOwnPods: boolean;
   /**
-   * Under the policy Cluster, this node has all Pods. A network policy then sees the asker's address, while other nodes
-   * translate it to one that the policy may admit.
+   * "all-here": under the policy Cluster, this node has all Pods. A network policy then sees the asker's address, while other
+   * nodes translate it to one that the policy may admit. "all-on-asker": with direct server return their replies stay inside
+   * the asker, where it does not hear them. "shared": every node reaches the same Pods, and some are on other nodes.
    */
-  readonly hasAllPods: boolean;
-  /** The asker has all Pods. With direct server return their replies stay inside it, where it does not hear them. */
-  readonly isAskedByPodsNode: boolean;
-  /** Changes with the Service and its endpoints. */
-  readonly revision: number;
+  readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
   /** From the nodes that check this one; at least one. */
   readonly askers: readonly Path[];
   /** To the nodes that this one is compared with. */
@@ -103,28 +84,24 @@ export interface DeliveryFailure {
   readonly by: string;
   /** The node that passed. */
   readonly reference: string;
-  /** The address stays, because another namespace shares it and has no Service that fails. */
-  readonly isKept?: true;
 }
 
-/** A Service that answers neither through this node nor through the references. */
-export interface Unanswered {
-  readonly service: string;
-  readonly address: string;
-  readonly port: number;
+export type WhyUnchecked = "off" | "no-tcp" | "source-ranges" | "no-endpoint" | "affinity" | "no-sender";
+export type CheckPlan = ServiceCheck | RouterCheck | WhyUnchecked;
+
+/** What a trial has found. */
+export interface Finding {
+  /**
+   * "silent": also through other nodes. "fails": only through this node. "unproven": nothing answers, but clients may still
+   * get through. "unknown": nothing new was learned.
+   */
+  readonly result: "answers" | "silent" | "fails" | "unproven" | "unknown";
+  readonly why?: WhyUnchecked;
+  readonly port?: number;
+  /** The node whose SYN was answered. */
+  readonly by?: string;
+  readonly usesNodePort?: boolean;
   /** Set if this node port answers, so that only the address does not. */
   readonly nodePort?: number;
-}
-
-export interface DeliveryState {
-  /** The whole node fails. Set until it has passed for a while. */
-  readonly failure: DeliveryFailure | undefined;
-  /** The Services that fail, each until it has passed for a while. Their tenants take turns in the list. */
-  readonly failedServices: readonly DeliveryFailure[];
-  /** They answered before, or their node port does. */
-  readonly unanswered: readonly Unanswered[];
-  /** They have never answered, so the check knows nothing about them. */
-  readonly unchecked: readonly Unanswered[];
-  /** A Service answers through this node on its own address, not only on a node port. */
-  readonly isAddressAnswered?: true;
+  readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;
 }

@@ -1,5 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
-import type { ServiceCheck } from "./types.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { type CheckRow, isIpv6, isPassing } from "./row.ts";
 
 /*
  * A node that fails as a whole loses the addresses of all namespaces, so no tenant may be able to cause that, or to
@@ -17,46 +18,40 @@ export function clusterIpServices(ownNamespace: string): string[] {
   return [`${ownNamespace}/metallb-webhook-service`, "default/kubernetes"];
 }
 
-/** What is known about one address. */
-export interface Evidence {
-  readonly check: Pick<ServiceCheck, "tenant" | "address" | "isClusterIp" | "hasAllPods">;
-  readonly status: "new" | "passed" | "unanswered" | "failed";
-  /** It has answered through this node at some time. */
-  readonly hasPassed: boolean;
-  /** It fails, and passed just before without a change of the Service. */
-  readonly hasStopped: boolean;
-}
+/** Failures that are further apart have different causes, and do not add up to a fault of the node. */
+const sameCauseMs = 10_000;
 
-export function isIpv6({ check }: Evidence): boolean {
-  return check.address.includes(":");
-}
-
-/** The failures that show a fault of the whole node, in one family or both; empty if there is none. */
-export function wholeNodeFailures<One extends Evidence>(all: readonly One[]): One[] {
-  const isAnyPassing = all.some(({ status }) => status === "passed");
+/** The failures that show a fault of the whole node at that time, in one family or both; empty if there is none. */
+export function wholeNodeFailures(all: readonly CheckRow[], at: SteadyMs): CheckRow[] {
+  const isAnyPassing = all.some(isPassing);
   const families = [...Map.groupBy(all, isIpv6).values()];
-  const failures = families.flatMap((family) => failuresOfFamily(family, isAnyPassing));
+  const failures = families.flatMap((family) => failuresOfFamily(family, isAnyPassing, at));
   assert(tenantsOf(failures).size !== 1, "one tenant alone cannot make a node fail");
   return failures;
 }
 
-function failuresOfFamily<One extends Evidence>(all: readonly One[], isAnyPassing: boolean): One[] {
-  const passing = all.filter(({ status }) => status === "passed");
+function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: SteadyMs): CheckRow[] {
+  const passing = all.filter(isPassing);
+  const isFresh = ({ hasStopped, since }: CheckRow): boolean => hasStopped && at - since <= sameCauseMs;
   const failing = all
-    .filter(({ status, hasStopped }) => status === "failed" && (hasStopped || !isAnyPassing))
+    .filter((row) => row.state === "failed" && (isFresh(row) || !isAnyPassing))
     // One policy for the whole cluster would make them all fail.
-    .filter(({ check }) => check.isClusterIp || !check.hasAllPods);
+    .filter((row) => isClusterIp(row) || row.pods !== "all-here");
   const tenants = tenantsOf(failing);
   if (tenants.size < 2) return [];
-  const clusterIps = failing.filter(({ check }) => check.isClusterIp).length;
+  const clusterIps = failing.filter(isClusterIp).length;
   if (clusterIps >= 2) return failing;
   // The other one may not need what broke: the API server needs no route to a Pod.
   if (clusterIps === 1) return tenants.size > tenantsOf(passing).difference(tenants).size ? failing : [];
   // Some Pod networks do not serve cluster IPs to the LAN. Then all namespaces must agree.
-  const areClusterIpsServed = all.some(({ check, hasPassed }) => check.isClusterIp && hasPassed);
+  const areClusterIpsServed = all.some((row) => isClusterIp(row) && row.passedAt > -Infinity);
   return areClusterIpsServed || isAnyPassing ? [] : failing;
 }
 
-function tenantsOf(all: readonly Evidence[]): Set<string> {
-  return new Set(all.map(({ check }) => check.tenant));
+function isClusterIp({ role }: CheckRow): boolean {
+  return role === "cluster-ip";
+}
+
+function tenantsOf(all: readonly CheckRow[]): Set<string | undefined> {
+  return new Set(all.map(({ tenant }) => tenant));
 }

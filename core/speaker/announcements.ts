@@ -267,15 +267,17 @@ export class Announcements {
 
   /** The nodes to which the network sends the packets for that address of the Service. For single Services only. */
   receiversOf(key: string, address: string): string[] {
-    const service = this.announced(key);
-    const [ads, nodes] = [this.#bgpAdvertisements, this.#nodes];
-    const routing = (service && ads.length > 0 ? nodes : []).filter(
-      (node) =>
-        service &&
-        node.hasSpeaker &&
-        announceBgp(service, ads, node, this.#options.ignoreExcludeLabel, nodes).routes.length > 0,
-    );
+    const routing = this.#nodes.filter((node) => node.hasSpeaker && this.isRoutedBy(key, node));
     return [this.#layer2.electionOf(key, address)?.winner ?? [], routing.map(({ name }) => name)].flat();
+  }
+
+  isRoutedBy(key: string, node: NodeFacts): boolean {
+    const ads = this.#bgpAdvertisements;
+    const service = ads.length > 0 && this.announced(key);
+    return (
+      !!service &&
+      announceBgp(service, ads, node, this.#options.ignoreExcludeLabel, this.#nodes).routes.length > 0
+    );
   }
 
   /** Whether this node may announce the Service, at layer 2 or over BGP. For single Services only. */

@@ -2,7 +2,7 @@
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
 import type { SpeakerFacts } from "#core/cluster/mod.ts";
-import type { CheckRequest, DeliveryState, ServiceCheck, StandInRequest, Tally } from "#core/delivery/mod.ts";
+import type { CheckRequest, StandInRequest, Tally } from "#core/delivery/mod.ts";
 import type { UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
@@ -94,15 +94,19 @@ export type DataPlaneAction =
   | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
-  /** The whole sample of the delivery check. */
-  | { do: "check-delivery"; checks: readonly ServiceCheck[] }
-  /** One round for the proofs. Each request is answered by "tried", unless a message is lost. */
+  /** One round of the delivery check. Each request is answered by "tried", unless a message is lost. */
   | { do: "send-tries"; requests: readonly CheckRequest[] }
   /** The stand-in for the case that this speaker is killed. */
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
   /** Those of this node's facts that the main thread knows. One that is left out stays as it is. */
-  | { do: "set-facts"; facts: Pick<SpeakerFacts, "isRouting" | "passesOn" | "blockedPaths"> };
+  | {
+      do: "set-facts";
+      facts: Pick<
+        SpeakerFacts,
+        "isRouting" | "passesOn" | "blockedPaths" | "failsCheck" | "failingAddresses"
+      >;
+    };
 
 export type DataPlaneEvent =
   | { type: "ready" }
@@ -165,8 +169,6 @@ export type DataPlaneEvent =
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
-  /** After the first sample was checked, and after each change. */
-  | { type: "delivery"; state: DeliveryState }
   | { type: "tried"; id: number; tallies: readonly Tally[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }

@@ -85,6 +85,10 @@ export interface Results {
   readonly layer2Statuses: ServiceBatch;
   readonly routes: Pick<BgpRecords, "isAnnounced" | "isSent">;
   readonly peers: readonly BgpPeer[];
+  /** The addresses of the sample by which a stand-in could check this node. */
+  readonly standInChecks: readonly { service: string; address: string; isClusterIp: boolean }[];
+  /** How often a Service has answered the delivery check on its own address, through this node. */
+  readonly answeredChecks: number;
   /** Undefined without NET_ADMIN. */
   readonly netAdmin: NetAdminState | undefined;
   readonly paths: ProvedPaths;

@@ -8,6 +8,7 @@ import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { BgpAnnouncer } from "./bgp/announcer.ts";
 import { BfdPeers } from "./bgp/bfd_peers.ts";
 import { Delivery } from "./delivery/delivery.ts";
+import { StandIns } from "./delivery/stand_ins.ts";
 import { Elections } from "./elections.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import { History } from "./history.ts";
@@ -51,9 +52,8 @@ function partsOf(settings: SpeakerSettings) {
     layer2: new Layer2Announcer(settings, addresses),
     bgp: new BgpAnnouncer(settings),
     bfd: new BfdPeers(),
-    delivery: new Delivery(
-      settings.hasDataPlane ? settings : { ...settings, checksDelivery: false, standInMs: 0 },
-    ),
+    delivery: new Delivery(settings),
+    "stand-ins": new StandIns(),
     "return-paths": new ReturnPaths(),
     egress: new Egress(),
     "accepted-routes": new AcceptedRoutesPart(),

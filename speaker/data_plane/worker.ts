@@ -55,9 +55,8 @@ const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.se
 const { hasNetAdmin } = options;
 facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin }, 0);
 ring.onFlaps((count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now));
-const delivery = new DeliveryDriver(options, {
+const delivery = new DeliveryDriver({
   messenger: ring,
-  facts,
   problems,
   report,
   socketsChanged: watch,
@@ -136,7 +135,6 @@ const handlers: {
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
   answered: ({ node }, now) => ring.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
-  "check-delivery": ({ checks }, now) => delivery.setSample(checks, now),
   "send-tries": ({ requests }, now) => delivery.send(requests, now),
   "ask-in-advance": ({ standIn }, now) => standIns.askInAdvance(standIn, now),
   "end-stand-in": (_, now) => standIns.end(now),

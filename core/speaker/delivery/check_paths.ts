@@ -1,9 +1,12 @@
 /** Which Services can be checked, and how one node's SYN gets to another. */
 import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
-import type { Path, ServiceCheck, Target } from "#core/delivery/mod.ts";
+import type { Path, ServiceCheck, Target, WhyUnchecked } from "#core/delivery/mod.ts";
 import { type Family, type IpAddress, type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
+import type { View } from "../part.ts";
 
+/** So that the cost of a trial does not grow with the cluster. */
+const searchedNodesMax = 32;
 /** If one of them has a fault too, the other decides. */
 const pathsMax = 2;
 
@@ -12,7 +15,29 @@ export interface CheckingNodes {
   readonly own: NodeFacts;
   /** Also those of a bond's members, which some modes send from. */
   readonly ownMacs: readonly Mac[];
+  readonly all: readonly NodeFacts[];
+  /** The first of them. */
   readonly others: readonly NodeFacts[];
+  /** Those with a BGP session whose names come before this node's. */
+  readonly routingBefore: readonly NodeFacts[];
+}
+
+export function checkingNodes({ nodeFacts, interfaces = [], settings }: View): CheckingNodes | undefined {
+  const own = nodeFacts.find(({ name }) => name === settings.nodeName);
+  if (!own) return undefined;
+  // Each node asks those that follow it by name, which spreads the work.
+  const turn = ({ name, failsCheck }: NodeFacts): string =>
+    `${failsCheck ? 1 : 0}${name > own.name ? 0 : 1}${name}`;
+  const all = nodeFacts
+    .filter((node) => node !== own && node.hasSpeaker && !node.standIn && node.facts?.knowsDelivery)
+    .sort((a, b) => (turn(a) < turn(b) ? -1 : 1));
+  return {
+    own,
+    ownMacs: interfaces.map(({ mac }) => mac).filter((mac) => mac !== ""),
+    all,
+    others: all.slice(0, searchedNodesMax),
+    routingBefore: all.filter(({ name, facts }) => name < own.name && facts?.isRouting),
+  };
 }
 
 /** They are tried one after the other. */
@@ -24,10 +49,7 @@ export type CheckedService = Pick<AnnouncedService, "view" | "endpoints">;
  * Undefined if a SYN from a node would be answered as a client's is: the Service has a TCP port and a ready endpoint, and
  * takes any source. With session affinity and a choice of endpoints, all SYNs of one node may stick to one that is dead.
  */
-export function whyUncheckable(
-  { view, endpoints }: CheckedService,
-  node: string,
-): "off" | "no-tcp" | "source-ranges" | "no-endpoint" | "affinity" | undefined {
+export function whyUncheckable({ view, endpoints }: CheckedService, node: string): WhyUnchecked | undefined {
   const isLocal = view.externalTrafficPolicy === "Local";
   const ready = endpoints.filter(
     ({ canServe, isTerminating, nodeName }) => canServe && !isTerminating && (!isLocal || nodeName === node),
@@ -44,12 +66,12 @@ export function whyUncheckable(
   return view.hasSessionAffinity && choices > 1 ? "affinity" : undefined;
 }
 
-/** One check for each family of the addresses of a checkable Service, unless no other node can send it. */
-export function checksOf(
+/** Undefined if no other node can send to this one. */
+export function checkOf(
   { view, endpoints }: CheckedService,
-  addresses: readonly string[],
+  address: string,
   { own, ownMacs, others }: CheckingNodes,
-): Omit<ServiceCheck, "service" | "tenant" | "isClusterIp" | "revision">[] {
+): ServiceCheck | undefined {
   const tcp = view.ports.filter(({ protocol }) => protocol === "TCP").slice(0, portsMax);
   const serving = endpoints.filter(({ canServe }) => canServe);
   // All ports are tried on the same paths, which depend on whether there is a node port.
@@ -58,38 +80,27 @@ export function checksOf(
     .map(({ port, nodePort }) => ({ port, nodePort }));
   const isLocal = view.externalTrafficPolicy === "Local";
   const withoutAllPods = others.filter(({ name }) => serving.some(({ nodeName }) => nodeName !== name));
-  const firsts = [false, true].flatMap(
-    (isIpv6) => addresses.find((text) => text.includes(":") === isIpv6) ?? [],
+  if (!ports[0]) return undefined;
+  const front = { address, ...ports[0] };
+  const askersAmong = (nodes: readonly NodeFacts[]): Path[] =>
+    firstPaths(nodes, (other) => targetsOf(front, other, own, ownMacs));
+  const trusted = askersAmong(withoutAllPods);
+  const askers = trusted.length > 0 ? trusted : askersAmong(others);
+  // So a Service that answers through one node of many is found, from neighbour to neighbour.
+  const fails = ({ failingAddresses }: NodeFacts): number => (failingAddresses?.has(address) ? 1 : 0);
+  const references = firstPaths(
+    others.toSorted((a, b) => fails(a) - fails(b)),
+    (other) =>
+      isLocal && !isReadyOn(endpoints, other.name)
+        ? []
+        : targetsOf(front, own, other, other.facts?.macs ?? []),
   );
-  return firsts.flatMap((address) => {
-    if (!ports[0]) return [];
-    const front = { address, ...ports[0] };
-    const askersAmong = (nodes: readonly NodeFacts[]): Path[] =>
-      firstPaths(nodes, (other) => targetsOf(front, other, own, ownMacs));
-    const trusted = askersAmong(withoutAllPods);
-    const askers = trusted.length > 0 ? trusted : askersAmong(others);
-    // So a Service that answers through one node of many is found, from neighbour to neighbour.
-    const fails = ({ failingAddresses }: NodeFacts): number => (failingAddresses?.has(address) ? 1 : 0);
-    const references = firstPaths(
-      others.toSorted((a, b) => fails(a) - fails(b)),
-      (other) =>
-        isLocal && !isReadyOn(endpoints, other.name)
-          ? []
-          : targetsOf(front, own, other, other.facts?.macs ?? []),
-    );
-    if (askers.length === 0) return [];
-    const hasOwnPods = isLocal || view.prefersEndpoints === true;
-    return {
-      address,
-      ports,
-      isLocal,
-      hasOwnPods,
-      hasAllPods: !isLocal && serving.every(({ nodeName }) => nodeName === own.name),
-      isAskedByPodsNode: trusted.length === 0,
-      askers,
-      references,
-    };
-  });
+  if (askers.length === 0) return undefined;
+  const hasOwnPods = isLocal || view.prefersEndpoints === true;
+  const isShared = !hasOwnPods && serving.some(({ nodeName }) => nodeName !== undefined);
+  const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
+  const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-asker" : isShared ? "shared" : "other";
+  return { ports, isLocal, hasOwnPods, pods, askers, references };
 }
 
 /** Paths on a shared link come first: they pass the node as a client's packets do. */

@@ -11,10 +11,6 @@ import { testSpeaker } from "../testing/mod.ts";
 const names = ["node1", "node2", "node3"];
 const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
 const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
-const passed = {
-  type: "delivery",
-  state: { failure: undefined, failedServices: [], unanswered: [], unchecked: [] },
-} as const;
 
 /** node1 among three nodes. The preferred one wins at layer 2, before node1. */
 function cluster({
@@ -26,12 +22,30 @@ function cluster({
   const speaker = testSpeaker({ hasDataPlane: true, checksDelivery: true, standInMs: 60_000 });
   const actions: SpeakerAction[] = [];
   let steadyMs = 0;
-  const play = (...events: SpeakerEvent[]) => {
-    for (const event of [...events, ...Array(3).fill({ type: "tick" })]) {
-      steadyMs += event.type === "tick" ? 300 : 0;
-      actions.push(...speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs }));
+  /** `reply` gives the field of the tally, or nothing. */
+  const network = { reply: (_target, _by) => "answered", sent: [] };
+  const apply = (event: SpeakerEvent): SpeakerAction[] => {
+    const done = speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs });
+    actions.push(...done);
+    for (const { id, by, tries } of done.flatMap(({ requests = [] }) => requests)) {
+      const tallies = tries.map(({ target, syns }) => {
+        network.sent.push({ by, target });
+        const sent = syns || 1;
+        return { sent, answered: 0, refused: 0, elsewhere: 0, [network.reply(target, by)]: sent };
+      });
+      apply({ type: "tried", id, tallies });
     }
+    return done;
   };
+  const wait = (ms: number) => {
+    for (const endsAt = steadyMs + ms; steadyMs < endsAt; apply({ type: "tick" })) steadyMs += 150;
+  };
+  const play = (...events: SpeakerEvent[]) => {
+    events.forEach(apply);
+    wait(900);
+  };
+  const rows = () => [...speaker.parts.delivery.table.rows];
+  const sampled = () => rows().flatMap(({ tenant, service }) => (tenant ? service : []));
   const subnetOf = (node: string) => subnets[node] ?? "192.168.1";
   const addressOf = (node: string) => `${subnetOf(node)}.1${node.at(-1)}`;
   const node = (name: string, more: Partial<NodeView> = {}): SpeakerEvent => ({
@@ -101,36 +115,62 @@ function cluster({
       interfaces: [{ name: "eth1", mac: macOf("node1") }],
       at: 0,
     });
-  return { speaker, actions, play, start, last, node, facts, member, service, announce };
+  return {
+    speaker,
+    actions,
+    network,
+    apply,
+    wait,
+    rows,
+    sampled,
+    play,
+    start,
+    last,
+    node,
+    facts,
+    member,
+    service,
+    announce,
+  };
 }
 
 const isTakingOver = ({ parts, view }) => parts.startup.isTakingOver(view);
-const standInOf = ({ parts, view }) => parts.delivery.standIn(view);
+const standInOf = ({ parts, view }) => parts["stand-ins"].choose(view);
+/** These addresses do not answer through node1. */
+const dropping =
+  (pattern: RegExp) =>
+  ({ address, macs }, by) =>
+    by && (macs.length === 0 || pattern.test(address)) ? undefined : "answered";
 
 describe("the sample", () => {
   test("goes to the node's MAC, and is compared with the other nodes; nothing is announced before its result", () => {
-    const { speaker, start, play, last, service } = cluster();
+    const { speaker, start, play, last, service, network, facts } = cluster();
+    network.reply = dropping(/^10/);
     start(...service(1));
     const target = (from: string, to: string) => ({ address: "10.0.0.1", port: 80, from, macs: [macOf(to)] });
-    expect(last("check-delivery").checks).toMatchObject([
-      {
-        askers: [
-          { node: "node2", target: target("eth2", "node1"), nodePort: { address: "192.168.1.11" } },
-          { node: "node3" },
-        ],
-        references: [{ target: target("eth1", "node2") }, { target: target("eth1", "node3") }],
-      },
+    expect(network.sent.slice(0, 4)).toMatchObject([
+      { by: "node2", target: target("eth2", "node1") },
+      { by: "node3", target: target("eth3", "node1") },
+      { by: "node3", target: { address: "192.168.1.11", port: 30_080 } },
+      { by: undefined, target: target("eth1", "node3") },
     ]);
     expect([last("answer"), last("set-peers"), isTakingOver(speaker)]).toEqual([undefined, undefined, true]);
-    play(passed);
-    expect([last("answer").addresses.length, isTakingOver(speaker)]).toEqual([1, false]);
+    play(facts("node1", last("set-facts").facts));
+    expect([last("answer")?.addresses ?? [], isTakingOver(speaker)]).toEqual([[], false]);
+  });
+
+  test("delays the start by 2.5 s at most", () => {
+    const { speaker, start, wait, service, network } = cluster();
+    network.reply = dropping(/^10/);
+    start(...service(1));
+    wait(2_000);
+    expect(isTakingOver(speaker)).toBe(false);
   });
 
   test("uses the node port between subnets", () => {
-    const { start, last, service } = cluster({ subnets: { node1: "192.168.2" } });
+    const { start, network, service } = cluster({ subnets: { node1: "192.168.2" } });
     start(...service(1));
-    const [{ askers }] = last("check-delivery").checks;
-    expect(askers[0].target).toEqual({
+    expect(network.sent[0].target).toEqual({
       address: "192.168.2.11",
       port: 30_080,
       from: "192.168.1.12",
@@ -145,96 +185,66 @@ describe("the sample", () => {
     ["the annotation", { annotations: { "metallb.io/delivery-check": "false" } }],
     ["no endpoint on this node under Local", { externalTrafficPolicy: "Local" }],
   ])("leaves out a Service with %s, and does not wait", (_, more) => {
-    const { speaker, start, last, service } = cluster();
+    const { speaker, start, network, service } = cluster();
     start(...service(1, more));
-    expect([last("check-delivery").checks, isTakingOver(speaker)]).toEqual([[], false]);
+    expect([network.sent, isTakingOver(speaker)]).toEqual([[], false]);
   });
 
-  test("stays small, keeps its first Service, takes in one that changed, and reaches all in time", () => {
-    const { start, play, last, actions, service } = cluster();
-    const sampled = () => last("check-delivery").checks.map((check) => check.service);
+  test("stays small, and replaces the Services that never answer", () => {
+    const { start, wait, sampled, service, network } = cluster();
+    network.reply = ({ address }) => (/^10.*\.(1|40)$/.test(address) ? "answered" : undefined);
     start(...Array.from({ length: 40 }, (_, index) => service(index + 1)).flat());
-    const [first] = sampled();
-    play(passed, ...service(30));
-    expect(sampled()).toContain("default/s30");
-    for (let count = 0; count < 130; count++) play();
-    expect([sampled().length, sampled()[0]]).toEqual([16, first]);
-    const all = actions.flatMap((each) => (each.do === "check-delivery" ? each.checks : []));
-    expect(new Set(all.map((check) => check.service)).size).toBe(40);
-  });
-
-  test("that is full takes new Services in every five seconds, but follows its own Services at once", () => {
-    const { start, play, last, actions, service } = cluster();
-    start(...Array.from({ length: 20 }, (_, index) => service(index + 1)).flat());
-    play(passed);
-    /** Ten changes in nine seconds. */
-    const samplesFor = (change: (turn: number) => SpeakerEvent[]) => {
-      actions.length = 0;
-      for (let turn = 0; turn < 10; turn++) play(...change(turn));
-      return actions.filter((each) => each.do === "check-delivery").length;
-    };
-    expect(samplesFor((turn) => service(21 + turn))).toBeWithin(1, 3);
-    for (let count = 0; count < 6; count++) play();
-    expect(last("check-delivery").checks.map((check) => check.service)).toContain("default/s30");
-    expect(samplesFor(() => service(30))).toBeGreaterThanOrEqual(10);
+    expect(sampled()).not.toContain("default/s40");
+    wait(200_000);
+    expect(sampled()).toHaveLength(16);
+    expect(sampled()).toContainValues(["default/s1", "default/s40"]);
   });
 
   test("keeps the Services of a small namespace while a large one changes all of its own", () => {
-    const { start, play, actions, service } = cluster();
+    const { start, play, sampled, service } = cluster();
     const large = Array.from({ length: 100 }, (_, index) => service(index + 10, { namespace: "tenant" }));
     start(...large.flat(), ...[1, 2, 3, 4, 5, 6].flatMap((number) => service(number)));
-    play(passed);
-    for (const events of large) play(...events);
-    const samples = actions.flatMap((each) => (each.do === "check-delivery" ? [each.checks] : []));
-    const counts = samples
-      .slice(1)
-      .map((checks) => checks.filter(({ tenant }) => tenant === "default").length);
-    expect([counts.length > 15, new Set(counts)]).toEqual([true, new Set([6])]);
+    for (const events of large) {
+      play(...events);
+      expect(sampled().filter((each) => each.startsWith("default/"))).toHaveLength(6);
+    }
   });
 
-  test("takes in a Service that fails on another node, and keeps one that fails on this one", () => {
-    const { start, play, last, facts, service } = cluster();
-    const sampled = () => last("check-delivery").checks.map((check) => check.service);
+  test("is joined by a Service that fails on another node, which stays if it fails on this one", () => {
+    const { start, play, wait, last, facts, service, network } = cluster();
+    network.reply = dropping(/\.50$/);
     start(...Array.from({ length: 100 }, (_, index) => service(index + 1)).flat());
-    play(passed);
-    expect(sampled()).not.toContain("default/s50");
+    wait(60_000);
+    expect(last("report-not-delivering")).toBeUndefined();
     play(facts("node2", { failingAddresses: ["10.0.0.50"] }));
-    const { references } = last("check-delivery").checks.find((check) => check.service === "default/s50");
-    expect(references.map(({ node }) => node)).toEqual(["node3", "node2"]);
-    const failure = {
-      service: "default/s50",
-      address: "10.0.0.50",
-      port: 80,
-      by: "node2",
-      reference: "node3",
-    };
-    play({ ...passed, state: { ...passed.state, failedServices: [failure] } });
+    wait(18_000);
     expect(last("report-not-delivering")).toMatchObject({
       service: "default/s50",
       why: { code: "delivery.service-failed" },
     });
-    for (let count = 0; count < 100; count++) play();
-    expect([sampled().length, sampled().includes("default/s50")]).toEqual([17, true]);
+    play(facts("node2"));
+    wait(100_000);
+    expect(last("set-facts").facts.failingAddresses).toEqual(["10.0.0.50"]);
   });
 
-  test("drops a failing Service at once when it loses its address, and waits after its other changes", () => {
-    const { speaker, start, play, service } = cluster();
+  test.each([
+    ["loses its address", () => [{ type: "service", service: "default/s1", view: undefined }]],
+    [
+      "gets a sharer in another namespace",
+      (service) => service(3, { namespace: "tenant", ingress: ["10.0.0.1"] }),
+    ],
+  ])("ends the move of a failing Service at once when it %s", (_, events) => {
+    const { start, wait, apply, last, service, network } = cluster();
+    network.reply = dropping(/\.1$/);
     start(...service(1), ...service(2));
-    const failure = { service: "default/s1", serviceAddress: "10.0.0.1", address: "10.0.0.1", port: 80 };
-    play({ ...passed, state: { ...passed.state, failedServices: [failure] } });
-    /** The samples that follow within the same millisecond. */
-    const samplesAfter = (events: SpeakerEvent[], steadyMs: number) =>
-      [...events, ...Array(3).fill({ type: "tick" })]
-        .flatMap((event) => speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs }))
-        .flatMap((each) => (each.do === "check-delivery" ? [each.checks.map((check) => check.service)] : []));
-    expect(samplesAfter(service(2), 10_000)).toHaveLength(1);
-    expect(samplesAfter(service(1), 10_001)).toEqual([]);
-    const deleted = { type: "service", service: "default/s1", view: undefined };
-    expect(samplesAfter([deleted, ...service(2)], 10_002)).toEqual([["default/s2"]]);
+    wait(5_000);
+    expect(last("set-facts").facts.failingAddresses).toEqual(["10.0.0.1"]);
+    [...events(service), { type: "tick" }].forEach(apply);
+    expect(last("set-facts").facts.failingAddresses).toEqual([]);
   });
 
   test("begins with the cluster IPs of the families in use, which also serve a stand-in", () => {
-    const { speaker, start, play, last, service, announce } = cluster();
+    const { speaker, start, play, network, service, announce } = cluster();
     const system = { type: "ClusterIP", ingress: [], ports: [{ name: "", protocol: "TCP", port: 443 }] };
     start(
       ...service(1, { ports: [{ name: "", protocol: "UDP", port: 53 }] }),
@@ -245,52 +255,32 @@ describe("the sample", () => {
         service(0, { ...system, clusterIPs }).map((event) => ({ ...event, service: key })),
       ),
     );
-    expect(last("check-delivery").checks).toMatchObject([
-      { address: "10.96.0.2", isClusterIp: true, askers: [{ target: { macs: [macOf("node1")] } }, {}] },
-      { address: "10.96.0.1", isClusterIp: true },
-    ]);
-    play(passed);
+    expect(network.sent.map(({ target }) => target.address)).toEqual(["10.96.0.2", "10.96.0.1"]);
+    play();
     announce();
     expect(standInOf(speaker)?.targets).toHaveLength(2);
-  });
-
-  test("names the namespaces that have one announcer, also through the other family of a Service", () => {
-    const { start, last, service } = cluster();
-    const tenant = (number, ingress) => service(number, { namespace: "tenant", ingress });
-    start(...service(1), ...tenant(2, ["10.0.0.1", "10.0.0.2"]), ...tenant(3, ["10.0.0.2"]), ...service(4));
-    const sharing = { group: "10.0.0.1", namespaceCount: 2 };
-    const found = last("check-delivery").checks.map((check) => [check.service, check.sharing]);
-    expect(Object.fromEntries(found)).toEqual({
-      "default/s1": sharing,
-      "tenant/s2": sharing,
-      "tenant/s3": sharing,
-    });
   });
 
   test("gives a stand-in targets of several namespaces, so that one cannot end it", () => {
     const { speaker, start, play, service, announce } = cluster();
     start(...[2, 3, 4].flatMap((number) => service(number, { namespace: "tenant" })));
-    play(...service(1), passed);
+    play(...service(1));
     announce();
     expect(standInOf(speaker).targets.map(({ address }) => address)).toContain("10.0.0.1");
   });
 
-  test("says which Services have all their Pods on this node", () => {
-    const { start, last, service } = cluster();
+  test("knows which Services have all their Pods on this node", () => {
+    const { start, rows, service } = cluster();
     start(...service(1, {}, ["node1"]), ...service(2, {}, ["node1", "node2"]));
-    expect(last("check-delivery").checks.map(({ hasAllPods }) => hasAllPods)).toEqual([true, false]);
+    expect(rows().map(({ pods }) => pods)).toEqual(["all-here", "shared"]);
   });
 
   test("is sent by the node with all Pods only if there is no other", () => {
-    const { start, play, last, member, service } = cluster();
+    const { start, play, rows, member, service } = cluster();
     start(...service(1, {}, ["node2"]));
-    expect(last("check-delivery").checks).toMatchObject([
-      { askers: [{ node: "node3" }], isAskedByPodsNode: false },
-    ]);
-    play(passed, member("node3", "left"));
-    expect(last("check-delivery").checks).toMatchObject([
-      { askers: [{ node: "node2" }], isAskedByPodsNode: true },
-    ]);
+    expect(rows()).toMatchObject([{ last: { by: "node3" }, pods: "shared" }]);
+    play(member("node3", "left"));
+    expect(rows()).toMatchObject([{ last: { by: "node2" }, pods: "all-on-asker" }]);
   });
 });
 
@@ -305,7 +295,7 @@ describe("a Service that fails alone", () => {
     const given = cluster();
     const { start, play, facts, service } = given;
     start(...service(1), ...service(2));
-    play(passed, facts("node3", { failingAddresses: undefined }), facts("node1", failing));
+    play(facts("node3", { failingAddresses: undefined }), facts("node1", failing));
     expect(leaving(given)).toEqual([]);
     play(facts("node3", failing));
     expect(leaving(given)).toEqual(["10.0.0.1 to node2"]);
@@ -315,7 +305,7 @@ describe("a Service that fails alone", () => {
     const given = cluster();
     const { start, play, facts, service } = given;
     start(...service(1), ...service(2));
-    play(passed);
+    play();
     play(facts("node1", failing), facts("node2", failing), facts("node3", { failsCheck: true }));
     expect(leaving(given)).toEqual(["10.0.0.1 to node3"]);
   });
@@ -325,7 +315,7 @@ describe("a Service that fails alone", () => {
     const { start, play, last, facts, service } = given;
     const own = () => last("answer").addresses.map(({ address }) => address);
     start(...Array.from({ length: 24 }, (_, index) => service(index + 1)).flat());
-    play(passed);
+    play();
     const before = own();
     const failingAddresses = Array.from({ length: 24 }, (_, index) => `10.0.0.${index + 1}`).filter(
       (each) => !before.includes(each),
@@ -339,7 +329,7 @@ describe("a Service that fails alone", () => {
     const changed = () =>
       last("change-routes").changes.map(({ service, after }) => `${service} ${after.length}`);
     start(...service(1), ...service(2), ...service(3, { ingress: ["10.0.0.1"] }));
-    play(passed, facts("node1", failing));
+    play(facts("node1", failing));
     expect(changed()).toEqual(["default/s1 1", "default/s2 1", "default/s3 1"]);
     play(facts("node2", { isRouting: true }));
     expect(changed()).toEqual(["default/s1 0", "default/s3 0"]);
@@ -355,7 +345,7 @@ describe("a node that fails the check", () => {
     const { start, play, last, facts, service } = cluster();
     const isYielding = () => last("answer").addresses[0].yieldingTo !== undefined;
     start(...service(1));
-    play(passed, facts("node3", { knowsDelivery: undefined }), facts("node1", failing));
+    play(facts("node3", { knowsDelivery: undefined }), facts("node1", failing));
     expect(isYielding()).toBe(false);
     play(facts("node3"));
     expect(isYielding()).toBe(true);
@@ -381,7 +371,7 @@ describe("a node that fails the check", () => {
     const given = cluster();
     const { speaker, start, play, last, service, announce } = given;
     start(...service(1));
-    play(passed);
+    play();
     announce();
     play(...cause(given));
     const to = last("answer").addresses[0].yieldingTo;
@@ -393,7 +383,7 @@ describe("a node that fails the check", () => {
     const { start, play, last, facts, member, service } = cluster({ protocol: "bgp" });
     const routes = () => last("change-routes").changes[0].after.length;
     start(...service(1));
-    play(passed, facts("node1", failing));
+    play(facts("node1", failing));
     expect(routes()).toBe(1);
     play(facts("node2", { isRouting: true }));
     expect(routes()).toBe(0);
@@ -406,7 +396,7 @@ describe("a stand-in", () => {
   test("is asked by a speaker that stops", () => {
     const { speaker, start, play, service, announce, facts } = cluster();
     start(...service(1));
-    play(passed, facts("node2", { standsInFor: "node9" }));
+    play(facts("node2", { standsInFor: "node9" }));
     announce();
     expect(standInOf(speaker)).toMatchObject({
       node: "node3",
@@ -422,7 +412,7 @@ describe("a stand-in", () => {
   test("is asked without a test of its answers while a speaker is of the previous release", () => {
     const { speaker, start, play, service, announce, facts } = cluster();
     start(...service(1));
-    play(passed, facts("node3", { failingAddresses: undefined }));
+    play(facts("node3", { failingAddresses: undefined }));
     announce();
     expect(standInOf(speaker)).toMatchObject({ node: "node2", test: undefined });
   });
@@ -438,7 +428,7 @@ describe("a stand-in", () => {
   ])("is not asked if %s", (_, events) => {
     const given = cluster();
     given.start(...given.service(1));
-    given.play(passed);
+    given.play();
     given.announce();
     given.play(...events(given));
     expect(standInOf(given.speaker)).toBeUndefined();
@@ -447,7 +437,7 @@ describe("a stand-in", () => {
   function watchedBy(...watchers: string[]) {
     const given = cluster();
     given.start(...given.service(1));
-    given.play(passed, { type: "ring", ring: { watchers, verdicts: [] } });
+    given.play({ type: "ring", ring: { watchers, verdicts: [] } });
     given.announce();
     given.play();
     return given;
@@ -461,10 +451,15 @@ describe("a stand-in", () => {
     });
   });
 
-  const failure = { service: "default/s1", address: "10.0.0.1", port: 80, by: "node2", reference: "node3" };
+  test("that was asked in advance is released if the node fails the check", () => {
+    const { last, network, wait } = watchedBy("node2", "node3");
+    expect(last("ask-in-advance").standIn.node).toBe("node2");
+    network.reply = dropping(/^10/);
+    wait(3_000);
+    expect(last("ask-in-advance").standIn).toBeUndefined();
+  });
 
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent]>([
-    ["the node fails the check", () => ({ ...passed, state: { ...passed.state, failure } })],
     ["the node shuts down", ({ node }) => node("node1", { isShuttingDown: true })],
     ["no third speaker is left", ({ member }) => member("node3", "left")],
     ["a speaker is of the previous release", ({ facts }) => facts("node3", { failingAddresses: undefined })],
@@ -485,7 +480,7 @@ describe("a stand-in", () => {
   function standingIn() {
     const given = cluster({ preferred: "node2" });
     given.start(...given.service(1));
-    given.play(passed, given.facts("node1", { standsInFor: "node2" }), given.member("node2", "left"));
+    given.play(given.facts("node1", { standsInFor: "node2" }), given.member("node2", "left"));
     given.announce();
     return given;
   }
@@ -523,7 +518,7 @@ describe("a stand-in", () => {
   test("keeps the backup from taking the address", () => {
     const { start, play, last, facts, member, service } = cluster({ preferred: "node2" });
     start(...service(1));
-    play(passed, facts("node3", { standsInFor: "node2" }), member("node2", "left"));
+    play(facts("node3", { standsInFor: "node2" }), member("node2", "left"));
     expect(last("answer")?.addresses ?? []).toEqual([]);
     play(member("node3", "left"));
     expect(last("answer").addresses).toHaveLength(1);

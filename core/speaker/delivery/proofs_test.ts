@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { Proofs } from "./proofs.ts";
+import { CheckTable } from "#core/delivery/mod.ts";
+import { listsOf, proofOf } from "./proofs.ts";
 
 const toNode = {
   address: "192.0.2.2",
@@ -10,9 +11,8 @@ const toNode = {
 };
 const first = "203.0.113.1";
 
-/** node1, which announces `addresses`. `reply` says how a SYN is answered. */
+/** node1, which announces. `reply` says how a SYN is answered. */
 class Node {
-  readonly addresses = new Map();
   readonly requests = new Map();
   reply = (_way, _target) => "answered";
   macs = ["02:00:00:00:00:01"];
@@ -20,47 +20,65 @@ class Node {
   now = 0;
   syns = [];
   publishes = 0;
-  readonly proofs;
+  readonly table = new CheckTable();
+  readonly proofs = new Map();
 
-  constructor(hasRouter = false) {
-    const planOf = (_, address) => ({
-      check: {
-        ports: this.ports,
-        address,
-        askers: [{ node: "node2", target: { address, port: 80, from: "eth0", macs: this.macs } }],
-      },
-      routers: hasRouter ? [{ peer: "tor", toNode }] : [],
-      isOnLink: !hasRouter,
-    });
-    this.source = {
-      planOf,
-      announcedOf: (service) => this.addresses.get(service) ?? [],
-      requestOf: (service) => this.requests.get(service),
-      poolOf: () => "pool",
-    };
-    this.proofs = new Proofs();
+  constructor(private readonly hasRouter = false) {
     this.announce("default/web", first);
   }
 
-  announce(service, ...addresses) {
-    this.addresses.set(service, addresses);
-    this.proofs.changed(service, this.source);
+  announce(service, address) {
+    const paths = [{ path: "node" }, ...(this.hasRouter ? [{ path: "router", peer: "tor" }] : [])];
+    this.table.set(
+      service,
+      address ? paths.map((path) => ({ ...path, address, role: "leading" })) : [],
+      this.now,
+    );
+    this.table.hurry(service, "changed", this.now);
+    if (!address) this.proofs.delete(service);
+  }
+
+  ask(request) {
+    this.requests.set("default/web", request);
+    this.table.hurry("default/web", "asked", this.now);
+  }
+
+  get lists() {
+    return listsOf([...this.table.rows], () => "pool");
   }
 
   run(forMs) {
+    const { table } = this;
     const endsAt = this.now + forMs;
-    while (this.proofs.nextDeadline() <= endsAt) {
-      this.now = Math.max(this.now + 1, this.proofs.nextDeadline());
-      for (const action of [...this.proofs.tick({ steadyMs: this.now, wallMs: this.now }, this.source)]) {
-        if (action.do === "publish") this.publishes++;
-        for (const { id, by, tries } of action.requests ?? []) {
-          const tallies = tries.map((each) => this.#send(by, each));
-          this.proofs.result(id, tallies, this.now + (tallies.every(({ answered }) => answered) ? 1 : 250));
-        }
+    while (table.nextDeadline() <= endsAt) {
+      this.now = Math.max(this.now + 1, table.nextDeadline());
+      for (const { id, by, tries } of table.tick(this.now, this.#planOf)) {
+        const tallies = tries.map((each) => this.#send(by, each));
+        table.result(id, tallies, this.now + (tallies.every(({ answered }) => answered) ? 1 : 250));
       }
+      for (const service of table.tried) this.#prove(service);
+      table.tried.clear();
     }
     this.now = Math.max(this.now, endsAt);
-    return this.proofs.list();
+    return [...this.proofs.values()].filter(Boolean);
+  }
+
+  readonly #planOf = ({ path, address }) => {
+    const asker = { node: "node2", target: { address, port: 80, from: "eth0", macs: this.macs } };
+    return path === "router" ? { toNode, asker } : { ports: this.ports, askers: [asker], references: [] };
+  };
+
+  #prove(service) {
+    const before = this.proofs.get(service);
+    const now = { steadyMs: this.now, wallMs: this.now };
+    const proof = proofOf(this.table.of(service), {
+      before,
+      now,
+      isOnLink: !this.hasRouter,
+      request: this.requests.get(service),
+    });
+    if (!Bun.deepEquals({ ...before, at: 0 }, { ...proof, at: 0 })) this.publishes++;
+    this.proofs.set(service, proof);
   }
 
   #send(by, { target, syns }) {
@@ -74,12 +92,12 @@ class Node {
 }
 
 describe("an announced address", () => {
-  test("is proved at once, and at rest again every 30 s without waking a reader", () => {
+  test("is proved at once, and at rest again without waking a reader", () => {
     const node = new Node();
     expect(node.run(100)).toMatchObject([{ address: first, result: "answers", by: "node2", port: 80 }]);
     const [{ at, since }] = node.run(600_000);
     expect([node.publishes, since < 100, at > 569_000]).toEqual([1, true, true]);
-    expect(node.syns.length).toBeWithin(20, 26);
+    expect(node.syns.length).toBeWithin(480, 485);
   });
 
   test("keeps its proof if a SYN is lost, loses it if none is answered, and gets it back", () => {
@@ -132,7 +150,7 @@ describe("an announced address", () => {
       node.announce("tenant/busy", "10.0.0.1");
       node.run(500);
     }
-    expect(node.proofs.list()[0]).toMatchObject({ address: first, result: "silent" });
+    expect(node.run(0)[0]).toMatchObject({ address: first, result: "silent" });
   });
 
   test("is tried for a user, but once a second at most", () => {
@@ -140,8 +158,7 @@ describe("an announced address", () => {
     node.run(5_000);
     node.syns = [];
     for (let n = 0; n < 100; n++) {
-      node.requests.set("default/web", `request ${n}`);
-      node.proofs.changed("default/web", node.source);
+      node.ask(`request ${n}`);
       node.run(100);
     }
     expect(node.run(1_500)).toMatchObject([{ probe: { request: "request 99" } }]);
@@ -152,9 +169,8 @@ describe("an announced address", () => {
     const node = new Node();
     node.run(5_000);
     node.reply = () => undefined;
-    node.requests.set("default/web", "now");
-    node.proofs.changed("default/web", node.source);
-    expect(node.run(1_000)[0].probe).toBeUndefined();
+    node.ask("now");
+    expect(node.run(500)[0].probe).toBeUndefined();
     expect(node.run(4_000)).toMatchObject([{ result: "silent", probe: { request: "now" } }]);
   });
 });
@@ -167,12 +183,10 @@ describe("a router", () => {
     const node = new Node(true);
     node.reply = dropping;
     expect(results(node.run(12_000))).toEqual(["drops"]);
-    expect(node.proofs.notForwarded(node.source)).toEqual([
-      { peer: "tor", service: "default/web", address: first },
-    ]);
+    expect(node.lists.notForwarded).toEqual([{ peer: "tor", service: "default/web", address: first }]);
     node.reply = () => "answered";
     expect(results(node.run(6_000))).toEqual(["forwards"]);
-    expect(node.proofs.notForwarded(node.source)).toEqual([]);
+    expect(node.lists.notForwarded).toEqual([]);
   });
 
   test("that drops one address is not blamed for the pool", () => {
@@ -180,7 +194,7 @@ describe("a router", () => {
     node.reply = dropping;
     node.announce("default/other", "203.0.113.2");
     expect(results(node.run(12_000))).toEqual(["drops", "forwards"]);
-    expect(node.proofs.notForwarded(node.source)).toEqual([]);
+    expect(node.lists.notForwarded).toEqual([]);
   });
 
   test("may take 6 s to install a route", () => {

@@ -1,6 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 
-/** The delivery check tries each Service of its sample within this time. */
+/** The rules get a new address long before. */
 export const bypassedAfterMs = 25_000;
 
 /**
@@ -10,21 +10,21 @@ export const bypassedAfterMs = 25_000;
 export class Bypass {
   isBypassed = false;
   #count: number | undefined;
-  /** Since when SYNs are answered, and the count is the same. */
-  #sinceMs: SteadyMs | undefined;
-  #isAnswered = false;
+  #answers = 0;
+  /** The first and the last reading with more answers, and the same count. */
+  #firstAt: SteadyMs = Infinity;
+  #lastAt: SteadyMs = -Infinity;
 
-  setAnswered(isAnswered: boolean): void {
-    this.#isAnswered = isAnswered;
-    if (!isAnswered) this.#sinceMs = undefined;
-  }
-
-  /** The count starts at 0 again when the tables are repaired. */
-  counted(count: number, now: SteadyMs): void {
-    if (count !== this.#count) this.#sinceMs = undefined;
+  /** The count starts at 0 again when the tables are repaired. It may be older than the answers, so the next reading decides. */
+  counted(count: number, answers: number, now: SteadyMs): void {
     if (count > (this.#count ?? 0)) this.isBypassed = false;
+    if (count !== this.#count) this.#firstAt = Infinity;
+    this.isBypassed ||= this.#lastAt - this.#firstAt >= bypassedAfterMs;
+    if (answers > this.#answers) {
+      this.#firstAt = Math.min(this.#firstAt, now);
+      this.#lastAt = now;
+    }
     this.#count = count;
-    if (this.#isAnswered) this.#sinceMs ??= now;
-    this.isBypassed ||= now >= (this.#sinceMs ?? Infinity) + bypassedAfterMs;
+    this.#answers = answers;
   }
 }

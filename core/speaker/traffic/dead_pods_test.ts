@@ -227,9 +227,11 @@ describe("there is no rule", () => {
   });
 
   test("with a proxy that bypasses nftables", () => {
-    const state = { failedServices: [], unanswered: [], unchecked: [], isAddressAnswered: true };
-    const node = new Node1().play({ type: "delivery", state }, { type: "checks-counted", count: 0 });
-    node.nowMs += bypassedAfterMs;
+    const node = new Node1();
+    for (const answeredChecks of [0, 1, 2]) {
+      Object.assign(node.speaker.view, { answeredChecks });
+      node.play({ type: "checks-counted", count: 0 }).nowMs += bypassedAfterMs;
+    }
     expect(node.play({ type: "checks-counted", count: 0 }).lose().table).toBe(noTable);
   });
 

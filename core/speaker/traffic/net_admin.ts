@@ -25,9 +25,8 @@ export class NetAdmin implements Part {
       const results = [lacksDup ? "done" : parts.buckets, parts.counters, parts.probes, parts["dead-pods"]];
       return this.#change({ problem: results.find((each) => typeof each === "object")?.error, lacksDup });
     },
-    delivery: ({ state }) => this.#bypass.setAnswered(state.isAddressAnswered ?? false),
-    "checks-counted": ({ count }, { now }) => {
-      if (this.#state?.problem === undefined) this.#bypass.counted(count, now.steadyMs);
+    "checks-counted": ({ count }, { now, answeredChecks }) => {
+      if (this.#state?.problem === undefined) this.#bypass.counted(count, answeredChecks, now.steadyMs);
       return this.#change({ ebpfProxy: this.#bypass.isBypassed ? "a proxy" : undefined });
     },
   };

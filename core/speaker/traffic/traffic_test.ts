@@ -290,8 +290,10 @@ test("other nodes may pass packets to this one only while its rules are in place
   expect([node.passesOn, node.installed().passesOn]).toEqual([undefined, true]);
   expect(node.installed(undefined, { error: "nft failed" }).passesOn).toBeUndefined();
   expect([node.speaker.state().netAdmin.problem, node.installed().passesOn]).toEqual(["nft failed", true]);
-  const state = { failedServices: [], unanswered: [], unchecked: [], isAddressAnswered: true };
-  node.play({ type: "delivery", state }, { type: "checks-counted", count: 0 }).wait(bypassedAfterMs);
+  for (const answeredChecks of [0, 1, 2]) {
+    Object.assign(node.speaker.view, { answeredChecks });
+    node.play({ type: "checks-counted", count: 0 }).wait(bypassedAfterMs);
+  }
   expect(node.play({ type: "checks-counted", count: 0 }).passesOn).toBeUndefined();
   expect(node.play({ type: "checks-counted", count: 1 }).passesOn).toBe(true);
   expect(node.installed(undefined, "done", ["passing"]).passesOn).toBeUndefined();

@@ -8,7 +8,7 @@ import { DeliveryDriver } from "#speaker/data_plane/delivery/delivery_driver.ts"
 
 const [link, tries] = process.argv.slice(2).map((text) => JSON.parse(text));
 const now = () => performance.now();
-const driver = new DeliveryDriver({ heartbeatIntervalMs: 100 }, {
+const driver = new DeliveryDriver({
   messenger: { send: (_node, _topic, bytes) => console.log(JSON.stringify(decodeDelivery(bytes))) },
   socketsChanged() {},
   now,

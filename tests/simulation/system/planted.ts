@@ -89,17 +89,17 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "moving-sharer": {
     breaks: "moves-alone",
     seed: 6,
-    file: "core/delivery/delivery_check.ts",
-    find: "if (!sharing) return false;",
-    replace: "return false;",
+    file: "core/delivery/failures.ts",
+    find: "this.services.filter(moves)",
+    replace: "this.services",
   },
   /** One Service is enough to make a node fail. */
   "condemning-service": {
     breaks: "moves-alone",
     seed: 6,
-    file: "core/delivery/delivery_check.ts",
-    find: "? wholeNodeFailures(all)",
-    replace: "? all.filter(({ failure }) => failure)",
+    file: "core/delivery/failures.ts",
+    find: "= wholeNodeFailures(",
+    replace: "= ((all) => all)(",
   },
   /** A backup takes the addresses of a node that has a stand-in. */
   "hasty-backup": {

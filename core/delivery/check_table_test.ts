@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { DeliveryCheck } from "./delivery_check.ts";
+import { CheckTable } from "./check_table.ts";
+import { Failures } from "./failures.ts";
 import { replyWithinMs } from "./sender.ts";
 import type { ServiceCheck, Tally, Target, Tries } from "./types.ts";
 
@@ -23,7 +24,7 @@ function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceChec
       isClusterIp,
       ports: [{ port: 80, nodePort: 30_080 }],
     },
-    ...{ isLocal: false, hasOwnPods: false, hasAllPods: false, isAskedByPodsNode: false, revision: 0 },
+    ...{ isLocal: false, hasOwnPods: false, pods: service === "kubernetes" ? "other" : "shared" },
     askers: others.map((node) => path(node, "own")),
     references: others.map((node) => path(node, node)),
     ...more,
@@ -32,7 +33,9 @@ function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceChec
 
 /** A node's check on virtual time. */
 class Node {
-  readonly check = new DeliveryCheck();
+  readonly table = new CheckTable();
+  readonly failures = new Failures();
+  checks = new Map();
   now = 0;
   packets = 0;
   /** Services, and "node", that failed at any time. */
@@ -40,29 +43,63 @@ class Node {
   network: Network = () => "answered";
   losesMessage = (): boolean => false;
 
-  constructor(checks: ServiceCheck[]) {
-    this.check.set(checks, 0);
+  constructor(checks: ServiceCheck[], place = { index: 0, count: 3 }) {
+    this.table.place = place;
+    this.set(checks);
+  }
+
+  set(checks: ServiceCheck[]): void {
+    const before = this.checks;
+    this.checks = Map.groupBy(checks, ({ service }) => service);
+    for (const service of new Set([...before.keys(), ...this.checks.keys()])) {
+      const rows = (this.checks.get(service) ?? []).map(
+        ({ address, tenant, isClusterIp, role = "leading" }) => ({
+          ...{ address, tenant, path: "node", role: isClusterIp ? "cluster-ip" : role },
+        }),
+      );
+      this.table.set(service, rows, this.now);
+    }
+    this.judge();
+  }
+
+  judge(): void {
+    this.failures.update(
+      [...this.table.rows],
+      (service) => this.checks.get(service)[0].sharers ?? [service],
+      this.now,
+    );
   }
 
   get state() {
-    return this.check.state;
+    const listed = (wanted: string) =>
+      [...this.table.rows].flatMap(({ state, service, address, last }) =>
+        state === wanted ? { service, address, port: last.port, nodePort: last.nodePort } : [],
+      );
+    const { node, services: failedServices } = this.failures;
+    return {
+      failure: node.failure,
+      failedServices,
+      unanswered: listed("down"),
+      unchecked: listed("unproven"),
+    };
   }
 
   run(ms: number, isDone = () => false): number {
     const startedAt = this.now;
-    while (this.check.nextDeadline() <= startedAt + ms && !isDone()) {
-      this.now = Math.max(this.now, this.check.nextDeadline());
-      const results = this.check
-        .tick(this.now)
+    while (this.table.nextDeadline() <= startedAt + ms && !isDone()) {
+      this.now = Math.max(this.now, this.table.nextDeadline());
+      const results = this.table
+        .tick(this.now, (row) => this.checks.get(row.service).find(({ address }) => address === row.address))
         .map(({ id, by, tries }) => ({ id, by, tallies: tries.map((each) => this.#send(each, by)) }));
-      if (this.state?.failure) this.hasFailed.add("node");
-      for (const { service } of this.state?.failedServices ?? []) this.hasFailed.add(service);
+      this.judge();
+      if (this.failures.node.failure) this.hasFailed.add("node");
+      for (const { service } of this.failures.services) this.hasFailed.add(service);
       const isWaiting = results
         .flatMap(({ tallies }) => tallies)
         .some((each) => each.answered + each.refused + each.elsewhere < each.sent);
       for (const { id, by, tallies } of results)
         if (by === undefined || !this.losesMessage())
-          this.check.result(id, tallies, this.now + (isWaiting ? replyWithinMs : 1));
+          this.table.result(id, tallies, this.now + (isWaiting ? replyWithinMs : 1));
     }
     if (!isDone()) this.now = startedAt + ms;
     return this.now - startedAt;
@@ -105,7 +142,7 @@ function chance(probability: number): () => boolean {
 }
 
 const ownDrops: Network = ({ through }) => (through === "own" ? undefined : "answered");
-const local = { isLocal: true, hasOwnPods: true };
+const local = { isLocal: true, hasOwnPods: true, pods: "other" };
 const clusterIps = ["webhook", "kubernetes"].map((name) => checkOf(name, { isClusterIp: true }));
 const many = (tenant: string, length: number, more: Partial<ServiceCheck> = {}) =>
   Array.from({ length }, (_, index) => checkOf(`${tenant}/s${index}`, more));
@@ -150,12 +187,12 @@ describe("a Service fails within 3 s", () => {
       {},
       (packet) => (packet.target.port === 80 ? ownDrops(packet) : "answered"),
     ],
-    ["if it passed before, though the asker has its Pod", { isAskedByPodsNode: true }, ownDrops],
+    ["if it passed before, though the asker has its Pod", { pods: "all-on-asker" }, ownDrops],
   ])("%s", (_, more, network) => {
     const node = working([checkOf("web", more)]);
     node.network = network;
     expect(node.untilFailing("web")).toBeLessThan(3_000);
-    expect(node.state?.failedServices).toMatchObject([
+    expect(node.state.failedServices).toMatchObject([
       { service: "web", serviceAddress: "192.0.2.1", by: expect.stringMatching(/^[bc]$/) },
     ]);
   });
@@ -163,7 +200,7 @@ describe("a Service fails within 3 s", () => {
   test("if the node has missed its change, while a tenant changes and breaks 15 others", () => {
     const node = working([checkOf("web"), ...many("tenant", 15)]);
     node.network = dropping(/web|tenant/);
-    node.check.set([checkOf("web", { revision: 1 }), ...many("tenant", 15, { revision: 1 })], node.now);
+    for (const service of node.checks.keys()) node.table.hurry(service, "changed", node.now);
     expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
 
@@ -187,7 +224,7 @@ describe("a Service fails within 3 s", () => {
     });
     node.network = closed(ownDrops);
     expect(node.untilFailing("web")).toBeLessThan(3_000);
-    expect(node.state?.failedServices).toMatchObject([{ port: 443 }]);
+    expect(node.state.failedServices).toMatchObject([{ port: 443 }]);
   });
 
   test.each([0, 5_000])(
@@ -221,7 +258,7 @@ describe("a Service fails within 3 s", () => {
     const tunnel: Network = ({ target }) => (target.port === 80 ? undefined : "elsewhere");
     node.network = (packet) => (packet.through === "own" ? tunnel(packet) : "answered");
     node.run(60_000);
-    expect([node.hasFailed.size, node.state?.unanswered]).toEqual([0, []]);
+    expect([node.hasFailed.size, node.state.unanswered]).toEqual([0, []]);
     node.network = ownDrops;
     expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
@@ -273,9 +310,9 @@ describe("the whole node fails within 3 s", () => {
     node.run(60_000);
     node.network = ownDrops;
     expect(node.untilFailing()).toBeLessThan(3_000);
-    expect(node.state?.failedServices.length).toBe(48);
+    expect(node.state.failedServices.length).toBe(48);
     node.run(1_000);
-    expect(node.state?.failedServices.map(({ service }) => service)).toContain("web");
+    expect(node.state.failedServices.map(({ service }) => service)).toContain("web");
   });
 });
 
@@ -324,7 +361,7 @@ describe("only the Services that fail are listed, and never the node", () => {
   });
 
   test("if all namespaces admit only clients, and this node has the Pods", () => {
-    const [cluster, own] = [{ hasAllPods: true }, local];
+    const [cluster, own] = [{ pods: "all-here" }, local];
     const node = working(
       ["a", "b"].flatMap((tenant) => [
         checkOf(`${tenant}/cluster`, cluster),
@@ -352,22 +389,22 @@ describe("only the Services that fail are listed, and never the node", () => {
 });
 
 test.each([
-  [/^a\/s0/, [true]],
-  [/^a\//, [true, true]],
-  [/^(a\/s0|c\/)/, [true, true]],
-  [/^(a\/s0|b\/)/, [undefined, undefined]],
-])("an address of two namespaces is kept unless both fail: %p", (pattern, kept) => {
-  const sharing = { group: "192.0.2.1", namespaceCount: 2 };
-  const elsewhere = many("c", 1, { sharing: { ...sharing, group: "192.0.2.2" } });
+  [/^a\/s0/, 1, []],
+  [/^a\//, 2, []],
+  [/^(a\/s0|c\/)/, 2, []],
+  [/^(a\/s0|b\/)/, 2, ["192.0.2.1"]],
+])("an address of two namespaces is kept unless both fail: %p", (pattern, count, moving) => {
+  const sharers = ["a/s0", "a/s1", "b/s0"];
+  const elsewhere = many("c", 1, { address: "192.0.2.2", sharers: ["c/s0", "d/s0"] });
   const node = working([
     ...clusterIps,
-    ...many("a", 2, { sharing }),
-    ...many("b", 1, { sharing }),
+    ...many("a", 2, { sharers }),
+    ...many("b", 1, { sharers }),
     ...elsewhere,
   ]);
   node.network = dropping(pattern);
   node.run(20_000);
-  expect(node.state.failedServices.map(({ isKept }) => isKept)).toEqual(kept);
+  expect([node.failures.services.length, node.failures.addresses]).toEqual([count, moving]);
 });
 
 describe("nothing fails in an hour", () => {
@@ -404,7 +441,7 @@ describe("nothing fails in an hour", () => {
     node.losesMessage = lost;
     node.run(hourMs);
     expect(node.hasFailed.size).toBe(0);
-    expect(node.state?.unanswered).toEqual(
+    expect(node.state.unanswered).toEqual(
       isUnanswered ? [{ service: "web", address: "192.0.2.1", port: 80 }] : [],
     );
   });
@@ -417,13 +454,13 @@ describe("a Service that has never answered", () => {
     ["is not checked if it refuses", {}, () => "refused", { unchecked: [web], unanswered: [] }],
     [
       "is not checked if only the node with its Pod can ask",
-      { isAskedByPodsNode: true },
+      { pods: "all-on-asker" },
       ownDrops,
       { unchecked: [web], unanswered: [] },
     ],
     [
       "is not checked through the node with all its Pods",
-      { hasAllPods: true },
+      { pods: "all-here" },
       ownDrops,
       { unchecked: [web] },
     ],
@@ -448,7 +485,7 @@ describe("a Service that has never answered", () => {
     node.network = ({ target }) => (target.port === 80 ? undefined : "answered");
     for (let second = 0; second < 9; second++) {
       node.run(1_000);
-      expect(node.state?.unanswered).toEqual([]);
+      expect(node.state.unanswered).toEqual([]);
     }
     node.network = () => "answered";
     node.run(3_000);
@@ -465,26 +502,60 @@ describe("a Service that has never answered", () => {
   });
 });
 
-describe("DeliveryCheck", () => {
-  test("has no state until the first sample was checked, in which the node may fail at once", () => {
+describe("the budget", () => {
+  /** The SYNs of all nodes for one Service, in each of ten minutes. */
+  function synsByMinute(count: number, network: Network, others = clusterIps, leading = 1): number[] {
+    const minutes = Array(10).fill(0);
+    for (let index = 0; index < count; index++) {
+      const node = new Node(
+        [...others, checkOf("a/web", { role: index < leading ? "leading" : "standby" })],
+        { index, count },
+      );
+      node.run(60_000);
+      node.network = (packet) => {
+        if (packet.target.from !== "a/web") return "answered";
+        minutes[Math.floor(node.now / 60_000) - 1]++;
+        return network(packet);
+      };
+      node.run(599_999);
+    }
+    return minutes;
+  }
+
+  test.each([3, 12, 48])("holds with %d nodes", (count) => {
+    const answering = () => "answered";
+    expect(Math.max(...synsByMinute(count, answering))).toBeWithin(48, 60);
+    expect(Math.max(...synsByMinute(count, answering, clusterIps, 3))).toBeWithin(144, 160);
+    expect(Math.max(...synsByMinute(count, answering, []))).toBeWithin(144, 210);
+    const silent = synsByMinute(count, () => undefined);
+    expect(Math.max(...silent)).toBeLessThan(200);
+    expect(silent.at(-1)).toBeLessThan(count > 12 ? 200 : 40);
+  });
+});
+
+describe("the table", () => {
+  test("tries its first rows at once, and the node may fail by them", () => {
     const node = new Node([...clusterIps, checkOf("web")]);
     node.network = ownDrops;
-    node.run(300);
-    expect(node.state).toBeUndefined();
-    node.run(3_000, () => node.state !== undefined);
-    expect(node.state?.failure).toMatchObject({ service: "web" });
+    expect(node.untilFailing()).toBeLessThan(1_000);
+    expect(node.state.failure).toMatchObject({ service: "web" });
   });
 
-  test("does not wait for a first sample with many closed ports", () => {
-    const node = new Node([checkOf("web", { ports: Array(30).fill({ port: 80 }) })]);
+  test("has 1,000 Services down within a minute, and back within a minute", () => {
+    const node = working(many("a", 1_000, { tenant: undefined }));
     node.network = () => undefined;
-    expect(node.run(60_000, () => node.state !== undefined)).toBeLessThan(3_000);
+    node.run(55_000);
+    expect(node.state.unanswered.length).toBe(1_000);
+    node.run(100_000);
+    node.network = () => "answered";
+    node.run(55_000);
+    expect(node.state.unanswered.length).toBe(0);
   });
 
   test("gives a slow proxy 15 s for a new Service", () => {
     const node = working();
     node.network = dropping(/new/);
-    node.check.set([checkOf("web"), checkOf("new")], node.now);
+    node.set([checkOf("web"), checkOf("new")]);
     expect(node.untilFailing("new")).toBeWithin(15_000, 18_000);
   });
 
@@ -495,7 +566,7 @@ describe("DeliveryCheck", () => {
       node.untilFailing(what);
       node.run(5_000);
       node.network = () => "answered";
-      const isOver = () => (what === "node" ? !node.state?.failure : node.state?.failedServices.length === 0);
+      const isOver = () => (what === "node" ? !node.state.failure : node.state.failedServices.length === 0);
       return Math.floor(node.run(60_000, isOver) / 5_000) * 5;
     });
     expect(holds).toEqual([5, 10, 20]);
@@ -514,25 +585,25 @@ describe("DeliveryCheck", () => {
     const [node, lost] = [working(), chance(0.3)];
     node.network = (packet) => (lost() ? undefined : ownDrops(packet));
     node.untilFailing("web");
-    expect(node.run(hourMs, () => node.state?.failedServices.length === 0)).toBe(hourMs);
+    expect(node.run(hourMs, () => node.state.failedServices.length === 0)).toBe(hourMs);
   });
 
   test("ends the problems of all Services together when they answer again", () => {
     const node = working(many("a", 16));
     node.network = () => undefined;
     node.run(60_000);
-    expect(node.state?.unanswered).toHaveLength(16);
+    expect(node.state.unanswered).toHaveLength(16);
     node.network = () => "answered";
     node.run(3_000);
-    expect(node.state?.unanswered).toEqual([]);
+    expect(node.state.unanswered).toEqual([]);
   });
 
   test("forgets the failure of a Service as soon as it leaves the sample", () => {
     const node = working([checkOf("a/web"), checkOf("a/other"), checkOf("b/mail")]);
     node.network = dropping(/^a/);
     node.run(10_000);
-    expect(node.state?.failedServices).toHaveLength(2);
-    node.check.set([checkOf("a/other"), checkOf("b/mail"), checkOf("c/new")], node.now);
+    expect(node.state.failedServices).toHaveLength(2);
+    node.set([checkOf("a/other"), checkOf("b/mail"), checkOf("c/new")]);
     expect(node.state).toMatchObject({ failure: undefined, failedServices: [{ service: "a/other" }] });
   });
 
@@ -540,17 +611,18 @@ describe("DeliveryCheck", () => {
     const node = working(clusterIps);
     node.network = ownDrops;
     node.untilFailing();
-    node.check.set([], node.now);
+    node.set([]);
     node.run(7_000);
-    expect([node.state?.failure, node.check.nextDeadline()]).toEqual([undefined, Infinity]);
+    node.judge();
+    expect([node.state.failure, node.table.nextDeadline()]).toEqual([undefined, Infinity]);
   });
 
-  test("finds a node that stays broken when the application is back", () => {
+  test("finds a node that stays broken when the application is back, with the next of its slow tries", () => {
     const node = working();
     node.network = () => undefined;
-    node.run(30_000);
+    node.run(300_000);
     node.network = ownDrops;
-    expect(node.untilFailing("web")).toBeLessThan(3_000);
+    expect(node.untilFailing("web")).toBeLessThan(23_000);
   });
 
   test.each<[string, Network]>([

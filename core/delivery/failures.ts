@@ -1,0 +1,45 @@
+import type { SteadyMs } from "#core/time/mod.ts";
+import { Hold } from "./hold.ts";
+import type { CheckRow } from "./row.ts";
+import { inTurns, namespaceOf } from "./turns.ts";
+import type { DeliveryFailure } from "./types.ts";
+import { wholeNodeFailures } from "./whole_node.ts";
+
+/** So many IPv6 addresses fit into the speaker's facts beside a few interfaces. */
+const failedServicesMax = 48;
+
+/** What the election reads from the rows. Each failure stays until its row has passed for a while. */
+export class Failures {
+  readonly node = new Hold();
+  /** Their namespaces take turns in the list. */
+  services: readonly DeliveryFailure[] = [];
+  /** Those that move away. */
+  addresses: readonly string[] = [];
+
+  /** `sharersOf`: all Services that have one announcer with this one. */
+  update(rows: readonly CheckRow[], sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
+    for (const row of rows) {
+      if (row.state === "failed") row.hold ??= new Hold();
+      row.hold?.update(failureOf(row), now);
+    }
+    const sample = rows.filter(({ tenant }) => tenant);
+    const evidence = wholeNodeFailures(sample, this.node.failure ? this.node.since : now).filter(failureOf);
+    // The event goes to this Service, where the tenant finds it.
+    const shown = evidence.find(({ role }) => role !== "cluster-ip") ?? evidence[0];
+    this.node.update(shown && failureOf(shown), now);
+
+    const held = rows.flatMap(({ hold, role }) => (role !== "cluster-ip" && hold?.failure) || []);
+    const failing = new Set(held.map(({ service }) => service));
+    // Anyone can use a sharing key, so a shared address moves only if it fails for each of its namespaces.
+    const moves = ({ service }: DeliveryFailure): boolean =>
+      Map.groupBy(sharersOf(service), namespaceOf)
+        .values()
+        .every((own) => own.some((each) => failing.has(each)));
+    this.services = inTurns(held, ({ service }) => namespaceOf(service)).slice(0, failedServicesMax);
+    this.addresses = [...new Set(this.services.filter(moves).map(({ serviceAddress }) => serviceAddress))];
+  }
+}
+
+function failureOf({ state, last, service, address: serviceAddress }: CheckRow): DeliveryFailure | undefined {
+  return state === "failed" && last?.failure ? { service, serviceAddress, ...last.failure } : undefined;
+}

@@ -1,0 +1,134 @@
+/*
+ * Whether an address answers through this node. Nearly always the first SYN is answered, and that is the end.
+ *
+ * Otherwise each round sends as many SYNs through this node as through a reference node, at the same time. A single
+ * SYN-ACK through this node clears it. It fails once the references have had 20. If both reach the same Pods, each
+ * SYN-ACK is as likely to come through either, whatever the loss and however many Pods are down or overloaded. So a
+ * node that works fails one trial in a million at worst.
+ *
+ * If nodes reach different Pods, this node's Pod alone may be down or overloaded. Half of the tries are then bare ACKs.
+ * The Pod's kernel resets those in any case, which shows that the node delivers.
+ */
+import type { RoundPart, Trial } from "./round.ts";
+import { sourcePortCount } from "./sender.ts";
+import type { Finding, Path, ServiceCheck, Tally } from "./types.ts";
+
+const roundsMax = 8;
+/** Of a later round. A Service that answers through no node never gets a full one. */
+const fewSyns = 4;
+/** To the node port while the address is tried, and the other way round. */
+const sideSyns = 2;
+
+/**
+ * `syns`: of the first round, which is compared with a reference only if `isCompared`. `rounds`: without any answer, after
+ * which a port is silent; in two of them both references have a turn. `passes`: of the references, for the node to fail.
+ */
+const depths = {
+  routine: { syns: 1, isCompared: false, rounds: 3, passes: 20 },
+  alarm: { syns: fewSyns, isCompared: true, rounds: 2, passes: 20 },
+  "known-silent": { syns: 1, isCompared: true, rounds: 1, passes: 20 },
+  "known-failing": { syns: 1, isCompared: true, rounds: 3, passes: 1 },
+} as const;
+export type Depth = keyof typeof depths;
+
+export interface TrialStart {
+  readonly depth: Depth;
+  /** The trial begins with its port and its way. */
+  readonly last: Finding | undefined;
+  /** Chooses the first asker and reference. */
+  readonly turn: number;
+  /** A reference has answered, and this node has not. */
+  suspect(): void;
+}
+
+type Way = ServiceCheck["ports"][number] & { readonly usesNodePort: boolean };
+
+/** If a port answers through no node, the Service's next port is tried. */
+export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
+  const { last } = start;
+  const ports = check.ports.toSorted((a, b) => Number(b.port === last?.port) - Number(a.port === last?.port));
+  const silent: Finding[] = [];
+  for (const port of ports) {
+    const from = silent.length > 0 ? ({ ...start, depth: "known-silent" } as const) : start;
+    const usesNodePort = last?.usesNodePort === true;
+    let found = yield* tryPort(check, { ...port, usesNodePort }, from);
+    // A node without the proxy's rules refuses its node port; one with direct server return does not.
+    if (!found && !usesNodePort && check.askers.some(({ nodePort }) => nodePort))
+      found = yield* tryPort(check, { ...port, usesNodePort: true }, from);
+    if (found?.result !== "silent") return found ?? { result: "unknown" };
+    silent.push(found);
+  }
+  return silent.find(({ nodePort }) => nodePort) ?? (silent[0] as Finding);
+}
+
+/** Undefined if replies take another way, so that the node port must be tried. */
+function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Finding | undefined> {
+  const { askers, references, hasOwnPods } = check;
+  const { port, usesNodePort } = way;
+  const depth = depths[start.depth];
+  let silent: Finding = { result: "silent", port };
+  let kept: Path | undefined;
+  let passes = 0;
+  for (let round = 0; round < roundsMax; round++) {
+    const asker = askers[(start.turn + round) % askers.length] as Path;
+    const isCompared = round > 0 || depth.isCompared;
+    const reference = isCompared ? (kept ?? references[(start.turn + round) % references.length]) : undefined;
+    const size = round === 0 ? depth.syns : passes > 0 ? sourcePortCount : fewSyns;
+    const acks = hasOwnPods ? Math.floor(size / 2) : 0;
+    const ours = { ...partOf(asker, way, size - acks), acks };
+    const theirs = reference && { ...partOf(reference, way, size), by: undefined };
+    const otherWay = { ...way, usesNodePort: !usesNodePort };
+    const hasSide = asker.nodePort && (isCompared || usesNodePort);
+    const beside = hasSide ? partOf(asker, otherWay, Math.min(size, sideSyns)) : undefined;
+    const [own, compared, side] = yield [ours, theirs, beside];
+
+    if (!own?.sent && round >= askers.length) break;
+    if (!own?.sent) continue;
+    if (answersTo(ours, own) > 0) {
+      // The node port hides a fault of the address, so it is kept only while replies take another way.
+      const isNeeded = !side?.sent || side.elsewhere + own.elsewhere > 0;
+      return { result: "answers", port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
+    }
+    if (own.refused > 0 && hasOwnPods) return silent;
+    const nodePort = usesNodePort ? undefined : side;
+    // A tunnel may drop what comes from the Service's address. Under the policy Local no proxy lets another node reply.
+    if (nodePort?.elsewhere || (own.elsewhere > 0 && !check.isLocal)) return undefined;
+    if (own.elsewhere > 0) silent = { result: "unknown" };
+    else if (nodePort?.answered && own.refused === 0) silent = { ...silent, nodePort: way.nodePort };
+    // A busy sender may have left tries out.
+    const passed = Math.min(theirs && compared ? answersTo(theirs, compared) : 0, own.sent);
+    // The other reference may have the same fault as this node.
+    kept = passed > 0 ? reference : undefined;
+    if (passed > 0 && passes === 0) start.suspect();
+    passes += passed;
+    if (kept && passes >= depth.passes) {
+      const { address, port: tried } = ours.target;
+      return {
+        result: "fails",
+        port,
+        failure: { address, port: tried, by: asker.node, reference: kept.node },
+      };
+    }
+    if (passes === 0 && round + 1 >= depth.rounds) return silent;
+  }
+  return { result: "unknown" };
+}
+
+function partOf(path: Path, { port, nodePort = port, usesNodePort }: Way, syns: number): RoundPart {
+  const target = (usesNodePort && path.nodePort) || path.target;
+  return {
+    by: path.node,
+    target: { ...target, port: isRouted({ target }) ? nodePort : port },
+    syns,
+    acks: 0,
+  };
+}
+
+function isRouted({ target }: Pick<Path, "target">): boolean {
+  return target.macs.length === 0;
+}
+
+/** The reply to a routed SYN may take any way. */
+function answersTo(part: RoundPart, { answered, elsewhere }: Tally): number {
+  return answered + (isRouted(part) ? elsewhere : 0);
+}

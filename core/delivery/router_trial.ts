@@ -1,0 +1,31 @@
+import type { RoundPart, Trial } from "./round.ts";
+import type { RouterCheck, Tally, Target } from "./types.ts";
+
+/** Fewer than a burst, for which the sender takes new ports. */
+const synsInDoubt = 3;
+
+/**
+ * BGP does not tell whether a router uses a route, so a SYN goes to its MAC. If the router forwards it, a node replies, or the SYN
+ * comes back to this one. Silence is the router's fault only if, at the same time, the Service answers and the router
+ * forwards a SYN to another node: a firewall may refuse to route within the LAN.
+ */
+export function* routerTrial({ toNode, asker }: RouterCheck, port: number): Trial {
+  const part = (target: Target, syns: number, by?: string): RoundPart => ({ by, target, syns, acks: 0 });
+  const toService = { ...toNode, address: asker.target.address, port };
+  const [first] = yield [part(toService, 1)];
+  if (isForwarded(first)) return { result: "answers" };
+  const [service, node, direct] = yield [
+    part(toService, synsInDoubt),
+    part(toNode, synsInDoubt),
+    part({ ...asker.target, port }, 1, asker.node),
+  ];
+  if (isForwarded(service)) return { result: "answers" };
+  if (!service?.sent || !direct?.answered) return { result: "unknown" };
+  // A reset from the router's MAC may be its firewall's.
+  const isDropped = (isForwarded(node) || node?.refused) && service.refused === 0;
+  return { result: isDropped ? "silent" : "unproven" };
+}
+
+function isForwarded(tally: Tally | undefined): boolean {
+  return tally !== undefined && tally.answered + tally.elsewhere > 0;
+}

@@ -1,0 +1,136 @@
+/* One row of the table of checks: an address of a Service, on one path that clients take. */
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { Hold } from "./hold.ts";
+import type { Depth } from "./node_trial.ts";
+import type { Finding, ServiceCheck } from "./types.ts";
+
+/** The rounds that follow a fault take another second, or more if a reference fails too. */
+export const checkIntervalMs = 1_250;
+/** A fault is reported after this time, so that a Pod's restart is not, nor a router that installs a route. */
+export const confirmMs = 10_000;
+/** After so many trials without a result, the last one is not shown any more. */
+export const unknownsMax = 3;
+
+export type RowState = "new" | "unproven" | "answers" | "stopping" | "down" | "failed";
+type Known = Exclude<Finding["result"], "unknown">;
+
+interface StateRules {
+  readonly on: Readonly<Record<Known, RowState>>;
+  /** Follows if the same result still comes after this time. */
+  readonly confirmed?: readonly [RowState, afterMs: number];
+  readonly depth: Depth;
+  /** Until the next trial: half of the time for which the result has been the same, within these limits. */
+  readonly gapMs: readonly [least: number, most: number];
+  /** When many rows are due, it comes after those that are less late than this. With 0 it does not wait for the next interval. */
+  readonly patienceMs: number;
+}
+
+const usual = { answers: "answers", unproven: "unproven", silent: "stopping", fails: "failed" } as const;
+
+// biome-ignore format: a table
+export const rowStates: Readonly<Record<RowState, StateRules>> = {
+  new:      { on: { ...usual, unproven: "new" }, confirmed: ["unproven", 2_000], depth: "routine",       gapMs: [1_000, 60_000],  patienceMs: 0 },
+  /** It cannot be tried, or has never answered: a policy may admit only clients. */
+  unproven: { on: usual,                                                         depth: "known-silent",  gapMs: [1_000, 60_000],  patienceMs: 60_000 },
+  answers:  { on: usual,                                                         depth: "routine",       gapMs: [30_000, 30_000], patienceMs: 5_000 },
+  stopping: { on: usual,                         confirmed: ["down", confirmMs], depth: "known-silent",  gapMs: [2_500, 30_000],  patienceMs: 0 },
+  /** It answers through no node. */
+  down:     { on: { ...usual, silent: "down" },                                  depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000 },
+  /** It answers through another node. */
+  failed:   { on: usual,                                                         depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000 },
+};
+
+export interface WantedRow {
+  readonly address: string;
+  readonly path: "node" | "router";
+  /** The router's BGPPeer. */
+  readonly peer?: string;
+  /**
+   * "leading": this node announces the address at layer 2, or is among the first three that do so over BGP. Only these rows say
+   * that a Service is down. "following": it is one of the other announcers. "standby": it may announce the address later.
+   */
+  readonly role: "cluster-ip" | "leading" | "following" | "standby";
+  /** Set if it is in the sample, which judges the whole node: the namespace, or a Service that can harm no other namespace. */
+  readonly tenant: string | undefined;
+}
+
+export interface CheckRow extends WantedRow {
+  /** `namespace/name`. */
+  readonly service: string;
+  state: RowState;
+  /** Since when the result is the same. */
+  since: SteadyMs;
+  last: Finding | undefined;
+  /** Trials in a row without a result, and trials that did not pass. */
+  unknowns: number;
+  misses: number;
+  /** When it last answered, and when the Service last changed. */
+  passedAt: SteadyMs;
+  changedAt: SteadyMs;
+  /** It cannot fail before. */
+  graceEndsAt: SteadyMs;
+  /** When the last trial began that has ended. */
+  triedAt: SteadyMs;
+  dueAt: SteadyMs;
+  /** When a user asked for a trial, or the address came to this node. */
+  askedAt: SteadyMs;
+  /** It answered just before its present state, and the Service has not changed in between. */
+  hasStopped: boolean;
+  pods: ServiceCheck["pods"] | undefined;
+  hold: Hold | undefined;
+}
+
+export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs, now: SteadyMs): CheckRow {
+  return {
+    ...wanted,
+    service,
+    state: "new",
+    since: now,
+    last: undefined,
+    unknowns: 0,
+    misses: 0,
+    passedAt: -Infinity,
+    changedAt: -Infinity,
+    graceEndsAt,
+    triedAt: -Infinity,
+    dueAt: now,
+    askedAt: -Infinity,
+    hasStopped: false,
+    pods: undefined,
+    hold: undefined,
+  };
+}
+
+/** Applies a trial's finding. */
+export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
+  const result = resultOf(row, found);
+  row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
+  if (result !== "answers") row.misses++;
+  if (result === "unknown") return;
+  const { on, confirmed } = rowStates[row.state];
+  const state = found.why ? "unproven" : on[result];
+  if (state !== row.state || found.why !== row.last?.why) {
+    row.since = now;
+    row.hasStopped = row.passedAt > row.changedAt;
+  }
+  row.state = state === row.state && confirmed && now - row.since >= confirmed[1] ? confirmed[0] : state;
+  row.last = found;
+  if (found.why && found.why !== "no-sender") row.hold = undefined;
+  if (result === "answers") row.passedAt = now;
+  if (result === "unproven" && !found.why) row.passedAt = -Infinity;
+}
+
+function resultOf({ path, state, pods, passedAt, changedAt }: CheckRow, found: Finding): Finding["result"] {
+  if (path !== "node") return found.result;
+  if (found.result === "silent") return passedAt > -Infinity || found.nodePort ? "silent" : "unproven";
+  const isDoubtful = (pods === "all-here" || pods === "all-on-asker") && passedAt <= changedAt;
+  return found.result === "fails" && state !== "failed" && isDoubtful ? "unproven" : found.result;
+}
+
+export function isPassing({ state }: CheckRow): boolean {
+  return state === "answers";
+}
+
+export function isIpv6({ address }: CheckRow): boolean {
+  return address.includes(":");
+}

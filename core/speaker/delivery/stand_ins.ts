@@ -1,0 +1,67 @@
+import { isDeliveryKnown, type NodeFacts } from "#core/cluster/mod.ts";
+import { inTurns, type StandInRequest, type Target } from "#core/delivery/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { log } from "../events.ts";
+import type { Part, View, Yields } from "../part.ts";
+import { checkingNodes, checkOf } from "./check_paths.ts";
+import { chooseStandIn } from "./stand_in_choice.ts";
+
+/** The choice reads every address that this node announces. */
+const choiceGapMs = 1_000;
+
+/** Asks for a stand-in in advance, for the case that this speaker is killed. Only its watchers would notice that in time. */
+export class StandIns implements Part {
+  #asked: StandInRequest | undefined;
+  #chosenAt: SteadyMs = -Infinity;
+  #chooseAt: SteadyMs = Infinity;
+
+  nextDeadline(): SteadyMs {
+    return this.#chooseAt;
+  }
+
+  *decide(view: View): Yields {
+    const { nodeFacts, watchers, settings, now } = view;
+    const areNodesNew = view.changed("nodeFacts");
+    if (
+      areNodesNew &&
+      nodeFacts.some(({ standIn, isShuttingDown }) => standIn === settings.nodeName && isShuttingDown)
+    )
+      yield { do: "end-stand-in" };
+    const isNews =
+      view.changed("watchers", "layer2Statuses", "standInChecks", "announcements") || areNodesNew;
+    if (isNews && (watchers.length > 0 || this.#asked)) this.#chooseAt = this.#chosenAt + choiceGapMs;
+    if (this.#chooseAt > now.steadyMs) return;
+    const standIn = this.choose(view, watchers);
+    if (!isEqual(standIn, this.#asked)) yield { do: "ask-in-advance", standIn };
+    const message = standIn ? "a stand-in is asked in advance" : "no stand-in is asked in advance";
+    if (standIn?.node !== this.#asked?.node) yield log("info", message, { standIn: standIn?.node });
+    this.#asked = standIn;
+    this.#chosenAt = now.steadyMs;
+    this.#chooseAt = Infinity;
+  }
+
+  /** The speaker to ask when this one stops. With `watchers`: the one of them to ask in advance. */
+  choose(speaker: View, watchers?: readonly string[]): StandInRequest | undefined {
+    const { nodeFacts, standInChecks, announcements, layer2, settings } = speaker;
+    const { standInMs: limitMs, hasDataPlane } = settings;
+    const nodes = checkingNodes(speaker);
+    const areAllNew = nodeFacts.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
+    if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (watchers && !areAllNew))
+      return undefined;
+    // Cluster IPs may never answer, and a tenant may delete its Services.
+    const mixed = inTurns(standInChecks, ({ isClusterIp }) => String(isClusterIp));
+    const targetsFrom = (other: NodeFacts): Target[] =>
+      mixed.flatMap(({ service, address }) => {
+        const { view, endpoints } = announcements.known(service);
+        const check = view && checkOf({ view, endpoints }, address, { ...nodes, others: [other] });
+        return check?.askers[0]?.target ?? [];
+      });
+    const { own, others, all } = nodes;
+    const candidates = watchers ? all.filter(({ name }) => watchers.includes(name)) : others;
+    // A speaker that was killed cannot say whether the test answers arrive.
+    const observers = areAllNew ? (watchers ? others : [own]) : undefined;
+    const chosen = chooseStandIn({ own, candidates, observers, targetsFrom }, layer2.values());
+    return chosen && { ...chosen, limitMs };
+  }
+}

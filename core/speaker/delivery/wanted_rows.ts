@@ -1,0 +1,78 @@
+/** Which rows this node has for a Service, and how each is tried. */
+import {
+  type CheckPlan,
+  type CheckRow,
+  clusterIpServices,
+  leadingMax,
+  type WantedRow,
+} from "#core/delivery/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import type { View } from "../part.ts";
+import { type CheckingNodes, checkOf, whyUncheckable } from "./check_paths.ts";
+import { type Router, routerTarget } from "./router_paths.ts";
+import type { DeliverySample } from "./sample.ts";
+
+export interface RowSources {
+  readonly sample: DeliverySample;
+  readonly routers: readonly Router[];
+  /** The addresses that fail on some node. */
+  readonly failing: ReadonlySet<string>;
+  readonly nodes: CheckingNodes | undefined;
+}
+
+export function wantedRows(
+  service: string,
+  present: readonly CheckRow[],
+  sources: RowSources,
+  view: View,
+): WantedRow[] {
+  const { announcements, layer2, routes, settings, now } = view;
+  const { sample, routers, failing, nodes } = sources;
+  if (clusterIpServices(settings.namespace).includes(service))
+    return (announcements.known(service).view?.clusterIPs ?? [])
+      .filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
+      .map((address) => ({ address, path: "node", role: "cluster-ip", tenant: service }));
+  const addresses = announcements.addressesOf(service);
+  const isRouted = routes.isAnnounced(service);
+  const routing = () =>
+    nodes?.routingBefore.values().filter((node) => announcements.isRoutedBy(service, node));
+  const isLeading =
+    isRouted &&
+    routing()
+      ?.drop(leadingMax - 1)
+      .next().done;
+  return addresses.flatMap((address): WantedRow[] => {
+    const isIpv6 = address.includes(":");
+    const isFirst = address === addresses.find((each) => each.includes(":") === isIpv6);
+    const record = layer2.get(address);
+    const isAnswered = record?.state === "announced" && !record.standIn;
+    const role = isAnswered || isLeading ? "leading" : isRouted ? "following" : "standby";
+    const own = {
+      address,
+      path: "node",
+      role,
+      tenant: isFirst ? sample.tenants.get(service) : undefined,
+    } as const;
+    const hasFailed = (path: WantedRow["path"]): boolean =>
+      present.some((row) => row.address === address && row.path === path && row.hold?.isRecent(now.steadyMs));
+    // An address that leaves another node may come to this one.
+    const mayCome = (failing.has(address) || hasFailed("node")) && announcements.isCandidate(service);
+    const peers = routers.filter(({ peer, mac }) => isRouted && mac && routes.isSent(service, peer, isIpv6));
+    return [
+      ...(role !== "standby" || own.tenant || mayCome ? [own] : []),
+      ...peers.map(({ peer }) => ({ address, path: "router", peer, role, tenant: undefined }) as const),
+    ];
+  });
+}
+
+export function planOf(row: CheckRow, { nodes, routers }: RowSources, speaker: View): CheckPlan {
+  const { view, endpoints } = speaker.announcements.known(row.service);
+  if (!view || !nodes) return "no-sender";
+  const why = whyUncheckable({ view, endpoints }, nodes.own.name);
+  const check = why ?? checkOf({ view, endpoints }, row.address, nodes) ?? "no-sender";
+  if (row.path === "node" || typeof check === "string") return check;
+  const router = routers.find(({ peer }) => peer === row.peer);
+  const toNode = router && routerTarget(router, row.address, nodes, speaker.settings.memberlistPort);
+  const [asker] = check.askers;
+  return toNode && asker ? { toNode, asker } : "no-sender";
+}
