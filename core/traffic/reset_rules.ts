@@ -10,6 +10,7 @@
  * counts the nodes that are left, so it ends where it began. While the cluster settles, every stray segment does so at once,
  * because the next retransmission may be seconds away.
  */
+import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
   isLeaseOver,
   type KernelState,
@@ -70,10 +71,13 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     seen: filledByPackets("typeof tcp sequence", "3m"),
     recent: filledByPackets("typeof tcp sequence", "1s"),
     strays: filledByPackets(`type ${type} . inet_service . ${type}`, "3m"),
+    // The bare ACKs of the delivery check, which needs their resets.
+    checks: filledByPackets(`type ${type} . inet_service . ${type}`, "1s"),
     ...clientSets,
     lease: leaseSet,
   };
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
+  const reply = `${ip} daddr . tcp dport . ${ip} saddr`;
   const toNextNode = ({ subnet, gateway, nodes }: StrayRound): string[] => {
     const begin = `${ttl} set ${roundEndTtl + nodes}`;
     return [
@@ -87,7 +91,11 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
   return nftTable(sets, {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
-      rules: [...unlessUnknown, `tcp flags & (syn | ack) != syn ${ip} daddr @pools goto round`],
+      rules: [
+        ...unlessUnknown,
+        `${ttl} ${checkHopLimit} ${ip} daddr @pools update @checks { ${flow} } accept`,
+        `tcp flags & (syn | ack) != syn ${ip} daddr @pools goto round`,
+      ],
     },
     round: {
       feature: "passing",
@@ -107,7 +115,8 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
       rules: [
         "ct status assured accept",
         `${isLeaseOver} accept`,
-        `update @strays { ${ip} daddr . tcp dport . ${ip} saddr }`,
+        `${reply} @checks accept`,
+        `update @strays { ${reply} }`,
         "tcp sequence != @seen add @seen { tcp sequence } add @recent { tcp sequence }",
         "tcp sequence @recent drop",
         // A lookup during a change may find nothing, so there are two.

@@ -1,5 +1,6 @@
 /** Delayed resets in the kernel. Each node translates the address to a server of its own, as a proxy does. */
 import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { checkHopLimit } from "#core/delivery/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { resetTables, trafficTables } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
@@ -130,6 +131,18 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       sendTo("A");
       await on("A", "conntrack", "--flush");
       expect(await send()).toBe("A");
+    });
+
+    test("of the delivery check is reset at once", async () => {
+      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      const rule = `meta l4proto tcp ${ip === "ip" ? "ip ttl" : "ip6 hoplimit"} set ${checkHopLimit}`;
+      await on(
+        "client",
+        "nft",
+        `table ${ip} check { chain out { type filter hook output priority 0; ${rule}; }; }`,
+      );
+      const answer = await send().finally(() => on("client", "nft", `delete table ${ip} check`));
+      expect([answer, await resetsOf("B")]).toEqual(["cut", 1]);
     });
 
     test("is reset at once after the lease", async () => {
