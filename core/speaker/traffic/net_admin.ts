@@ -22,7 +22,13 @@ export class NetAdmin implements Part {
     kernel: ({ parts, lacking }) => {
       const lacksDup = lacking.includes("passing") || undefined;
       this.#hadBuckets ||= parts.buckets !== undefined;
-      const results = [lacksDup ? "done" : parts.buckets, parts.counters, parts.probes, parts["dead-pods"]];
+      const results = [
+        lacksDup ? "done" : parts.buckets,
+        parts.counters,
+        parts.probes,
+        parts.resets,
+        parts["dead-pods"],
+      ];
       return this.#change({ problem: results.find((each) => typeof each === "object")?.error, lacksDup });
     },
     "checks-counted": ({ count }, { now, answeredChecks }) => {

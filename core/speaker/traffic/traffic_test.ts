@@ -355,3 +355,9 @@ describe("in any four moves between four nodes", () => {
     60_000,
   );
 });
+
+test("a failure of the rules that delay resets is reported", () => {
+  const node = new Node("node1", only("node1")).installed();
+  node.play({ type: "kernel", states: new Map(), parts: { resets: { error: "nft failed" } }, lacking: [] });
+  expect(node.speaker.state().netAdmin.problem).toBe("nft failed");
+});
