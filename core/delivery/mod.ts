@@ -34,4 +34,4 @@ export { replyWithinMs, Sender, type SenderLinks, type Source, sourcePortCount }
 export { type AnswerTest, StandIn, type StandInRequest, StandInSearch, type TestAnswer } from "./stand_in.ts";
 export { inTurns, namespaceOf } from "./turns.ts";
 export type * from "./types.ts";
-export { clusterIpServices } from "./whole_node.ts";
+export { apiService, clusterIpServices } from "./whole_node.ts";

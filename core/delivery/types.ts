@@ -86,7 +86,14 @@ export interface DeliveryFailure {
   readonly reference: string;
 }
 
-export type WhyUnchecked = "off" | "no-tcp" | "source-ranges" | "no-endpoint" | "affinity" | "no-sender";
+export type WhyUnchecked =
+  | "off"
+  | "no-tcp"
+  | "source-ranges"
+  | "no-endpoint"
+  | "affinity"
+  | "not-pods"
+  | "no-sender";
 export type CheckPlan = ServiceCheck | RouterCheck | WhyUnchecked;
 
 /** What a trial has found. */

@@ -10,12 +10,14 @@ import { type CheckRow, isIpv6, isPassing } from "./row.ts";
  * may never have answered through a healthy node, so it counts only if it stopped, or if nothing answers at all.
  */
 
+export const apiService = "default/kubernetes";
+
 /**
  * The Services whose cluster IPs show whether a node works: our webhook's and the API server's. The first reaches a
  * Pod, so it shows more.
  */
 export function clusterIpServices(ownNamespace: string): string[] {
-  return [`${ownNamespace}/metallb-webhook-service`, "default/kubernetes"];
+  return [`${ownNamespace}/metallb-webhook-service`, apiService];
 }
 
 /** Failures that are further apart have different causes, and do not add up to a fault of the node. */

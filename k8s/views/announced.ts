@@ -188,12 +188,20 @@ const someAddress: readonly string[] = ["(not kept)"];
 
 function byNode({ namespace, name, service, endpoints }: EndpointSliceView): EndpointSliceView {
   const serving = new Map<string | undefined, EndpointView>();
-  for (const { canServe, addresses, nodeName, isTerminating } of endpoints) {
+  for (const { canServe, addresses, nodeName, isTerminating, isExternal } of endpoints) {
     const known = serving.get(nodeName);
     if (!canServe || addresses.length === 0 || (isTerminating && known && !known.isTerminating)) continue;
     const count = known && known.isTerminating === isTerminating ? (known.count ?? 1) + 1 : undefined;
     const isIpv6 = addresses[0]?.includes(":") || undefined;
-    serving.set(nodeName, { addresses: someAddress, nodeName, canServe, isTerminating, count, isIpv6 });
+    serving.set(nodeName, {
+      addresses: someAddress,
+      nodeName,
+      canServe,
+      isTerminating,
+      count,
+      isIpv6,
+      isExternal: isExternal ?? known?.isExternal,
+    });
   }
   // A Pod that is not ready may still have connections.
   for (const { nodeName } of endpoints)

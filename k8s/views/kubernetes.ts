@@ -151,6 +151,7 @@ const endpointSliceSchema = v.object({
         addresses: texts,
         nodeName: text,
         conditions: v.nullish(v.object({ ready: flag, serving: flag })),
+        targetRef: v.nullish(v.object({ kind: text })),
       }),
     ),
   ),
@@ -163,11 +164,12 @@ export function endpointSliceView(object: KubeObject): EndpointSliceView {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     service: owner ? sharedKey(`${metadata.namespace}/${owner}`) : undefined,
-    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions }): EndpointView => {
+    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions, targetRef }): EndpointView => {
       const isReady = conditions?.ready ?? true;
       const canServe = isReady || conditions?.serving === true;
       const isTerminating = (canServe && !isReady) || undefined;
-      return { addresses, canServe, nodeName: nodeName || undefined, isTerminating };
+      const isExternal = targetRef?.kind !== "Pod" || undefined;
+      return { addresses, canServe, nodeName: nodeName || undefined, isTerminating, isExternal };
     }),
   };
 }

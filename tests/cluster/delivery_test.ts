@@ -327,7 +327,8 @@ if (isAll)
         gateway: "192.168.1.228",
       };
       const service = (name: keyof typeof at, spec: object) => ({
-        ...{ apiVersion: "v1", kind: "Service", metadata: { name, namespace } },
+        ...{ apiVersion: "v1", kind: "Service" },
+        metadata: { name, namespace, annotations: { "metallb.io/delivery-check": "true" } },
         spec: { type: "LoadBalancer", loadBalancerIP: at[name], ports: [{ port: 80 }], ...spec },
       });
       /** A server on the router, whose firewall admits one node. */

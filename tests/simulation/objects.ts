@@ -49,6 +49,7 @@ export function sliceOf(service: string, nodes: readonly string[], ready: boolea
       addresses: [`10.1.0.${index + 1}`],
       nodeName,
       conditions: { ready },
+      targetRef: { kind: "Pod" },
     })),
     ports: [{ name: "", port: 80, protocol: "TCP" }],
   };

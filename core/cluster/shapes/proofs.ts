@@ -10,6 +10,7 @@ const results = [
   "no-endpoint",
   "source-ranges",
   "affinity",
+  "not-pods",
   "off",
 ] as const;
 

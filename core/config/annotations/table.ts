@@ -139,8 +139,8 @@ export const serviceAnnotations = {
     value: flag("annotation.flag"),
     default: "true",
     help: {
-      en: "speakers may send it SYNs to [check that a node delivers](delivery.md)",
-      ko: "[노드가 트래픽을 전달하는지 점검](delivery.ko.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있음",
+      en: "speakers may send it SYNs to [check that a node delivers](delivery.md); to endpoints that are no Pods only if it is set",
+      ko: "[노드가 트래픽을 전달하는지 점검](delivery.ko.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있음. 파드가 아닌 엔드포인트에는 직접 설정한 경우에만 보냄",
     },
   }),
   serveFrom,

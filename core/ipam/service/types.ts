@@ -61,6 +61,8 @@ export interface EndpointView {
   /** Caches keep one entry for each node of a slice: the number of endpoints that it stands for, if that is not 1. */
   readonly count?: number;
   readonly isIpv6?: true;
+  /** Its `targetRef` names no Pod. */
+  readonly isExternal?: true;
 }
 
 /** The ready endpoints of one EndpointSlice. Only a speaker that avoids the Pods of dead nodes keeps them. */

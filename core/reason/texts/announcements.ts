@@ -63,6 +63,8 @@ export const announcementsTexts = {
   "proof.source-ranges": "loadBalancerSourceRanges may keep the nodes out",
   "proof.affinity": "with sessionAffinity, all SYNs of a node would go to one of the Pods",
   "proof.off": 'the Service has the annotation metallb.io/delivery-check: "false"',
+  "proof.not-pods":
+    'an endpoint is no Pod, and may limit new connections. The annotation metallb.io/delivery-check: "true" allows the check',
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

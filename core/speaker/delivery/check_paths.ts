@@ -1,7 +1,13 @@
 /** Which Services can be checked, and how one node's SYN gets to another. */
 import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
-import type { Path, ServiceCheck, Target, WhyUnchecked } from "#core/delivery/mod.ts";
+import {
+  apiService,
+  type Path,
+  type ServiceCheck,
+  type Target,
+  type WhyUnchecked,
+} from "#core/delivery/mod.ts";
 import { type Family, type IpAddress, type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 
@@ -63,6 +69,11 @@ export function whyUncheckable({ view, endpoints }: CheckedService, node: string
   if (!view.ports.some(({ protocol }) => protocol === "TCP")) return "no-tcp";
   if (view.sourceRanges) return "source-ranges";
   if (choices === 0) return "no-endpoint";
+  // A server outside the cluster may limit new connections. The API server does not.
+  const { deliveryCheck, endpointsFrom } = serviceAnnotations;
+  const isWanted =
+    `${view.namespace}/${view.name}` === apiService || deliveryCheck.text(view) || endpointsFrom.read(view);
+  if (!isWanted && ready.some(({ isExternal }) => isExternal)) return "not-pods";
   return view.hasSessionAffinity && choices > 1 ? "affinity" : undefined;
 }
 

@@ -190,6 +190,17 @@ describe("the sample", () => {
     expect([network.sent, isTakingOver(speaker)]).toEqual([[], false]);
   });
 
+  test.each([
+    [{}, false],
+    [{ "metallb.io/delivery-check": "true" }, true],
+  ])("tries a server outside the cluster with the annotations %j: %p", (annotations, isTried) => {
+    const { start, announce, network, service } = cluster();
+    const [added, endpoints] = service(1, { annotations });
+    start(added, { ...endpoints, endpoints: [{ addresses: ["x"], canServe: true, isExternal: true }] });
+    announce();
+    expect(network.sent.length > 0).toBe(isTried);
+  });
+
   test("stays small, and replaces the Services that never answer", () => {
     const { start, wait, sampled, service, network } = cluster();
     network.reply = ({ address }) => (/^10.*\.(1|40)$/.test(address) ? "answered" : undefined);

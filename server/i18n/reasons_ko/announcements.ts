@@ -66,6 +66,8 @@ export const announcementsKo = {
   "proof.source-ranges": "loadBalancerSourceRanges가 노드를 막을 수 있습니다",
   "proof.affinity": "sessionAffinity 때문에 한 노드의 SYN이 모두 파드 하나로 갑니다",
   "proof.off": '서비스에 metallb.io/delivery-check: "false" 애너테이션이 있습니다',
+  "proof.not-pods":
+    '파드가 아닌 엔드포인트는 새 연결을 제한할 수 있습니다. metallb.io/delivery-check: "true" 애너테이션을 붙이면 점검합니다',
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
