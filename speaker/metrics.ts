@@ -120,6 +120,10 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   #delivery({ parts: { delivery }, view }: Speaker): void {
     const node = this.#node;
+    const help = "SYNs that were sent to check this node, by other nodes and by itself";
+    this.liveCounter("metallb_speaker_delivery_syns_total", help, ["node"], (counter) =>
+      counter.inc({ node }, delivery.table.round.syns),
+    );
     this.live(
       "metallb_speaker_delivery_failing",
       "1 while this node fails the delivery check as a whole; the labels say what was tried",

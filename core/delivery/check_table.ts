@@ -58,7 +58,7 @@ export class CheckTable {
   readonly rows = new Set<CheckRow>();
   readonly #byService = new Map<string, readonly CheckRow[]>();
   readonly #running = new Map<CheckRow, Running>();
-  readonly #round = new Round();
+  readonly round = new Round();
   #roundEndsAt: SteadyMs = Infinity;
   #intervalAt: SteadyMs = -Infinity;
   #steppedAt: SteadyMs = -Infinity;
@@ -113,7 +113,7 @@ export class CheckTable {
   }
 
   result(id: number, tallies: readonly Tally[], now: SteadyMs): void {
-    if (this.#round.result(id, tallies)) this.#roundEndsAt = now;
+    if (this.round.result(id, tallies)) this.#roundEndsAt = now;
   }
 
   nextDeadline(): SteadyMs {
@@ -139,7 +139,7 @@ export class CheckTable {
     this.#roundEndsAt = now + roundMs;
     // A busy sender leaves the last tries out.
     const all = [...this.#running].sort(([a], [b]) => Number(!a.tenant) - Number(!b.tenant));
-    return this.#round.begin(all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined)));
+    return this.round.begin(all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined)));
   }
 
   #stepAt(): SteadyMs {
@@ -219,7 +219,7 @@ export class CheckTable {
   }
 
   #continue(row: CheckRow, running: Running, now: SteadyMs): void {
-    const next = running.trial.next(running.parts.map((part) => this.#round.tallies.get(part)));
+    const next = running.trial.next(running.parts.map((part) => this.round.tallies.get(part)));
     if (!next.done) {
       running.parts = next.value;
       return;

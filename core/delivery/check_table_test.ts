@@ -518,6 +518,7 @@ describe("the budget", () => {
         return network(packet);
       };
       node.run(599_999);
+      expect(node.table.round.syns).toBe(node.packets);
     }
     return minutes;
   }

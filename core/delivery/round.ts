@@ -19,6 +19,8 @@ export class Round {
   readonly tallies = new Map<RoundPart | undefined, Tally | undefined>();
   readonly #awaited = new Map<number, readonly RoundPart[]>();
   #count = 0;
+  /** Of all rounds, as their senders report them. */
+  syns = 0;
 
   /** One request for each node that sends something, or more if its tries do not fit. Earlier results are too late. */
   begin(parts: readonly RoundPart[]): CheckRequest[] {
@@ -37,8 +39,10 @@ export class Round {
 
   /** True if it was the round's last result. */
   result(id: number, tallies: readonly Tally[]): boolean {
-    for (const [index, part] of this.#awaited.get(id)?.entries() ?? [])
+    for (const [index, part] of this.#awaited.get(id)?.entries() ?? []) {
       this.tallies.set(part, tallies[index]);
+      this.syns += Math.min(part.syns, tallies[index]?.sent ?? 0);
+    }
     return this.#awaited.delete(id) && this.#awaited.size === 0;
   }
 }
