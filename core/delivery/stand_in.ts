@@ -61,6 +61,8 @@ export class StandIn {
   #limitAt: SteadyMs;
   #endsAt: SteadyMs;
   #hasReplied = false;
+  /** Those that have replied since the last check. */
+  readonly #replying = new Set<Target | undefined>();
   /** How often each test answer that has not arrived was sent, by its index. */
   readonly #unheard: Map<number, number>;
   #isDropped = false;
@@ -132,11 +134,19 @@ export class StandIn {
     if (this.#unheard.get(index)) this.#unheard.delete(index);
   }
 
+  /** Of the next check. While one replies, the others get no SYNs; the first is a cluster IP, if there is one. */
+  takeTargets(): readonly Target[] {
+    const replying = this.request.targets.find((target) => this.#replying.has(target));
+    this.#replying.clear();
+    return replying ? [replying] : this.request.targets;
+  }
+
   /** Any reply counts. A refusal comes from the application, and a move would not help. */
-  result({ answered, refused, elsewhere }: Tally, now: SteadyMs): void {
+  result({ answered, refused, elsewhere }: Tally, now: SteadyMs, target?: Target): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
     this.#hasReplied = true;
+    this.#replying.add(target);
   }
 
   /** The request is repeated, or a speaker that has just returned stops again. */

@@ -135,3 +135,11 @@ describe("StandInSearch", () => {
     expect(play(search)).toEqual([0, 410]);
   });
 });
+
+test("a stand-in tries only the first target that replies, and all again after a miss", () => {
+  const targets = ["silent", "cluster IP", "Service"].map((address) => ({ address }));
+  const standIn = new StandIn({ node: "node2", targets, limitMs: 60_000 }, 100, 0);
+  for (const target of standIn.takeTargets().slice(1))
+    standIn.result({ answered: 1, refused: 0, elsewhere: 0 }, 1, target);
+  expect([standIn.takeTargets(), standIn.takeTargets()]).toEqual([[targets[1]], targets]);
+});

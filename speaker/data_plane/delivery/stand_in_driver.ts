@@ -183,11 +183,11 @@ export class StandInDriver implements Timed {
       return;
     }
     this.#askObserver(standIn, now);
-    for (const target of standIn.request.targets)
+    for (const target of standIn.takeTargets())
       this.dependencies.sender.run([{ target, syns: 1, acks: 0 }], now, ([tally], at) => {
         if (!tally || this.#standIn !== standIn) return;
         const { hasReplied } = standIn;
-        standIn.result(tally, at);
+        standIn.result(tally, at, target);
         if (standIn.hasReplied === hasReplied) return;
         this.#askObserver(standIn, at);
         this.#publish(standIn, at);
