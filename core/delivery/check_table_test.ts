@@ -268,6 +268,11 @@ describe("the whole node fails within 3 s", () => {
   const tenants = ["a", "b", "c", "d"].flatMap((tenant) => many(tenant, 4));
   test.each<[string, ServiceCheck[], Network]>([
     ["without any Service to check", clusterIps, ownDrops],
+    [
+      "though it has the webhook's Pod, which no node reaches then",
+      [{ ...clusterIps[0], pods: "all-here" }, clusterIps[1]],
+      (packet) => (packet.target.from === "webhook" ? undefined : ownDrops(packet)),
+    ],
     ["with many", [...clusterIps, ...tenants], ownDrops],
     [
       "though the Services of all tenants answer",

@@ -39,6 +39,10 @@ function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: S
     .filter((row) => row.state === "failed" && (isFresh(row) || !isAnyPassing))
     // One policy for the whole cluster would make them all fail.
     .filter((row) => isClusterIp(row) || row.pods !== "all-here");
+  // No reference reaches a Pod on a broken node. So the webhook's silence counts beside a failure of the other cluster IP.
+  const isOwnSilent = (row: CheckRow): boolean =>
+    row.pods === "all-here" && row.last?.result === "silent" && isFresh(row);
+  if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(isOwnSilent));
   const tenants = tenantsOf(failing);
   if (tenants.size < 2) return [];
   const clusterIps = failing.filter(isClusterIp).length;
