@@ -4,7 +4,7 @@ import { Failures } from "./failures.ts";
 import { replyWithinMs } from "./sender.ts";
 import type { ServiceCheck, Tally, Target, Tries } from "./types.ts";
 
-type Reply = "answered" | "refused" | "elsewhere" | undefined;
+type Reply = "answered" | "refused" | "closed" | "elsewhere" | undefined;
 /** `through` is the node that the packet passes. */
 type Network = (packet: { through: string; target: Target; isSyn: boolean; by: string }) => Reply;
 
@@ -120,7 +120,8 @@ class Node {
         isSyn: index < syns,
         by,
       });
-      if (reply) tally[reply]++;
+      if (reply === "closed") tally.isClosed = true;
+      if (reply) tally[reply === "closed" ? "refused" : reply]++;
     }
     return tally;
   }
@@ -456,7 +457,25 @@ describe("a Service that has never answered", () => {
   const web = { service: "web", address: "192.0.2.1", port: 80 };
   test.each<[string, Partial<ServiceCheck>, Network, object]>([
     ["is not checked", {}, () => undefined, { unchecked: [web], unanswered: [] }],
-    ["is not checked if it refuses", {}, () => "refused", { unchecked: [web], unanswered: [] }],
+    ["is down if its Pods refuse", {}, () => "closed", { unanswered: [web] }],
+    [
+      "is not checked if it also has a UDP port",
+      { hasOtherPorts: true },
+      () => "closed",
+      { unchecked: [web] },
+    ],
+    [
+      "is not checked if one port is closed, and a policy guards the other",
+      { ports: [{ port: 81 }, { port: 80 }] },
+      ({ target }) => (target.port === 81 ? "closed" : undefined),
+      { unchecked: [web] },
+    ],
+    [
+      "is not checked if a policy rejects the nodes",
+      {},
+      () => "refused",
+      { unchecked: [web], unanswered: [] },
+    ],
     [
       "is not checked if only the node with its Pod can ask",
       { pods: "all-on-asker" },

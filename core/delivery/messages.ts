@@ -15,7 +15,7 @@ export const testAnswersMax = 4;
  * Big-endian: kind u8 | number u32 | count u8 | items | test, which only a request for a stand-in may have.
  *
  *     tries   syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs
- *     tally   sent u8 | answered u8 | refused u8 | elsewhere u8
+ *     tally   sent u8 | answered u8 | refused u8 | elsewhere u8; after the last one, flags u8 for each, which older releases lack
  *     frame   an item is one byte
  *     test    observer text | count u8 | for each answer: address text | from text | MAC | observer's MAC
  *     text    length u8 | UTF-8
@@ -38,6 +38,7 @@ export type DeliveryMessage =
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
 const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
+const tallyFlags = ["isClosed"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export function encodeDelivery(message: DeliveryMessage): Uint8Array {
@@ -46,6 +47,8 @@ export function encodeDelivery(message: DeliveryMessage): Uint8Array {
     writer.u8(message.tallies.length);
     for (const { sent, answered, refused, elsewhere } of message.tallies)
       writer.u8(sent).u8(answered).u8(refused).u8(elsewhere);
+    for (const tally of message.tallies)
+      writer.u8(tallyFlags.reduce((bits, name, bit) => bits | (tally[name] ? 1 << bit : 0), 0));
   } else if ("tries" in message) {
     writer.u8(message.tries.length);
     for (const { syns, acks, target } of message.tries) writeTarget(writer.u8(syns).u8(acks), target);
@@ -63,7 +66,7 @@ export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
     if (kind === "listen") return { kind, number, frame: Uint8Array.from(reader.bytes(length)) };
     if (kind === "listening" || kind === "heard") return { kind, number };
     if (kind === undefined || length > triesMax) return undefined;
-    if (kind === "result") return { kind, number, tallies: Array.from({ length }, () => readTally(reader)) };
+    if (kind === "result") return { kind, number, tallies: readTallies(reader, length) };
     const tries = Array.from({ length }, () => readTries(reader));
     if (kind === "check" || reader.remaining === 0) return { kind, number, tries };
     const test = readTest(reader);
@@ -86,6 +89,15 @@ function readTries(reader: Reader): Tries {
   const [address, from] = [readText(reader), readText(reader)];
   const macs = Array.from({ length: reader.u8() }, () => readMac(reader));
   return { syns, acks, target: { address, port, from, macs } };
+}
+
+function readTallies(reader: Reader, length: number): Tally[] {
+  const tallies = Array.from({ length }, () => readTally(reader));
+  for (const tally of reader.remaining > 0 ? tallies : []) {
+    const bits = reader.u8();
+    for (const [bit, name] of tallyFlags.entries()) if (bits & (1 << bit)) tally[name] = true;
+  }
+  return tallies;
 }
 
 function readTally(reader: Reader): Tally {

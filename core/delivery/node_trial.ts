@@ -58,7 +58,11 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
     if (found?.result !== "silent") return found ?? { result: "unknown" };
     silent.push(found);
   }
-  return silent.find(({ nodePort }) => nodePort) ?? (silent[0] as Finding);
+  const first = silent[0] as Finding;
+  const allClosed: Finding = check.hasOtherPorts ? { ...first, refusal: "rejected" } : first;
+  return (
+    silent.find(({ nodePort }) => nodePort) ?? silent.find(({ refusal }) => refusal !== "closed") ?? allClosed
+  );
 }
 
 /** Undefined if replies take another way, so that the node port must be tried. */
@@ -89,6 +93,8 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
       const isNeeded = !side?.sent || side.elsewhere + own.elsewhere > 0;
       return { result: "answers", port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
     }
+    if (own.isClosed) silent = { ...silent, refusal: "closed" };
+    else if (own.refused > acks) silent = { refusal: "rejected", ...silent };
     if (own.refused > 0 && hasOwnPods) return silent;
     const nodePort = usesNodePort ? undefined : side;
     // A tunnel may drop what comes from the Service's address. Under the policy Local no proxy lets another node reply.

@@ -122,7 +122,8 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
 
 function resultOf({ path, state, pods, passedAt, changedAt }: CheckRow, found: Finding): Finding["result"] {
   if (path !== "node") return found.result;
-  if (found.result === "silent") return passedAt > -Infinity || found.nodePort ? "silent" : "unproven";
+  if (found.result === "silent")
+    return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unproven";
   const isDoubtful = (pods === "all-here" || pods === "all-on-asker") && passedAt <= changedAt;
   return found.result === "fails" && state !== "failed" && isDoubtful ? "unproven" : found.result;
 }

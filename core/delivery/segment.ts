@@ -16,8 +16,8 @@ export interface Segment {
   readonly sequence: number;
   readonly acknowledgment: number;
   readonly flags: number;
-  /** It passes a router first, and starts with a higher hop limit. */
-  readonly isRouted?: true;
+  /** The TTL or hop limit; by default {@link hopLimit}. */
+  readonly hops?: number;
   /** Only of one that is sent. */
   readonly data?: Uint8Array;
 }
@@ -34,8 +34,7 @@ const dontFragment = 0x4000;
 const mssOption = Uint8Array.of(2, 4, 0x04, 0xc4);
 
 export function encodeSegment(segment: Segment): Uint8Array {
-  const { source, destination } = segment;
-  const hops = segment.isRouted ? hopLimit + 1 : hopLimit;
+  const { source, destination, hops = hopLimit } = segment;
   const body = tcpBytes(segment);
   const frame = new Writer(ethernetBytes + headerBytes.ipv6 + body.length)
     .bytes(macToBytes(segment.destinationMac))
@@ -65,6 +64,7 @@ export function decodeSegment(frame: Uint8Array): Segment | undefined {
   return {
     sourceMac,
     destinationMac,
+    hops: fixed[isIpv4 ? 8 : 7],
     source: reader.bytes(addressBytes),
     destination: reader.bytes(addressBytes),
     sourcePort: reader.u16(),

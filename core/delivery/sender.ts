@@ -1,7 +1,7 @@
 import { assert } from "#core/bytes/mod.ts";
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { noMac, type Segment, tcpFlag } from "./segment.ts";
+import { hopLimit, noMac, type Segment, tcpFlag } from "./segment.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
 /** Tries for one target that can be under way at once. Each needs its own port, so that the proxy picks a Pod anew. */
@@ -11,6 +11,8 @@ export const replyWithinMs = 250;
 const openMax = 512;
 /** So many tries for one target are sent only after one got no answer. */
 const burstMin = 4;
+/** A reset that the node makes itself arrives with it, or with more. */
+const linuxTtl = 64;
 
 /** This node's end of a try. */
 export interface Source {
@@ -82,7 +84,10 @@ export class Sender {
     const isOwn = flags === tcpFlag.syn;
     if (isOwn && (!target.isRouter || reply.sourceMac === segment.sourceMac)) return;
     if (segment.sourcePort !== (isOwn ? reply.sourcePort : destinationPort)) return;
-    tally[isOwn ? "elsewhere" : kindOf(reply, found)]++;
+    const kind = isOwn ? "elsewhere" : kindOf(reply, found);
+    tally[kind]++;
+    const isForwarded = target.macs.length > 0 && (reply.hops ?? linuxTtl) < linuxTtl;
+    if (kind === "refused" && segment.flags === tcpFlag.syn && isForwarded) tally.isClosed = true;
     this.#end(key, found, now);
   }
 
@@ -118,7 +123,7 @@ export class Sender {
         sequence: isSyn ? key - 1 : key,
         acknowledgment: isSyn ? 0 : key,
         flags: isSyn ? tcpFlag.syn : tcpFlag.ack,
-        isRouted: target.isRouter,
+        hops: target.isRouter && hopLimit + 1,
       };
       const endsAt = this.links.send(segment, source) + replyWithinMs;
       this.#open.set(key, { segment, source, target, tally, batch, endsAt });
@@ -157,7 +162,7 @@ export class Sender {
 function kindOf(
   { flags, source, sourceMac }: Segment,
   { segment, target }: Try,
-): Exclude<keyof Tally, "sent"> {
+): "answered" | "refused" | "elsewhere" {
   const isReset = (flags & tcpFlag.reset) !== 0;
   // Without masquerading the endpoint replies directly, from its own address. So the node has translated the SYN.
   const isTranslated = source.some((byte, at) => byte !== segment.destination[at]);

@@ -40,6 +40,20 @@ function sending(syns: number, acks: number, to = target, sentAt = 0) {
 }
 
 describe("Sender", () => {
+  test.each([
+    [63, true],
+    [64, undefined],
+    [127, undefined],
+  ])("a reset with the TTL %d shows a closed port: %p", (hops, isClosed) => {
+    const { results: tallies, reply } = sending(1, 0);
+    reply(0, tcpFlag.reset | tcpFlag.ack, { hops });
+    const bytes = encodeDelivery({ kind: "result", number: 1, tallies });
+    const counts = { sent: 1, answered: 0, refused: 1, elsewhere: 0 };
+    expect(decodeDelivery(bytes).tallies).toEqual([{ ...counts, isClosed }]);
+    // As the previous release sends it.
+    expect(decodeDelivery(bytes.slice(0, -1)).tallies).toEqual([counts]);
+  });
+
   test("counts each kind of reply once, and resets every try", () => {
     const { sender, sent, results, reply } = sending(4, 1);
     reply(0, tcpFlag.syn | tcpFlag.ack);
@@ -131,7 +145,12 @@ test.each([4, 16])(
   "a segment with addresses of %d bytes is read back, and a shorter frame is not",
   (length) => {
     const [source, destination] = [1, 2].map((value) => new Uint8Array(length).fill(value));
-    const segment = { ...sending(0, 1).sent[0], source, destination };
+    const segment = {
+      hops: 63,
+      ...sending(0, 1).sent[0],
+      source,
+      destination,
+    };
     const frame = encodeSegment(segment);
     expect(decodeSegment(frame)).toEqual(segment);
     expect(decodeTunnelled(frame.subarray(14))).toEqual({

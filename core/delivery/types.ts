@@ -35,6 +35,8 @@ export interface Tally {
    * SYN-ACKs that came through a tunnel.
    */
   elsewhere: number;
+  /** The node has forwarded the reset of a SYN. So that came from the Pod, and not from a policy that rejects the sender. */
+  isClosed?: true;
 }
 
 /** A way to check one node from another. Its targets have the first of the Service's ports. */
@@ -57,6 +59,8 @@ export interface RouterCheck {
 export interface ServiceCheck {
   /** TCP; at least one. */
   readonly ports: readonly { readonly port: number; readonly nodePort?: number }[];
+  /** Those of another protocol, or too many. */
+  readonly hasOtherPorts: boolean;
   /** externalTrafficPolicy Local. */
   readonly isLocal: boolean;
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
@@ -110,5 +114,7 @@ export interface Finding {
   readonly usesNodePort?: boolean;
   /** Set if this node port answers, so that only the address does not. */
   readonly nodePort?: number;
+  /** Resets came back. "closed": for every port of the Service, and from its Pods. */
+  readonly refusal?: "closed" | "rejected";
   readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;
 }

@@ -41,11 +41,11 @@ export function unansweredServices(state: ClusterState): OfService[] {
   const listOf = ({ failure, unanswered }: Found, node: string): Found["unanswered"] =>
     failure ? [] : unanswered.filter((each) => counts(each, node));
   return byService(state, listOf).map(({ first, nodes }) => {
-    const { service, address, port, nodePort } = first;
+    const { service, address, port, nodePort, cause = "unanswered" } = first;
     const params = { address, port, nodes: namedNodes(nodes) };
     const why =
       nodePort === undefined
-        ? reason("delivery.unanswered", params)
+        ? reason(`delivery.${cause}`, params)
         : reason("delivery.address-blocked", { ...params, nodePort });
     return { service, why };
   });

@@ -117,13 +117,22 @@ export function isProbed(state: ClusterState, service: string, request: string):
   });
 }
 
+const failures = {
+  silent: "delivery.unchecked",
+  closed: "delivery.refused",
+  rejected: "proof.rejected",
+} as const;
+
+function isFailure(result: string): result is keyof typeof failures {
+  return result in failures;
+}
+
 function triesOn({ address, node, protocol, found }: Way): ServiceTry[] {
   const at = typeof found === "string" ? undefined : found.at;
   const step = (verdict: ServiceTry["verdict"], why: Reason): ServiceTry => ({ node, verdict, why, at });
   if (typeof found === "string") return [step("skipped", reason(`proof.${found}`, { node }))];
   const { result, port = 0, by = "", routers = [] } = found;
-  if (result === "silent")
-    return [step("failed", reason("delivery.unchecked", { address, port, nodes: node }))];
+  if (isFailure(result)) return [step("failed", reason(failures[result], { address, port, nodes: node }))];
   if (result !== "answers") return [step("skipped", reason(`proof.${result}`, { node }))];
   const first = step("passed", reason("proof.answers", { by, address, port, node }));
   if (protocol === "layer2")

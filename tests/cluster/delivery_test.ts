@@ -303,7 +303,7 @@ if (isAll)
         await until("status names both Services", async () => {
           const text = await status();
           return ["layer2-local", "layer2-cluster"].every((name) =>
-            new RegExp(`${name}.*does not accept connections`).test(text),
+            new RegExp(`${name}.*(does not accept|refuses) connections`).test(text),
           );
         });
         expect(await moves()).toBe(before);

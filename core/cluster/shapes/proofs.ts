@@ -4,6 +4,8 @@ import { about, count, flag, instant, list, text } from "./fields.ts";
 const results = [
   "answers",
   "silent",
+  "closed",
+  "rejected",
   "node-port",
   "no-sender",
   "no-tcp",

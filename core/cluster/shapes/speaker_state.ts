@@ -134,7 +134,13 @@ export const deliverySchema = about(
     failingNodes: about("Other nodes that say that they fail it", list(text, nodesMax)),
     unanswered: about(
       "Services that do not answer through this node, which is not its fault",
-      list(v.object({ ...checked, nodePort: v.optional(about("This node port does answer", count)) })),
+      list(
+        v.object({
+          ...checked,
+          nodePort: v.optional(about("This node port does answer", count)),
+          cause: v.optional(v.picklist(["refused"])),
+        }),
+      ),
     ),
     unchecked: v.optional(about("Services that have never answered the check", list(v.object(checked)))),
     notForwarded: v.optional(

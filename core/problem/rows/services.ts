@@ -83,6 +83,21 @@ export const serviceRows = {
       ko: "kube-proxy의 로그와 스위치의 포트 보안, 스푸핑 방지 설정을 확인하세요",
     },
   },
+  "delivery.refused": {
+    ...fault,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "{address}, port {port}, refuses connections: its Pods answer with a reset",
+      ko: "{address}의 {port} 포트가 연결을 거부합니다. 파드가 리셋으로 응답합니다",
+    },
+    remedy: {
+      en: "Compare the Service's targetPort with the port on which the application listens. Its listening address must be 0.0.0.0 or ::, not 127.0.0.1",
+      ko: "서비스의 targetPort가 애플리케이션이 수신 대기하는 포트와 같은지 확인하세요. 수신 주소는 127.0.0.1이 아니라 0.0.0.0 또는 ::여야 합니다",
+    },
+  },
   "delivery.service-failed": {
     ...fault,
     kind: "service-not-delivered",

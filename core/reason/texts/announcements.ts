@@ -43,7 +43,7 @@ export const announcementsTexts = {
   "pods.avoided":
     "{nodes} answers nothing, and its Pods are still listed as ready. New connections avoid them, and go to the other Pods",
   "delivery.unchecked":
-    'SYNs from the nodes to {address}, port {port}, get no answer through {nodes}. A policy may admit only clients, or nothing may listen. The annotation metallb.io/delivery-check: "false" ends the tries',
+    'SYNs from the nodes to {address}, port {port}, get no answer through {nodes}. A policy may admit only clients. The annotation metallb.io/delivery-check: "false" ends the tries',
   "proof.answers": "{by} sent a SYN for {address}, port {port}, through {node}, and a SYN-ACK came back",
   "proof.router-forwards":
     "{node} sent a SYN for {address} to the router of BGPPeer {peer}, which forwarded it",
@@ -65,6 +65,8 @@ export const announcementsTexts = {
   "proof.off": 'the Service has the annotation metallb.io/delivery-check: "false"',
   "proof.not-pods":
     'an endpoint is no Pod, and may limit new connections. The annotation metallb.io/delivery-check: "true" allows the check',
+  "proof.rejected":
+    "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

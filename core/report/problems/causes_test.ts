@@ -141,6 +141,15 @@ describe("every surface says the same about", () => {
     expect(reachable({}, { delivery })).toBe(false);
   });
 
+  test.each(["refused"])("a Service that is down with the cause %s", (cause) => {
+    const unanswered = [{ service: "default/web", address: "203.0.113.1", port: 80, cause }];
+    const cluster = running([routed, bgp(), peer()], () => ({
+      ...sending,
+      delivery: { failingNodes: [], unanswered },
+    }));
+    expect(surfaces(cluster)).toEqual(down(`delivery.${cause}`, "warning"));
+  });
+
   test("one of two routers that does not forward", () => {
     const both = {
       ...discarding,

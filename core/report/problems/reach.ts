@@ -11,7 +11,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { rowOf } from "#core/problem/mod.ts";
+import { isProblemCode, rowOf } from "#core/problem/mod.ts";
 import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
 import { nodesWithAllPods, unansweringNodes } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
@@ -144,7 +144,7 @@ const unanswered = cachedByRevision((state) => {
     ({ service }) => !withoutLivingPod(state).has(service) && !withoutPort(state, service),
   );
   const all = unexplained.map(({ service: name, why }) => {
-    const code = why.code === "delivery.address-blocked" ? why.code : "delivery.unanswered";
+    const code = isProblemCode(why.code) ? why.code : "delivery.unanswered";
     return [name, problemOf(code, { kind: "Service", name }, why.params)] as const;
   });
   return new Map(all);

@@ -111,7 +111,15 @@ export function checkOf(
   const isShared = !hasOwnPods && serving.some(({ nodeName }) => nodeName !== undefined);
   const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
   const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-asker" : isShared ? "shared" : "other";
-  return { ports, isLocal, hasOwnPods, pods, askers, references };
+  return {
+    ports,
+    hasOtherPorts: ports.length < view.ports.length,
+    isLocal,
+    hasOwnPods,
+    pods,
+    askers,
+    references,
+  };
 }
 
 /** Paths on a shared link come first: they pass the node as a client's packets do. */

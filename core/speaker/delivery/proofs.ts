@@ -60,7 +60,7 @@ function isInDoubt({ state, path, unknowns }: CheckRow): boolean {
 
 function resultOf(row: CheckRow): AddressProof["result"] {
   if (row.unknowns >= unknownsMax) return "no-sender";
-  if (!isPassing(row)) return row.last?.why ?? "silent";
+  if (!isPassing(row)) return row.last?.why ?? row.last?.refusal ?? "silent";
   return row.last?.usesNodePort ? "node-port" : "answers";
 }
 
@@ -92,10 +92,15 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
     unanswered: listed(({ state }) => state === "down").map((row) => ({
       ...named(row),
       nodePort: row.last?.nodePort,
+      cause: causeOf(row),
     })),
     unchecked: listed(({ state, last }) => state === "unproven" && last?.port !== undefined).map(named),
     notForwarded: [...pools.values()]
       .flatMap((same) => (same.some(isPassing) ? [] : same.slice(0, 1)))
       .map(({ peer = "", service, address }) => ({ peer, service, address })),
   };
+}
+
+function causeOf({ last }: CheckRow): Lists["unanswered"][number]["cause"] {
+  return last?.refusal === "closed" ? "refused" : undefined;
 }

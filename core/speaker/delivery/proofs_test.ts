@@ -120,7 +120,7 @@ describe("an announced address", () => {
     expect(node.run(1_000)).toEqual([]);
     node.reply = () => "refused";
     node.announce("default/web", first);
-    expect(node.run(5_000)).toMatchObject([{ result: "silent" }]);
+    expect(node.run(5_000)).toMatchObject([{ result: "rejected" }]);
   });
 
   test("answers by its second port, but not by a node port", () => {

@@ -45,7 +45,7 @@ export const announcementsKo = {
   "pods.avoided":
     "{nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있습니다. 새 연결은 이 파드를 피해 다른 파드로 갑니다",
   "delivery.unchecked":
-    '노드에서 {address}의 {port} 포트로 보낸 SYN이 {nodes} 노드를 거쳐 응답을 받지 못합니다. 정책이 클라이언트만 허용하거나 수신 대기 중인 프로그램이 없을 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 시도를 멈춥니다',
+    '노드에서 {address}의 {port} 포트로 보낸 SYN이 {nodes} 노드를 거쳐 응답을 받지 못합니다. 정책이 클라이언트만 허용하는 것일 수 있습니다. metallb.io/delivery-check: "false" 애너테이션을 붙이면 시도를 멈춥니다',
   "proof.answers":
     "{by} 노드가 {node} 노드를 거쳐 {address}의 {port} 포트로 SYN을 보냈고 SYN-ACK을 받았습니다",
   "proof.router-forwards":
@@ -68,6 +68,8 @@ export const announcementsKo = {
   "proof.off": '서비스에 metallb.io/delivery-check: "false" 애너테이션이 있습니다',
   "proof.not-pods":
     '파드가 아닌 엔드포인트는 새 연결을 제한할 수 있습니다. metallb.io/delivery-check: "true" 애너테이션을 붙이면 점검합니다',
+  "proof.rejected":
+    "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",

@@ -74,16 +74,24 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     );
   }
 
-  test("a port that has never answered is no alarm, but an address that the switch drops is", async () => {
-    const { address } = await env.serve("guarded");
+  test("a policy that rejects the nodes is no alarm, but a closed port is", async () => {
+    const rule = "type filter hook forward priority 0; tcp dport 81 reject with tcp reset;";
+    for (const node of nodes) await on(node, "nft", `table ip fault { chain policy { ${rule} }; }`);
     const spec = { type: "LoadBalancer", selector: { app: "demo" }, ports: [{ port: 81 }] };
     const metadata = { name: "closed", labels: { temporary: "true" } };
     await env.applyObject({ apiVersion: "v1", kind: "Service", metadata, spec });
     await until("explain says so", async () =>
-      (await metallb("explain", "closed")).stdout.includes("not checked"),
+      (await metallb("explain", "closed")).stdout.includes("may reject only the nodes"),
     );
     expect(await metallb("status")).toMatchObject({ code: 0 });
+    for (const node of nodes) await on(node, "nft", "delete table ip fault");
+    await until("status names the port", async () =>
+      /port 81, refuses connections.*targetPort.*down 1/s.test((await metallb("status")).stdout),
+    );
+  });
 
+  test("an address that the switch drops is told from its node port", async () => {
+    const { address } = await env.serve("guarded");
     for (const node of nodes)
       await on(
         node,
