@@ -147,8 +147,8 @@ export class SpeakerMetrics extends ComponentMetrics {
       "1 for a checked Service that does not answer through this node, which is not the node's fault",
       ["node", "service", "ip", "port"],
       (gauge) => {
-        for (const { service, address: ip, port } of delivery.report(view).delivery?.unanswered ?? [])
-          gauge.set({ node, service, ip, port }, 1);
+        for (const { service, address: ip, port, cause } of delivery.report(view).delivery?.unanswered ?? [])
+          if (!cause || cause === "refused") gauge.set({ node, service, ip, port }, 1);
       },
     );
     this.live(

@@ -16,6 +16,7 @@ import {
   advance,
   type CheckRow,
   checkIntervalMs,
+  isFailing,
   isIpv6,
   isPassing,
   newRow,
@@ -193,7 +194,7 @@ export class CheckTable {
   }
 
   *#trial(row: CheckRow, plan: CheckPlan, wanted: Depth | undefined, now: SteadyMs): Trial {
-    if (plan === "no-sender" && row.state === "failed") return { result: "unknown" };
+    if (plan === "no-sender" && isFailing(row)) return { result: "unknown" };
     if (typeof plan === "string") return { result: "unproven", why: plan };
     if ("toNode" in plan) {
       const { last } = this.#beside(row).find((each) => each.path === "node" && isPassing(each)) ?? {};
@@ -247,9 +248,14 @@ export class CheckTable {
     for (const other of row.path === "node" ? this.#beside(row) : []) this.#tryAgain(other, now);
     // What has happened to one address may have happened to all. But a tenant's Service that stops says nothing about others.
     const isCommon =
-      before === "down" || before === "failed" || (row.path !== "node" && row.state === "stopping");
+      before === "down" || isFailing({ state: before }) || (row.path !== "node" && row.state === "stopping");
     for (const other of isCommon ? this.rows : [])
-      if (other.state === before && other.path === row.path && other.peer === row.peer)
+      if (
+        rowStates[other.state].depth === rowStates[before].depth &&
+        other.state !== "unproven" &&
+        other.path === row.path &&
+        other.peer === row.peer
+      )
         this.#tryAgain(other, now);
   }
 

@@ -1,6 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Hold } from "./hold.ts";
-import type { CheckRow } from "./row.ts";
+import { type CheckRow, isFailing } from "./row.ts";
 import { inTurns, namespaceOf } from "./turns.ts";
 import type { DeliveryFailure } from "./types.ts";
 import { wholeNodeFailures } from "./whole_node.ts";
@@ -19,7 +19,7 @@ export class Failures {
   /** `sharersOf`: all Services that have one announcer with this one. */
   update(rows: readonly CheckRow[], sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
     for (const row of rows) {
-      if (row.state === "failed") row.hold ??= new Hold();
+      if (isFailing(row)) row.hold ??= new Hold();
       row.hold?.update(failureOf(row), now);
     }
     const sample = rows.filter(({ tenant }) => tenant);
@@ -41,5 +41,5 @@ export class Failures {
 }
 
 function failureOf({ state, last, service, address: serviceAddress }: CheckRow): DeliveryFailure | undefined {
-  return state === "failed" && last?.failure ? { service, serviceAddress, ...last.failure } : undefined;
+  return isFailing({ state }) && last?.failure ? { service, serviceAddress, ...last.failure } : undefined;
 }

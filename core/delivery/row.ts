@@ -11,7 +11,7 @@ export const confirmMs = 10_000;
 /** After so many trials without a result, the last one is not shown any more. */
 export const unknownsMax = 3;
 
-export type RowState = "new" | "unproven" | "answers" | "stopping" | "down" | "failed";
+export type RowState = "new" | "unproven" | "answers" | "stopping" | "down" | "failed" | "stuck";
 type Known = Exclude<Finding["result"], "unknown">;
 
 interface StateRules {
@@ -37,7 +37,9 @@ export const rowStates: Readonly<Record<RowState, StateRules>> = {
   /** It answers through no node. */
   down:     { on: { ...usual, silent: "down" },                                  depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000 },
   /** It answers through another node. */
-  failed:   { on: usual,                                                         depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000 },
+  failed:   { on: usual,                         confirmed: ["stuck", confirmMs], depth: "known-failing", gapMs: [1_000, 10_000], patienceMs: 10_000 },
+  /** The same for so long that the address has left, if it can. */
+  stuck:    { on: { ...usual, fails: "stuck" },                                  depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000 },
 };
 
 export interface WantedRow {
@@ -125,7 +127,7 @@ function resultOf({ path, state, pods, passedAt, changedAt }: CheckRow, found: F
   if (found.result === "silent")
     return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unproven";
   const isDoubtful = (pods === "all-here" || pods === "all-on-asker") && passedAt <= changedAt;
-  return found.result === "fails" && state !== "failed" && isDoubtful ? "unproven" : found.result;
+  return found.result === "fails" && !isFailing({ state }) && isDoubtful ? "unproven" : found.result;
 }
 
 export function isPassing({ state }: CheckRow): boolean {
@@ -134,4 +136,8 @@ export function isPassing({ state }: CheckRow): boolean {
 
 export function isIpv6({ address }: CheckRow): boolean {
   return address.includes(":");
+}
+
+export function isFailing({ state }: Pick<CheckRow, "state">): boolean {
+  return state === "failed" || state === "stuck";
 }

@@ -1,6 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type CheckRow, isIpv6, isPassing } from "./row.ts";
+import { type CheckRow, isFailing, isIpv6, isPassing } from "./row.ts";
 
 /*
  * A node that fails as a whole loses the addresses of all namespaces, so no tenant may be able to cause that, or to
@@ -36,7 +36,7 @@ function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: S
   const passing = all.filter(isPassing);
   const isFresh = ({ hasStopped, since }: CheckRow): boolean => hasStopped && at - since <= sameCauseMs;
   const failing = all
-    .filter((row) => row.state === "failed" && (isFresh(row) || !isAnyPassing))
+    .filter((row) => isFailing(row) && (isFresh(row) || !isAnyPassing))
     // One policy for the whole cluster would make them all fail.
     .filter((row) => isClusterIp(row) || row.pods !== "all-here");
   // No reference reaches a Pod on a broken node. So the webhook's silence counts beside a failure of the other cluster IP.

@@ -27,19 +27,22 @@ export function failingNodes({ speakers }: ClusterState): { node: string; why: R
 interface OfService {
   readonly service: string;
   readonly why: Reason;
+  readonly nodes?: readonly string[];
 }
 
 /**
- * Services that do not answer although the nodes work. A node that fails as a whole knows nothing about them, and one that
- * gets no clients does not outweigh a proof.
+ * Services that do not answer through a node that announces them. Speakers of older releases also list others: one of those
+ * does not outweigh a proof, and says nothing if its node fails as a whole.
  */
 export function unansweredServices(state: ClusterState): OfService[] {
   const { announcers } = state.speakers;
-  const counts = ({ service, address }: Found["unanswered"][number], node: string): boolean =>
-    !proofOfAddress(state, service, address) ||
-    [...announcers.answeringFor(address), ...announcers.bgpOf(service)].includes(node);
   const listOf = ({ failure, unanswered }: Found, node: string): Found["unanswered"] =>
-    failure ? [] : unanswered.filter((each) => counts(each, node));
+    unanswered.flatMap((each) => {
+      const { service, address } = each;
+      if ([...announcers.answeringFor(address), ...announcers.bgpOf(service)].includes(node))
+        return failure ? { ...each, cause: each.cause ?? "cannot-move" } : each;
+      return failure || proofOfAddress(state, service, address) ? [] : each;
+    });
   return byService(state, listOf).map(({ first, nodes }) => {
     const { service, address, port, nodePort, cause = "unanswered" } = first;
     const params = { address, port, nodes: namedNodes(nodes) };
@@ -47,7 +50,7 @@ export function unansweredServices(state: ClusterState): OfService[] {
       nodePort === undefined
         ? reason(`delivery.${cause}`, params)
         : reason("delivery.address-blocked", { ...params, nodePort });
-    return { service, why };
+    return { service, why, nodes };
   });
 }
 

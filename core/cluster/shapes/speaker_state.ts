@@ -133,12 +133,12 @@ export const deliverySchema = about(
     ),
     failingNodes: about("Other nodes that say that they fail it", list(text, nodesMax)),
     unanswered: about(
-      "Services that do not answer through this node, which is not its fault",
+      "Services that do not answer through this node, although it announces them",
       list(
         v.object({
           ...checked,
           nodePort: v.optional(about("This node port does answer", count)),
-          cause: v.optional(v.picklist(["refused"])),
+          cause: v.optional(v.picklist(["refused", "cannot-move"])),
         }),
       ),
     ),

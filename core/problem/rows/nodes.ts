@@ -63,6 +63,7 @@ export const nodeRows = {
   },
   "delivery.failed": {
     ...fault,
+    explains: ["delivery.cannot-move"],
     kind: "node-not-delivering",
     severity: "critical",
     effect: "none",

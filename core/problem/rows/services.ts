@@ -98,6 +98,21 @@ export const serviceRows = {
       ko: "서비스의 targetPort가 애플리케이션이 수신 대기하는 포트와 같은지 확인하세요. 수신 주소는 127.0.0.1이 아니라 0.0.0.0 또는 ::여야 합니다",
     },
   },
+  "delivery.cannot-move": {
+    ...fault,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "{address}, port {port}, gets no answer through {nodes}, and cannot move to a node that works",
+      ko: "{nodes} 노드를 거치면 {address}의 {port} 포트가 응답하지 않지만, 정상인 노드로 옮길 수 없습니다",
+    },
+    remedy: {
+      en: "Mend the node, or let another one announce the address. metallb explain says why none does",
+      ko: "노드를 고치거나 다른 노드가 주소를 광고할 수 있게 하세요. 광고하지 못하는 이유는 metallb explain에 나옵니다",
+    },
+  },
   "delivery.service-failed": {
     ...fault,
     kind: "service-not-delivered",

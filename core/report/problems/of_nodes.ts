@@ -124,7 +124,7 @@ function notDelivering(state: ClusterState): Detected[] {
     found.push({ code: "delivery.pod-network", subject: { kind: "Cluster", name: "Pod network" }, why });
   }
   for (const { service: name, why } of servicesFailingAlone(state))
-    if (!podNetwork?.services.has(name))
+    if (!podNetwork?.services.has(name) && !unreachableServices(state).has(name))
       found.push({ code: "delivery.service-failed", subject: { kind: "Service", name }, why });
   return found;
 }

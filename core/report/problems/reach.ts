@@ -143,9 +143,11 @@ const unanswered = cachedByRevision((state) => {
   const unexplained = unansweredServices(state).filter(
     ({ service }) => !withoutLivingPod(state).has(service) && !withoutPort(state, service),
   );
-  const all = unexplained.map(({ service: name, why }) => {
+  const all = unexplained.map(({ service: name, why, nodes = [] }) => {
     const code = isProblemCode(why.code) ? why.code : "delivery.unanswered";
-    return [name, problemOf(code, { kind: "Service", name }, why.params)] as const;
+    const subject = { kind: "Service", name } as const;
+    const causes = nodes.map((node) => ({ kind: "Node", name: node }) as const);
+    return [name, { ...problemOf(code, subject, why.params), causes }] as const;
   });
   return new Map(all);
 });

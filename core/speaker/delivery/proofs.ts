@@ -89,7 +89,7 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
     (row) => `${row.peer} ${poolOf(row.service)} ${isIpv6(row)}`,
   );
   return {
-    unanswered: listed(({ state }) => state === "down").map((row) => ({
+    unanswered: listed(({ state }) => state === "down" || state === "stuck").map((row) => ({
       ...named(row),
       nodePort: row.last?.nodePort,
       cause: causeOf(row),
@@ -101,6 +101,7 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
   };
 }
 
-function causeOf({ last }: CheckRow): Lists["unanswered"][number]["cause"] {
+function causeOf({ state, last }: CheckRow): Lists["unanswered"][number]["cause"] {
+  if (state === "stuck") return "cannot-move";
   return last?.refusal === "closed" ? "refused" : undefined;
 }
