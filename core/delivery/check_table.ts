@@ -132,7 +132,8 @@ export class CheckTable {
       this.#continue(row, running, now);
     };
     for (const [row, running] of this.#running) this.#continue(row, running, now);
-    for (const row of this.#isAlarmed ? this.rows : []) if (row.tenant && isPassing(row)) begin(row, "alarm");
+    for (const row of this.#isAlarmed ? this.rows : [])
+      if (row.tenant && isPassing(row)) begin(row, row.state === "answers" ? "alarm" : "burst");
     this.#isAlarmed = false;
     const isInterval = now >= this.#intervalAt;
     if (isInterval) for (const row of this.#routine(now)) begin(row);
@@ -151,7 +152,7 @@ export class CheckTable {
   *#routine(now: SteadyMs): Generator<CheckRow | undefined> {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
-    const passing = [...this.rows].filter((row) => row.path === "node" && isPassing(row));
+    const passing = [...this.rows].filter((row) => row.path === "node" && row.state === "answers");
     const sample = passing.filter(({ tenant }) => tenant);
     for (const family of Map.groupBy(sample, isIpv6).values()) {
       const clusterIps = family.filter(({ role }) => role === "cluster-ip");
@@ -212,9 +213,9 @@ export class CheckTable {
     return yield* nodeTrial(isYoung ? { ...plan, references: [] } : plan, {
       depth,
       last: row.last,
-      turn: sticky < 0 ? row.misses : sticky,
+      turn: sticky < 0 || depth === "burst" ? row.misses : sticky,
       suspect: () => {
-        this.#isAlarmed ||= depth !== "alarm" && isPassing(row);
+        this.#isAlarmed ||= !wanted && isPassing(row);
       },
     });
   }
@@ -296,9 +297,10 @@ function gapOf(row: CheckRow, now: SteadyMs): number {
   const { state, role, unknowns, since, graceEndsAt } = row;
   const [least, most] = rowStates[state].gapMs;
   if (row.last?.why && unknowns === 0) return most;
-  const isWatched = isPassing(row)
-    ? row.hold?.failure || now - row.changedAt < changedMs
-    : role === "cluster-ip" && state !== "unproven";
+  const isWatched =
+    state === "answers"
+      ? row.hold?.failure || now - row.changedAt < changedMs
+      : role === "cluster-ip" && state !== "unproven";
   if (isWatched || (unknowns > 0 && unknowns < unknownsMax)) return soonestMs;
   const gapMs = Math.min(most, Math.max(least, (now - since) / 2));
   return row.path === "node" && now < graceEndsAt ? Math.min(gapMs, graceEndsAt - row.triedAt) : gapMs;

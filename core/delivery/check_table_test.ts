@@ -25,6 +25,7 @@ function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceChec
       ports: [{ port: 80, nodePort: 30_080 }],
     },
     ...{ isLocal: false, hasOwnPods: false, pods: service === "kubernetes" ? "other" : "shared" },
+    podNodes: others,
     askers: others.map((node) => path(node, "own")),
     references: others.map((node) => path(node, node)),
     ...more,
@@ -41,7 +42,7 @@ class Node {
   /** Services, and "node", that failed at any time. */
   readonly hasFailed = new Set<string>();
   network: Network = () => "answered";
-  losesMessage = (): boolean => false;
+  losesMessage = (_by: string): boolean => false;
 
   constructor(checks: ServiceCheck[], place = { index: 0, count: 3 }) {
     this.table.place = place;
@@ -98,7 +99,7 @@ class Node {
         .flatMap(({ tallies }) => tallies)
         .some((each) => each.answered + each.refused + each.elsewhere < each.sent);
       for (const { id, by, tallies } of results)
-        if (by === undefined || !this.losesMessage())
+        if (by === undefined || !this.losesMessage(by))
           this.table.result(id, tallies, this.now + (isWaiting ? replyWithinMs : 1));
     }
     if (!isDone()) this.now = startedAt + ms;
@@ -523,6 +524,46 @@ describe("a Service that has never answered", () => {
     node.packets = 0;
     node.run(600_000);
     expect(node.packets).toBeWithin(30, 50);
+  });
+});
+
+describe("a Service that loses SYNs", () => {
+  const rowOf = (node: Node) => node.table.of("web")[0];
+  const losing = (share: number, reply?: Reply): Network => {
+    const isLost = chance(share);
+    return () => (isLost() ? reply : "answered");
+  };
+
+  test.each([
+    ["a third, as two nodes cannot reach each other", {}, losing(1 / 3), ["c"], [20, 51]],
+    ["half, as one of its own Pods refuses", local, losing(0.5, "closed"), [], [35, 66]],
+  ])("%s: it answers partly within 20 s, until the loss ends", (_, more, network, apart, percent) => {
+    const node = working([checkOf("web", more)]);
+    node.network = network;
+    node.losesMessage = (by) => apart.includes(by);
+    node.run(20_000);
+    expect(rowOf(node).lostPercent).toBeWithin(...percent);
+    expect(rowOf(node).last.loss.apart).toEqual(apart);
+    node.packets = 0;
+    expect(node.run(hourMs, () => !rowOf(node).lostPercent)).toBe(hourMs);
+    expect(node.packets / 60).toBeLessThan(70);
+    node.network = () => "answered";
+    node.run(30_000);
+    expect([rowOf(node).lostPercent, node.hasFailed.size]).toEqual([undefined, 0]);
+  });
+
+  const half = losing(0.5);
+  test.each([
+    ["1 % are lost", () => losing(0.01)],
+    ["only one asker loses them", () => (packet) => (packet.by === "b" ? half(packet) : "answered")],
+    [
+      "it lasts 5 s in each minute",
+      (node) => (packet) => (node.now % 60_000 < 5_000 ? half(packet) : "answered"),
+    ],
+  ])("is no problem if %s", (_, networkOf) => {
+    const node = working();
+    node.network = networkOf(node);
+    expect(node.run(hourMs, () => rowOf(node).lostPercent)).toBe(hourMs);
   });
 });
 

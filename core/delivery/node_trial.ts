@@ -18,6 +18,8 @@ const roundsMax = 8;
 const fewSyns = 4;
 /** To the node port while the address is tried, and the other way round. */
 const sideSyns = 2;
+/** Of a burst. Any network loses a single packet now and then. */
+const lostMin = 2;
 
 /**
  * `syns`: of the first round, which is compared with a reference only if `isCompared`. `rounds`: without any answer, after
@@ -25,6 +27,7 @@ const sideSyns = 2;
  */
 const depths = {
   routine: { syns: 1, isCompared: false, rounds: 3, passes: 20 },
+  burst: { syns: fewSyns, isCompared: true, rounds: 2, passes: 20 },
   alarm: { syns: fewSyns, isCompared: true, rounds: 2, passes: 20 },
   "known-silent": { syns: 1, isCompared: true, rounds: 1, passes: 20 },
   "known-failing": { syns: 1, isCompared: true, rounds: 3, passes: 1 },
@@ -46,6 +49,8 @@ type Way = ServiceCheck["ports"][number] & { readonly usesNodePort: boolean };
 /** If a port answers through no node, the Service's next port is tried. */
 export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
   const { last } = start;
+  const measured = start.depth === "burst" ? yield* measure(check, start) : undefined;
+  if (measured) return measured;
   const ports = check.ports.toSorted((a, b) => Number(b.port === last?.port) - Number(a.port === last?.port));
   const silent: Finding[] = [];
   for (const port of ports) {
@@ -65,6 +70,29 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
   );
 }
 
+/** How many SYNs of a burst are lost; undefined if all are. An empty try shows whether a node with Pods hears this one. */
+function* measure(
+  { ports, askers, podNodes }: ServiceCheck,
+  { last, turn }: TrialStart,
+): Trial<Finding | undefined> {
+  const port = ports.find((each) => each.port === last?.port);
+  for (let round = 0; port && !last?.usesNodePort && round < askers.length; round++) {
+    const asker = askers[(turn + round) % askers.length] as Path;
+    const ours = partOf(asker, { ...port, usesNodePort: false }, sourcePortCount);
+    const beside = asker.nodePort && partOf(asker, { ...port, usesNodePort: true }, fewSyns);
+    const [own, side, ...heard] = yield [ours, beside, ...podNodes.map((by) => ({ ...ours, by, syns: 0 }))];
+    if (!own?.sent) continue;
+    if (own.answered === 0) break;
+    // With direct server return or a tunnel, the asker misses replies that a client gets.
+    const lost = own.elsewhere > 0 || side?.elsewhere ? 0 : own.sent - own.answered;
+    const apart = podNodes.filter((node, at) => !heard[at] && (last?.loss?.apart.includes(node) ?? true));
+    const share = lost / own.sent;
+    const loss = { share: (2 * (last?.loss?.share ?? share) + share) / 3, apart };
+    return { result: lost >= lostMin ? "lossy" : "answers", port: port.port, by: asker.node, loss };
+  }
+  return undefined;
+}
+
 /** Undefined if replies take another way, so that the node port must be tried. */
 function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Finding | undefined> {
   const { askers, references, hasOwnPods } = check;
@@ -73,6 +101,7 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
   let silent: Finding = { result: "silent", port };
   let kept: Path | undefined;
   let passes = 0;
+  let hasMissed = false;
   for (let round = 0; round < roundsMax; round++) {
     const asker = askers[(start.turn + round) % askers.length] as Path;
     const isCompared = round > 0 || depth.isCompared;
@@ -91,11 +120,13 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
     if (answersTo(ours, own) > 0) {
       // The node port hides a fault of the address, so it is kept only while replies take another way.
       const isNeeded = !side?.sent || side.elsewhere + own.elsewhere > 0;
-      return { result: "answers", port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
+      const result = hasMissed && !isRouted(ours) ? "lossy" : "answers";
+      return { result, port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
     }
+    hasMissed = true;
     if (own.isClosed) silent = { ...silent, refusal: "closed" };
     else if (own.refused > acks) silent = { refusal: "rejected", ...silent };
-    if (own.refused > 0 && hasOwnPods) return silent;
+    if (own.refused > 0 && hasOwnPods && isCompared) return silent;
     const nodePort = usesNodePort ? undefined : side;
     // A tunnel may drop what comes from the Service's address. Under the policy Local no proxy lets another node reply.
     if (nodePort?.elsewhere || (own.elsewhere > 0 && !check.isLocal)) return undefined;

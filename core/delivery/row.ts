@@ -11,7 +11,17 @@ export const confirmMs = 10_000;
 /** After so many trials without a result, the last one is not shown any more. */
 export const unknownsMax = 3;
 
-export type RowState = "new" | "unproven" | "answers" | "stopping" | "down" | "failed" | "stuck";
+export type RowState =
+  | "new"
+  | "unproven"
+  | "answers"
+  | "losing"
+  | "partly"
+  | "mending"
+  | "stopping"
+  | "down"
+  | "failed"
+  | "stuck";
 type Known = Exclude<Finding["result"], "unknown">;
 
 interface StateRules {
@@ -25,21 +35,31 @@ interface StateRules {
   readonly patienceMs: number;
 }
 
-const usual = { answers: "answers", unproven: "unproven", silent: "stopping", fails: "failed" } as const;
+const usual = {
+  answers: "answers",
+  lossy: "losing",
+  unproven: "unproven",
+  silent: "stopping",
+  fails: "failed",
+} as const;
+const lossy = { ...usual, lossy: "partly" } as const;
 
 // biome-ignore format: a table
 export const rowStates: Readonly<Record<RowState, StateRules>> = {
-  new:      { on: { ...usual, unproven: "new" }, confirmed: ["unproven", 2_000], depth: "routine",       gapMs: [1_000, 60_000],  patienceMs: 0 },
+  new:      { depth: "routine",       gapMs: [1_000, 60_000],  patienceMs: 0,      on: { ...usual, unproven: "new" }, confirmed: ["unproven", 2_000] },
   /** It cannot be tried, or has never answered: a policy may admit only clients. */
-  unproven: { on: usual,                                                         depth: "known-silent",  gapMs: [1_000, 60_000],  patienceMs: 60_000 },
-  answers:  { on: usual,                                                         depth: "routine",       gapMs: [30_000, 30_000], patienceMs: 5_000 },
-  stopping: { on: usual,                         confirmed: ["down", confirmMs], depth: "known-silent",  gapMs: [2_500, 30_000],  patienceMs: 0 },
+  unproven: { depth: "known-silent",  gapMs: [1_000, 60_000],  patienceMs: 60_000, on: usual },
+  answers:  { depth: "routine",       gapMs: [30_000, 30_000], patienceMs: 5_000,  on: usual },
+  losing:   { depth: "burst",         gapMs: [3_500, 3_500],   patienceMs: 0,      on: usual, confirmed: ["partly", confirmMs] },
+  partly:   { depth: "burst",         gapMs: [20_000, 20_000], patienceMs: 10_000, on: { ...lossy, answers: "mending" } },
+  mending:  { depth: "burst",         gapMs: [2_500, 2_500],   patienceMs: 0,      on: { ...lossy, answers: "mending" }, confirmed: ["answers", 4_000] },
+  stopping: { depth: "known-silent",  gapMs: [2_500, 30_000],  patienceMs: 0,      on: { ...usual, answers: "losing" }, confirmed: ["down", confirmMs] },
   /** It answers through no node. */
-  down:     { on: { ...usual, silent: "down" },                                  depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000 },
+  down:     { depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000, on: { ...usual, silent: "down" } },
   /** It answers through another node. */
-  failed:   { on: usual,                         confirmed: ["stuck", confirmMs], depth: "known-failing", gapMs: [1_000, 10_000], patienceMs: 10_000 },
+  failed:   { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: usual, confirmed: ["stuck", confirmMs] },
   /** The same for so long that the address has left, if it can. */
-  stuck:    { on: { ...usual, fails: "stuck" },                                  depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000 },
+  stuck:    { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: { ...usual, fails: "stuck" } },
 };
 
 export interface WantedRow {
@@ -78,6 +98,8 @@ export interface CheckRow extends WantedRow {
   askedAt: SteadyMs;
   /** It answered just before its present state, and the Service has not changed in between. */
   hasStopped: boolean;
+  /** While it answers partly. It follows only large changes, because each costs a write. */
+  lostPercent: number | undefined;
   pods: ServiceCheck["pods"] | undefined;
   hold: Hold | undefined;
 }
@@ -98,6 +120,7 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
     dueAt: now,
     askedAt: -Infinity,
     hasStopped: false,
+    lostPercent: undefined,
     pods: undefined,
     hold: undefined,
   };
@@ -110,7 +133,10 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
   if (result !== "answers") row.misses++;
   if (result === "unknown") return;
   const { on, confirmed } = rowStates[row.state];
-  const state = found.why ? "unproven" : on[result];
+  const next = found.why ? "unproven" : on[result];
+  // Only a leading row is worth a burst.
+  const state =
+    rowStates[next].depth === "burst" && (row.role !== "leading" || row.path !== "node") ? "answers" : next;
   if (state !== row.state || found.why !== row.last?.why) {
     row.since = now;
     row.hasStopped = row.passedAt > row.changedAt;
@@ -118,7 +144,11 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
   row.state = state === row.state && confirmed && now - row.since >= confirmed[1] ? confirmed[0] : state;
   row.last = found;
   if (found.why && found.why !== "no-sender") row.hold = undefined;
-  if (result === "answers") row.passedAt = now;
+  if (isPassing(row)) row.passedAt = now;
+  const percent = 5 * Math.round(20 * (found.loss?.share ?? 0));
+  if (row.state !== "partly" && row.state !== "mending") row.lostPercent = undefined;
+  else if (row.state === "partly" && found.loss && !(Math.abs(percent - Number(row.lostPercent)) <= 20))
+    row.lostPercent = percent;
   if (result === "unproven" && !found.why) row.passedAt = -Infinity;
 }
 
@@ -131,7 +161,7 @@ function resultOf({ path, state, pods, passedAt, changedAt }: CheckRow, found: F
 }
 
 export function isPassing({ state }: CheckRow): boolean {
-  return state === "answers";
+  return state === "answers" || rowStates[state].depth === "burst";
 }
 
 export function isIpv6({ address }: CheckRow): boolean {

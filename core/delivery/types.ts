@@ -71,6 +71,8 @@ export interface ServiceCheck {
    * the asker, where it does not hear them. "shared": every node reaches the same Pods, and some are on other nodes.
    */
   readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
+  /** Other nodes to whose Pods this one sends. */
+  readonly podNodes: readonly string[];
   /** From the nodes that check this one; at least one. */
   readonly askers: readonly Path[];
   /** To the nodes that this one is compared with. */
@@ -106,7 +108,7 @@ export interface Finding {
    * "silent": also through other nodes. "fails": only through this node. "unproven": nothing answers, but clients may still
    * get through. "unknown": nothing new was learned.
    */
-  readonly result: "answers" | "silent" | "fails" | "unproven" | "unknown";
+  readonly result: "answers" | "lossy" | "silent" | "fails" | "unproven" | "unknown";
   readonly why?: WhyUnchecked;
   readonly port?: number;
   /** The node whose SYN was answered. */
@@ -116,5 +118,7 @@ export interface Finding {
   readonly nodePort?: number;
   /** Resets came back. "closed": for every port of the Service, and from its Pods. */
   readonly refusal?: "closed" | "rejected";
+  /** Of a burst: the share that was lost, and the nodes with Pods that did not hear this one. */
+  readonly loss?: { readonly share: number; readonly apart: readonly string[] };
   readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;
 }

@@ -54,6 +54,21 @@ export function unansweredServices(state: ClusterState): OfService[] {
   });
 }
 
+/** Services that keep losing a share of their connections. */
+export function lossyServices(state: ClusterState): OfService[] {
+  return byService(state, ({ partly }) => partly).map(
+    ({ first: { service, address, port, percent, apart }, nodes }) => {
+      if (apart === undefined)
+        return {
+          service,
+          why: reason("delivery.partly", { percent, address, port, nodes: namedNodes(nodes) }),
+        };
+      const [node = "", other = ""] = [nodes[0], apart].sort();
+      return { service, why: reason("delivery.nodes-apart", { node, other, percent }), nodes: [node, other] };
+    },
+  );
+}
+
 /** Services that answer through some nodes, and not through others that work. */
 export function servicesFailingAlone(state: ClusterState): OfService[] {
   return byService(state, withoutWholeNodes).map(

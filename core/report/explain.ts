@@ -6,7 +6,7 @@ import { reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "./addresses_on_nodes.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute, whyNotYet } from "./announcements.ts";
 import { lossOf, nodesWithAllPods, whyLost } from "./dead_pods.ts";
-import { failingNodes, servicesFailingAlone, unansweredServices } from "./delivery.ts";
+import { failingNodes, lossyServices, servicesFailingAlone, unansweredServices } from "./delivery.ts";
 import {
   announcedService,
   electionOf,
@@ -137,7 +137,7 @@ function deliverySteps(state: ClusterState, { service, addresses }: Decision): T
     ...[...failingNodes(state), ...standIns].map(
       ({ node, why }): TraceStep => ({ stage: "node", subject: node, verdict: "noted", why }),
     ),
-    ...[servicesFailingAlone, unansweredServices]
+    ...[lossyServices, servicesFailingAlone, unansweredServices]
       .flatMap((found) => found(state))
       .filter((each) => each.service === service)
       .map(({ why }): TraceStep => ({ stage: "service", subject: service, verdict: "noted", why })),

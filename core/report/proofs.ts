@@ -1,5 +1,5 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
-import type { AddressProof, ClusterState } from "#core/cluster/mod.ts";
+import { type AddressProof, type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
 
@@ -63,11 +63,22 @@ export function proofsOf(state: ClusterState, service: string): Proof[] | undefi
   const proofs: Proof[] = [];
   for (const address of state.basis ? [] : state.groups.addressesOf(service)) {
     const proof = proofOfAddress(state, service, address);
-    if (!proof) return undefined;
+    if (!proof || losingWay(state, service, address)) return undefined;
     proofs.push(proof);
   }
   return proofs.length > 0 ? proofs : undefined;
 }
+
+function losingWay(state: ClusterState, service: string, address: string): Way | undefined {
+  if (!isAnyLosing(state)) return undefined;
+  return waysTo(state, service, address).find(
+    ({ found }) => typeof found !== "string" && found.result === "partly",
+  );
+}
+
+const isAnyLosing = cachedByRevision(({ speakers }) =>
+  speakers.announcers.states().some(({ delivery }) => delivery?.partly?.length),
+);
 
 export function proofOfAddress(state: ClusterState, service: string, address: string): Proof | undefined {
   for (const way of waysTo(state, service, address)) {
@@ -80,11 +91,14 @@ export function proofOfAddress(state: ClusterState, service: string, address: st
 /** For a Service that is reachable, and has no proof. */
 export function whyUnchecked(state: ClusterState, service: string): Reason {
   const addresses = state.basis ? [] : state.groups.addressesOf(service);
-  const address = addresses.find((each) => !proofOfAddress(state, service, each));
+  const address = addresses.find(
+    (each) => !proofOfAddress(state, service, each) || losingWay(state, service, each),
+  );
   if (address === undefined) return reason("proof.waiting");
   const ways = [...waysTo(state, service, address)];
   // At layer 2 an address for routers is only outside the subnets.
-  const way = ways.find(({ protocol }) => protocol === "bgp") ?? ways[0];
+  const way =
+    losingWay(state, service, address) ?? ways.find(({ protocol }) => protocol === "bgp") ?? ways[0];
   return (way && triesOn(way).find(({ verdict }) => verdict !== "passed")?.why) ?? reason("proof.elsewhere");
 }
 
@@ -119,6 +133,7 @@ export function isProbed(state: ClusterState, service: string, request: string):
 
 const failures = {
   silent: "delivery.unchecked",
+  partly: "proof.partly",
   closed: "delivery.refused",
   rejected: "proof.rejected",
 } as const;

@@ -3,6 +3,7 @@ import { about, count, flag, instant, list, text } from "./fields.ts";
 
 const results = [
   "answers",
+  "partly",
   "silent",
   "closed",
   "rejected",

@@ -142,6 +142,18 @@ export const deliverySchema = about(
         }),
       ),
     ),
+    partly: v.optional(
+      about(
+        "Services that keep losing this share of their SYNs",
+        list(
+          v.object({
+            ...checked,
+            percent: count,
+            apart: v.optional(about("A node with Pods that this one cannot reach", text)),
+          }),
+        ),
+      ),
+    ),
     unchecked: v.optional(about("Services that have never answered the check", list(v.object(checked)))),
     notForwarded: v.optional(
       about(

@@ -63,7 +63,7 @@ export const nodeRows = {
   },
   "delivery.failed": {
     ...fault,
-    explains: ["delivery.cannot-move"],
+    explains: ["delivery.cannot-move", "delivery.partly"],
     kind: "node-not-delivering",
     severity: "critical",
     effect: "none",

@@ -113,6 +113,36 @@ export const serviceRows = {
       ko: "노드를 고치거나 다른 노드가 주소를 광고할 수 있게 하세요. 광고하지 못하는 이유는 metallb explain에 나옵니다",
     },
   },
+  "delivery.partly": {
+    ...finding,
+    kind: "service-not-delivered",
+    severity: "warning",
+    effect: "some-requests",
+    needsSpeakers: true,
+    text: {
+      en: "about {percent}% of new connections to {address}, port {port}, fail through {nodes}",
+      ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트로 가는 새 연결의 약 {percent}%가 실패합니다",
+    },
+    remedy: {
+      en: "Look for a ready Pod that does not answer, and for packet loss between the nodes. If only the nodes' SYNs fail, add delivery.partly to the Service's annotation metallb.io/ignore-findings",
+      ko: "Ready 상태인데 응답하지 않는 파드와 노드 사이의 패킷 손실을 확인하세요. 노드가 보낸 SYN만 실패한다면 서비스의 metallb.io/ignore-findings 애너테이션에 delivery.partly를 추가하세요",
+    },
+  },
+  "delivery.nodes-apart": {
+    ...fault,
+    kind: "node-not-delivering",
+    severity: "warning",
+    effect: "some-requests",
+    needsSpeakers: true,
+    text: {
+      en: "{node} and {other} cannot reach each other, so about {percent}% of new connections fail",
+      ko: "{node} 노드와 {other} 노드가 서로 통신하지 못해 새 연결의 약 {percent}%가 실패합니다",
+    },
+    remedy: {
+      en: "Check the switch and the firewalls between them. Until then, drain one of them with kubectl drain and metallb.io/drain",
+      ko: "두 노드 사이의 스위치와 방화벽을 확인하세요. 그때까지는 kubectl drain과 metallb.io/drain으로 한 노드를 비우세요",
+    },
+  },
   "delivery.service-failed": {
     ...fault,
     kind: "service-not-delivered",

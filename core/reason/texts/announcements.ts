@@ -67,6 +67,7 @@ export const announcementsTexts = {
     'an endpoint is no Pod, and may limit new connections. The annotation metallb.io/delivery-check: "true" allows the check',
   "proof.rejected":
     "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
+  "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

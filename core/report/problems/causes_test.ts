@@ -150,6 +150,28 @@ describe("every surface says the same about", () => {
     expect(surfaces(cluster)).toEqual(down(`delivery.${cause}`, "warning"));
   });
 
+  test.each([
+    [
+      undefined,
+      "delivery.partly",
+      "about 35% of new connections to 203.0.113.1, port 80, fail through node3",
+    ],
+    ["node1", "delivery.nodes-apart", "node1 and node3 cannot reach each other, so about 35%"],
+  ])("a Service that answers partly through one node, apart from %p", (apart, code, text) => {
+    const partly = [{ service: "default/web", address: "203.0.113.1", port: 80, percent: 35, apart }];
+    const losing = {
+      ...proved("forwards", { result: "partly" }),
+      delivery: { failingNodes: [], unanswered: [], partly },
+    };
+    const cluster = running([routed, bgp(), peer()], (node) => ({
+      ...sending,
+      ...(node === "node3" ? losing : proved("forwards")),
+    }));
+    expect(surfaces(cluster)).toEqual({ ...fine(`warning ${code} 0`), exitCode: 1, page: [true, code] });
+    expect(detail(cluster)).toMatchObject({ health: "announced", unchecked: { code: "proof.partly" } });
+    expect(reasonText(detail(cluster).problem.why)).toContain(text);
+  });
+
   test("one of two routers that does not forward", () => {
     const both = {
       ...discarding,

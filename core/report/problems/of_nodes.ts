@@ -7,6 +7,7 @@ import {
   effectOfMissingRight,
   graceMs,
   type MissingRight,
+  servingNodes,
 } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -14,8 +15,8 @@ import { addressesOnNodes } from "../addresses_on_nodes.ts";
 import { announcersOf } from "../announcements.ts";
 import { blockedPaths, whyRulesFail } from "../connections.ts";
 import { lossOf, unansweringNodes, whyLost } from "../dead_pods.ts";
-import { failingNodes, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
-import { whyConflict } from "../expected.ts";
+import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
+import { announcedService, whyConflict } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
@@ -36,6 +37,7 @@ export const nodeDetectors: readonly Detector[] = [
   ofSpeakers,
   deadPods,
   notDelivering,
+  lossy,
   conflicts,
   clonedNodes,
   failingRules,
@@ -127,6 +129,21 @@ function notDelivering(state: ClusterState): Detected[] {
     if (!podNetwork?.services.has(name) && !unreachableServices(state).has(name))
       found.push({ code: "delivery.service-failed", subject: { kind: "Service", name }, why });
   return found;
+}
+
+/** One problem for each pair of nodes, or else for each Service. The Pods on a dead node have their own. */
+function lossy(state: ClusterState): Detected[] {
+  const all = lossyServices(state).filter(
+    ({ service }) => !unreachableServices(state).has(service) && !lossOf(state, service)?.percent,
+  );
+  all.sort((a, b) => compareNames(a.service, b.service));
+  return grouped(all, ({ service, nodes }) => nodes?.join() ?? service).map((same): Detected => {
+    const [{ service: name, why, nodes: [first] = [] }] = same;
+    const services = same.map(({ service }) => service);
+    if (first !== undefined) return { code: "delivery.nodes-apart", subject: node(first), why, services };
+    const causes = Array.from(servingNodes(announcedService(state, name)?.endpoints ?? []), node);
+    return { code: "delivery.partly", subject: { kind: "Service", name }, why, services, causes };
+  });
 }
 
 /** Addresses that several nodes answer for, and those that another host or a node's kernel has. */

@@ -111,7 +111,9 @@ export function checkOf(
   const isShared = !hasOwnPods && serving.some(({ nodeName }) => nodeName !== undefined);
   const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
   const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-asker" : isShared ? "shared" : "other";
+  const podNodes = isLocal ? [] : others.flatMap(({ name }) => (isReadyOn(endpoints, name) ? name : []));
   return {
+    podNodes,
     ports,
     hasOtherPorts: ports.length < view.ports.length,
     isLocal,

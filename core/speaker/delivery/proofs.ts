@@ -45,7 +45,15 @@ export function proofOf(
   const isServed =
     request !== undefined && request !== before?.probe?.request && !isWaiting && !rows.some(isAsked);
   return {
-    ...{ service, address, result, port: last?.port, by: last?.by, isOnLink, routers },
+    ...{
+      service,
+      address,
+      result,
+      port: last?.port,
+      by: own.state === "answers" ? last?.by : result === "answers" ? (before?.by ?? last?.by) : undefined,
+      isOnLink,
+      routers,
+    },
     since: before?.result === result && isEqual(before.routers, routers) ? before.since : now.wallMs,
     at: Math.round(now.wallMs - (now.steadyMs - own.triedAt)),
     probe: isServed ? { request, at: now.wallMs } : request === undefined ? undefined : before?.probe,
@@ -61,6 +69,7 @@ function isInDoubt({ state, path, unknowns }: CheckRow): boolean {
 function resultOf(row: CheckRow): AddressProof["result"] {
   if (row.unknowns >= unknownsMax) return "no-sender";
   if (!isPassing(row)) return row.last?.why ?? row.last?.refusal ?? "silent";
+  if (row.lostPercent !== undefined) return "partly";
   return row.last?.usesNodePort ? "node-port" : "answers";
 }
 
@@ -93,6 +102,11 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
       ...named(row),
       nodePort: row.last?.nodePort,
       cause: causeOf(row),
+    })),
+    partly: listed(({ lostPercent }) => lostPercent !== undefined).map((row) => ({
+      ...named(row),
+      percent: row.lostPercent ?? 0,
+      apart: row.last?.loss?.apart[0],
     })),
     unchecked: listed(({ state, last }) => state === "unproven" && last?.port !== undefined).map(named),
     notForwarded: [...pools.values()]

@@ -65,7 +65,9 @@ class Node {
 
   readonly #planOf = ({ path, address }) => {
     const asker = { node: "node2", target: { address, port: 80, from: "eth0", macs: this.macs } };
-    return path === "router" ? { toNode, asker } : { ports: this.ports, askers: [asker], references: [] };
+    return path === "router"
+      ? { toNode, asker }
+      : { ports: this.ports, askers: [asker], references: [], podNodes: [] };
   };
 
   #prove(service) {
@@ -104,7 +106,7 @@ describe("an announced address", () => {
     const node = new Node();
     node.run(100);
     let count = 0;
-    node.reply = () => (count++ % 3 === 2 ? "answered" : undefined);
+    node.reply = () => (count++ % 20 > 0 ? "answered" : undefined);
     node.run(300_000);
     expect(node.publishes).toBe(1);
     node.reply = () => undefined;

@@ -70,6 +70,7 @@ export const announcementsKo = {
     '파드가 아닌 엔드포인트는 새 연결을 제한할 수 있습니다. metallb.io/delivery-check: "true" 애너테이션을 붙이면 점검합니다',
   "proof.rejected":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
+  "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
