@@ -9,6 +9,7 @@
  * nodes together try an address as often as three nodes would.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
+import { linkTrial } from "./link_trial.ts";
 import { type Depth, nodeTrial } from "./node_trial.ts";
 import { type CheckRequest, Round, type RoundPart, type Trial } from "./round.ts";
 import { routerTrial } from "./router_trial.ts";
@@ -39,6 +40,8 @@ const graceMs = 15_000;
 const changedMs = 5_000;
 /** Rows that begin in each interval, and in the steps between, and trials at a time. */
 const most = { interval: 80, step: 16, running: 128 };
+/** Trials by ARP or NDP in one interval. Every host on the link receives their requests. */
+const broadcastsMax = 4;
 const stepMs = 250;
 /** On top of the state's patience. A router seldom fails for one address alone. */
 const routerPatienceMs = 60_000;
@@ -66,6 +69,7 @@ export class CheckTable {
   /** When a row is due that does not wait for the interval. */
   #promptAt: SteadyMs = Infinity;
   #intervals = 0;
+  #broadcasts = 0;
   #isAlarmed = false;
 
   of(service: string): readonly CheckRow[] {
@@ -152,6 +156,7 @@ export class CheckTable {
   *#routine(now: SteadyMs): Generator<CheckRow | undefined> {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
+    this.#broadcasts = 0;
     const passing = [...this.rows].filter((row) => row.path === "node" && row.state === "answers");
     const sample = passing.filter(({ tenant }) => tenant);
     for (const family of Map.groupBy(sample, isIpv6).values()) {
@@ -179,14 +184,22 @@ export class CheckTable {
   }
 
   #due(isInterval: boolean, now: SteadyMs): CheckRow[] {
-    const waiting = [...this.rows].filter((row) => isPrompt(row) || (isInterval && row.dueAt <= now));
+    const waiting = [...this.rows].filter(
+      (row) => isPrompt(row) || ((isInterval || row.path === "link") && row.dueAt <= now),
+    );
     const due = waiting.filter((row) => row.dueAt <= now && !this.#running.has(row));
     const room = Math.max(
       0,
       Math.min(isInterval ? most.interval : most.step, most.running - this.#running.size),
     );
     due.sort((a, b) => Number(isAsked(b)) - Number(isAsked(a)) || lateAt(a) - lateAt(b));
-    const chosen = new Set(inTurns(due, ({ service }) => namespaceOf(service)).slice(0, room));
+    const mayBegin = ({ path }: CheckRow): boolean => path !== "link" || this.#broadcasts++ < broadcastsMax;
+    const chosen = new Set(
+      inTurns(due, ({ service }) => namespaceOf(service))
+        .values()
+        .filter(mayBegin)
+        .take(room),
+    );
     this.#steppedAt = now;
     this.#promptAt = Infinity;
     for (const row of waiting)
@@ -197,12 +210,17 @@ export class CheckTable {
   *#trial(row: CheckRow, plan: CheckPlan, wanted: Depth | undefined, now: SteadyMs): Trial {
     if (plan === "no-sender" && isFailing(row)) return { result: "unknown" };
     if (typeof plan === "string") return { result: "unproven", why: plan };
-    if ("toNode" in plan) {
-      const { last } = this.#beside(row).find((each) => each.path === "node" && isPassing(each)) ?? {};
-      return last?.port && !last.usesNodePort
-        ? yield* routerTrial(plan, last.port)
-        : { result: "unproven", why: "no-endpoint" };
-    }
+    const { last } = this.#beside(row).find((each) => each.path === "node" && isPassing(each)) ?? {};
+    const port = last?.usesNodePort ? undefined : last?.port;
+    if ("toNode" in plan)
+      return port ? yield* routerTrial(plan, port) : { result: "unproven", why: "no-endpoint" };
+    if ("neighbours" in plan)
+      return yield* linkTrial(plan, {
+        turn: row.misses,
+        isAnnounced: row.role === "leading",
+        isInDoubt: rowStates[row.state].depth !== "routine",
+        isLinkProven: port !== undefined || row.passedAt > -Infinity,
+      });
     if (row.last?.why && row.last.why !== "no-sender") row.graceEndsAt = now + graceMs;
     if (row.pods && row.pods !== plan.pods) row.changedAt = now;
     row.pods = plan.pods;
@@ -245,8 +263,9 @@ export class CheckTable {
     if (row.state === before) return;
     this.revision++;
     if (isPassing(row) === wasPassing) return;
-    // The other paths need the port that answers.
-    for (const other of row.path === "node" ? this.#beside(row) : []) this.#tryAgain(other, now);
+    // The routers' rows need the port that answers.
+    for (const other of row.path === "node" ? this.#beside(row) : [])
+      if (other.path === "router") this.#tryAgain(other, now);
     // What has happened to one address may have happened to all. But a tenant's Service that stops says nothing about others.
     const isCommon =
       before === "down" || isFailing({ state: before }) || (row.path !== "node" && row.state === "stopping");
@@ -284,7 +303,7 @@ export function isAsked({ askedAt, triedAt }: CheckRow): boolean {
 
 function isPrompt(row: CheckRow): boolean {
   const hasNews = row.last?.why !== undefined && row.dueAt < row.triedAt + rowStates.unproven.gapMs[1];
-  return rowStates[row.state].patienceMs === 0 || isAsked(row) || hasNews;
+  return row.path !== "link" && (rowStates[row.state].patienceMs === 0 || isAsked(row) || hasNews);
 }
 
 function lateAt({ dueAt, state, path }: CheckRow): SteadyMs {

@@ -1,5 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Hold } from "./hold.ts";
+import { neighbourPort } from "./messages.ts";
 import { type CheckRow, isFailing } from "./row.ts";
 import { inTurns, namespaceOf } from "./turns.ts";
 import type { DeliveryFailure } from "./types.ts";
@@ -7,6 +8,8 @@ import { wholeNodeFailures } from "./whole_node.ts";
 
 /** So many IPv6 addresses fit into the speaker's facts beside a few interfaces. */
 const failedServicesMax = 48;
+/** A node that hears no requests for more addresses fails as a whole. No tenant can cause that. */
+const deafMax = 7;
 
 /** What the election reads from the rows. Each failure stays until its row has passed for a while. */
 export class Failures {
@@ -24,14 +27,16 @@ export class Failures {
     }
     const sample = rows.filter(({ tenant }) => tenant);
     const evidence = wholeNodeFailures(sample, this.node.failure ? this.node.since : now).filter(failureOf);
+    const deaf = rows.filter((row) => row.path === "link" && isFailing(row));
     // The event goes to this Service, where the tenant finds it.
-    const shown = evidence.find(({ role }) => role !== "cluster-ip") ?? evidence[0];
+    const shown = evidence.find(({ role }) => role !== "cluster-ip") ?? evidence[0] ?? deaf[deafMax];
     this.node.update(shown && failureOf(shown), now);
 
     const held = rows.flatMap(({ hold, role }) => (role !== "cluster-ip" && hold?.failure) || []);
     const failing = new Set(held.map(({ service }) => service));
     // Anyone can use a sharing key, so a shared address moves only if it fails for each of its namespaces.
-    const moves = ({ service }: DeliveryFailure): boolean =>
+    const moves = ({ service, port }: DeliveryFailure): boolean =>
+      port === neighbourPort ||
       Map.groupBy(sharersOf(service), namespaceOf)
         .values()
         .every((own) => own.some((each) => failing.has(each)));

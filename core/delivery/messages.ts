@@ -7,6 +7,8 @@ import type { Tally, Target, Tries } from "./types.ts";
 export const deliveryTopic = 3;
 /** With these, the longest message fits into the 1,000 bytes that the ring carries. */
 export const triesMax = 5;
+/** In place of a target's port: ask for its address by ARP or NDP. An older speaker sends nothing, as the try has no SYNs. */
+export const neighbourPort = 0;
 const macsMax = 12;
 /** These fit beside the three tries of a request for a stand-in. */
 export const testAnswersMax = 4;
@@ -38,7 +40,7 @@ export type DeliveryMessage =
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
 const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
-const tallyFlags = ["isClosed"] as const;
+const tallyFlags = ["isClosed", "hasHeard"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export function encodeDelivery(message: DeliveryMessage): Uint8Array {

@@ -16,6 +16,7 @@ export {
   decodeDelivery,
   deliveryTopic,
   encodeDelivery,
+  neighbourPort,
   testAnswersMax,
 } from "./messages.ts";
 export type { CheckRequest } from "./round.ts";

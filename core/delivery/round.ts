@@ -1,4 +1,4 @@
-import { triesMax } from "./messages.ts";
+import { neighbourPort, triesMax } from "./messages.ts";
 import type { Finding, Tally, Tries } from "./types.ts";
 
 export interface CheckRequest {
@@ -22,17 +22,20 @@ export class Round {
   /** Of all rounds, as their senders report them. */
   syns = 0;
 
-  /** One request for each node that sends something, or more if its tries do not fit. Earlier results are too late. */
+  /** A request has tries of one node, and either SYNs or questions by ARP and NDP. Earlier results are too late. */
   begin(parts: readonly RoundPart[]): CheckRequest[] {
     this.#awaited.clear();
     this.tallies.clear();
     const requests: CheckRequest[] = [];
-    for (const [by, own] of Map.groupBy(parts, (part) => part.by))
+    for (const own of Map.groupBy(
+      parts,
+      ({ by, target }) => `${by} ${target.port === neighbourPort}`,
+    ).values())
       while (own.length > 0) {
         const id = this.#count++ % 2 ** 30;
         const tries = own.splice(0, triesMax);
         this.#awaited.set(id, tries);
-        requests.push({ id, by, tries });
+        requests.push({ id, by: tries[0]?.by, tries });
       }
     return requests;
   }

@@ -64,7 +64,8 @@ export const rowStates: Readonly<Record<RowState, StateRules>> = {
 
 export interface WantedRow {
   readonly address: string;
-  readonly path: "node" | "router";
+  /** Through this node to a Pod, and the two ways to this node: by ARP or NDP, and through a router. */
+  readonly path: "node" | "link" | "router";
   /** The router's BGPPeer. */
   readonly peer?: string;
   /**
@@ -128,7 +129,7 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
 
 /** Applies a trial's finding. */
 export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
-  const result = resultOf(row, found);
+  const result = resultOf(row, found, now);
   row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
   if (result !== "answers") row.misses++;
   if (result === "unknown") return;
@@ -152,7 +153,15 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
   if (result === "unproven" && !found.why) row.passedAt = -Infinity;
 }
 
-function resultOf({ path, state, pods, passedAt, changedAt }: CheckRow, found: Finding): Finding["result"] {
+function resultOf(
+  { path, state, pods, passedAt, changedAt, since }: CheckRow,
+  found: Finding,
+  now: SteadyMs,
+): Finding["result"] {
+  // Clients have the MAC in their caches, and a move may cut their connections. So a fault of ARP must last first.
+  const hasLasted =
+    isFailing({ state }) || ((state === "stopping" || state === "down") && now - since >= confirmMs);
+  if (path === "link" && found.result === "fails" && !hasLasted) return "silent";
   if (path !== "node") return found.result;
   if (found.result === "silent")
     return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unproven";

@@ -37,6 +37,8 @@ export interface Tally {
   elsewhere: number;
   /** The node has forwarded the reset of a SYN. So that came from the Pod, and not from a policy that rejects the sender. */
   isClosed?: true;
+  /** While it asked by ARP or NDP, the sender heard another speaker's request for the address. */
+  hasHeard?: true;
 }
 
 /** A way to check one node from another. Its targets have the first of the Service's ports. */
@@ -53,6 +55,11 @@ export interface RouterCheck {
   /** Through the router to another node. */
   readonly toNode: Target;
   readonly asker: Path;
+}
+
+/** The nodes that can ask for an address by ARP or NDP; at least one. `own` is the same request from this node. */
+export interface LinkCheck {
+  readonly neighbours: readonly (Path & { readonly own: Target })[];
 }
 
 /** How this node is checked for one address of a Service. */
@@ -100,7 +107,7 @@ export type WhyUnchecked =
   | "affinity"
   | "not-pods"
   | "no-sender";
-export type CheckPlan = ServiceCheck | RouterCheck | WhyUnchecked;
+export type CheckPlan = ServiceCheck | RouterCheck | LinkCheck | WhyUnchecked;
 
 /** What a trial has found. */
 export interface Finding {

@@ -64,6 +64,7 @@ export {
   respondNdp,
   unsolicitedAdvertisement,
 } from "./ndp_responder.ts";
+export { checkRequest, isCheckRequest, readNeighbourFrame } from "./neighbour_frames.ts";
 export {
   announcedMac,
   isOnInterface,

@@ -1,5 +1,6 @@
 /** What the speakers' delivery checks have found. */
 import { type ClusterState, type Instant, type SpeakerState, servingNodes } from "#core/cluster/mod.ts";
+import { neighbourPort } from "#core/delivery/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcedService } from "./expected.ts";
 import { proofOfAddress } from "./proofs.ts";
@@ -73,8 +74,8 @@ export function lossyServices(state: ClusterState): OfService[] {
 export function servicesFailingAlone(state: ClusterState): OfService[] {
   return byService(state, withoutWholeNodes).map(
     ({ first: { service, address, port, reference }, nodes }) => {
-      const why = reason("delivery.service-failed", { address, port, reference, nodes: namedNodes(nodes) });
-      return { service, why };
+      const code = port === neighbourPort ? "delivery.deaf" : "delivery.service-failed";
+      return { service, why: reason(code, { address, port, reference, nodes: namedNodes(nodes) }), nodes };
     },
   );
 }
@@ -83,7 +84,9 @@ export function servicesFailingAlone(state: ClusterState): OfService[] {
 export function podNetworkFault(state: ClusterState): { why: Reason; services: Set<string> } | undefined {
   const found = byService(state, ({ failedServices }) => failedServices).filter(({ first, nodes }) => {
     const serving = servingNodes(announcedService(state, first.service)?.endpoints ?? []);
-    return serving.has(first.reference) && !nodes.some((node) => serving.has(node));
+    return (
+      first.port !== neighbourPort && serving.has(first.reference) && !nodes.some((node) => serving.has(node))
+    );
   });
   if (new Set(found.map(({ first }) => first.reference)).size < 2) return undefined;
   const nodes = new Set(found.flatMap((each) => each.nodes));

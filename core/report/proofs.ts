@@ -134,6 +134,7 @@ export function isProbed(state: ClusterState, service: string, request: string):
 const failures = {
   silent: "delivery.unchecked",
   partly: "proof.partly",
+  "no-arp": "delivery.no-arp",
   closed: "delivery.refused",
   rejected: "proof.rejected",
 } as const;
@@ -148,10 +149,13 @@ function triesOn({ address, node, protocol, found }: Way): ServiceTry[] {
   if (typeof found === "string") return [step("skipped", reason(`proof.${found}`, { node }))];
   const { result, port = 0, by = "", routers = [] } = found;
   if (isFailure(result)) return [step("failed", reason(failures[result], { address, port, nodes: node }))];
-  if (result !== "answers") return [step("skipped", reason(`proof.${result}`, { node }))];
+  const resolved = found.isResolved ? [step("passed", reason("proof.resolved", { address, node }))] : [];
+  if (result !== "answers") return [step("skipped", reason(`proof.${result}`, { node })), ...resolved];
   const first = step("passed", reason("proof.answers", { by, address, port, node }));
   if (protocol === "layer2")
-    return found.isOnLink ? [first] : [first, step("skipped", reason("proof.off-link", { address }))];
+    return found.isOnLink
+      ? [first, ...resolved]
+      : [first, step("skipped", reason("proof.off-link", { address }))];
   const throughRouters = routers.map(({ peer, result }) => {
     const verdict = ({ forwards: "passed", drops: "failed", unknown: "skipped" } as const)[result];
     return step(verdict, reason(`proof.router-${result}`, { peer, address, node }));

@@ -1,5 +1,5 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { defendIntervalMs, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
+import { defendIntervalMs, isCheckRequest, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
@@ -144,6 +144,7 @@ export class Frames {
 
   #answer(port: Port, entry: Owned, now: SteadyMs): void {
     const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
+    if (errno === 0 && isCheckRequest(this.#received.bytes)) return;
     entry.requests++;
     this.#reports.counted(entry);
     if (errno === 0) entry.responses++;

@@ -100,6 +100,7 @@ const interfaces = new InterfaceWatch(
     if (all.length > 0) facts.setInterfaces(usable, all, clock.steady());
     layer2.setLinks(usable, all, clock.steady());
     delivery.sockets.setLinks(usable, all);
+    delivery.questions.setLinks(usable);
     bfd.setLinks(all, clock.steady());
     watch();
   },
@@ -115,7 +116,7 @@ const ending = new Ending(
 const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
 const loop = new Loop(
   clock,
-  [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, garbage, outbox, ending],
+  [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, delivery.questions, garbage, outbox, ending],
   (now) => {
     if (ring.isOverdue(now)) layer2.resume(now);
   },
@@ -158,6 +159,7 @@ ring.close();
 interfaces.close();
 layer2.close();
 delivery.sockets.close();
+delivery.questions.setLinks([]);
 bfd.leave(clock.steady());
 bfd.close();
 port.close();
@@ -171,6 +173,7 @@ function watch(): void {
     interfaces,
     ...bfd.sources(),
     ...delivery.sockets.sources(),
+    ...delivery.questions.listeners,
   ]);
 }
 

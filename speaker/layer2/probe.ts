@@ -1,23 +1,12 @@
 import { connect } from "node:net";
 import * as v from "valibot";
-import {
-  arpOperation,
-  arpProbe,
-  decodeArp,
-  decodeNdp,
-  etherTypeArp,
-  etherTypeIpv6,
-  ndpOptionType,
-  ndpSolicitation,
-  ndpType,
-} from "#core/l2/mod.ts";
+import { arpProbe, etherTypeArp, etherTypeIpv6, ndpSolicitation, readNeighbourFrame } from "#core/l2/mod.ts";
 import {
   type AddressRange,
   addressToBytes,
   formatAddress,
   type IpAddress,
   type Mac,
-  macFromBytes,
   type Prefix,
   parseAddress,
   prefixContains,
@@ -254,8 +243,8 @@ class NeighbourQuery {
   takeAnswers(): { address: string; mac: Mac }[] {
     const answers: { address: string; mac: Mac }[] = [];
     for (let length = this.#next(); length > 0; length = this.#next()) {
-      const answer = this.#answerIn(this.#received.bytes.subarray(0, length));
-      if (!answer || answer.mac === this.#own) continue;
+      const answer = readNeighbourFrame(this.#received.bytes.subarray(0, length));
+      if (!answer?.isAnswer || answer.mac === this.#own) continue;
       const address = formatAddress(answer.address);
       if (this.#frames.has(address)) answers.push({ address, mac: answer.mac });
     }
@@ -268,18 +257,6 @@ class NeighbourQuery {
 
   #next(): number {
     return this.#socket.receive(this.#received);
-  }
-
-  #answerIn(frame: Uint8Array): { address: IpAddress; mac: Mac } | undefined {
-    if (this.#isIpv4) {
-      const arp = decodeArp(frame);
-      if (typeof arp === "string" || arp.operation !== arpOperation.reply) return undefined;
-      return { address: { family: "ipv4", value: BigInt(arp.senderAddress) }, mac: arp.senderMac };
-    }
-    const ndp = decodeNdp(frame);
-    if (typeof ndp === "string" || ndp.type !== ndpType.advertisement) return undefined;
-    const option = ndp.options.find(({ type }) => type === ndpOptionType.targetLinkLayer);
-    return { address: ndp.target, mac: option ? macFromBytes(option.value.subarray(0, 6)) : ndp.source };
   }
 }
 

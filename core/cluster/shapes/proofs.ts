@@ -4,6 +4,7 @@ import { about, count, flag, instant, list, text } from "./fields.ts";
 const results = [
   "answers",
   "partly",
+  "no-arp",
   "silent",
   "closed",
   "rejected",
@@ -28,6 +29,8 @@ export const addressProofSchema = v.object({
   by: v.optional(text),
   /** The address is in a subnet of the node, so its neighbours take this way. */
   isOnLink: v.optional(flag),
+  /** Another node asked for it by ARP or NDP, and got this node's MAC. */
+  isResolved: v.optional(flag),
   routers: v.optional(
     list(
       v.object({ peer: text, result: v.fallback(v.picklist(["forwards", "drops", "unknown"]), "unknown") }),

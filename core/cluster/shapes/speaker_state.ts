@@ -138,7 +138,7 @@ export const deliverySchema = about(
         v.object({
           ...checked,
           nodePort: v.optional(about("This node port does answer", count)),
-          cause: v.optional(v.picklist(["refused", "cannot-move"])),
+          cause: v.optional(v.picklist(["refused", "cannot-move", "no-arp"])),
         }),
       ),
     ),

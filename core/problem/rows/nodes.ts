@@ -63,7 +63,7 @@ export const nodeRows = {
   },
   "delivery.failed": {
     ...fault,
-    explains: ["delivery.cannot-move", "delivery.partly"],
+    explains: ["delivery.no-arp", "delivery.cannot-move", "delivery.partly"],
     kind: "node-not-delivering",
     severity: "critical",
     effect: "none",

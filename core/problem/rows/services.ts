@@ -1,6 +1,11 @@
 import type { ProblemRow } from "../row.ts";
 import { correctTargetPort, fault, finding, seeExplain, separateWriters } from "./common.ts";
 
+const letRequestsPass = {
+  en: "On Wi-Fi, turn on promiscuous mode: ip link set wlan0 promisc on. Otherwise check ARP inspection, MLD snooping and port security on the switch",
+  ko: "Wi-Fi에서는 ip link set wlan0 promisc on으로 무차별 모드를 켜세요. 그 밖에는 스위치의 ARP 검사, MLD 스누핑, 포트 보안을 확인하세요",
+};
+
 export const serviceRows = {
   "service.pending": {
     ...fault,
@@ -142,6 +147,31 @@ export const serviceRows = {
       en: "Check the switch and the firewalls between them. Until then, drain one of them with kubectl drain and metallb.io/drain",
       ko: "두 노드 사이의 스위치와 방화벽을 확인하세요. 그때까지는 kubectl drain과 metallb.io/drain으로 한 노드를 비우세요",
     },
+  },
+  "delivery.no-arp": {
+    ...fault,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "ARP or NDP requests for {address} get no answer from {nodes}, so new clients do not find it",
+      ko: "{address} 주소의 ARP 또는 NDP 요청에 {nodes} 노드가 응답하지 않아 새 클라이언트가 주소를 찾지 못합니다",
+    },
+    remedy: letRequestsPass,
+  },
+  "delivery.deaf": {
+    ...fault,
+    explains: ["delivery.no-arp"],
+    kind: "node-not-delivering",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    text: {
+      en: "ARP or NDP requests for {address} do not reach {nodes}, but do reach {reference}. Other nodes come first for it",
+      ko: "{address} 주소의 ARP 또는 NDP 요청이 {reference} 노드에는 도착하지만 {nodes} 노드에는 도착하지 않습니다. 다른 노드가 먼저 주소를 맡습니다",
+    },
+    remedy: letRequestsPass,
   },
   "delivery.service-failed": {
     ...fault,

@@ -68,6 +68,7 @@ export const announcementsTexts = {
   "proof.rejected":
     "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
+  "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

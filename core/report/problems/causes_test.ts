@@ -141,7 +141,7 @@ describe("every surface says the same about", () => {
     expect(reachable({}, { delivery })).toBe(false);
   });
 
-  test.each(["refused", "cannot-move"])("a Service that is down with the cause %s", (cause) => {
+  test.each(["refused", "cannot-move", "no-arp"])("a Service that is down with the cause %s", (cause) => {
     const unanswered = [{ service: "default/web", address: "203.0.113.1", port: 80, cause }];
     const cluster = running([routed, bgp(), peer()], () => ({
       ...sending,

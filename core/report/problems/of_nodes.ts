@@ -125,7 +125,12 @@ function notDelivering(state: ClusterState): Detected[] {
     const { why } = podNetwork;
     found.push({ code: "delivery.pod-network", subject: { kind: "Cluster", name: "Pod network" }, why });
   }
-  for (const { service: name, why } of servicesFailingAlone(state))
+  const { deaf = [], alone = [] } = Object.groupBy(servicesFailingAlone(state), ({ why }) =>
+    why.code === "delivery.deaf" ? "deaf" : "alone",
+  );
+  for (const [{ why, nodes: [name = ""] = [] }] of grouped(deaf, ({ nodes }) => nodes?.[0]))
+    found.push({ code: "delivery.deaf", subject: node(name), why });
+  for (const { service: name, why } of alone)
     if (!podNetwork?.services.has(name) && !unreachableServices(state).has(name))
       found.push({ code: "delivery.service-failed", subject: { kind: "Service", name }, why });
   return found;

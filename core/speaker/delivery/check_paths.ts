@@ -3,6 +3,8 @@ import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   apiService,
+  type LinkCheck,
+  neighbourPort,
   type Path,
   type ServiceCheck,
   type Target,
@@ -122,6 +124,30 @@ export function checkOf(
     askers,
     references,
   };
+}
+
+/** Undefined unless other nodes share a subnet that has the address, on an interface that `isUsed`. */
+export function linkCheckOf(
+  address: string,
+  { own, ownMacs, others }: CheckingNodes,
+  isUsed: (name: string) => boolean,
+): LinkCheck | undefined {
+  const parsed = parseAddress(address) as IpAddress;
+  const all = others.values().flatMap(({ name: node, facts }) => {
+    const link = sharedLinks(facts, own.facts).find(
+      ({ prefix, to }) => prefixContains(prefix, parsed) && isUsed(to),
+    );
+    if (!link) return [];
+    const target = {
+      address,
+      port: neighbourPort,
+      from: link.from,
+      macs: [...new Set([link.mac, ...ownMacs])],
+    };
+    return [{ node, target, own: { ...target, from: link.to, macs: [] } }];
+  });
+  const neighbours = all.take(pathsMax).toArray();
+  return neighbours.length > 0 ? { neighbours } : undefined;
 }
 
 /** Paths on a shared link come first: they pass the node as a client's packets do. */

@@ -13,6 +13,7 @@ import {
   type DeliveryFailure,
   Failures,
   isPassing,
+  neighbourPort,
 } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -266,7 +267,7 @@ export class Delivery implements Part {
       // A shared address moves if these fail too.
       for (const sharer of sharersOf(each.service)) table.hurry(sharer, "doubted", now.steadyMs);
       const { address, port, reference } = each;
-      const why = reason("delivery.service-failed", {
+      const why = reason(port === neighbourPort ? "delivery.deaf" : "delivery.service-failed", {
         address,
         port,
         reference,
@@ -294,6 +295,8 @@ export class Delivery implements Part {
   }
 
   #why({ service, address, port, by, reference }: DeliveryFailure): Reason {
+    if (port === neighbourPort)
+      return reason("delivery.deaf", { nodes: this.settings.nodeName, address, reference });
     return reason("delivery.failed", { node: this.settings.nodeName, service, address, port, by, reference });
   }
 }

@@ -31,8 +31,11 @@ export function proofOf(
   const own = rows.find(({ path }) => path === "node");
   if (!own || isInDoubt(own) || (!before && isAsked(own))) return before;
   const { service, address, last } = own;
-  const result = resultOf(own);
-  const others = rows.filter((row) => row !== own);
+  const link = rows.find(({ path }) => path === "link");
+  const isResolved = (link && isPassing(link)) || undefined;
+  const result =
+    link && !isResolved && link.state !== "new" && link.state !== "unproven" ? "no-arp" : resultOf(own);
+  const others = rows.filter(({ path }) => path === "router");
   const isWaiting =
     result === "answers" && others.some((row) => isInDoubt(row) || row.last?.why === "no-endpoint");
   if (isWaiting && !others.some(isPassing) && (before || !isOnLink)) return before;
@@ -52,6 +55,7 @@ export function proofOf(
       port: last?.port,
       by: own.state === "answers" ? last?.by : result === "answers" ? (before?.by ?? last?.by) : undefined,
       isOnLink,
+      isResolved,
       routers,
     },
     since: before?.result === result && isEqual(before.routers, routers) ? before.since : now.wallMs,
@@ -115,7 +119,8 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
   };
 }
 
-function causeOf({ state, last }: CheckRow): Lists["unanswered"][number]["cause"] {
+function causeOf({ path, state, last }: CheckRow): Lists["unanswered"][number]["cause"] {
+  if (path === "link") return "no-arp";
   if (state === "stuck") return "cannot-move";
   return last?.refusal === "closed" ? "refused" : undefined;
 }

@@ -8,7 +8,7 @@ import {
 } from "#core/delivery/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
-import { type CheckingNodes, checkOf, whyUncheckable } from "./check_paths.ts";
+import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./check_paths.ts";
 import { type Router, routerTarget } from "./router_paths.ts";
 import type { DeliverySample } from "./sample.ts";
 
@@ -57,9 +57,16 @@ export function wantedRows(
       present.some((row) => row.address === address && row.path === path && row.hold?.isRecent(now.steadyMs));
     // An address that leaves another node may come to this one.
     const mayCome = (failing.has(address) || hasFailed("node")) && announcements.isCandidate(service);
+    const link = {
+      address,
+      path: "link",
+      role: isAnswered ? "leading" : "standby",
+      tenant: undefined,
+    } as const;
     const peers = routers.filter(({ peer, mac }) => isRouted && mac && routes.isSent(service, peer, isIpv6));
     return [
       ...(role !== "standby" || own.tenant || mayCome ? [own] : []),
+      ...(isAnswered || hasFailed("link") ? [link] : []),
       ...peers.map(({ peer }) => ({ address, path: "router", peer, role, tenant: undefined }) as const),
     ];
   });
@@ -69,6 +76,9 @@ export function planOf(row: CheckRow, { nodes, routers }: RowSources, speaker: V
   const { view, endpoints } = speaker.announcements.known(row.service);
   if (!view || !nodes) return "no-sender";
   const why = whyUncheckable({ view, endpoints }, nodes.own.name);
+  const isUsed = (name: string): boolean =>
+    row.role !== "leading" || !!speaker.layer2.get(row.address)?.sentOn.some((on) => on.name === name);
+  if (row.path === "link" && why !== "off") return linkCheckOf(row.address, nodes, isUsed) ?? "no-sender";
   const check = why ?? checkOf({ view, endpoints }, row.address, nodes) ?? "no-sender";
   if (row.path === "node" || typeof check === "string") return check;
   const router = routers.find(({ peer }) => peer === row.peer);

@@ -71,6 +71,7 @@ export const announcementsKo = {
   "proof.rejected":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
   "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
+  "proof.resolved": "다른 노드가 ARP 또는 NDP로 {address} 주소를 질의했고 {node} 노드가 응답했습니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",

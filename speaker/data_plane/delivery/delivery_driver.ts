@@ -3,6 +3,7 @@ import {
   type DeliveryMessage,
   deliveryTopic,
   encodeDelivery,
+  neighbourPort,
   Sender,
 } from "#core/delivery/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
@@ -10,6 +11,7 @@ import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
+import { Questions } from "./questions.ts";
 import { DeliverySockets } from "./sockets.ts";
 
 export interface DeliveryDependencies {
@@ -24,6 +26,7 @@ export interface DeliveryDependencies {
 export class DeliveryDriver implements Timed {
   readonly sockets: DeliverySockets;
   readonly sender: Sender;
+  readonly questions: Questions;
 
   constructor(private readonly dependencies: DeliveryDependencies) {
     const { problems, socketsChanged: changed, now } = dependencies;
@@ -32,6 +35,7 @@ export class DeliveryDriver implements Timed {
       problems,
       now,
     );
+    this.questions = new Questions(problems, changed);
     this.sender = new Sender(this.sockets, Math.random);
   }
 
@@ -40,7 +44,7 @@ export class DeliveryDriver implements Timed {
     if (message.kind === "result")
       this.dependencies.report({ type: "tried", id: number, tallies: message.tallies });
     else if (message.kind === "check")
-      this.sender.run(message.tries, now, (tallies, at) =>
+      this.#run(message.tries, now, (tallies, at) =>
         this.#send(node, { kind: "result", number, tallies }, at),
       );
   }
@@ -58,8 +62,14 @@ export class DeliveryDriver implements Timed {
   send(requests: readonly CheckRequest[], now: SteadyMs): void {
     for (const { id, by, tries } of requests) {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);
-      else this.sender.run(tries, now, (tallies) => this.dependencies.report({ type: "tried", id, tallies }));
+      else this.#run(tries, now, (tallies) => this.dependencies.report({ type: "tried", id, tallies }));
     }
+  }
+
+  #run(...[tries, now, done]: Parameters<Sender["run"]>): void {
+    const targets = tries.map(({ target }) => target);
+    if (targets[0]?.port === neighbourPort) this.questions.ask(targets, now, done);
+    else this.sender.run(tries, now, done);
   }
 
   #send(node: string, message: DeliveryMessage, now: SteadyMs): void {

@@ -172,7 +172,10 @@ export class DeliverySockets implements SenderLinks {
 }
 
 /** An address of the interface in one of its subnets; in that of the destination, if it has one there. */
-function sourceOn({ connected, addresses }: UsableLink, destination: IpAddress): IpAddress | undefined {
+export function sourceOn(
+  { connected, addresses }: UsableLink,
+  destination: IpAddress,
+): IpAddress | undefined {
   const subnets = connected.filter(
     (prefix) => prefix.address.family === destination.family && !isLinkLocalPrefix(prefix),
   );

@@ -124,6 +124,26 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     );
   });
 
+  test("an address leaves a node that hears no ARP requests, and returns when it hears them again", async () => {
+    const { address, announcer } = await env.serve("unheard");
+    const rule = `oifname ${announcer} arp operation request arp daddr ip ${address} drop`;
+    await on(
+      "lan",
+      "nft",
+      `table bridge radio { chain pass { type filter hook forward priority 0; ${rule}; }; }`,
+    );
+    try {
+      expect((await metallb("explain", "--probe", "unheard")).stdout).toContain("ARP or NDP requests for");
+      await untilServed(address, (node) => node !== announcer);
+      await until("status names the node", async () =>
+        (await metallb("status")).stdout.includes(`do not reach ${announcer}`),
+      );
+    } finally {
+      await on("lan", "nft", "delete table bridge radio");
+    }
+    await untilServed(address, (node) => node === announcer);
+  });
+
   test("--probe is refused to a user who may read the Service, but not patch it", async () => {
     await env.serve("foreign");
     const { kubeconfig } = env.cluster;
