@@ -1,12 +1,12 @@
 import { sleep } from "#clock/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
-import { formatAddress } from "#core/net/mod.ts";
-import { peersOfPool, serviceToTest, type TestStep, type TestTarget, testTarget } from "#core/setup/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
+import { isProbed, type ServiceDetail, serviceDetail } from "#core/report/mod.ts";
+import { peersOfPool, serviceToTest, type TestStep, testSteps } from "#core/setup/mod.ts";
 import { speakerSelector } from "#k8s/mod.ts";
-import type { ActionPort, AddressTest, Change, ProbeOutcome } from "#server/ports.ts";
+import { type ActionPort, type AddressTest, annotate, type Change } from "#server/ports.ts";
 import { speakerPort } from "../options.ts";
 import type { ServerContext } from "../servers.ts";
-import type { SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
 const temporaryName = "metallb-address-test";
@@ -14,14 +14,13 @@ const temporaryName = "metallb-address-test";
 const arrivalMs = 3_000;
 /** For every step to pass. A speaker probes an address before it announces it. */
 const stepsMs = 12_000;
-/** kube-proxy learns of an address a little after the speakers. */
-const connectMs = 8_000;
+/** For the speakers' results. kube-proxy learns of an address a little after them. */
+const triesMs = 12_000;
 const lookEveryMs = 100;
-const connectEveryMs = 500;
 
 type Findings = Omit<AddressTest, "at">;
 
-/** Shows whether a pool's addresses work, on one of its Services, or else on a Service that exists only for the test. */
+/** Shows the delivery check's results for one of a pool's Services, or else for a Service that exists only for the test. */
 export class AddressTester {
   /** One test at a time, because all have the same temporary Service. */
   #last: Promise<unknown> = Promise.resolve();
@@ -29,7 +28,6 @@ export class AddressTester {
   constructor(
     private readonly context: ServerContext,
     private readonly actions: ActionPort,
-    private readonly probes: SpeakerProbes,
   ) {}
 
   test(token: string, pool: string): Promise<Findings | undefined> {
@@ -51,12 +49,12 @@ export class AddressTester {
     // The next attempt to connect decides: the router may have been configured since the last one.
     const isDecided = (one: TestStep) =>
       one.hasPassed || ("error" in one && (one.error?.at ?? 0) >= startedAt);
-    await this.#until(stepsMs, () => testTarget(state, pool, undefined).steps.every(isDecided));
-    const { steps } = testTarget(state, pool, undefined);
+    await this.#until(stepsMs, () => testSteps(state, pool, undefined).every(isDecided));
+    const steps = testSteps(state, pool, undefined);
     if (steps.some(({ hasPassed }) => !hasPassed)) return { verdict: "fails", steps };
     const service = serviceToTest(state, pool);
     const isUsers = service !== undefined && service !== this.#temporary;
-    return isUsers ? await this.#check(pool, service, false) : await this.#withTemporary(token, pool);
+    return isUsers ? await this.#withUsers(token, pool, service) : await this.#withTemporary(token, pool);
   }
 
   get #temporary(): string {
@@ -78,7 +76,7 @@ export class AddressTester {
     let findings: Findings;
     let isRemoved: boolean;
     try {
-      findings = await this.#check(pool, this.#temporary, true);
+      findings = await this.#check(pool, this.#temporary, () => false);
     } finally {
       isRemoved = (await remove()).ok;
       if (isRemoved) await this.#until(arrivalMs, isGone);
@@ -113,50 +111,46 @@ export class AddressTester {
     return { what: "create", kind: "Service", text: JSON.stringify(service) };
   }
 
-  async #check(pool: string, service: string, needsPort: boolean): Promise<Findings> {
-    const look = () => testTarget(this.context.loop.state, pool, service);
-    const hasPassed = ({ steps }: TestTarget) => steps.every((step) => step.hasPassed);
-    await this.#until(stepsMs, () => hasPassed(look()) && (!needsPort || look().port !== undefined));
-    const target = look();
-    const { steps, address, port, from, canAsk } = target;
-    if (!hasPassed(target) || !address || from === undefined) return { verdict: "fails", service, steps };
-    const neighbours = canAsk ? await this.probes.probe(from, address) : undefined;
-    let connection: ProbeOutcome | undefined;
-    if (port !== undefined) {
-      const connects = async () => {
-        connection = await this.probes.probe(from, address, port);
-        return isGood(connection);
-      };
-      await this.#until(connectMs, connects, connectEveryMs);
+  /** As "Try it now". Without the right to patch the Service, its last results count. */
+  async #withUsers(token: string, pool: string, service: string): Promise<Findings> {
+    const { loop, clock } = this.context;
+    const target = { kind: "Service", ...splitServiceKey(service) } as const;
+    const ask = (value: string | null) =>
+      this.actions.apply(token, annotate(target, { [serviceAnnotations.probe.name]: value }));
+    const request = new Date(clock.now()).toISOString();
+    if ((await ask(request)).ok) {
+      await this.#until(triesMs, () => isProbed(loop.state, service, request));
+      await ask(null);
     }
-    const answers = [neighbours, connection].filter((one) => one !== undefined);
-    const isWrong = answers.some((one) => one.ok && !isGood(one));
-    // A node reaches the address even if nobody announces it, so a connection alone proves too little.
-    const isAnnounced = neighbours !== undefined || steps.some(({ step }) => step === "bgp");
-    const verdict = isWrong
-      ? "fails"
-      : connection && isAnnounced && answers.every(isGood)
-        ? "works"
-        : "partly";
-    return { verdict, service, steps, address: formatAddress(address), port, from, neighbours, connection };
+    return await this.#check(pool, service, ({ unchecked }) => unchecked?.code !== "proof.waiting");
   }
 
-  async #until(limitMs: number, isDone: () => unknown, everyMs = lookEveryMs): Promise<boolean> {
+  async #check(
+    pool: string,
+    service: string,
+    isFinal: (detail: Partial<ServiceDetail>) => boolean,
+  ): Promise<Findings> {
+    const { state } = this.context.loop;
+    const isAnnounced = await this.#until(stepsMs, () =>
+      testSteps(state, pool, service).every((step) => step.hasPassed),
+    );
+    const steps = testSteps(state, pool, service);
+    if (!isAnnounced) return { verdict: "fails", service, steps };
+    const look = (): Partial<ServiceDetail> => serviceDetail(state, service) ?? {};
+    await this.#until(triesMs, () => look().health === "answers" || isFinal(look()));
+    const { health, tries = [], addresses: [address] = [], proofs: [proof] = [], problem } = look();
+    const isFailing = health === "down" || tries.some(({ verdict }) => verdict === "failed");
+    const verdict = health === "answers" ? "works" : isFailing ? "fails" : "partly";
+    return { verdict, service, steps, address, port: proof?.port, tries, why: problem?.why };
+  }
+
+  async #until(limitMs: number, isDone: () => unknown): Promise<boolean> {
     const { clock, signal } = this.context;
     const endsAt = clock.steady() + limitMs;
     while (!(await isDone())) {
       if (signal.aborted || clock.steady() >= endsAt) return false;
-      await sleep(clock, everyMs, signal);
+      await sleep(clock, lookEveryMs, signal);
     }
     return true;
   }
-}
-
-/** The connection opened, or the announcer alone answered. */
-function isGood(outcome: ProbeOutcome): boolean {
-  if (!outcome.ok) return false;
-  const { result } = outcome;
-  if (result.kind === "connection") return result.isOpen;
-  const { answers, announcers } = result;
-  return answers.length > 0 && answers.every(({ node = "" }) => announcers.includes(node));
 }

@@ -45,7 +45,7 @@ export class Setup implements SetupPort {
     private readonly actions: ActionPort,
   ) {
     this.#probes = new SpeakerProbes(context.connection, context.loop.state);
-    this.#tester = new AddressTester(context, actions, this.#probes);
+    this.#tester = new AddressTester(context, actions);
   }
 
   mayCreate(token: string): Promise<boolean> {

@@ -1,7 +1,8 @@
 import type { Instant } from "#core/cluster/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
+import type { ServiceTry } from "#core/report/mod.ts";
 import type { RouterSide, SetupObject, SetupPlan, SetupRequest, TestStep } from "#core/setup/mod.ts";
 import type { Refusal } from "./actions.ts";
-import type { ProbeOutcome } from "./diagnostics.ts";
 
 export interface Suggestion {
   /** A name that no pool has. */
@@ -33,10 +34,9 @@ export interface AddressTest {
   steps: readonly TestStep[];
   address?: string;
   port?: number;
-  /** The node that asked and connected. */
-  from?: string;
-  neighbours?: ProbeOutcome;
-  connection?: ProbeOutcome;
+  tries?: readonly ServiceTry[];
+  /** The Service's problem. */
+  why?: Reason;
   at: Instant;
 }
 

@@ -41,7 +41,9 @@ onCluster("the first five minutes", { rights: "default" }, () => {
       ),
     );
     expect(result).toContain("192.168.1.240 works");
-    expect(result).toMatch(/which is the announcer node\d.* port 80 accepts a connection from node\d/);
+    expect(result).toMatch(
+      /port 80, through node\d, and a SYN-ACK came back.*by ARP or NDP, and node\d answered/,
+    );
     expect(await cluster.kubectl("get", "services", "-A", "-o=name")).not.toContain("metallb-address-test");
 
     await admin.run(`kubectl create deployment metallb-demo --image=nginx:1.27-alpine

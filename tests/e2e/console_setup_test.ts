@@ -121,8 +121,8 @@ describe.skipIf(lacking !== undefined)(`the first address${lacking ? ` (needs ${
     await click("Create and test");
     await heading("192.168.1.234 works");
     const steps = await page.locator(".steps").textContent();
-    expect(steps).toMatch(/which is the announcer node\d/);
-    expect(steps).toMatch(/port 80 accepts a connection from node\d/);
+    expect(steps).toMatch(/by ARP or NDP, and node\d answered/);
+    expect(steps).toMatch(/port 80, through node\d, and a SYN-ACK came back/);
     expect(await names("services")).toEqual(services);
     expect(await names("ipaddresspools,l2advertisements")).toHaveLength(2);
     await look("works");

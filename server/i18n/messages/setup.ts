@@ -61,13 +61,8 @@ export const en = {
   "setup.by.layer2": "{nodes} announces it",
   "setup.by.bgp": "The route was sent by {nodes}",
   "setup.by.unannounced": "No node announces it:",
-  "setup.asks": "{node} asks the network for it.",
-  "setup.alone": "There is no second node that could ask the network for it",
-  "setup.noPort": "No connection was tried: {service} has no ready Pod or no TCP port",
   "setup.noService":
     "The pool has no Service, and none could be made for the test. That needs the rights to create and delete Services in MetalLB's namespace.",
-  "setup.routerDecides":
-    "A node's connection does not pass the router. Look for the route in the router's table",
   "setup.removed": "Service {service} was made for this test, and is deleted again.",
   "setup.left": "Service {service} was made for this test, and could not be deleted. Please delete it.",
   "setup.next": "Every Service of type LoadBalancer now gets an address. To make one:",
@@ -151,13 +146,8 @@ export const ko: Record<keyof typeof en, string> = {
   "setup.by.layer2": "{nodes} 노드가 광고합니다",
   "setup.by.bgp": "경로를 보낸 노드: {nodes}",
   "setup.by.unannounced": "광고하는 노드가 없습니다:",
-  "setup.asks": "{node} 노드가 네트워크에 질의했습니다.",
-  "setup.alone": "네트워크에 질의할 다른 노드가 없습니다",
-  "setup.noPort": "연결을 시도하지 않았습니다. {service} 서비스에 준비된 파드나 TCP 포트가 없습니다",
   "setup.noService":
     "풀에 서비스가 없고 테스트용 서비스도 만들지 못했습니다. MetalLB 네임스페이스에서 서비스를 만들고 삭제할 권한이 필요합니다.",
-  "setup.routerDecides":
-    "노드에서 시작한 연결은 라우터를 거치지 않습니다. 라우터의 라우팅 테이블에서 경로를 확인하세요",
   "setup.removed": "{service} 서비스는 테스트용으로 만들었다가 삭제했습니다.",
   "setup.left": "테스트용으로 만든 {service} 서비스를 삭제하지 못했습니다. 직접 삭제하세요.",
   "setup.next": "이제 LoadBalancer 서비스마다 주소가 할당됩니다. 서비스를 만들려면:",

@@ -3,7 +3,7 @@ import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import { May } from "../actions/may.tsx";
-import { explain, type Finding } from "../diagnostics.tsx";
+import type { Finding } from "../diagnostics.tsx";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
@@ -19,6 +19,7 @@ interface TestProps {
 }
 
 const tones = { works: "good", partly: "warning", fails: "critical" } as const;
+const tryTones = { passed: "good", failed: "critical", skipped: "info" } as const;
 const exposeCommand = "kubectl expose deployment NAME --type=LoadBalancer --port=80";
 
 /** The last test of a pool, and the configuration of its routers. */
@@ -117,20 +118,14 @@ export function TestButton({ pool, label, isPrimary }: { pool: string; label: st
 
 function findingsOf(pool: string, test: AddressTest, words: Words): Finding[] {
   const { t } = words;
-  const { service = "", refusal, address, port, from: node, neighbours, connection } = test;
+  const { service = "", refusal, tries = [], why } = test;
   const found: Finding[] = [{ tone: "good", word: t("setup.exists", { pool }) }];
   for (const step of test.steps) found.push(findingOf(step, service, words));
   if (refusal)
     found.push({ tone: "warning", word: t("setup.noService"), quoted: refusal.message || undefined });
-  if (node === undefined) return found;
-  const isBgp = test.steps.some(({ step }) => step === "bgp");
-  if (neighbours) {
-    for (const finding of explain({ question: { node, address }, outcome: neighbours, words }))
-      found.push({ ...finding, word: `${t("setup.asks", { node })} ${finding.word}` });
-  } else if (!isBgp) found.push({ tone: "info", word: t("setup.alone") });
-  if (connection) found.push(...explain({ question: { node, address, port }, outcome: connection, words }));
-  else found.push({ tone: "warning", word: t("setup.noPort", { service }) });
-  if (isBgp) found.push({ tone: "info", word: t("setup.routerDecides") });
+  for (const each of tries) found.push({ tone: tryTones[each.verdict], word: words.reason(each.why) });
+  if (why && !tries.some((each) => each.why.code === why.code))
+    found.push({ tone: "critical", word: words.reason(why) });
   return found;
 }
 
