@@ -321,6 +321,7 @@ function gapOf(row: CheckRow, now: SteadyMs): number {
       ? row.hold?.failure || now - row.changedAt < changedMs
       : role === "cluster-ip" && state !== "unproven";
   if (isWatched || (unknowns > 0 && unknowns < unknownsMax)) return soonestMs;
+  if (role !== "leading" && row.path === "node" && (state === "stopping" || state === "down")) return most;
   const gapMs = Math.min(most, Math.max(least, (now - since) / 2));
   return row.path === "node" && now < graceEndsAt ? Math.min(gapMs, graceEndsAt - row.triedAt) : gapMs;
 }

@@ -20,6 +20,8 @@ const fewSyns = 4;
 const sideSyns = 2;
 /** Of a burst. Any network loses a single packet now and then. */
 const lostMin = 2;
+/** The weight that earlier bursts keep with each new one. */
+const fading = 0.85;
 
 /**
  * `syns`: of the first round, which is compared with a reference only if `isCompared`. `rounds`: without any answer, after
@@ -86,8 +88,8 @@ function* measure(
     // With direct server return or a tunnel, the asker misses replies that a client gets.
     const lost = own.elsewhere > 0 || side?.elsewhere ? 0 : own.sent - own.answered;
     const apart = podNodes.filter((node, at) => !heard[at] && (last?.loss?.apart.includes(node) ?? true));
-    const share = lost / own.sent;
-    const loss = { share: (2 * (last?.loss?.share ?? share) + share) / 3, apart };
+    const before = last?.loss ?? { lost: 0, sent: 0 };
+    const loss = { lost: fading * before.lost + lost, sent: fading * before.sent + own.sent, apart };
     return { result: lost >= lostMin ? "lossy" : "answers", port: port.port, by: asker.node, loss };
   }
   return undefined;
@@ -101,7 +103,7 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
   let silent: Finding = { result: "silent", port };
   let kept: Path | undefined;
   let passes = 0;
-  let hasMissed = false;
+  const missing = new Set<Path>();
   for (let round = 0; round < roundsMax; round++) {
     const asker = askers[(start.turn + round) % askers.length] as Path;
     const isCompared = round > 0 || depth.isCompared;
@@ -120,10 +122,10 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
     if (answersTo(ours, own) > 0) {
       // The node port hides a fault of the address, so it is kept only while replies take another way.
       const isNeeded = !side?.sent || side.elsewhere + own.elsewhere > 0;
-      const result = hasMissed && !isRouted(ours) ? "lossy" : "answers";
+      const result = missing.size > 0 && !isRouted(ours) ? "lossy" : "answers";
       return { result, port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
     }
-    hasMissed = true;
+    missing.add(asker);
     if (own.isClosed) silent = { ...silent, refusal: "closed" };
     else if (own.refused > acks) silent = { refusal: "rejected", ...silent };
     if (own.refused > 0 && hasOwnPods && isCompared) return silent;
@@ -138,7 +140,9 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Findi
     kept = passed > 0 ? reference : undefined;
     if (passed > 0 && passes === 0) start.suspect();
     passes += passed;
-    if (kept && passes >= depth.passes) {
+    // The fault may be one asker's, so the other has its say, unless it keeps silent.
+    const isAgreed = missing.size >= Math.min(askers.length, depth.passes) || round >= roundsMax - 2;
+    if (kept && passes >= depth.passes && isAgreed) {
       const { address, port: tried } = ours.target;
       return {
         result: "fails",

@@ -146,9 +146,9 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
   row.last = found;
   if (found.why && found.why !== "no-sender") row.hold = undefined;
   if (isPassing(row)) row.passedAt = now;
-  const percent = 5 * Math.round(20 * (found.loss?.share ?? 0));
+  const percent = found.loss ? 5 * Math.round((20 * found.loss.lost) / found.loss.sent) : 0;
   if (row.state !== "partly" && row.state !== "mending") row.lostPercent = undefined;
-  else if (row.state === "partly" && found.loss && !(Math.abs(percent - Number(row.lostPercent)) <= 20))
+  else if (row.state === "partly" && found.loss && !(Math.abs(percent - Number(row.lostPercent)) <= 10))
     row.lostPercent = percent;
   if (result === "unproven" && !found.why) row.passedAt = -Infinity;
 }

@@ -146,10 +146,10 @@ test.each([4, 16])(
   (length) => {
     const [source, destination] = [1, 2].map((value) => new Uint8Array(length).fill(value));
     const segment = {
-      hops: 63,
       ...sending(0, 1).sent[0],
       source,
       destination,
+      hops: 63,
     };
     const frame = encodeSegment(segment);
     expect(decodeSegment(frame)).toEqual(segment);

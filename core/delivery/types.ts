@@ -125,7 +125,7 @@ export interface Finding {
   readonly nodePort?: number;
   /** Resets came back. "closed": for every port of the Service, and from its Pods. */
   readonly refusal?: "closed" | "rejected";
-  /** Of a burst: the share that was lost, and the nodes with Pods that did not hear this one. */
-  readonly loss?: { readonly share: number; readonly apart: readonly string[] };
+  /** Of the last bursts. `apart`: the nodes with Pods that did not hear this one. */
+  readonly loss?: { readonly lost: number; readonly sent: number; readonly apart: readonly string[] };
   readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;
 }
