@@ -4,6 +4,7 @@ import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
+  isJustCreated,
   needsAttention,
   type Overview,
   overview,
@@ -116,10 +117,13 @@ export function statusData(reading: ClusterReading): object {
 }
 
 /** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
-function unwrittenDecisions({ book, otherWriters }: ClusterState): Decision[] {
+function unwrittenDecisions(state: ClusterState): Decision[] {
+  const { book, otherWriters } = state;
   const isPaused = (service: string): boolean =>
     otherWriters.get(service)?.code === "service.annotation-removed";
-  return [...book.decisions()].filter(({ service, needsWrite }) => needsWrite && !isPaused(service));
+  return [...book.decisions()].filter(
+    ({ service, needsWrite }) => needsWrite && !isPaused(service) && !isJustCreated(state, service),
+  );
 }
 
 /** The console's cards: what is wrong and its effect, then the cause and the remedy. */

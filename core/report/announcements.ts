@@ -7,6 +7,7 @@ import {
   type ClusterState,
   cachedByService,
   compareNames,
+  graceMs,
   matchingAdvertisements,
 } from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
@@ -72,6 +73,16 @@ const passingStates: Partial<Record<ReasonCode, ReasonCode>> = {
   "state.starting": "state.overdue",
   "bgp.queued": "bgp.overdue",
 };
+
+export function endsByItself(why: Reason | undefined): boolean {
+  return why !== undefined && why.code in passingStates;
+}
+
+/** A single reading does not know how long a state has lasted, except that it is no older than its Service. */
+export function isJustCreated({ book, now }: ClusterState, service: string): boolean {
+  const ageMs = now.wallMs - (book.view(service)?.creationTimestampMs ?? 0);
+  return Math.abs(ageMs) < graceMs.unannounced;
+}
 
 function withTimeLimit({ services }: ClusterState, service: string, why: Reason): Reason {
   const code = services.get(service)?.isOverdue && passingStates[why.code];

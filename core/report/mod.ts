@@ -12,7 +12,7 @@
  */
 
 export { addressesOnNodes } from "./addresses_on_nodes.ts";
-export { isWaitingInVain, remainingSenders, servicesBehind } from "./announcements.ts";
+export { isJustCreated, isWaitingInVain, remainingSenders, servicesBehind } from "./announcements.ts";
 export { avoidsDeadNodes, unansweringNodes } from "./dead_pods.ts";
 export { settledEgress } from "./egress.ts";
 export {

@@ -260,6 +260,33 @@ if (isAll)
       cluster.setNote("fault", "a test of the delivery check");
     });
 
+    test("status ends with 0 all through a rolling update of the application, and the creation of 50 Services", async () => {
+      await apply(
+        metallb("IPAddressPool", "many", { addresses: ["192.168.1.128/26", "fd00:1::100/122"] }),
+        metallb("L2Advertisement", "many", { ipAddressPools: ["many"] }),
+      );
+      await untilSaid("status", "answering: 6");
+      let isOver = false;
+      const changes = (async () => {
+        await cluster.kubectl("rollout", "restart", "deployment");
+        const annotations = { "metallb.io/address-pool": "many" };
+        for (let batch = 0; batch < 10; batch++)
+          await apply(
+            ...[..."abcde"].map((name) =>
+              dualStackService(`${name}${batch}`, annotations, "Cluster", third.selector),
+            ),
+          );
+        await cluster.kubectl("rollout", "status", "deployment");
+      })().finally(() => (isOver = true));
+      const alarms = [];
+      await until("all answer", async () => {
+        const { code, stdout } = await terminal().tryRun("metallb status");
+        if (code !== 0) alarms.push(stdout);
+        return isOver && stdout.includes("answering: 56");
+      }).finally(() => changes);
+      expect(alarms).toEqual([]);
+    });
+
     test("a node in another subnet is checked by its node port", async () => {
       const { ipv4, ipv6 } = addressesOf(victim);
       const renumber = ([from4, from6]: number[], [to4, to6]: number[]) =>

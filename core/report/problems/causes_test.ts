@@ -346,7 +346,9 @@ describe("a passing state has a time limit:", () => {
   ])("%s becomes %s", (before, after, report) => {
     const cluster = running([lan, l2], () => report);
     expect(whyOf(cluster)).toBe(before);
+    expect(surfaces(cluster).exitCode).toBe(0);
     expect(whyOf(cluster.pass(5_000))).toBe(after);
+    expect(surfaces(cluster).exitCode).toBe(1);
     expect(
       JSON.stringify([overview(cluster.state).problems, serviceDetail(cluster.state, "default/web")]),
     ).not.toContain(before);

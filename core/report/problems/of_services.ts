@@ -9,7 +9,7 @@ import {
 import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
-import { missingOf, whyUnannounced } from "../announcements.ts";
+import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
 import { fullPools } from "../pool_refusals.ts";
 import type { Detected } from "./detected.ts";
 import { stuckDeletions } from "./of_deletions.ts";
@@ -44,7 +44,7 @@ export function serviceProblems(state: ClusterState): Detected[] {
   for (const records of [unannounced, inVain, partial, pending])
     for (const record of records) {
       const affected = affectedOf(state, record);
-      if (!affected) continue;
+      if (!affected || endsByItself(affected.why)) continue;
       const { code, why, pool } = affected;
       const key = `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`;
       const group = groups.get(key) ?? [];
@@ -62,7 +62,8 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
     const { pending: why, trace = [] } = state.book.decision(key) ?? {};
     return { code: "service.pending", why, pool: fullPools(trace)[0] };
   }
-  if (!state.hasLasted(since, graceMs.unannounced)) return undefined;
+  if (!state.hasLasted(since, graceMs.unannounced) || (state.options.isSnapshot && isJustCreated(state, key)))
+    return undefined;
   const pool = poolOf(state, record);
   const obstacle = unreachableServices(state).get(key);
   // Problems with the effect "unreachable" list their Services themselves.
