@@ -3,6 +3,7 @@
  * it does not need are empty, and equal values are shared.
  */
 import * as v from "valibot";
+import { anyPort, portKey } from "#core/cluster/mod.ts";
 import { asksForEgress, serviceAnnotations } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, ServiceView } from "#core/ipam/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
@@ -164,6 +165,8 @@ const targetsSchema = v.object({
 });
 /** The map has no room for more names. */
 const namedPodsMax = 9;
+/** Cilium serves its Ingress and Gateways itself, and gives them this endpoint. */
+const ciliumEndpoint = "192.192.192.192";
 
 /** For the controller, which also shows how many endpoints can serve, and which Pods. */
 export function countedSliceView(object: KubeObject): EndpointSliceView {
@@ -177,7 +180,7 @@ export function countedSliceView(object: KubeObject): EndpointSliceView {
   const ports = serving.length > 0 ? readShape(slicePortsSchema, object).ports : none;
   return {
     ...byNode(slice),
-    servedPorts: sharedValue(ports.map(({ name }) => name ?? "")),
+    servedPorts: sharedValue(serving[0] === ciliumEndpoint ? [anyPort] : ports.map(portKey)),
     servingAddresses: serving.join(),
     servingPods: pods.join() || undefined,
   };

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { announcedServiceView } from "./announced.ts";
+import { announcedServiceView, countedSliceView } from "./announced.ts";
 import { nodeView } from "./kubernetes.ts";
 
 const service = (spec: object, annotations = {}) =>
@@ -54,4 +54,18 @@ test.each([
   ],
 ])("whether a node with %j is shutting down", (fields, isShuttingDown) => {
   expect(nodeView({ metadata: { name: "node1" }, ...fields }).isShuttingDown).toBe(isShuttingDown);
+});
+
+test.each([
+  [{ addresses: ["192.0.2.1"] }, ["", "dns/UDP"], true],
+  [{ addresses: ["10.1.0.1"], targetRef: { kind: "Pod" } }, ["", "dns/UDP"], undefined],
+  [{ addresses: ["192.192.192.192"] }, ["*"], true],
+])("the ports of the endpoint %j, and whether it is no Pod", (endpoint, served, isExternal) => {
+  const ports = [{ port: 80 }, { name: "dns", protocol: "UDP", port: 53 }];
+  const slice = countedSliceView({
+    metadata: { namespace: "default", name: "web" },
+    endpoints: [endpoint],
+    ports,
+  });
+  expect([slice.servedPorts, slice.endpoints[0].isExternal]).toEqual([served, isExternal]);
 });

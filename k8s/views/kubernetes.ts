@@ -136,7 +136,7 @@ export interface EndpointSliceView {
   readonly servingAddresses?: string;
   /** `pod node` of each of them, separated by commas, if they are few; only in the controller. */
   readonly servingPods?: string;
-  /** The names of the ports that they serve; only in the controller. */
+  /** The ports that they serve, as `portKey` gives them; only in the controller. */
   readonly servedPorts?: readonly string[];
   readonly ready?: ReadyPods;
   /** Only in a speaker with NET_ADMIN. */

@@ -6,6 +6,20 @@ const letRequestsPass = {
   ko: "Wi-Fi에서는 ip link set wlan0 promisc on으로 무차별 모드를 켜세요. 그 밖에는 스위치의 ARP 검사, MLD 스누핑, 포트 보안을 확인하세요",
 };
 
+const unlistedPort = {
+  ...finding,
+  kind: "port-unserved",
+  needsSpeakers: false,
+  text: {
+    en: 'port {port} has no endpoints: no EndpointSlice has a {protocol} port named "{wanted}"',
+    ko: '{port} 포트에 엔드포인트가 없습니다. 이름이 "{wanted}"인 {protocol} 포트를 가진 EndpointSlice가 없습니다',
+  },
+  remedy: {
+    en: "Give the EndpointSlice's port the name and protocol of the Service's port",
+    ko: "EndpointSlice의 포트에 서비스 포트와 같은 이름과 프로토콜을 지정하세요",
+  },
+} as const;
+
 export const serviceRows = {
   "service.pending": {
     ...fault,
@@ -210,6 +224,8 @@ export const serviceRows = {
     },
     remedy: correctTargetPort,
   },
+  "service.no-port-listed": { ...unlistedPort, effect: "unreachable" },
+  "service.port-unlisted": { ...unlistedPort, effect: "none" },
   "service.stuck-in-deletion": {
     ...finding,
     kind: "stuck-in-deletion",

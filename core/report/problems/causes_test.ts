@@ -397,9 +397,16 @@ describe("a targetPort that names no port of a Pod", () => {
   test("is a warning beside a port that is served", () => {
     expect(surfaces(served([sql, http], ["http"]))).toEqual(fine("warning service.port-unserved 0"));
   });
-  test("is no problem if one Pod has it, or if the endpoints are another program's", () => {
+  test("is no problem if one Pod has it, or if the endpoints are Cilium's", () => {
     expect(surfaces(served([sql], ["sql"]))).toEqual(fine());
-    expect(surfaces(served([sql], [""], { selector: {} }))).toEqual(fine());
+    expect(surfaces(served([sql], ["*"], { selector: {} }))).toEqual(fine());
+  });
+  test("has its like in a written slice that lacks the port's name or protocol", () => {
+    const dns = { name: "dns", protocol: "UDP", port: 53 };
+    const written = (ports, keys) => surfaces(served(ports, keys, { selector: {} }));
+    expect(written([http], [""])).toEqual(down("service.no-port-listed"));
+    expect(written([http, dns], ["http", "dns"])).toEqual(fine("warning service.port-unlisted 0"));
+    expect(written([http, dns], ["http", "dns/UDP"])).toEqual(fine());
   });
   test("is not predicted for a port that the EndpointSlices cannot have yet", () => {
     const { state } = served([http], ["http"]);

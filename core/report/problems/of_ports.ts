@@ -1,7 +1,12 @@
-/** Ports whose `targetPort` names a port that no Pod has. Kubernetes lists the Pods without it, and kube-proxy refuses it. */
-import { type ClusterState, cachedByRecord, cachedByRevision } from "#core/cluster/mod.ts";
+/** Ports that no EndpointSlice has, so that the proxy refuses them: by a `targetPort` that names no port of a Pod, or by a slip in a written slice. */
+import { anyPort, type ClusterState, cachedByRecord, cachedByRevision, portKey } from "#core/cluster/mod.ts";
 import { isSilenced } from "../objects.ts";
 import { type Detected, problemOf } from "./detected.ts";
+
+const codes = {
+  selected: { all: "service.no-port-served", some: "service.port-unserved" },
+  written: { all: "service.no-port-listed", some: "service.port-unlisted" },
+} as const;
 
 /** By Service. */
 export const unservedPorts: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
@@ -16,24 +21,30 @@ export const unservedPorts: (state: ClusterState) => ReadonlyMap<string, Detecte
 );
 
 const problemOfPorts = cachedByRecord(
-  (state, { key, endpointsReady, ports: served }): Detected | undefined => {
+  (state, { key, endpoints, endpointsReady, ports: served }): Detected | undefined => {
     const view = state.book.view(key);
-    // Without a selector `targetPort` has no effect. Cilium, for one, gives such Services an endpoint that is never used.
-    if (!view || !served || endpointsReady === 0 || Object.keys(view.selector).length === 0) return undefined;
+    if (!view || !served || endpointsReady === 0 || served.includes(anyPort)) return undefined;
+    // Kubernetes gives its own slices every port with a number, a moment after the Service.
+    const isWritten =
+      Object.keys(view.selector).length === 0 || endpoints.some(({ isExternal }) => isExternal);
     // The EndpointSlices of a prediction are those of the real Service.
     const real = (state.basis ?? state).book.view(key)?.ports ?? [];
     const unserved = view.ports.filter(
-      ({ name, targetName }) =>
-        targetName !== undefined &&
-        !served.includes(name) &&
-        real.some((port) => port.name === name && port.targetName === targetName),
+      (port) =>
+        (isWritten || port.targetName !== undefined) &&
+        !served.includes(portKey(port)) &&
+        real.some((each) => portKey(each) === portKey(port) && each.targetName === port.targetName),
     );
     const [first] = unserved;
     if (!first) return undefined;
     const problem = problemOf(
-      unserved.length === view.ports.length ? "service.no-port-served" : "service.port-unserved",
+      codes[isWritten ? "written" : "selected"][unserved.length === view.ports.length ? "all" : "some"],
       { kind: "Service", name: key },
-      { port: first.port, wanted: first.targetName ?? "" },
+      {
+        port: first.port,
+        protocol: first.protocol,
+        wanted: (isWritten ? first.name : first.targetName) ?? "",
+      },
     );
     return isSilenced(state, problem) ? undefined : problem;
   },

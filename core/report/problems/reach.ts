@@ -11,7 +11,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { isProblemCode, rowOf } from "#core/problem/mod.ts";
+import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
 import { nodesWithAllPods, unansweringNodes } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
@@ -136,7 +136,7 @@ const withoutLivingPod = cachedByRevision((state): ReadonlyMap<string, Detected>
 
 function withoutPort(state: ClusterState, service: string): Detected | undefined {
   const problem = unservedPorts(state).get(service);
-  return problem?.code === "service.no-port-served" ? problem : undefined;
+  return problem && problemTable[problem.code].effect === "unreachable" ? problem : undefined;
 }
 
 const unanswered = cachedByRevision((state) => {
