@@ -187,6 +187,21 @@ export const serviceRows = {
     },
     remedy: letRequestsPass,
   },
+  "service.outside-subnet": {
+    ...finding,
+    kind: "service-unanswered",
+    severity: "warning",
+    effect: "unreachable",
+    needsSpeakers: true,
+    text: {
+      en: "{node} announces {address}, but lacks its subnet, and no node in that subnet can take it",
+      ko: "{node} 노드가 {address} 주소를 광고하지만 그 서브넷에 속하지 않고, 서브넷 안에는 주소를 맡을 수 있는 노드가 없습니다",
+    },
+    remedy: {
+      en: "Run a Pod on a node in that subnet, or use externalTrafficPolicy: Cluster",
+      ko: "그 서브넷의 노드에서 파드를 실행하거나 externalTrafficPolicy: Cluster를 쓰세요",
+    },
+  },
   "delivery.service-failed": {
     ...fault,
     kind: "service-not-delivered",

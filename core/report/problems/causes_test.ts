@@ -172,6 +172,18 @@ describe("every surface says the same about", () => {
     expect(reasonText(detail(cluster).problem.why)).toContain(text);
   });
 
+  test("an address on a node without its subnet, also after the remedy that prefers other nodes", () => {
+    const outside = {
+      facts: { ...onLan, interfaces: [{ name: "eth0", connected: ["10.0.0.0/24"] }] },
+      announcements: [announcement("192.0.2.1")],
+    };
+    const surfacesWith = (ad) => surfaces(running([lan, ad], (node) => (node === "node3" ? outside : {})));
+    expect(surfacesWith(l2)).toEqual(down("lint.subnet-on-some-nodes"));
+    expect(surfacesWith(annotated(l2, { "metallb.io/require-connected-route": "true" }))).toEqual(
+      down("service.outside-subnet"),
+    );
+  });
+
   test("one of two routers that does not forward", () => {
     const both = {
       ...discarding,

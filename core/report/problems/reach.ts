@@ -48,6 +48,7 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
   return (
     withoutLivingPod(state).get(service) ??
     withoutPort(state, service) ??
+    outsideSubnet(state, service) ??
     unanswered(state).get(service) ??
     discardingRouter(state, service) ??
     announcedInVain(state, service)
@@ -62,6 +63,7 @@ export const unreachableServices: (state: ClusterState) => ReadonlyMap<string, D
     const hasBoth = l2Advertisements.length > 0 && bgpAdvertisements.length > 0;
     const mayBeAny =
       hasBoth ||
+      l2Advertisements.some(({ policy }) => policy?.requiresConnectedRoute) ||
       withoutLivingPod(state).size +
         unservedPorts(state).size +
         blockingByPool(state).size +
@@ -83,6 +85,7 @@ export function unreachableProblems(state: ClusterState): Detected[] {
   const ofDeadNodes = obstacles.intersection(new Set(withoutLivingPod(state).values()));
   return [
     ...ofDeadNodes,
+    ...obstacles.values().filter(({ code }) => code === "service.outside-subnet"),
     ...unservedPorts(state).values(),
     ...unanswered(state).values(),
     ...discardingRouters(state).map(({ problem }) => problem),
@@ -221,13 +224,39 @@ function announcedInVain(state: ClusterState, service: string): Detected | undef
     return problemOf("announce.no-endpoints", subject);
   if (routingNodes(state, service).length > 0 || !isAdvertised(state, service, "bgpAdvertisements"))
     return undefined;
-  const isOnLink = groups.addressesOf(service).some((text) =>
-    answeringFor(state, text).some((node) => {
-      const [facts, address] = [clusterOf(state).electorate.node(node)?.facts, parseAddress(text)];
-      return !facts || !address || unroutedAddress(facts, [], [address]) === undefined;
-    }),
-  );
+  const isOnLink = groups
+    .addressesOf(service)
+    .some((address) => answeringFor(state, address).some((node) => hasSubnet(state, node, address)));
   const pool = { kind: "IPAddressPool", name: state.book.announced(service)?.pool ?? "" } as const;
   if (isOnLink || isSilenced(state, { code: "lint.outside-subnets", subject: pool })) return undefined;
   return { code: "service.unannounced", subject, why: whyUnrouted(state, service) };
+}
+
+/** `metallb.io/require-connected-route` only prefers nodes. The last candidate announces although clients do not find it. */
+function outsideSubnet(state: ClusterState, service: string): Detected | undefined {
+  const pool = state.book.announced(service)?.pool ?? "";
+  const isRequired = state.config.l2Advertisements.some(
+    ({ policy, pools }) => policy?.requiresConnectedRoute && pools.has(pool),
+  );
+  for (const address of isRequired && routingNodes(state, service).length === 0
+    ? state.groups.addressesOf(service)
+    : []) {
+    const [node] = answeringFor(state, address);
+    if (node === undefined || hasSubnet(state, node, address)) continue;
+    const problem = problemOf(
+      "service.outside-subnet",
+      { kind: "Service", name: service },
+      { node, address },
+    );
+    const isOnOthers = clusterOf(state).nodes.some(({ name }) => hasSubnet(state, name, address));
+    if (isOnOthers && !isSilenced(state, problem)) return problem;
+  }
+  return undefined;
+}
+
+/** True also if it is not known. */
+function hasSubnet(state: ClusterState, node: string, text: string): boolean {
+  const facts = clusterOf(state).electorate.node(node)?.facts;
+  const address = parseAddress(text);
+  return !facts || !address || unroutedAddress(facts, [], [address]) === undefined;
 }
