@@ -1,4 +1,5 @@
 import { type AddressRange, type IpAddress, rangeSize } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { countBuggy, endsBuggy } from "./buggy.ts";
 import { MinHeap } from "./min_heap.ts";
@@ -214,6 +215,14 @@ export class AddressBlock {
     }
     addresses.add(value);
     this.#sharedAs.set(value, id);
+  }
+
+  /** Why the claimant may not join the first address that has its sharing key. */
+  sharingRefusal(claimant: Claimant): Reason | undefined {
+    const prefix = sharingId({ ...claimant.sharing, backend: "" });
+    const [value] = this.#sharedAs.entries().find(([, id]) => id.startsWith(prefix)) ?? [];
+    const record = value === undefined ? undefined : this.at(value);
+    return record && sharingRefusal(record, claimant);
   }
 
   unshare(value: bigint): void {

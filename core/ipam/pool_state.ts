@@ -237,7 +237,8 @@ export class PoolState {
   }
 
   /** Why the pool has no free address of the family. */
-  lack(family: Family, { namespace }: Claimant, spent = 0): PoolStep {
+  lack(family: Family, claimant: Claimant, spent = 0): PoolStep {
+    const { namespace, sharing } = claimant;
     if (this.has(family) && this.room(namespace) <= spent) return this.overQuota(namespace);
     const { dhcp, prefix } = this.pool;
     if (dhcp && family === "ipv4") return this.step("skipped", "pool.dhcp-limit", { most: limits.leasesMax });
@@ -250,6 +251,13 @@ export class PoolState {
     let cooling = 0;
     for (const block of this.#blocks) {
       if (block.range.first.family !== family) continue;
+      const refusal = sharing.key === "" ? undefined : block.sharingRefusal(claimant);
+      if (refusal)
+        return this.step(
+          "skipped",
+          refusal.params.port ? "pool.sharing-port" : "pool.sharing-policy",
+          refusal.params,
+        );
       reserved += block.reservedFree;
       cooling += block.coolingCount;
     }

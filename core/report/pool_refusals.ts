@@ -3,7 +3,13 @@ import type { ReasonCode } from "#core/reason/mod.ts";
 import type { PoolRefusal } from "./shapes/services.ts";
 
 const full: readonly ReasonCode[] = ["pool.exhausted", "pool.exhausted-kept-back"];
-const lacking: readonly ReasonCode[] = [...full, "pool.quota", "pool.held"];
+const lacking: readonly ReasonCode[] = [
+  ...full,
+  "pool.sharing-port",
+  "pool.sharing-policy",
+  "pool.quota",
+  "pool.held",
+];
 
 /** The pools that would serve the Service if they had a free address, or else the pools that do not serve it. */
 export function poolRefusals(trace: readonly TraceStep[]): PoolRefusal[] {

@@ -25,6 +25,10 @@ export const addressesTexts = {
   "pool.chosen": 'pool "{pool}" serves this Service',
   "pool.unknown": 'there is no IPAddressPool named "{pool}"; known pools: {known}',
   "pool.exhausted": 'pool "{pool}" has no free {family} address: {used} of {total} are in use',
+  "pool.sharing-policy":
+    'pool "{pool}" has no free address. Service {holder} has {address} with the same sharing key, but its externalTrafficPolicy or selector differs. To share, give both the policy Cluster, or both Local and the same selector',
+  "pool.sharing-port":
+    'pool "{pool}" has no free address. Service {holder} has {address} with the same sharing key, but uses port {port} too. To share, give them different ports',
   "pool.exhausted-kept-back":
     'pool "{pool}" has no free {family} address: {used} of {total} are in use, {reserved} are reserved for other Services, {cooling} cool down before they are reused',
   "pool.quota":

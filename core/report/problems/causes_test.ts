@@ -501,3 +501,21 @@ describe("a deleted Service with a finalizer", () => {
     );
   });
 });
+
+test.each([
+  [25, "Local", "pool.sharing-policy"],
+  [80, "Cluster", "pool.sharing-port"],
+])("a refused sharing is not called a full pool: port %d, %s", (port, externalTrafficPolicy, code) => {
+  const sharing = (number) => ({
+    annotations: { "metallb.io/allow-shared-ip": "front" },
+    ports: [{ name: "", protocol: "TCP", port: number }],
+  });
+  const cluster = running([pool("192.0.2.1/32"), l2]).service("web", sharing(80));
+  cluster.service("mail", { ...sharing(port), externalTrafficPolicy, selector: { app: "mail" } });
+  expect(overview(cluster.state).problems).toMatchObject([
+    { code: "service.pending", why: { code, params: { holder: "default/web" } } },
+  ]);
+  expect(serviceDetail(cluster.service("mail", sharing(25)).state, "default/mail").addresses).toEqual([
+    "192.0.2.1",
+  ]);
+});

@@ -26,6 +26,10 @@ export const addressesKo = {
   "pool.chosen": '"{pool}" 풀에서 이 서비스에 할당합니다',
   "pool.unknown": '"{pool}" IPAddressPool이 없습니다. 사용할 수 있는 풀: {known}',
   "pool.exhausted": '"{pool}" 풀에 남은 {family} 주소가 없습니다. {total}개 중 {used}개를 쓰고 있습니다',
+  "pool.sharing-policy":
+    '"{pool}" 풀에 남은 주소가 없습니다. {holder} 서비스가 같은 공유 키로 {address} 주소를 쓰지만 externalTrafficPolicy나 셀렉터가 다릅니다. 공유하려면 둘 다 Cluster로 하거나, 둘 다 Local로 하고 셀렉터를 맞추세요',
+  "pool.sharing-port":
+    '"{pool}" 풀에 남은 주소가 없습니다. {holder} 서비스가 같은 공유 키로 {address} 주소를 쓰지만 {port} 포트가 겹칩니다. 공유하려면 서로 다른 포트를 쓰세요',
   "pool.exhausted-kept-back":
     '"{pool}" 풀에 남은 {family} 주소가 없습니다. {total}개 중 {used}개는 사용 중, {reserved}개는 다른 서비스에 예약됨, {cooling}개는 재사용 대기 중입니다',
   "pool.quota":
