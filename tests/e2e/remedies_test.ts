@@ -1,0 +1,133 @@
+/** Every remedy with a button that changes something: afterwards a client is answered, or a problem stays. */
+import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { problemTable } from "#core/problem/mod.ts";
+import { metallb } from "../cluster/harness/objects.ts";
+import { metallbCommand } from "../program.ts";
+import { FailoverEnvironment, lacking } from "./failover/environment.ts";
+import { eventually } from "./support/eventually.ts";
+import { externalIp } from "./support/observe.ts";
+import { must, run } from "./support/run.ts";
+
+setDefaultTimeout(150_000);
+
+const pool = (range: string) => metallb("IPAddressPool", "own", { addresses: [range] });
+const lan = pool("192.168.1.200-192.168.1.209");
+const routed = pool("203.0.113.1-203.0.113.9");
+const l2 = (more = {}) => metallb("L2Advertisement", "own", { ipAddressPools: ["own"], ...more });
+const bgp = metallb("BGPAdvertisement", "own", { ipAddressPools: ["own"] });
+const peer = (more = {}) => ({
+  ...metallb("BGPPeer", "own", { myASN: 64500, peerASN: 64501, peerAddress: "192.168.1.1", ...more }),
+  apiVersion: "metallb.io/v1beta2",
+});
+const secondSubnet = {
+  client: "ip address add 10.20.0.1/24 dev eth0",
+  node2: "ip address add 10.20.0.2/24 dev eth0",
+};
+const strict =
+  "ip link add other up type veth peer other2; ip link set other2 up; ip route add default dev other metric 0 || ip route prepend default dev other; sysctl -w net.ipv4.conf.eth0.rp_filter=1";
+const undo =
+  "ip address flush dev eth0 to 10.20.0.0/24; sysctl -w net.ipv4.conf.eth0.rp_filter=0; ip link delete other; true";
+
+/** `stays`: the problem that the button cannot end. */
+const cases = [
+  { remedy: "announce-layer2", objects: [lan] },
+  { remedy: "announce-layer2", objects: [lan, bgp, peer()] },
+  { remedy: "announce-bgp", objects: [routed, peer()] },
+  { remedy: "use-as", objects: [routed, bgp, peer({ peerASN: 64999 })] },
+  { remedy: "graceful-restart", objects: [routed, bgp, peer()] },
+  { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()] },
+  { remedy: "every-interface", objects: [lan, l2({ interfaces: ["ens192"] })] },
+  { remedy: "rename", objects: [lan, l2()], annotations: { "metallb.io/adress-pool": "own" } },
+  { remedy: "any-pool", objects: [] },
+  { remedy: "any-address", objects: [], annotations: { "metallb.io/loadBalancerIPs": "10.9.9.9" } },
+  { remedy: "require-route", objects: [pool("10.20.0.240/30"), l2()], network: secondSubnet },
+  {
+    remedy: "require-route",
+    objects: [pool("10.20.0.240/30"), l2()],
+    network: secondSubnet,
+    policy: "Local",
+    stays: "service.outside-subnet",
+  },
+  {
+    remedy: "return-via-peer",
+    objects: [routed, bgp, peer()],
+    network: { node1: strict, node2: strict, node3: strict },
+    stays: "lint.return-no-right",
+  },
+];
+
+test("each button has a case, unless it opens a form or chooses between two others", () => {
+  const buttons = new Set(
+    Object.values(problemTable).flatMap(({ action }) => action?.replace("remedy.", "") ?? []),
+  );
+  expect(buttons.difference(new Set(cases.map(({ remedy }) => remedy)))).toEqual(
+    new Set(["edit", "add-addresses", "announce"]),
+  );
+});
+
+describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking})` : ""}`, () => {
+  let env: FailoverEnvironment;
+  const on = (station: string, script: string) => must(env.lan.command(station, "sh", "-c", script));
+  const until = (what: string, probe: () => Promise<unknown>) => eventually(what, probe, 45_000, 1_000);
+  const status = async () =>
+    JSON.parse(
+      (await run([...metallbCommand, "status", "--json", `--kubeconfig=${env.cluster.kubeconfig}`])).stdout,
+    );
+
+  beforeAll(async () => {
+    env = await FailoverEnvironment.start();
+    await env.deploy("node3", { "kubernetes.io/hostname": "node3" });
+  });
+  afterEach(async () => {
+    await env.cleanUp();
+    const kinds = "l2advertisements,bgpadvertisements,bgppeers,ipaddresspools";
+    await env.cluster.kubectl("-n", "metallb-system", "delete", "--ignore-not-found", kinds, "own");
+    for (const station of ["client", "node1", "node2", "node3"]) await on(station, undo);
+  });
+  afterAll(() => env?.stop());
+
+  test.each(cases)(
+    "$remedy, case %#",
+    async ({
+      remedy,
+      objects,
+      network = {},
+      annotations = { "metallb.io/address-pool": "own" },
+      policy,
+      stays,
+    }) => {
+      for (const [station, script] of Object.entries(network)) await on(station, script);
+      for (const object of objects) await env.applyObject(object);
+      await env.apply("web", { app: "node3", annotations, policy });
+      const offered = async () =>
+        (await status()).problems.find((each) => each.remedy?.label.code === `remedy.${remedy}`)?.remedy;
+      const { target, patch, object } = await until("the button is offered", offered);
+      const { kind, name, namespace = "metallb-system" } = target;
+      if (object) await env.applyObject({ ...object, metadata: { name, namespace } });
+      else
+        await env.cluster.kubectl(
+          "-n",
+          namespace,
+          "patch",
+          kind,
+          name,
+          "--type=merge",
+          "-p",
+          JSON.stringify(patch),
+        );
+
+      if (stays) {
+        await until(`${stays} stays`, async () =>
+          (await status()).problems.some(({ code }) => code === stays),
+        );
+        expect((await status()).services.reachable).toBe(0);
+        return;
+      }
+      await until("the client is answered", async () =>
+        on("client", `ip neighbour flush all; curl -sf -m1 ${await externalIp(env.cluster, "web")}`),
+      );
+      await until("status agrees", async () => (await status()).services.reachable === 1);
+      expect(await offered()).toBeUndefined();
+    },
+  );
+});
