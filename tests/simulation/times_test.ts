@@ -83,3 +83,14 @@ test("every node withdraws the route within a second after the Service is delete
   expect(withdrawals.map(({ what }) => what).sort()).toEqual(all);
   expect(withdrawals.at(-1).ms).toBeLessThan(1_000);
 });
+
+test.each(["IPv4", "IPv6"])(
+  "an %s address leaves a node that hears no requests for it within 45 s, and returns only after the fault",
+  async (family) => {
+    const [node, next] = electionOrder(poolAddresses("lan", range)[Number(family === "IPv6")][0], all);
+    const setup = [layer2(), podsOn(...all), service({ families: [family] })];
+    const answers = await after(setup, { fault: "deaf", node, forMs: 70_000 });
+    expect(answers.find(({ what }) => what === next).ms).toBeWithin(10_000, 45_000);
+    expect(answers.find(({ what }) => what.includes(node)).ms).toBeWithin(70_000, 90_000);
+  },
+);

@@ -61,7 +61,8 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   invariants.announcers.isSteady = scenario.isSteady === true;
   for (const actions of scenario.episodes) {
     const [first] = actions;
-    if (actions.length === 1 && first && "node" in first) invariants.announcers.failingNode = first.node;
+    if (actions.length === 1 && first && "node" in first && first.fault !== "deaf")
+      invariants.announcers.failingNode = first.node;
     invariants.announcers.onlyFault = actions.length === 1 && first && "fault" in first ? first : undefined;
     const isPreviewed = scenario.isPreviewed && actions.length === 1 && first && "set" in first;
     const checkPreview = isPreviewed ? await invariants.previews.before(first) : undefined;

@@ -51,7 +51,9 @@ export function scenarioOf(seed: number, size: Size = {}): Scenario {
     strangerHas: [],
     clusterIps: dice.chance(0.7) ? "served" : "dropped",
     setup: author.tenantSetup(),
-    episodes: scenario.episodes.map(() => author.tenantEpisode()),
+    episodes: scenario.episodes.map(() =>
+      seed % 12 === 0 ? author.verdictEpisode() : author.tenantEpisode(),
+    ),
   };
 }
 
@@ -257,6 +259,18 @@ class Author {
       endMs = atMs + forMs;
       return faults.map((fault) => ({ atMs, forMs, ...fault }));
     });
+  }
+
+  /** A fault that only packets show, for longer than a verdict may take. */
+  verdictEpisode(): Action[] {
+    const { dice } = this;
+    const ofService = { fault: "answers-through", service: dice.pick(tenantServices) };
+    const fault = dice.pick([
+      { ...ofService, nodes: dice.some(this.#nodes) },
+      { ...ofService, nodes: this.#nodes, refused: dice.pick([0.3, 0.5, 1]) },
+      { fault: dice.pick(["deaf", "no-delivery"]), node: dice.pick(this.#nodes) },
+    ]);
+    return [{ atMs: dice.between(5_000, 35_000), forMs: 70_000, ...fault }];
   }
 
   /** Services answer through any subset of the nodes. Sometimes a node stops delivering meanwhile. */

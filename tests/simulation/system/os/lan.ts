@@ -23,6 +23,13 @@ export interface Noise {
   readonly delayMs: number;
 }
 
+export interface Filter {
+  isAbout(address: string, port: number): boolean;
+  readonly nodes: readonly string[];
+  /** The share of SYNs that the Pods refuse through these nodes. */
+  readonly refused?: number;
+}
+
 /** True if packets from one host to the other are dropped. */
 export type Cut = (from: Host, to: Host) => boolean;
 
@@ -39,6 +46,8 @@ export class Host {
   hasCarrier = true;
   /** Its kernel passes SYNs for Services on to a Pod, which answers. */
   isDelivering = true;
+  /** It receives no broadcast and no multicast. */
+  isDeaf = false;
   /** Of a router: the next hop of a flow. */
   route: ((address: string, sourcePort: number) => Host | undefined) | undefined;
   /** The packets of the delivery check that it has answered, which its rules count. */
@@ -73,6 +82,7 @@ export class Host {
   }
 
   receiveFrame(frame: Uint8Array): void {
+    if (this.isDeaf && frame[0] & 1) return;
     for (const receive of this.packetSockets) receive(frame);
   }
 }
@@ -88,7 +98,7 @@ export class Lan {
   readonly guards = new Set<Cut>();
   readonly noises = new Set<Noise>();
   /** Addresses that answer through these nodes only. */
-  readonly filters = new Set<{ isAbout(address: string, port: number): boolean; nodes: readonly string[] }>();
+  readonly filters = new Set<Filter>();
   /** Above 0: the switch drops ARP and NDP that give an address another MAC than the port's. */
   inspections = 0;
   /** Sees every ARP and NDP frame that a host sends. */
@@ -163,6 +173,10 @@ export class Lan {
     );
   }
 
+  refusedShare(address: string, port: number): number {
+    return this.filters.values().find(({ isAbout }) => isAbout(address, port))?.refused ?? 0;
+  }
+
   #sendSegment(from: Host, sent: Segment): void {
     const first = this.hostAt(macToBytes(sent.destinationMac), 0);
     if (!first || sent.flags === tcpFlag.reset) return;
@@ -176,11 +190,14 @@ export class Lan {
       return;
     to.checks++;
     const isSyn = sent.flags === tcpFlag.syn;
+    const refused = this.refusedShare(address, sent.destinationPort);
+    const answer = refused > 0 && this.#random() < refused ? tcpFlag.reset : tcpFlag.syn;
     const reply = encodeSegment({
       ...{ sourceMac: to.mac, source: sent.destination, sourcePort: sent.destinationPort },
       ...{ destinationMac: from.mac, destination: sent.source, destinationPort: sent.sourcePort },
       ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
-      flags: isSyn ? tcpFlag.syn | tcpFlag.ack : tcpFlag.reset,
+      hops: 63,
+      flags: isSyn ? answer | tcpFlag.ack : tcpFlag.reset,
     });
     this.#send(from, first, () => this.#send(to, from, () => from.receiveFrame(reply)));
   }

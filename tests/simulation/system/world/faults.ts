@@ -37,7 +37,9 @@ interface Parameters {
   /** The node and its speaker run, but it drops the packets of Services. */
   "no-delivery": OfNode;
   /** A policy or a firewall admits only these nodes to the Service's endpoints. */
-  "answers-through": { service: string; nodes: string[] };
+  "answers-through": { service: string; nodes: string[]; refused?: number };
+  /** It hears no ARP or NDP requests. */
+  deaf: OfNode;
   /** The routers' import policy refuses the Service's routes. */
   "router-drops": { service: string };
   /** The node gets another IPv6 address, which is the next hop of its IPv6 routes. */
@@ -137,13 +139,21 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     await last("members", "delivery");
     host.isDelivering = true;
   },
-  async "answers-through"({ api, lan, operator }, { service, nodes }, last) {
+  async deaf({ nodes }, { node }, last) {
+    const host = nodes.find(({ name }) => name === node);
+    if (!host) return;
+    host.isDeaf = true;
+    await last("members", "links", "delivery");
+    host.isDeaf = false;
+  },
+  async "answers-through"({ api, lan, operator }, { service, nodes, refused }, last) {
     if (!operator.wanted.service.has(service)) return;
     const { spec, status } = await api.server.client.get(resources.services, service, namespaceOf(service));
     const filter = {
       isAbout: (address, port) =>
         port === spec.ports[0].port && status.loadBalancer.ingress?.some(({ ip }) => ip === address),
       nodes,
+      refused,
     };
     lan.filters.add(filter);
     await last("members", "delivery");
