@@ -72,12 +72,12 @@ const programs = [...options.ours.map((name) => own[name]), ...options.beside];
 const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
 /** By fault, run, program and Service. */
 const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[name], []]));
-/** Flap damping begins with a node's third failure, so the speakers are replaced after two. */
+/** Flap damping begins with a node's third failure, so our speakers are replaced after two. MetalLB's keep running. */
 let failures = 0;
 for (let run = 0; run < options.runs; run++)
   for (const [fault, runs] of results) {
     if (failures >= 2 || fault === faults.repeated) {
-      await Promise.all(all.map((each) => each.replaceSpeakers()));
+      await Promise.all(all.map(async (each) => (await each.isOurs()) && each.replaceSpeakers()));
       failures = 0;
     }
     failures += fault === faults.repeated ? 3 : 1;
@@ -116,6 +116,8 @@ async function connectClients(installed: Installed): Promise<(fault: Fault) => P
     if (await installed.recover()) await Bun.sleep(afterRecoveryMs);
     const [lost, ended] = await Promise.all([asking.ask({}), held.end()]);
     await asking.end();
+    if (fault.isHarmless && addresses.some((address) => ended[address].cut > 0))
+      await installed.saveLogs(fault.name);
     return addresses.map((address, at) => ({ cut: ended[address].cut, lost: lost[at] }));
   };
 }

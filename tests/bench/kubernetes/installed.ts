@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
+import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
 import { metallb, web } from "../../cluster/harness/objects.ts";
 import { nodes } from "../../cluster/harness/plan.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
@@ -130,6 +130,26 @@ export class Installed {
     };
     await eventually(`${this.name} is healthy`, isHealthy, patienceMs, 2_000);
     return tries > 1;
+  }
+
+  /** Also another build of ours. */
+  async isOurs(): Promise<boolean> {
+    return (
+      await this.cluster.kubectl("-n", "metallb-system", "get", "daemonset/speaker", "-o=jsonpath={..image}")
+    ).includes("metallb-ts");
+  }
+
+  async saveLogs(title: string): Promise<void> {
+    const logs = await this.cluster.kubectl(
+      "-n",
+      "metallb-system",
+      "logs",
+      "-l",
+      "component=speaker",
+      "--prefix",
+      "--tail=-1",
+    );
+    await Bun.write(`${projectRoot}/.artifacts/bench/${this.name}, ${title}.log`, logs);
   }
 
   /** All at once, so that none remembers a fault. */
