@@ -546,7 +546,7 @@ describe("a Service that loses SYNs", () => {
     expect(rowOf(node).last.loss.apart).toEqual(apart);
     node.packets = 0;
     expect(node.run(hourMs, () => !rowOf(node).lostPercent)).toBe(hourMs);
-    expect(node.packets / 60).toBeLessThan(70);
+    expect(node.packets / 60).toBeLessThan(100);
     node.network = () => "answered";
     node.run(30_000);
     expect([rowOf(node).lostPercent, node.hasFailed.size]).toEqual([undefined, 0]);

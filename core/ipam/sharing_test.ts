@@ -94,7 +94,7 @@ describe("sharing", () => {
     allocator.allocate(first, ipv4);
     allocator.allocate(claimant("second", sharing("key", ["443/TCP", "8080/TCP"])), ipv4);
     const third = claimant("third", sharing("key", ["8080/TCP"]));
-    expect(show(allocator.allocate(third, ipv4))).toContain("no free IPv4");
+    expect(show(allocator.allocate(third, ipv4))).toContain("uses port 8080/TCP too");
     const { openings } = allocator.adopt(claimant("second", sharing("key", ["443/TCP"])), at);
     expect(openings).toHaveLength(1);
     expect(show(allocator.allocate(third, ipv4))).toBe("a: 10.0.0.1");

@@ -21,7 +21,7 @@ export type ParameterKind =
   | "private";
 
 const plain = `absent address advertisement announcer asked by character cidr class count duration family first from full
-  gateway having held hostName interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers plain
+  gateway having held hostName interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers percent plain
   point port prefix present protocol proxy range reference second served server subnet subnets successor text to total type
   until used value wanted winner`;
 
@@ -43,6 +43,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "announce.steering-conflict": { setting: "plain", theirs: "plain" },
   "announce.lost-preference": { theirs: "plain" },
   "bgp.other-as": { actual: "plain" },
+  "delivery.nodes-apart": { other: "plain" },
   "dhcp.address-in-use": { other: "sentences" },
   "dhcp.address-of-pool": { other: "pool" },
   "egress.two-services": { pod: "plain", other: "services" },

@@ -106,13 +106,14 @@ describe("attention()", () => {
     expect(item.refusals.map(({ pool }) => pool)).toEqual(["a", "b"]);
   });
 
-  test("two announcers count after two seconds, and none after five; without endpoints that is only a warning", () => {
+  test("two announcers count after two seconds, no endpoints after five, and an announcement that does not come after 15", () => {
     const announcements = [announcement("192.0.2.1")];
     const cluster = calm().service("both").service("idle", {}, []).service("lost");
     cluster.speaker("node1", { announcements }).speaker("node2", { announcements });
     expect(kinds(cluster.pass(1_999))).toEqual([]);
     expect(kinds(cluster.pass(1))).toEqual(["critical address-conflict"]);
-    expect(kinds(cluster.pass(3_000))).toEqual([
+    expect(kinds(cluster.pass(3_000))).toEqual(["critical address-conflict", "warning no-announcer"]);
+    expect(kinds(cluster.pass(10_000))).toEqual([
       "critical address-conflict",
       "critical no-announcer",
       "warning no-announcer",
