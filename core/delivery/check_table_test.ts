@@ -595,7 +595,10 @@ describe("the budget", () => {
     expect(Math.max(...synsByMinute(count, answering, []))).toBeWithin(144, 210);
     const silent = synsByMinute(count, () => undefined);
     expect(Math.max(...silent)).toBeLessThan(200);
-    expect(silent.at(-1)).toBeLessThan(count > 12 ? 200 : 40);
+    expect(silent.at(-1)).toBeLessThanOrEqual(40);
+    const routed = synsByMinute(count, () => undefined, clusterIps, 3);
+    expect(Math.max(...routed)).toBeLessThan(300);
+    expect(routed.at(-1)).toBeLessThanOrEqual(60);
   });
 });
 
