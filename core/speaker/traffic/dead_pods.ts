@@ -11,6 +11,8 @@ import { type Part, type Results, shareStatus, type View, type Yields } from "..
 const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
 /** kube-proxy may choose a Pod for this long after Kubernetes has given it up. */
 const proxyLagMs = 5_000;
+/** A Pod that is marked is given up before its connections are reset. TCP sends again after 6 and 13 s. */
+const resetsMs = 10_000;
 const protocols = new Map([
   ["TCP", "tcp"],
   ["UDP", "udp"],
@@ -33,7 +35,7 @@ export class DeadPods implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    return this.#dead[0]?.untilMs ?? Infinity;
+    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), Infinity);
   }
 
   *decide(view: View): Yields {
@@ -55,14 +57,14 @@ export class DeadPods implements Part {
     } else if (!mayReturn && !isPending && error === undefined) yield* this.#forgetFlows(ports);
   }
 
-  /** Those that end first come first. */
-  #findDead({ readyPods, deadNodes, announcements, now }: View) {
+  #findDead({ readyPods, deadNodes, announcements, settlingUntilMs, isSettled, now }: View) {
+    const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isSettled ? 0 : settlingUntilMs + resetsMs);
     const listedOf = (service: string) =>
       readyPods.get(service)?.flatMap((slice) => podsOn(deadNodes, slice)) ?? [];
     const former = this.#dead.flatMap(({ service, slice: before, untilMs }) =>
       podsOn(deadNodes, before)
         .filter((slice) => untilMs > now.steadyMs && !listedOf(service).some((each) => isEqual(each, slice)))
-        .map((slice) => ({ service, slice, untilMs: Math.min(untilMs, now.steadyMs + proxyLagMs) })),
+        .map((slice) => ({ service, slice, untilMs: untilMs < Infinity ? untilMs : keptUntilMs })),
     );
     const listed = [...announcements.services()].flatMap((service) =>
       listedOf(service).map((slice) => ({ service, slice, untilMs: Infinity })),
