@@ -3,6 +3,7 @@ import { createLogger } from "#io/mod.ts";
 import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
 import { ApiWatch } from "./api_watch.ts";
 import type { Context } from "./context.ts";
+import { DeadPodMarks } from "./dead_pod_marks.ts";
 import { EventLoop } from "./event_loop.ts";
 import { Leadership } from "./leader/leadership.ts";
 import { LeaderRole } from "./leader/role.ts";
@@ -10,7 +11,7 @@ import { ControllerMetrics } from "./metrics.ts";
 import type { ControllerOptions } from "./options.ts";
 import { openServers } from "./servers.ts";
 import { Shadow } from "./shadow/mod.ts";
-import { speakerFetch } from "./speaker_link.ts";
+import { nodeAnswers, speakerFetch } from "./speaker_link.ts";
 import { SpeakerPolls } from "./speaker_polls.ts";
 import { watchObjects } from "./watch_objects.ts";
 
@@ -64,7 +65,13 @@ export async function runController(
 
   watchObjects(context);
   apiWatch.start(caches, connection.ask);
-  const polls = isShadow ? undefined : new SpeakerPolls(context, speakerFetch(), connection.bearerToken);
+  const polls = isShadow
+    ? undefined
+    : new SpeakerPolls(context, speakerFetch(), connection.bearerToken, options.marksDeadPods);
+  const isMarking = options.marksDeadPods && !isShadow && !options.isWebhookOnly;
+  const marks = isMarking
+    ? new DeadPodMarks(context, { podName, through: connection.through, answers: nodeAnswers })
+    : undefined;
   const shadow = isShadow ? new Shadow(context) : undefined;
   const role = new LeaderRole(context, options, leadership, metrics);
   const servers = await openServers({
@@ -75,6 +82,7 @@ export async function runController(
     metrics,
     apiWatch,
     polls,
+    marks,
     shadow,
   });
   log.info("controller started", { version, namespace: api.namespace, port: servers.port });

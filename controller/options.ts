@@ -49,6 +49,8 @@ export interface ControllerOptions {
   leaderElection?: LeaderElection;
   /** `--shadow`: compares its own decisions with the cluster, shows the differences, and writes nothing. */
   isShadow?: boolean;
+  /** `--mark-dead-pods`. */
+  marksDeadPods?: boolean;
   /** SQLite file of the console's history, on a volume; undefined: kept in memory. */
   historyFile?: string;
   logLevel: "all" | "debug" | "info" | "warn" | "error" | "none";

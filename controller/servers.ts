@@ -11,6 +11,7 @@ import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import type { ApiWatch } from "./api_watch.ts";
 import { sharedSessionKey } from "./console/session_key.ts";
 import type { Context } from "./context.ts";
+import type { DeadPodMarks } from "./dead_pod_marks.ts";
 import { HistoryRecorder, openHistory } from "./history/mod.ts";
 import type { Leadership } from "./leader/leadership.ts";
 import type { ControllerMetrics } from "./metrics.ts";
@@ -31,6 +32,7 @@ export interface ServerContext extends Context {
   /** One of these reads the speakers' states. */
   readonly polls: SpeakerPolls | undefined;
   readonly shadow: Shadow | undefined;
+  readonly marks?: DeadPodMarks;
 }
 
 /** The Secret that the controller's Role allows. */

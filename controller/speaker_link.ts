@@ -1,3 +1,4 @@
+import { connect } from "node:net";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
@@ -15,7 +16,22 @@ export function speakerFetch(): SpeakerFetch {
   return (url, init) => pool.fetch(url, { method: "GET", ...init });
 }
 
+/** It delays the marks of a dead node's Pods. A node that lives answers on a LAN within a millisecond. */
+const answerWithinMs = 100;
+
+/** A refusal is an answer too. */
+export function nodeAnswers(host: string): Promise<boolean> {
+  const socket = connect({ host, port: speakerPort });
+  return new Promise<boolean>((resolve) => {
+    socket.on("connect", () => resolve(true));
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code === "ECONNREFUSED"));
+    setTimeout(resolve, answerWithinMs, false);
+  }).finally(() => socket.destroy());
+}
+
 export interface LinkOptions {
+  /** The controller acts on a node's death, so it takes no long pause. */
+  isUrgent?: boolean;
   podIP: string;
   fetch: SpeakerFetch;
   clock: Clock;
@@ -67,7 +83,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
       const pauseMs = pauseAfter(next.state);
       await sleep(clock, pauseMs, signal);
       const longerMs = pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0);
-      if (changedRows > 0 && options.waitSeconds() === idleWaitSeconds)
+      if (changedRows > 0 && !options.isUrgent && options.waitSeconds() === idleWaitSeconds)
         await sleep(clock, longerMs, AbortSignal.any([signal, doubt]));
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;

@@ -25,6 +25,7 @@ export class SpeakerPolls {
     private readonly context: Runtime & Pick<Context, "loop">,
     private readonly fetch: SpeakerFetch,
     private readonly token: () => Promise<string | undefined>,
+    private readonly isUrgent = false,
   ) {
     context.loop.subscribe(
       ({ event }) => event.type === "speakerPod" && this.#podChanged(event.pod, event.view),
@@ -47,7 +48,7 @@ export class SpeakerPolls {
     this.#polls.set(pod, poll);
     const { clock, log, signal } = this.context;
     pollSpeaker({
-      ...{ clock, fetch: this.fetch, token: this.token, podIP: view.podIP },
+      ...{ clock, fetch: this.fetch, token: this.token, podIP: view.podIP, isUrgent: this.isUrgent },
       signal: AbortSignal.any([signal, poll.stop.signal]),
       waitSeconds: () =>
         this.#isWatched

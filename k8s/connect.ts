@@ -34,6 +34,8 @@ export interface Connection {
    * server adds to an answer.
    */
   as(token: string, warned?: (text: string) => void): KubeClient;
+  /** A client of that one API server, which must have a certificate for the usual name. */
+  through(address: string, port: number): KubeClient;
   /** A small request that every account may send; rejects if the API server does not answer. */
   ask(): Promise<unknown>;
   /** A clock with the time of the API server, for a machine whose own clock may differ from the cluster's. */
@@ -82,6 +84,8 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
     credentials,
     namespace: options.namespace || credentials.namespace || "metallb-system",
     as: (token, warned) => new RestClient(asHolder(token, warned)),
+    through: (address, port) =>
+      new RestClient({ ...transport, credentials: ofServer(credentials, address, port) }),
     ask: () => new Transport(transport).json(versionRequest),
     async serverClock() {
       // A proxy may refuse this path. The requests that matter report their own errors.
@@ -110,6 +114,19 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
 export function warningTexts(header: string | null): string[] {
   const found = (header ?? "").matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g);
   return Array.from(found, ([, text = ""]) => text.replace(/\\(.)/g, "$1"));
+}
+
+function ofServer(credentials: Credentials, address: string, port: number): Credentials {
+  const usualName = new URL(credentials.server).hostname.replace(/^\[|\]$/g, "");
+  const access = async () => {
+    const { tls, headers } = await credentials.access();
+    return { headers, tls: { ...tls, serverName: tls.serverName ?? usualName } };
+  };
+  return {
+    ...credentials,
+    access,
+    server: `https://${address.includes(":") ? `[${address}]` : address}:${port}`,
+  };
 }
 
 /** The same API server, with another user's token. */

@@ -8,6 +8,7 @@ import {
   l2Annotations,
   nodeAnnotations,
   peerAnnotations,
+  podAnnotations,
   poolAnnotations,
   serviceAnnotations,
   type Translated,
@@ -91,6 +92,7 @@ const sections: readonly Section[] = [
       ko: "BGP 값은 노드의 모든 BGPPeer에 적용되고, `이름=값`으로 쓰면 해당 BGPPeer에만 적용됩니다. 여러 항목은 쉼표로 구분합니다. 잘못된 값은 노드의\nConfigurationState에 보고하고 무시합니다.",
     },
   },
+  { title: kind("Pod, Namespace"), annotations: Object.values(podAnnotations) },
   { title: kind("ConfigurationState"), annotations: Object.values(configurationStateAnnotations) },
   { title: { en: "Any kind", ko: "모든 종류" }, annotations: Object.values(commonAnnotations) },
 ];

@@ -71,6 +71,11 @@ export function controllerCommand(version: string): Command {
         "METALLB_HISTORY_FILE",
       ),
     )
+    .addOption(
+      boolean("--mark-dead-pods", "mark a dead node's Pods as not ready; needs rights over Pods").env(
+        "METALLB_MARK_DEAD_PODS",
+      ),
+    )
     .option("--shadow", "run beside MetalLB: show what would be different, write nothing", false)
     .action((flags, command: Command) =>
       startPart(command, async () => {
@@ -85,7 +90,12 @@ export function controllerCommand(version: string): Command {
 
 type Flags = Parameters<typeof shared>[0] &
   Parameters<typeof secureSettings>[0] &
-  Parameters<typeof electionSettings>[0] & { webhookPort: unknown; consolePort?: unknown; shadow?: unknown };
+  Parameters<typeof electionSettings>[0] & {
+    webhookPort: unknown;
+    consolePort?: unknown;
+    shadow?: unknown;
+    markDeadPods?: unknown;
+  };
 
 /** The controller's options from its flags. Throws on invalid values. */
 export function controllerStart(flags: Flags, version: string) {
@@ -104,6 +114,7 @@ export function controllerStart(flags: Flags, version: string) {
     ...given("deployment", flags.deployment),
     ...given("speakerLabels", flags.mlLabels || undefined),
     ...given("historyFile", flags.historyFile || undefined),
+    ...(flags.markDeadPods === true && { marksDeadPods: true }),
     isShadow: flags.shadow === true,
     ...(flags.mlSecretName && {
       memberlistSecret: { secretName: flags.mlSecretName, ...given("deployment", flags.deployment) },

@@ -13,7 +13,7 @@ import { UserActions } from "./user_actions.ts";
 export function consoleOptions(context: ServerContext, history: HistoryRecorder): ConsoleOptions {
   const { connection, loop, options, shadow, clock, log } = context;
   const port = consolePort(context, history);
-  const actions = new UserActions(connection, loop.state, clock);
+  const actions = new UserActions(connection, loop.state, clock, context.marks);
   return {
     port,
     actions,

@@ -27,6 +27,7 @@ import type {
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
+import type { DeadPodMarks } from "../dead_pod_marks.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
 import { lineDiff } from "./line_diff.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
@@ -75,6 +76,7 @@ export class UserActions implements ActionPort {
     private readonly connection: Pick<Connection, "as" | "namespace">,
     private readonly state: ClusterState,
     private readonly clock: Clock,
+    private readonly marks?: Pick<DeadPodMarks, "predict">,
   ) {}
 
   objects(): ObjectName[] {
@@ -90,7 +92,9 @@ export class UserActions implements ActionPort {
   }
 
   async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
-    return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node);
+    // If the Pods cannot be listed, none would be marked.
+    const marked = event === "fails" ? await this.marks?.predict(node).catch(() => []) : undefined;
+    return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
   }
 
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<TriedService>> {

@@ -57,6 +57,7 @@ const publishedSchema = v.object({
   youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** Services that have waited too long for an announcement. */
   overdue: v.optional(v.array(v.string())),
+  livingNodes: v.optional(v.array(v.string())),
   hasMoreProofs: v.optional(v.boolean()),
   /** By Pod. */
   speakers: v.record(
@@ -112,6 +113,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     apiAddress:
       state.apiAddressFindings.length > 0 ? state.apiAddressFindings.slice(0, servicesMax) : undefined,
     overdue: overdue.length > 0 ? overdue : undefined,
+    livingNodes: state.livingNodes.length > 0 ? [...state.livingNodes] : undefined,
     hasMoreProofs: proofs.isCut || undefined,
     youngEndpoints: young.length > 0 ? young : undefined,
   };

@@ -146,6 +146,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   sendSpeakers();
   loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
   loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
+  loop.send({ type: "livingNodes", nodes: published?.livingNodes ?? [] });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {

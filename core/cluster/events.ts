@@ -37,6 +37,8 @@ export type ClusterEvent =
       readonly type: "apiAddress";
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
+  /** The speakers find these dead, but their kubelets write to the API server. */
+  | { readonly type: "livingNodes"; readonly nodes: readonly string[] }
   | { readonly type: "contact"; readonly contact: ApiStatus }
   /** Only in predictions: the node's speaker and Pods are gone. */
   | { readonly type: "nodeFailure"; readonly node: string }

@@ -37,6 +37,7 @@ const rows: readonly Row[] = [
   ["controller", "read", "endpointslices", warning("right.controller-endpoints")],
   ["controller", "write", "endpointslices", warning("right.api-endpoints")],
   ["controller", "read", "pods", warning("right.controller-pods")],
+  ["controller", "any", "pods/status", warning("right.mark-pods")],
   ["controller", "read", "events", warning("right.read-events")],
   ["controller", "any", "secrets", warning("right.controller-secrets")],
   ["any", "any", "leases", critical("right.leases")],

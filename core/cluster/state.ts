@@ -118,6 +118,8 @@ export class ClusterState {
   /** Services that are deleted, and wait for their finalizers. */
   readonly deleting = new Set<string>();
   apiAddressFindings: Extract<ClusterEvent, { type: "apiAddress" }>["findings"] = [];
+  /** See the event. */
+  livingNodes: readonly string[] = [];
   /** Since when several nodes answer for an address. */
   readonly contested = new Map<string, Instant>();
   readonly failedNodes = new Set<string>();
@@ -265,6 +267,9 @@ export class ClusterState {
         return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
       case "apiAddress":
         this.apiAddressFindings = event.findings;
+        return {};
+      case "livingNodes":
+        this.livingNodes = event.nodes;
         return {};
       case "otherWriter":
         put(this.otherWriters, event.service, event.why);

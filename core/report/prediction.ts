@@ -8,6 +8,7 @@ import { sha256 } from "#core/bytes/mod.ts";
 import { type ClusterEvent, type ClusterState, compareNames, drainAnnotation } from "#core/cluster/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
+import { isSpared, type NodePod } from "#core/marks/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
@@ -167,7 +168,7 @@ export class Prediction {
   }
 
   /** If the change is the failure or drain of that node: where each of its addresses moves. */
-  nodeOutcome(node: string): NodeOutcome {
+  nodeOutcome(node: string, marked?: readonly NodePod[]): NodeOutcome {
     const moves = new Map<string, AddressMove>();
     const routed = this.#compared.filter(({ before }) => before.bgp.includes(node));
     const lost = routed.filter(({ after }) => announcersIn(after).length === 0).length;
@@ -189,7 +190,8 @@ export class Prediction {
     const all = [...moves.values()].sort((a, b) => Number(a.to !== undefined) - Number(b.to !== undefined));
     const losses = this.#compared
       .flatMap(({ service }) => {
-        const loss = lossOf(this.after, service);
+        const loss =
+          marked && isSpared(this.before, service, node, marked) ? undefined : lossOf(this.after, service);
         return loss?.percent && loss.deadNodes.includes(node) ? { service, percent: loss.percent } : [];
       })
       .sort((a, b) => b.percent - a.percent);
@@ -197,6 +199,7 @@ export class Prediction {
       withoutPods: this.#compared.filter(({ service }) =>
         nodesWithAllPods(this.after, service)?.includes(node),
       ).length,
+      markedPods: marked?.map(({ namespace, name }) => ({ namespace, name })),
       losing: losses.length,
       losses: losses.slice(0, servicesShown),
       map: this.map(),

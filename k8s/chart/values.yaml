@@ -126,6 +126,9 @@ controller:
     pullPolicy: ""
   # New: with two or more, a Lease decides which one leads. Empty: one, or as set by an autoscaler.
   replicas:
+  # New: marks a dead node's Pods as not ready within a second (docs/dead_nodes.md). It gives the controller the rights to list
+  # all Pods, and to patch their status. Use two replicas with it.
+  markDeadPods: false
   strategy:
     # The new controller is ready before the old one stops.
     type: RollingUpdate

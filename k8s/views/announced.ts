@@ -181,6 +181,7 @@ export function countedSliceView(object: KubeObject): EndpointSliceView {
   return {
     ...byNode(slice),
     servedPorts: sharedValue(serving[0] === ciliumEndpoint ? [anyPort] : ports.map(portKey)),
+    port: ports[0]?.port ?? undefined,
     servingAddresses: serving.join(),
     servingPods: pods.join() || undefined,
   };

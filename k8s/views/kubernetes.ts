@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { SecretFacts } from "#core/config/mod.ts";
+import { podAnnotations } from "#core/config/mod.ts";
 import {
   type EndpointView,
   type LocalPod,
@@ -138,6 +139,8 @@ export interface EndpointSliceView {
   readonly servingPods?: string;
   /** The ports that they serve, as `portKey` gives them; only in the controller. */
   readonly servedPorts?: readonly string[];
+  /** The number of the first of them; only in the controller. */
+  readonly port?: number;
   readonly ready?: ReadyPods;
   /** Only in a speaker with NET_ADMIN. */
   readonly local?: readonly LocalPod[];
@@ -227,16 +230,24 @@ export function nodeView(object: KubeObject): NodeView {
 
 export interface NamespaceView {
   readonly name: string;
+  /** Only if it has one of ours. */
+  readonly annotations?: Readonly<Record<string, string>>;
   readonly uid?: string;
   readonly labels: Readonly<Record<string, string>>;
 }
 
 const namespaceSchema = v.object({
-  metadata: v.object({ name: v.string(), uid: v.exactOptional(v.string()), labels: textMap }),
+  metadata: v.object({
+    name: v.string(),
+    uid: v.exactOptional(v.string()),
+    labels: textMap,
+    annotations: textMap,
+  }),
 });
 
 export function namespaceView(object: KubeObject): NamespaceView {
-  return readShape(namespaceSchema, object).metadata;
+  const { annotations, ...view } = readShape(namespaceSchema, object).metadata;
+  return podAnnotations.markWhenDead.name in annotations ? { ...view, annotations } : view;
 }
 
 export interface PodView {

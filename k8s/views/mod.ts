@@ -24,6 +24,7 @@ export {
   serviceView,
   type VersionedService,
 } from "./kubernetes.ts";
+export { nodePodView, type StoredPod } from "./node_pod.ts";
 export {
   announcedAddresses,
   announcedAddressesAnnotation,

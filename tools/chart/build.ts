@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { alertTemplate } from "./alerts.ts";
 import { definitionTemplate } from "./definitions.ts";
+import { markedPodsTemplate } from "./marked_pods.ts";
 import { consoleRolesTemplate, rightsTemplate } from "./rights.ts";
 import { webhookTemplate } from "./webhooks.ts";
 
@@ -23,6 +24,13 @@ export function madeTemplates(): Map<string, string> {
     }),
     ["rbac.yaml", rightsTemplate(read("manifests", "base", "rbac.yaml"))],
     ["console-roles.yaml", consoleRolesTemplate(read("manifests", "base", "console_roles.yaml"))],
+    [
+      "marked-pods.yaml",
+      markedPodsTemplate(
+        read("manifests", "marked-pods", "rights.yaml"),
+        read("manifests", "marked-pods", "policy.yaml"),
+      ),
+    ],
     ["prometheus-rule.yaml", alertTemplate()],
     ["webhooks.yaml", webhookTemplate(read("manifests", "base", "webhook.yaml"))],
   ]);

@@ -522,6 +522,17 @@ function replaces(...fields: string[]): Translated {
   return { en: `replaces ${listed} of BGPPeers`, ko: `BGPPeer의 ${listed} 필드를 대체` };
 }
 
+export const podAnnotations = {
+  markWhenDead: annotation("mark-when-dead", {
+    value: flag("annotation.flag"),
+    example: "false",
+    help: {
+      en: "whether the Pod is [marked as not ready](dead_nodes.md#mark-its-pods) when its node dies, whatever its owner and its volumes. A Pod's value comes before its namespace's. A wrong value counts as `false`",
+      ko: "노드가 죽었을 때 소유자와 볼륨에 관계없이 파드를 [준비되지 않음으로 표시](dead_nodes.ko.md#파드-표시하기)할지 여부. 파드의 값이 네임스페이스의 값보다 우선하며, 잘못된 값은 `false`로 봄",
+    },
+  }),
+};
+
 export const commonAnnotations = {
   ignoreFindings: annotation("ignore-findings", {
     value: lists.findingCodes,

@@ -23,6 +23,22 @@ export const nodeRows = {
       ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
     },
   },
+  "node.isolated": {
+    ...fault,
+    kind: "speaker-silent",
+    severity: "critical",
+    effect: "none",
+    needsSpeakers: true,
+    explains: ["node.down"],
+    text: {
+      en: "the other nodes cannot reach {node}, but its kubelet reaches the API server. So its Pods stay ready, and the controller has stopped marking them",
+      ko: "다른 노드는 {node} 노드와 통신하지 못하지만 그 kubelet은 API 서버와 통신합니다. 그래서 파드가 Ready로 남고, 컨트롤러는 파드 표시를 멈췄습니다",
+    },
+    remedy: {
+      en: "Check the switch and the firewalls between the nodes, or drain it with kubectl drain",
+      ko: "노드 사이의 스위치와 방화벽을 확인하거나 kubectl drain으로 노드를 비우세요",
+    },
+  },
   "ring.blocked": {
     ...fault,
     kind: "ring-blocked",

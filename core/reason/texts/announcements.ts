@@ -69,6 +69,8 @@ export const announcementsTexts = {
     "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
   "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
+  "pods.marked":
+    "{controller} marked this Pod as not ready, because its node {node} answers no other node. The kubelet undoes that when the node is back",
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",
@@ -103,7 +105,8 @@ export const announcementsTexts = {
   "announce.other-node": "node {node} comes first now, and node {announcer} still answers",
   "announce.over-bgp": "node {node} announces this address over BGP",
   "announce.all-nodes": "{count} nodes announce this address over BGP",
-  "node.down": "the other speakers have lost node {node} too, so it is down or cut off",
+  "node.down":
+    "the other speakers have lost node {node} too, so it is down or cut off. Calls to its Pods from an ingress or by a cluster IP fail for about 50 s, unless the controller has --mark-dead-pods",
   "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node may be the cause",
   "move.first": "announced for the first time",
   "move.node-lost": "node {from} stopped answering",

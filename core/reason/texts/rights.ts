@@ -17,6 +17,7 @@ export const rightsTexts = {
   "right.read-events": "{part} may not {verb} {resource}: the console shows no events of a Service",
   "right.controller-secrets":
     "{part} may not {verb} {resource}: it cannot create or keep the webhooks' certificate and the speakers' shared key",
+  "right.mark-pods": "{part} may not {verb} {resource}: a dead node's Pods are not marked",
   "right.leases":
     "{part} may not {verb} {resource}: replicas cannot elect a leader; only a single controller keeps working",
   "right.write-events": "{part} may not {verb} {resource}: it records no events; see its log and the console",

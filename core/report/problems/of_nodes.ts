@@ -87,9 +87,10 @@ function ofSpeakers(state: ClusterState): Detected[] {
     ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
       const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
       const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
-      return { code: "speaker.silent", subject: node(name), why, text, since };
+      return { code: "speaker.silent", subject: node(name), why, text, since, causes: [node(name)] };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
+    ...state.livingNodes.map((name) => problemOf("node.isolated", node(name), { node: name })),
     ...cutOffSpeakers(state).map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
 }

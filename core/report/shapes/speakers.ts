@@ -73,6 +73,12 @@ export const nodeFailureSchema = about(
       "The 50 that would lose most, each with the share of its new connections that would fail",
       v.array(v.object({ service: text, percent: count })),
     ),
+    markedPods: v.optional(
+      about(
+        "With --mark-dead-pods: the Pods that would be marked as not ready, in that order",
+        v.array(v.object({ namespace: text, name: text })),
+      ),
+    ),
     isPartial: v.optional(about("There are too many Services to check all of them", v.literal(true))),
   }),
 );

@@ -57,6 +57,19 @@ spec:
       {{- with .Values.controller.affinity }}
       affinity:
         {{- toYaml . | nindent 8 }}
+      {{- else }}
+      {{- if .Values.controller.markDeadPods }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "metallb.selectorLabels" . | nindent 20 }}
+                    app.kubernetes.io/component: controller
+      {{- end }}
       {{- end }}
       {{- with .Values.controller.securityContext }}
       securityContext:
@@ -88,6 +101,9 @@ spec:
             {{- end }}
             {{- include "metallb.metricsArgs" (dict "root" . "component" "controller") | nindent 12 }}
           env:
+            {{- if .Values.controller.markDeadPods }}
+            - { name: METALLB_MARK_DEAD_PODS, value: "true" }
+            {{- end }}
             - name: METALLB_POD_NAME
               valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             {{- if .Values.speaker.memberlist.enabled }}

@@ -137,6 +137,7 @@ export const en = {
     "{count} Service would lose up to {percent}% of its new connections|{count} Services would lose up to {percent}% of their new connections",
   "whatIf.withoutPods":
     "{count} Service would have no ready Pod left|{count} Services would have no ready Pod left",
+  "whatIf.marked": "Pods that the controller marks as not ready: {count}",
   "whatIf.losing.title": "What each Service loses",
   "whatIf.losing.column": "New connections that fail",
   "whatIf.losing.why":
@@ -276,6 +277,7 @@ export const ko: Record<keyof typeof en, string> = {
   "whatIf.bgpLost": "서비스 {count}개가 마지막 BGP 경로를 잃습니다",
   "whatIf.losing": "서비스 {count}개에서 새 연결의 최대 {percent}%가 실패합니다",
   "whatIf.withoutPods": "서비스 {count}개에 준비된 파드가 남지 않습니다",
+  "whatIf.marked": "컨트롤러가 준비되지 않음으로 표시하는 파드: {count}개",
   "whatIf.losing.title": "서비스별 실패 비율",
   "whatIf.losing.column": "실패하는 새 연결",
   "whatIf.losing.why":

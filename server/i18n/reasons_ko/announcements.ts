@@ -72,6 +72,8 @@ export const announcementsKo = {
     "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
   "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
   "proof.resolved": "다른 노드가 ARP 또는 NDP로 {address} 주소를 질의했고 {node} 노드가 응답했습니다",
+  "pods.marked":
+    "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 준비되지 않음으로 표시했습니다. 노드가 돌아오면 kubelet이 되돌립니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
@@ -106,7 +108,8 @@ export const announcementsKo = {
   "announce.other-node": "지금은 {node} 노드가 먼저지만 아직 {announcer} 노드가 응답합니다",
   "announce.over-bgp": "{node} 노드가 이 주소를 BGP로 광고합니다",
   "announce.all-nodes": "노드 {count}개가 이 주소를 BGP로 광고합니다",
-  "node.down": "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나 네트워크가 끊겼습니다",
+  "node.down":
+    "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나 네트워크가 끊겼습니다. 컨트롤러에 --mark-dead-pods가 없으면 인그레스나 클러스터 IP로 그 파드에 보내는 요청이 약 50초 동안 실패합니다",
   "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다",
   "move.first": "처음으로 광고했습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",

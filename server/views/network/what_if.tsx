@@ -62,7 +62,7 @@ export function WhatIfForm({ nodes, whatIf, regionId, words: { t } }: FormProps)
 export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }) {
   const { t } = words;
   const { node, event, result } = whatIf;
-  const { moves, total, isPartial } = result;
+  const { moves, total, isPartial, markedPods = [] } = result;
   const drain = annotate({ kind: "Node", name: node }, nodeAnnotations.drain.patch("true"));
   return (
     <div class="calm verdicts">
@@ -74,6 +74,16 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
       </p>
       {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} words={words} />}
       {result.losing === 0 ? null : <Losses result={result} words={words} />}
+      {markedPods.length === 0 ? null : (
+        <details>
+          <summary>{t("whatIf.marked", { count: markedPods.length })}</summary>
+          <ol>
+            {markedPods.map(({ namespace, name }) => (
+              <li>{`${namespace}/${name}`}</li>
+            ))}
+          </ol>
+        </details>
+      )}
       <ShareEffects shares={result.shares} words={words} />
       {event === "drained" ? (
         <ChangeButton change={drain} label={t("speaker.drainNow")} about={node} />

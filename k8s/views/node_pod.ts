@@ -1,0 +1,69 @@
+import * as v from "valibot";
+import type { NodePod } from "#core/marks/mod.ts";
+import type { KubeObject } from "../types.ts";
+import { flag, readShape, text, textMap } from "./shape.ts";
+
+const present = v.optional(v.unknown());
+const containers = v.nullish(
+  v.array(
+    v.object({
+      securityContext: v.nullish(v.object({ privileged: flag })),
+      volumeMounts: v.nullish(v.array(v.object({ name: v.string(), readOnly: flag })), []),
+    }),
+  ),
+  [],
+);
+const podSchema = v.object({
+  metadata: v.object({
+    namespace: v.string(),
+    name: v.string(),
+    uid: v.string(),
+    resourceVersion: v.string(),
+    deletionTimestamp: text,
+    labels: textMap,
+    annotations: textMap,
+    ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), controller: flag })), []),
+  }),
+  spec: v.object({
+    containers,
+    volumes: v.nullish(
+      v.array(
+        v.object({ name: v.string(), hostPath: present, persistentVolumeClaim: present, ephemeral: present }),
+      ),
+      [],
+    ),
+  }),
+  status: v.nullish(
+    v.object({ conditions: v.nullish(v.array(v.looseObject({ type: v.string(), status: v.string() })), []) }),
+    {},
+  ),
+});
+
+export interface StoredPod extends NodePod {
+  readonly uid: string;
+  readonly resourceVersion: string;
+  /** With all their fields. */
+  readonly conditions: readonly { readonly type: string }[];
+}
+
+export function nodePodView(object: KubeObject): StoredPod {
+  const { metadata, spec, status } = readShape(podSchema, object);
+  const { conditions } = status;
+  const hostPaths = spec.volumes.flatMap(({ name, hostPath }) => (hostPath ? name : []));
+  return {
+    ...metadata,
+    conditions,
+    isReady:
+      !metadata.deletionTimestamp &&
+      conditions.some((each) => each.type === "Ready" && each.status === "True"),
+    owner: metadata.ownerReferences.find(({ controller }) => controller)?.kind,
+    hasVolumeClaim: spec.volumes.some(
+      ({ persistentVolumeClaim, ephemeral }) => persistentVolumeClaim || ephemeral,
+    ),
+    changesNode: spec.containers.some(
+      ({ securityContext, volumeMounts }) =>
+        securityContext?.privileged ||
+        volumeMounts.some(({ name, readOnly }) => !readOnly && hostPaths.includes(name)),
+    ),
+  };
+}
