@@ -10,6 +10,8 @@ export interface SandboxOptions {
   leaseDuration?: string | undefined;
   /** The speakers' `--stand-in-time`. */
   standInTime?: string | undefined;
+  /** The controllers' `--mark-dead-pods`. */
+  markDeadPods?: boolean;
   lan: string;
   lan6: string;
   podCidr: string;

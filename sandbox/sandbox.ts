@@ -145,10 +145,12 @@ export class Sandbox {
 
   cut(station: string, cut: Cut): void {
     cutStation(this.#lan(), stationNamed(this.plan, station), cut);
+    this.#dependencies.processes.setKubeletCut(station, true);
   }
 
   heal(station: string): void {
     healStation(this.#lan(), stationNamed(this.plan, station));
+    this.#dependencies.processes.setKubeletCut(station, false);
   }
 
   /** By station; a station that is missing here is connected. */

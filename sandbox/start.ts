@@ -126,7 +126,10 @@ async function build(
     died: (child, how) => report({ type: "died", child, how, logFile: paths.log(child.name) }),
   });
   await removeStale(client, nodeNames);
-  await applyBase(client, baseObjects(nodes, processes.writeSecretKey(), Date.now(), plan.podCidr));
+  await applyBase(
+    client,
+    baseObjects(nodes, processes.writeSecretKey(), Date.now(), plan.podCidr, options.markDeadPods),
+  );
   if (support.ok) processes.startStations();
   else startSimulatedKubelets(client, nodes, { log, signal });
 

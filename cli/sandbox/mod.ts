@@ -34,6 +34,7 @@ export function sandboxCommand(version: string): Command {
       port("--console-port <port>", "port of the console on 127.0.0.1; another where it is taken", 7472),
     )
     .option("--demo", "apply the examples of docs/examples at the start", false)
+    .option("--mark-dead-pods", "the controller marks the Pods of a node that is cut as not ready")
     .option("--data <file>", "keep the cluster's objects in this file, for the next sandbox that uses it")
     .option("--audit-log <file>", "log every API request, one JSON line each")
     .option(

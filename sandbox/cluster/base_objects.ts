@@ -27,12 +27,18 @@ export function baseObjects(
   secretKey: string,
   nowMs: WallMs,
   podCidr: string,
+  marksPods = false,
 ): BaseObject[] {
   // MetalLB's manifests set the label: the speaker needs the host's network (Pod Security Admission).
   const labels = { "pod-security.kubernetes.io/enforce": "privileged" };
   return [
     made(resources.namespaces, { metadata: { name: metallbNamespace, labels } }),
-    ...["rbac.yaml", "console_roles.yaml", "webhook.yaml"]
+    ...[
+      "rbac.yaml",
+      "console_roles.yaml",
+      "webhook.yaml",
+      ...(marksPods ? ["../marked-pods/rights.yaml"] : []),
+    ]
       .flatMap(manifest)
       .map((object) => made(manifestKind(object.kind), object)),
     made(resources.secrets, {

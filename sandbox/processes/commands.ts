@@ -13,7 +13,7 @@ interface Common {
 }
 
 export function controllerCommand(
-  common: Common & { webhookSocket: string; leaseDuration?: string | undefined },
+  common: Common & { webhookSocket: string; leaseDuration?: string | undefined; markDeadPods?: boolean },
 ): string[] {
   return [
     ...metallbProgram(),
@@ -24,6 +24,7 @@ export function controllerCommand(
     ...["--webhook-unix-socket", common.webhookSocket],
     // As in the manifests.
     ...["--ml-secret-name", "memberlist", "--deployment", "controller"],
+    ...(common.markDeadPods ? ["--mark-dead-pods"] : []),
     ...(common.leaseDuration ? ["--leader-elect-lease-duration", common.leaseDuration] : []),
   ];
 }

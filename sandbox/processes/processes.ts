@@ -87,6 +87,13 @@ export class Processes implements Launcher {
     while ([...this.#agents].some(isWaiting) && performance.now() < deadline) await Bun.sleep(relayPollMs);
   }
 
+  /** A kubelet reaches the API by a socket, which no cut affects. It would undo the marks of its Pods at once. */
+  setKubeletCut(name: string, isCut: boolean): void {
+    const agent = this.#agents.get(name);
+    if (this.#given.options.markDeadPods && agent?.isRunning)
+      process.kill(agent.pid, isCut ? "SIGSTOP" : "SIGCONT");
+  }
+
   get agents(): ReadonlyMap<string, Child> {
     return this.#agents;
   }
@@ -111,7 +118,11 @@ export class Processes implements Launcher {
     };
     const speaker = { node: pod.node, secretDirectory: this.#secretDirectory, recordOnly: !places.hasLan };
     const isController = pod.component === "controller";
-    const controller = { webhookSocket: this.webhookSocketOf(pod), leaseDuration: options.leaseDuration };
+    const controller = {
+      webhookSocket: this.webhookSocketOf(pod),
+      leaseDuration: options.leaseDuration,
+      markDeadPods: options.markDeadPods,
+    };
     const argv = isController
       ? controllerCommand({ ...common, ...controller })
       : speakerCommand({ ...common, ...speaker, standInTime: options.standInTime });
