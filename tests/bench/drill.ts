@@ -1,11 +1,12 @@
 /** Each fault of tests/cluster/harness/drill.ts, counted at the client. Every program has a real cluster of its own. */
 import { Command, InvalidArgumentError, Option } from "commander";
 import { type Fault, faults, stallLimitMs } from "../cluster/harness/drill.ts";
+import { appClusterIp, installIngress } from "../cluster/harness/ingress.ts";
 import { metallb, web } from "../cluster/harness/objects.ts";
 import { type NodeName, nodes } from "../cluster/harness/plan.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
+import { callersOf, requests } from "./kubernetes/callers.ts";
 import { Installed } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
 import { median, table } from "./measure.ts";
@@ -13,8 +14,6 @@ import { median, table } from "./measure.ts";
 const connections = 20;
 /** Between two requests on a connection. More traffic would use up two cores, and overload is a fault of its own. */
 const pauseMs = 400;
-/** The patience ends before TCP repeats a SYN. */
-const requests = { everyMs: 50, patienceMs: 900 };
 /** An address may still move after every Pod is ready. */
 const afterRecoveryMs = 8_000;
 /** Between the faults of two clusters, so that their failovers do not compete for the CPU. */
@@ -29,8 +28,17 @@ const services = [
   { title: "policy Cluster, announced by node2", policy: "Cluster", address: announcedBy("node2")[0] },
 ];
 const addresses = services.map(({ address }) => address);
+const ingress = announcedBy("node1")[2];
+const throughIngress = [
+  { title: "POST through Traefik, kept alive", addresses: [ingress], isKeptAlive: true },
+  {
+    title: "a Pod on node2 calls a cluster IP; it holds no connections",
+    addresses: [appClusterIp],
+    from: "node2",
+  },
+] as const;
 const objects = [
-  metallb("IPAddressPool", "drill", { addresses: addresses.map((address) => `${address}/32`) }),
+  metallb("IPAddressPool", "drill", { addresses: [...addresses, ingress].map((address) => `${address}/32`) }),
   metallb("L2Advertisement", "all", {}),
   ...nodes.map((node) => web(node)),
   ...services.map(({ policy, address }, at) => ({
@@ -51,7 +59,7 @@ interface Loss {
   readonly lost: number;
 }
 
-const variants = ["net-admin", "default", "takeover-delay"];
+const variants = ["recommended", "net-admin", "default", "takeover-delay"];
 const options = new Command("bun run bench drill")
   .description(
     "Faults of node1 on real Kubernetes: cut connections and lost requests. A run takes a quarter of an hour.",
@@ -63,13 +71,16 @@ const options = new Command("bun run bench drill")
       .default(Object.keys(faults), "all"),
   )
   .addOption(new Option("--ours <names...>", "our installations").choices(variants).default(variants, "all"))
+  .option("--ingress", "also through Traefik, and to a cluster IP")
   .option("--runs <count>", "of each fault", runCount, 3)
   .parse()
-  .opts<{ beside: Program[]; faults: string[]; ours: string[]; runs: number }>();
+  .opts<{ beside: Program[]; faults: string[]; ours: string[]; runs: number; ingress?: true }>();
 
 const own = await ownPrograms();
 const programs = [...options.ours.map((name) => own[name]), ...options.beside];
 const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
+const more = options.ingress ? throughIngress : [];
+if (options.ingress) await Promise.all(all.map(({ cluster }) => installIngress(cluster, ingress)));
 /** By fault, run, program and Service. */
 const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[name], []]));
 /** Flap damping begins with a node's third failure, so our speakers are replaced after two. MetalLB's keep running. */
@@ -90,7 +101,7 @@ for (let run = 0; run < options.runs; run++)
     const cells = losses.map((each) => each.map(({ cut, lost }) => `${cut}; ${lost}`).join(", "));
     console.error(`${fault.name}: ${cells.join(" | ")}`);
   }
-for (const [at, { title }] of services.entries()) print(title, [at]);
+for (const [at, { title }] of [...services, ...more].entries()) print(title, [at]);
 print("all three Services", [...services.keys()]);
 for (const { cluster } of all) await cluster.remove();
 process.exit(0);
@@ -103,22 +114,19 @@ function runCount(text: string): number {
 /** Returns the function that counts one fault. No client starts during a fault, because that takes CPU time. */
 async function connectClients(installed: Installed): Promise<(fault: Fault) => Promise<Loss[]>> {
   const { cluster } = installed;
-  const asking = new LineProcess(
-    cluster.command("client"),
-    `${import.meta.dir}/kubernetes/requests_child.ts`,
-  );
-  const held = await holdConnections(cluster, addresses, connections, stallLimitMs, pauseMs);
+  const callers = await callersOf(cluster, [{ addresses }, ...more]);
+  const holding = options.ingress ? [...addresses, ingress] : addresses;
+  const held = await holdConnections(cluster, holding, connections, stallLimitMs, pauseMs);
   return async (fault) => {
-    await asking.ask({ addresses, ...requests });
+    await callers.begin();
     await Bun.sleep(1_000);
     await fault.run(cluster);
     await Bun.sleep(afterRecoveryMs);
     if (await installed.recover()) await Bun.sleep(afterRecoveryMs);
-    const [lost, ended] = await Promise.all([asking.ask({}), held.end()]);
-    await asking.end();
-    if (fault.isHarmless && addresses.some((address) => ended[address].cut > 0))
+    const [lost, ended] = await Promise.all([callers.end(), held.end()]);
+    if (fault.isHarmless && holding.some((address) => ended[address].cut > 0))
       await installed.saveLogs(fault.name);
-    return addresses.map((address, at) => ({ cut: ended[address].cut, lost: lost[at] }));
+    return lost.map(({ length }, at) => ({ cut: ended[holding[at]]?.cut ?? 0, lost: length }));
   };
 }
 

@@ -56,6 +56,12 @@ const benches: readonly Bench[] = [
     lacks: () => Cluster.missing(),
   },
   {
+    name: "marks",
+    description: "on real Kubernetes: a power cut behind Traefik, with --mark-dead-pods",
+    limitSeconds: 1_800,
+    lacks: () => Cluster.missing(),
+  },
+  {
     name: "drill",
     description: "on real Kubernetes: what clients lose by each fault; --beside MANIFEST",
     limitSeconds: 5_400,

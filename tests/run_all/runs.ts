@@ -29,15 +29,15 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
 
   // In the sandbox, only the features that the real cluster's tests lack.
   ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs,console_diagnostics}_test.ts", "change"],
-  ["tests/e2e/{failover/failback,support/helper_failure}_test.ts", "change"],
+  ["tests/e2e/{failover/failback,failover/marks,support/helper_failure}_test.ts", "change"],
   ["tests/e2e/**", "all"],
 
   // Each starts an API server of its own, for more cases of what the real cluster or the unit tests show.
   ["tests/cluster/api/{console_writes,credentials}_test.ts", "change"],
   ["tests/cluster/api/*", "all"],
 
-  // Other ways to build, install and update.
-  ["tests/cluster/{release,install}_test.ts", "all"],
+  // Other ways to build, install and update, and faults with another installation.
+  ["tests/cluster/{release,install,marks}_test.ts", "all"],
   ["tests/integration/{release,arm64,image,image_program,npm_package,migration_kubectl}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 

@@ -124,7 +124,7 @@ export class Installed {
         status.conditions?.some((each) => each.type === "Ready" && each.status === "True"),
       );
       // A speaker and a web server on each node, and the controller.
-      if (ready.length < 2 * nodes.length + 1) return false;
+      if (ready.length < Math.max(items.length, 2 * nodes.length + 1)) return false;
       for (const address of this.addresses) await this.#fetch(address);
       return true;
     };

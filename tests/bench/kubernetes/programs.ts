@@ -40,6 +40,12 @@ export async function ownPrograms(): Promise<Record<string, Program>> {
   const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
   return {
     default: { name: "metallb-ts", manifest, images },
+    recommended: {
+      name: "with NET_ADMIN and marks",
+      manifest: join(projectRoot, "k8s/manifests/recommended"),
+      images,
+    },
+    marks: { name: "with marks", manifest: join(projectRoot, "k8s/manifests/with-marked-pods"), images },
     "net-admin": {
       name: "with NET_ADMIN",
       manifest: join(projectRoot, "k8s/manifests/with-net-admin"),

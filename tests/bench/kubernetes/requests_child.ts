@@ -1,26 +1,43 @@
 /**
- * See `LineProcess`. The first line starts requests to its addresses, each over a new connection. The second ends them, and
- * gets the number of lost ones for each address. The rate holds on a busy machine too: a late request is made up for.
+ * See `LineProcess`. The first line starts requests to its addresses: each over a new connection, or with `isKeptAlive` as a POST over
+ * an open one. The second ends them, and gets for each address the times at which the lost ones began.
+ * The rate holds on a busy machine too: a late request is made up for.
  */
 import { fetchFrom } from "../../e2e/support/http_pinger_child.ts";
 
 let isEnding = false;
-let lost: Promise<number[]> | undefined;
+let lost: Promise<number[][]> | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { addresses, everyMs, patienceMs } = JSON.parse(line);
+  const { addresses, everyMs, patienceMs, isKeptAlive } = JSON.parse(line);
   isEnding = lost !== undefined;
-  lost ??= Promise.all(addresses.map((address: string) => countLost(address, everyMs, patienceMs)));
+  lost ??= Promise.all(
+    addresses.map((address: string) =>
+      findLost(() => (isKeptAlive ? post : fetchFrom)(address, patienceMs), everyMs),
+    ),
+  );
   console.log(JSON.stringify(isEnding ? await lost : "started"));
 }
 process.exit();
 
-async function countLost(address: string, everyMs: number, patienceMs: number): Promise<number> {
-  const outcomes: Promise<string>[] = [];
+async function findLost(request: () => Promise<string>, everyMs: number): Promise<number[]> {
+  const outcomes: Promise<number[]>[] = [];
   for (let dueMs = performance.now(); !isEnding; dueMs += everyMs) {
     await Bun.sleep(Math.max(0, dueMs - performance.now()));
-    outcomes.push(fetchFrom(address, patienceMs));
+    const beganAt = Date.now();
+    outcomes.push(request().then((outcome) => (outcome === "answered" ? [] : [beganAt])));
   }
-  return (await Promise.all(outcomes)).filter((outcome) => outcome !== "answered").length;
+  return (await Promise.all(outcomes)).flat();
+}
+
+function post(address: string, patienceMs: number): Promise<string> {
+  return fetch(`http://${address}/`, {
+    method: "POST",
+    body: "order",
+    proxy: false,
+    signal: AbortSignal.timeout(patienceMs),
+  })
+    .then(async (response) => ((await response.text()) && response.ok ? "answered" : "failed"))
+    .catch(() => "failed");
 }

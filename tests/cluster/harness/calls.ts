@@ -1,10 +1,13 @@
 /** Calls from Pods to a server outside the cluster, which says what source it sees. */
+
 import { expect } from "bun:test";
 import { join } from "node:path";
+import { eventually } from "../../e2e/support/eventually.ts";
 import { holdConnections } from "../../e2e/support/held_connections.ts";
 import { must } from "../../e2e/support/run.ts";
 import type { Call, Request } from "./calls_child.ts";
 import { expectNoCut, until } from "./client.ts";
+import { patienceMs } from "./cluster.ts";
 import { addressesOf, type ByFamily, type NodeName, nodes } from "./plan.ts";
 import { afterTest, cluster, runDuringTest } from "./shared.ts";
 
@@ -17,17 +20,22 @@ export interface Pod extends ByFamily {
 }
 
 /** The one Pod with these labels. */
-export function podWith(labels: string): Promise<Pod> {
-  return until(`the Pod with ${labels} has its addresses`, async () => {
-    const { items } = JSON.parse(await cluster.kubectl("get", "pods", "-l", labels, "-o=json"));
-    const [{ spec, status }] = items;
-    const [{ ip: ipv4 }, { ip: ipv6 }] = status.podIPs;
-    const search = `for f in /run/netns/*; do nsenter --net=$f ip -o address | grep -q ' ${ipv4}/' && echo $f; done; true`;
-    const namespace = (await cluster.exec(spec.nodeName, "sh", "-c", search)).trim();
-    const command = (...argv: string[]): string[] =>
-      cluster.command(spec.nodeName, "nsenter", `--net=${namespace}`, ...argv);
-    return namespace !== "" && { node: spec.nodeName, ipv4, ipv6, command };
-  });
+export function podWith(labels: string, on = cluster): Promise<Pod> {
+  return eventually(
+    `the Pod with ${labels} has its addresses`,
+    async () => {
+      const { items } = JSON.parse(await on.kubectl("get", "pods", "-l", labels, "-o=json"));
+      const [{ spec, status }] = items;
+      const [{ ip: ipv4 }, { ip: ipv6 }] = status.podIPs;
+      const search = `for f in /run/netns/*; do nsenter --net=$f ip -o address | grep -q ' ${ipv4}/' && echo $f; done; true`;
+      const namespace = (await on.exec(spec.nodeName, "sh", "-c", search)).trim();
+      const command = (...argv: string[]): string[] =>
+        on.command(spec.nodeName, "nsenter", `--net=${namespace}`, ...argv);
+      return namespace !== "" && { node: spec.nodeName, ipv4, ipv6, command };
+    },
+    patienceMs,
+    500,
+  );
 }
 
 /** In the network namespace of that name, until the test ends. */

@@ -1,7 +1,7 @@
 /** The images that a cluster would pull from the Internet, made of Debian's programs. */
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
+import { must, run } from "../../e2e/support/run.ts";
 import { find } from "../../packages/replace.ts";
 
 export const pauseImage = "localhost/pause:1";
@@ -19,29 +19,39 @@ http {
   server { listen 80 backlog=4096; listen [::]:80 backlog=4096; return 200 "$hostname $remote_addr"; }
 }`;
 
-/** Writes `base.tar` in the format of `docker save`. The images share one layer. */
+/** Writes `base.tar`. */
 export async function writeBaseImages(directory: string): Promise<void> {
-  const work = join(directory, "work");
-  const root = join(work, "root");
+  const root = join(directory, "base.tar.work/root");
   const [sleep, nginx] = ["/bin/sleep", "/usr/sbin/nginx"];
-  const libraries = (await must(["ldd", sleep, nginx])).match(/\/\S+\.so\S*/g) ?? [];
-  for (const file of new Set([sleep, nginx, ...libraries]))
-    cpSync(file, join(root, file), { dereference: true });
   cpSync(find("busybox"), join(root, "bin/busybox"), { dereference: true });
   for (const applet of ["sh", "wget"]) symlinkSync("busybox", join(root, "bin", applet));
   for (const folder of ["etc", "var/lib/nginx"]) mkdirSync(join(root, folder), { recursive: true });
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0::/:\n");
   writeFileSync(join(root, "etc/group"), "root:x:0:\n");
   writeFileSync(join(root, "nginx.conf"), nginxConfiguration);
-  await must(["tar", "-cf", join(work, "layer.tar"), "-C", root, "."]);
-  rmSync(root, { recursive: true });
-
-  const digest = new Bun.CryptoHasher("sha256").update(readFileSync(join(work, "layer.tar"))).digest("hex");
   const commands = {
     [pauseImage]: [sleep, "infinity"],
     [webImage]: [nginx, "-c", "/nginx.conf"],
     [shellImage]: ["sh"],
   };
+  await writeImages(join(directory, "base.tar"), commands, [sleep, nginx]);
+}
+
+/** In the format of `docker save`. The images share one layer: the programs, their libraries, and what `FILE.work/root` has. */
+export async function writeImages(
+  archive: string,
+  commands: Record<string, string[]>,
+  programs: string[],
+): Promise<void> {
+  const work = `${archive}.work`;
+  const root = join(work, "root");
+  const libraries = (await run(["ldd", ...programs])).stdout.match(/\/\S+\.so\S*/g) ?? [];
+  for (const file of new Set([...programs, ...libraries]))
+    cpSync(file, join(root, file), { dereference: true });
+  await must(["tar", "-cf", join(work, "layer.tar"), "-C", root, "."]);
+  rmSync(root, { recursive: true });
+
+  const digest = new Bun.CryptoHasher("sha256").update(readFileSync(join(work, "layer.tar"))).digest("hex");
   const manifest = Object.entries(commands).map(([name, Cmd], index) => {
     const config = {
       os: "linux",
@@ -53,6 +63,6 @@ export async function writeBaseImages(directory: string): Promise<void> {
     return { Config: `${index}.json`, RepoTags: [name], Layers: ["layer.tar"] };
   });
   writeFileSync(join(work, "manifest.json"), JSON.stringify(manifest));
-  await must(["tar", "-cf", join(directory, "base.tar"), "-C", work, "."]);
+  await must(["tar", "-cf", archive, "-C", work, "."]);
   rmSync(work, { recursive: true });
 }

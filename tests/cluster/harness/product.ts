@@ -6,7 +6,7 @@ import { nodes } from "./plan.ts";
 import { afterTest, audit, cluster, step, system, terminal } from "./shared.ts";
 import type { Terminal } from "./terminal.ts";
 
-export type Rights = "default" | "NET_ADMIN";
+export type Rights = "default" | "NET_ADMIN" | "marks";
 
 /** The commands under "Install it" in a checkout's README. */
 export function readmeSteps(tree = "."): { loadImage: string; install: string } {
@@ -22,20 +22,22 @@ export async function provideImage(): Promise<void> {
   cluster.setNote("image", "loaded");
 }
 
-/** By the commands of the README, and of docs/connections.md. The controller runs on node2. */
+const installations: Record<Rights, () => string> = {
+  default: () => readmeSteps().install,
+  NET_ADMIN: () => documented("docs/connections.md", "Give the speakers NET_ADMIN"),
+  marks: () => documented("docs/dead_nodes.md", "Mark its Pods"),
+};
+
+/** By the commands of the manual. A single controller runs on node2. */
 export async function provideProduct(rights: Rights): Promise<void> {
   const installed = cluster.note("rights");
   if (installed === rights) return;
   forgetInstallation();
-  if (installed !== "default") await removeProduct();
+  if (installed !== "default" || rights === "marks") await removeProduct();
   await provideImage();
-  await cluster.kubectl("cordon", "node1", "node3");
+  if (rights !== "marks") await cluster.kubectl("cordon", "node1", "node3");
   try {
-    await terminal().run(
-      rights === "default"
-        ? readmeSteps().install
-        : documented("docs/connections.md", "Give the speakers NET_ADMIN"),
-    );
+    await terminal().run(installations[rights]());
     await (installed === "default" ? replaceSpeakers() : untilRolledOut());
   } finally {
     await cluster.kubectl("uncordon", ...nodes);
@@ -59,7 +61,7 @@ export async function replaceSpeakers(): Promise<void> {
 export async function removeProduct(): Promise<void> {
   forgetInstallation();
   await terminal().run(`
-kubectl get -o name validatingwebhookconfigurations,clusterroles,clusterrolebindings,crds,persistentvolumes,namespaces |
+kubectl get -o name validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings,clusterroles,clusterrolebindings,crds,persistentvolumes,namespaces |
   { grep metallb || true; } | xargs -r kubectl delete --wait=false
 kubectl delete daemonsets,deployments,services --all-namespaces --field-selector metadata.name!=kubernetes
 kubectl delete pods --all-namespaces --all --now

@@ -1,0 +1,28 @@
+import { podWith } from "../../cluster/harness/calls.ts";
+import type { Cluster } from "../../cluster/harness/cluster.ts";
+import type { NodeName } from "../../cluster/harness/plan.ts";
+import { LineProcess } from "../../integration/harness/line_process.ts";
+
+/** The patience ends before TCP repeats a SYN. */
+export const requests = { everyMs: 50, patienceMs: 900 };
+
+export interface Calls {
+  readonly addresses: readonly string[];
+  readonly isKeptAlive?: boolean;
+  /** From the web server's Pod on that node, and not from the client. */
+  readonly from?: NodeName;
+}
+
+/** Starts the processes. `end` gives, for each address in order, the times at which the lost requests began. */
+export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
+  const children: LineProcess[] = [];
+  for (const { from } of all) {
+    const place = from ? (await podWith(`node=${from}`, cluster)).command() : cluster.command("client");
+    children.push(new LineProcess(place, `${import.meta.dir}/requests_child.ts`));
+  }
+  return {
+    begin: () => Promise.all(children.map((child, at) => child.ask({ ...all[at], ...requests }))),
+    end: async (): Promise<number[][]> =>
+      (await Promise.all(children.map((child) => child.ask({}).finally(() => child.end())))).flat(),
+  };
+}

@@ -1,0 +1,79 @@
+/** Traefik on every node, in front of the Pods `app: web`, which also have a cluster IP. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { eventually } from "../../e2e/support/eventually.ts";
+import { condaProgram } from "../../packages/conda.ts";
+import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
+import { writeImages } from "./images.ts";
+import { nodes } from "./plan.ts";
+
+const image = "localhost/traefik:3";
+const page = readFileSync(join(projectRoot, "docs/gateways.md"), "utf8");
+/** The values that the page gives Traefik's chart, which copies them to its Service. */
+const { annotations } = parse(/^service:[^`]*/m.exec(page)[0]).service;
+export const ingressAddress: string = annotations["metallb.io/loadBalancerIPs"];
+export const appClusterIp = "10.96.0.80";
+
+export function ingressManifest(address = ingressAddress): string {
+  return `
+apiVersion: v1
+kind: List
+items:
+  - { apiVersion: v1, kind: ServiceAccount, metadata: { name: traefik } }
+  - apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRoleBinding
+    metadata: { name: traefik }
+    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin }
+    subjects: [{ kind: ServiceAccount, name: traefik, namespace: default }]
+  - apiVersion: apps/v1
+    kind: DaemonSet
+    metadata: { name: traefik }
+    spec:
+      selector: { matchLabels: { app: traefik } }
+      template:
+        metadata: { labels: { app: traefik } }
+        spec:
+          serviceAccountName: traefik
+          terminationGracePeriodSeconds: 1
+          containers:
+            - name: traefik
+              image: ${image}
+              readinessProbe: { httpGet: { port: 80 }, periodSeconds: 2, failureThreshold: 100 }
+  - apiVersion: v1
+    kind: Service
+    metadata: { name: traefik, annotations: ${JSON.stringify(annotations).replace(ingressAddress, address)} }
+    spec: { type: LoadBalancer, externalTrafficPolicy: Local, selector: { app: traefik }, ports: [{ port: 80 }] }
+  - apiVersion: v1
+    kind: Service
+    metadata: { name: app }
+    spec: { clusterIP: ${appClusterIp}, selector: { app: web }, ports: [{ port: 80 }] }
+  - apiVersion: networking.k8s.io/v1
+    kind: Ingress
+    metadata: { name: app }
+    spec:
+      rules: [{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: app, port: { number: 80 } } } }] } }]
+`;
+}
+
+/** Resolves when the client gets an answer through it. */
+export async function installIngress(cluster: Cluster, address = ingressAddress): Promise<void> {
+  const traefik = condaProgram("traefik");
+  if (!traefik) throw new Error("Traefik is missing; ./run packages installs it");
+  const archive = join(cluster.state, "traefik.tar");
+  const flags = [
+    "--entrypoints.web.address=:80",
+    "--providers.kubernetesingress",
+    "--global.checkNewVersion=false",
+  ];
+  await writeImages(archive, { [image]: [traefik, ...flags] }, [traefik]);
+  for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", archive);
+  await cluster.apply(ingressManifest(address));
+  await cluster.kubectl("rollout", "status", "daemonset/traefik");
+  await eventually(
+    "Traefik answers",
+    () => cluster.exec("client", "curl", "-fsSm1", "--noproxy", "*", address),
+    patienceMs,
+    500,
+  );
+}
