@@ -7,20 +7,26 @@ import { nodes } from "../cluster/harness/plan.ts";
 import { callersOf } from "./kubernetes/callers.ts";
 import { Installed } from "./kubernetes/installed.ts";
 import { ownPrograms } from "./kubernetes/programs.ts";
+import { stackControlPlane, startManager } from "./kubernetes/stacked.ts";
 import { table } from "./measure.ts";
 
-const withoutPowerMs = 8_000;
 /** Traefik takes a change at once only if its last one is 2 s old. */
 const restMs = 4_000;
+const managerStartMs = 20_000;
 
 const options = new Command("bun run bench marks")
   .option("--tries <count>", "the nodes take turns", Number, 10)
   .option("--pods <count>", "further Pods on node1, each with a Service of its own", Number, 0)
+  .option(
+    "--stacked",
+    "the nodes are the control plane: node1 leads etcd, node2 the controller manager; they lose their link",
+  )
   .addOption(
     new Option("--ours <name>", "our installation").choices(["marks", "recommended"]).default("marks"),
   )
   .parse()
-  .opts<{ tries: number; pods: number; ours: string }>();
+  .opts<{ tries: number; pods: number; ours: string; stacked?: true }>();
+const faultMs = options.stacked ? 30_000 : 8_000;
 
 /** Every such Service also has one Pod on node2, which has all their labels. */
 const apps = Array.from({ length: options.pods }, (_, index) => `app${index}`);
@@ -57,6 +63,9 @@ await system("delete", "pods", "-l", "component=controller");
 await installIngress(cluster);
 if (apps.length > 0) await cluster.apply(listOf([...many, deployment("others", "node2", apps)]));
 await installed.recover();
+await cluster.stop("kube-controller-manager");
+await (options.stacked ? stackControlPlane(cluster) : startManager(cluster, "control"));
+await Bun.sleep(managerStartMs);
 
 const rows = [];
 for (let turn = 0; turn < options.tries; turn++) {
@@ -74,7 +83,10 @@ for (let turn = 0; turn < options.tries; turn++) {
   await callers.begin();
   await Bun.sleep(restMs);
   const cutAt = Date.now();
-  await Promise.all([cluster.stop(node), Bun.sleep(withoutPowerMs)]);
+  await Promise.all([
+    options.stacked ? cluster.onSwitch(`ip link set ${node} down`) : cluster.stop(node),
+    Bun.sleep(faultMs),
+  ]);
   const lost = await callers.end();
   const roles = [isLeading && "leader", isAnnouncing && "announcer"].filter(Boolean).join(", ");
   rows.push([
@@ -83,7 +95,9 @@ for (let turn = 0; turn < options.tries; turn++) {
   ]);
   console.error(rows.at(-1).join(" | "));
   if (turn + 1 === options.tries) break;
-  await cluster.start(node);
+  await (options.stacked
+    ? cluster.onSwitch(`ip link set ${node} up`).then(() => Bun.sleep(managerStartMs))
+    : cluster.start(node));
   await installed.recover();
 }
 table(

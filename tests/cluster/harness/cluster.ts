@@ -108,7 +108,7 @@ export class Cluster {
     });
     site.unref();
     held.push(site.stdin);
-    await writeFiles(cluster.#layout);
+    await writeFiles(cluster.layout);
     await cluster.#until("the namespaces exist", () => cluster.#isUp());
     for (const machine of machines) if (!isNode(machine)) await cluster.onSwitch(plugIn(machine));
     return cluster;
@@ -193,7 +193,7 @@ export class Cluster {
     if (this.isRunning(part)) return;
     if (isNode(part)) return this.#boot(part);
     if (part === "router") return this.startDaemon(part, "router", configureRouter(this.state));
-    await this.startDaemon(part, "control", commandOf(part, this.#layout));
+    await this.startDaemon(part, "control", commandOf(part, this.layout));
     if (part === "kube-apiserver")
       await this.#until(`${part} is ready`, () => this.kubectl("get", "--raw=/readyz"));
   }
@@ -206,7 +206,7 @@ export class Cluster {
 
   /** Forwards a port of this machine's loopback to the API server, and returns a kubeconfig for it. */
   async relayApi(port: number): Promise<string> {
-    const api = `${this.#layout.address}:${this.#layout.ports.api}`;
+    const api = `${this.layout.address}:${this.layout.ports.api}`;
     const inner = `nsenter --net=/run/netns/client socat - TCP\\:${api.replace(":", "\\:")}`;
     const socat = ["socat", `TCP-LISTEN:${port},bind=127.0.0.1,fork`, `EXEC:${inner}`];
     await this.#detach("relay", this.#inSite(), this.#notingPid("relay", socat));
@@ -268,7 +268,7 @@ export class Cluster {
     await this.#until(`${name} starts`, () => this.isRunning(name), 50);
   }
 
-  get #layout(): ControlPlaneLayout {
+  get layout(): ControlPlaneLayout {
     const ports = { api: 6443, etcd: 2379, etcdPeer: 2380 };
     return { directory: this.state, address: addressesOf("control").ipv4, ports };
   }

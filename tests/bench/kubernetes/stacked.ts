@@ -1,0 +1,69 @@
+/** Moves the control plane onto the three nodes. Each node uses its own API server, as with K3s. */
+import { join } from "node:path";
+import { type Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
+import { commandOf } from "../../cluster/harness/control_plane.ts";
+import { addressesOf, type Machine, type NodeName, nodes } from "../../cluster/harness/plan.ts";
+import { eventually } from "../../e2e/support/eventually.ts";
+import { condaProgram } from "../../packages/conda.ts";
+
+const manager = "kube-controller-manager";
+const peerOf = (node: NodeName): string => `http://${addressesOf(node).ipv4}:2380`;
+const etcdctl = (cluster: Cluster, on: Machine, ...args: string[]) =>
+  cluster.exec(on, condaProgram("etcdctl"), ...args);
+
+/** With Kubernetes' own limit of requests, which the tests raise. */
+export function startManager(cluster: Cluster, on: Machine): Promise<void> {
+  const flags = ["--kube-api-qps=20", `--leader-elect=${on !== "control"}`];
+  return cluster.startDaemon(`${manager}-${on}`, on, [...commandOf(manager, cluster.layout), ...flags]);
+}
+
+/** node1 then leads etcd, and node2 the controller manager. */
+export async function stackControlPlane(cluster: Cluster): Promise<void> {
+  const snapshot = join(cluster.state, "snapshot");
+  await cluster.stop("kube-apiserver");
+  await etcdctl(cluster, "control", "snapshot", "save", snapshot);
+  await cluster.stop("etcd");
+  const members = `--initial-cluster=${nodes.map((node) => `${node}=${peerOf(node)}`)}`;
+  for (const node of nodes) {
+    const layout = { ...cluster.layout, address: addressesOf(node).ipv4 };
+    const own = [
+      `--name=${node}`,
+      `--data-dir=${snapshot}-${node}`,
+      `--initial-advertise-peer-urls=${peerOf(node)}`,
+      members,
+    ];
+    await etcdctl(cluster, "control", "snapshot", "restore", snapshot, ...own);
+    await cluster.startDaemon(`etcd-${node}`, node, [
+      ...commandOf("etcd", layout),
+      ...own,
+      "--pre-vote",
+      `--listen-peer-urls=${peerOf(node)}`,
+    ]);
+    await cluster.startDaemon(`api-${node}`, node, commandOf("kube-apiserver", layout));
+  }
+  for (const [from, to] of [
+    ["client", "node3"],
+    ["control", "node3"],
+    ...nodes.map((node) => [node, node]),
+  ]) {
+    const rule = `ip daddr ${cluster.layout.address} tcp dport 6443 dnat to ${addressesOf(to).ipv4}`;
+    await cluster.exec(
+      from,
+      "nft",
+      `table ip api { chain out { type nat hook output priority -150; ${rule}; }; }`,
+    );
+  }
+  const until = (what: string, probe: () => Promise<unknown>) => eventually(what, probe, patienceMs, 2_000);
+  const listed = () => cluster.kubectl("get", "endpointslice", "kubernetes", "-o=jsonpath={..addresses[0]}");
+  await until(
+    "three API servers are listed",
+    async () => (await listed()) === nodes.map((node) => addressesOf(node).ipv4).join(" "),
+  );
+  await startManager(cluster, "node2");
+  await until("it leads", () => cluster.kubectl("-n", "kube-system", "get", "lease", manager));
+  for (const node of ["node1", "node3"] as const) await startManager(cluster, node);
+  const statusOf = async (node: NodeName) => (await etcdctl(cluster, node, "endpoint", "status")).split(", ");
+  const [, id] = await statusOf("node1");
+  for (const node of nodes.slice(1))
+    if ((await statusOf(node))[4] === "true") await etcdctl(cluster, node, "move-leader", id);
+}
