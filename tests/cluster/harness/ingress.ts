@@ -66,7 +66,8 @@ export async function installIngress(cluster: Cluster, address = ingressAddress)
     "--providers.kubernetesingress",
     "--global.checkNewVersion=false",
   ];
-  await writeImages(archive, { [image]: [traefik, ...flags] }, [traefik]);
+  // ldd does not name its loader, which the second program brings.
+  await writeImages(archive, { [image]: [traefik, ...flags] }, [traefik, "/bin/sleep"]);
   for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", archive);
   await cluster.apply(ingressManifest(address));
   await cluster.kubectl("rollout", "status", "daemonset/traefik");
