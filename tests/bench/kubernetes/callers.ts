@@ -9,7 +9,7 @@ export const requests = { everyMs: 50, patienceMs: 900 };
 export interface Calls {
   readonly addresses: readonly string[];
   readonly isKeptAlive?: boolean;
-  /** From the web server's Pod on that node, and not from the client. */
+  /** From Traefik's Pod on that node, and not from the client. A web server's Pod could not reach itself. */
   readonly from?: NodeName;
 }
 
@@ -17,7 +17,7 @@ export interface Calls {
 export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
   const children: LineProcess[] = [];
   for (const { from } of all) {
-    const place = from ? (await podWith(`node=${from}`, cluster)).command() : cluster.command("client");
+    const place = from ? (await podWith("app=traefik", cluster, from)).command() : cluster.command("client");
     children.push(new LineProcess(place, `${import.meta.dir}/requests_child.ts`));
   }
   return {

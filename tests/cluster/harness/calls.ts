@@ -20,12 +20,12 @@ export interface Pod extends ByFamily {
 }
 
 /** The one Pod with these labels. */
-export function podWith(labels: string, on = cluster): Promise<Pod> {
+export function podWith(labels: string, on = cluster, node?: NodeName): Promise<Pod> {
   return eventually(
     `the Pod with ${labels} has its addresses`,
     async () => {
       const { items } = JSON.parse(await on.kubectl("get", "pods", "-l", labels, "-o=json"));
-      const [{ spec, status }] = items;
+      const { spec, status } = items.find((pod) => !node || pod.spec.nodeName === node);
       const [{ ip: ipv4 }, { ip: ipv6 }] = status.podIPs;
       const search = `for f in /run/netns/*; do nsenter --net=$f ip -o address | grep -q ' ${ipv4}/' && echo $f; done; true`;
       const namespace = (await on.exec(spec.nodeName, "sh", "-c", search)).trim();
