@@ -27,7 +27,7 @@ import {
 } from "./row.ts";
 import { replyWithinMs } from "./sender.ts";
 import { inTurns, namespaceOf } from "./turns.ts";
-import type { CheckPlan, Finding, Tally } from "./types.ts";
+import type { CheckPlan, Tally, TrialResult } from "./types.ts";
 
 export const leadingMax = 3;
 /** For the two messages of a round, on top of the time for the replies. */
@@ -249,7 +249,7 @@ export class CheckTable {
     this.#conclude(row, next.value, now);
   }
 
-  #conclude(row: CheckRow, found: Finding, now: SteadyMs): void {
+  #conclude(row: CheckRow, found: TrialResult, now: SteadyMs): void {
     const { state: before } = row;
     const wasPassing = isPassing(row);
     advance(row, found, now);

@@ -11,7 +11,7 @@
  */
 import type { RoundPart, Trial } from "./round.ts";
 import { sourcePortCount } from "./sender.ts";
-import type { Finding, Path, ServiceCheck, Tally } from "./types.ts";
+import type { Path, ServiceCheck, Tally, TrialResult } from "./types.ts";
 
 const roundsMax = 8;
 /** Of a later round. A Service that answers through no node never gets a full one. */
@@ -39,7 +39,7 @@ export type Depth = keyof typeof depths;
 export interface TrialStart {
   readonly depth: Depth;
   /** The trial begins with its port and its way. */
-  readonly last: Finding | undefined;
+  readonly last: TrialResult | undefined;
   /** Chooses the first asker and reference. */
   readonly turn: number;
   /** A reference has answered, and this node has not. */
@@ -54,7 +54,7 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
   const measured = start.depth === "burst" ? yield* measure(check, start) : undefined;
   if (measured) return measured;
   const ports = check.ports.toSorted((a, b) => Number(b.port === last?.port) - Number(a.port === last?.port));
-  const silent: Finding[] = [];
+  const silent: TrialResult[] = [];
   for (const port of ports) {
     const from = silent.length > 0 ? ({ ...start, depth: "known-silent" } as const) : start;
     const usesNodePort = last?.usesNodePort === true;
@@ -65,8 +65,8 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
     if (found?.result !== "silent") return found ?? { result: "unknown" };
     silent.push(found);
   }
-  const first = silent[0] as Finding;
-  const allClosed: Finding = check.hasOtherPorts ? { ...first, refusal: "rejected" } : first;
+  const first = silent[0] as TrialResult;
+  const allClosed: TrialResult = check.hasOtherPorts ? { ...first, refusal: "rejected" } : first;
   return (
     silent.find(({ nodePort }) => nodePort) ?? silent.find(({ refusal }) => refusal !== "closed") ?? allClosed
   );
@@ -76,7 +76,7 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
 function* measure(
   { ports, askers, podNodes }: ServiceCheck,
   { last, turn }: TrialStart,
-): Trial<Finding | undefined> {
+): Trial<TrialResult | undefined> {
   const port = ports.find((each) => each.port === last?.port);
   for (let round = 0; port && !last?.usesNodePort && round < askers.length; round++) {
     const asker = askers[(turn + round) % askers.length] as Path;
@@ -96,11 +96,11 @@ function* measure(
 }
 
 /** Undefined if replies take another way, so that the node port must be tried. */
-function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Finding | undefined> {
+function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<TrialResult | undefined> {
   const { askers, references, hasOwnPods } = check;
   const { port, usesNodePort } = way;
   const depth = depths[start.depth];
-  let silent: Finding = { result: "silent", port };
+  let silent: TrialResult = { result: "silent", port };
   let kept: Path | undefined;
   let passes = 0;
   const missing = new Set<Path>();

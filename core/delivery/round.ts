@@ -1,5 +1,5 @@
 import { neighbourPort, triesMax } from "./messages.ts";
-import type { Finding, Tally, Tries } from "./types.ts";
+import type { Tally, TrialResult, Tries } from "./types.ts";
 
 export interface CheckRequest {
   readonly id: number;
@@ -12,7 +12,7 @@ export interface CheckRequest {
 export type RoundPart = Tries & Pick<CheckRequest, "by">;
 
 /** One check of one row. It yields the parts of each round, and gets their tallies; none for a message that was lost. */
-export type Trial<Result = Finding> = Generator<(RoundPart | undefined)[], Result, (Tally | undefined)[]>;
+export type Trial<Result = TrialResult> = Generator<(RoundPart | undefined)[], Result, (Tally | undefined)[]>;
 
 /** The requests of the current round, and their results. */
 export class Round {

@@ -2,7 +2,7 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Hold } from "./hold.ts";
 import type { Depth } from "./node_trial.ts";
-import type { Finding, ServiceCheck } from "./types.ts";
+import type { ServiceCheck, TrialResult } from "./types.ts";
 
 /** The rounds that follow a fault take another second, or more if a reference fails too. */
 export const checkIntervalMs = 1_250;
@@ -22,7 +22,7 @@ export type RowState =
   | "down"
   | "failed"
   | "stuck";
-type Known = Exclude<Finding["result"], "unknown">;
+type Known = Exclude<TrialResult["result"], "unknown">;
 
 interface StateRules {
   readonly on: Readonly<Record<Known, RowState>>;
@@ -83,7 +83,7 @@ export interface CheckRow extends WantedRow {
   state: RowState;
   /** Since when the result is the same. */
   since: SteadyMs;
-  last: Finding | undefined;
+  last: TrialResult | undefined;
   /** Trials in a row without a result, and trials that did not pass. */
   unknowns: number;
   misses: number;
@@ -128,7 +128,7 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
 }
 
 /** Applies a trial's finding. */
-export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
+export function advance(row: CheckRow, found: TrialResult, now: SteadyMs): void {
   const result = resultOf(row, found, now);
   row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
   if (result !== "answers") row.misses++;
@@ -155,9 +155,9 @@ export function advance(row: CheckRow, found: Finding, now: SteadyMs): void {
 
 function resultOf(
   { path, state, pods, passedAt, changedAt, since }: CheckRow,
-  found: Finding,
+  found: TrialResult,
   now: SteadyMs,
-): Finding["result"] {
+): TrialResult["result"] {
   // Clients have the MAC in their caches, and a move may cut their connections. So a fault of ARP must last first.
   const hasLasted =
     isFailing({ state }) || ((state === "stopping" || state === "down") && now - since >= confirmMs);

@@ -110,7 +110,7 @@ export type WhyUnchecked =
 export type CheckPlan = ServiceCheck | RouterCheck | LinkCheck | WhyUnchecked;
 
 /** What a trial has found. */
-export interface Finding {
+export interface TrialResult {
   /**
    * "silent": also through other nodes. "fails": only through this node. "unproven": nothing answers, but clients may still
    * get through. "unknown": nothing new was learned.
