@@ -17,7 +17,7 @@ export function speakerFetch(): SpeakerFetch {
 }
 
 /** It delays the marks of a dead node's Pods. A node that lives answers on a LAN within a millisecond. */
-const answerWithinMs = 100;
+const answerWithinMs = 20;
 
 /** A refusal is an answer too. */
 export function nodeAnswers(host: string): Promise<boolean> {
@@ -25,7 +25,8 @@ export function nodeAnswers(host: string): Promise<boolean> {
   return new Promise<boolean>((resolve) => {
     socket.on("connect", () => resolve(true));
     socket.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code === "ECONNREFUSED"));
-    setTimeout(resolve, answerWithinMs, false);
+    // A busy thread first reads an answer that has arrived.
+    setTimeout(() => setImmediate(resolve, false), answerWithinMs);
   }).finally(() => socket.destroy());
 }
 
@@ -78,9 +79,12 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version) answered(next.state);
       const changedRows = next === received ? 0 : next.changedRows;
+      const before = received;
       received = next;
       failures = 0;
-      const pauseMs = pauseAfter(next.state);
+      // The report that a node is dead follows that of its speaker at once.
+      const isFailing = options.isUrgent && lostCount(next.state) > lostCount(before?.state);
+      const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
       await sleep(clock, pauseMs, signal);
       const longerMs = pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0);
       if (changedRows > 0 && !options.isUrgent && options.waitSeconds() === idleWaitSeconds)
@@ -95,9 +99,13 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   }
 }
 
-function pauseAfter({ addresses = [], members }: SpeakerState): number {
+function lostCount(report: SpeakerState | undefined): number {
+  return report?.members.filter(({ state }) => state !== "alive").length ?? 0;
+}
+
+function pauseAfter({ addresses = [], members }: SpeakerState, leastMs: number): number {
   const pauseMs = addresses.length * pausePerAddressMs + members.length * pausePerMemberMs;
-  return Math.min(pauseMaxMs, Math.max(pauseMinMs, pauseMs));
+  return Math.min(pauseMaxMs, Math.max(leastMs, pauseMs));
 }
 
 async function poll(
