@@ -126,6 +126,7 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Trial
       return { result, port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
     }
     missing.add(asker);
+    silent = { ...silent, by: asker.node };
     if (own.isClosed) silent = { ...silent, refusal: "closed" };
     else if (own.refused > acks) silent = { refusal: "rejected", ...silent };
     if (own.refused > 0 && hasOwnPods && isCompared) return silent;

@@ -53,7 +53,8 @@ export function proofOf(
       address,
       result,
       port: last?.port,
-      by: own.state === "answers" ? last?.by : result === "answers" ? (before?.by ?? last?.by) : undefined,
+      by:
+        (own.state !== "answers" && result === before?.result && before.by) || last?.by || last?.failure?.by,
       isOnLink,
       isResolved,
       routers,
