@@ -204,7 +204,7 @@ exit
     await speaker.send({ do: "peers", peers: [peer], profiles: [{ name: "fast" }] });
     const { bfd } = await speaker.until(
       "both up",
-      (bgp, bfd) => bgp.state === "Established" && bgp.bfd === "up" && bfd?.state === "Up",
+      (bgp, bfd) => bgp.state === "Established" && bgp.bfd === "up" && bfd?.detectionTimeMs === 1_000,
       20_000,
     );
     expect(bfd[0]).toMatchObject({ interface: "eth0", isMultihop: false });
