@@ -169,8 +169,16 @@ test("a speaker that starts leaves its predecessor's rules until it knows as muc
 });
 
 test("the rules outlast Kubernetes' own verdict by the proxy's lag, and follow the other Pods", () => {
-  const node = new Node1().lose().play(endpoints(slice(["node1"])));
+  const node = new Node1()
+    .lose()
+    .wait(50_000)
+    .play(endpoints(slice(["node1"])));
   expect([node.wait(4_900).living, node.wait(200).table]).toEqual([[others[0]], noTable]);
+});
+
+test("the rules of a Pod that is marked at once stay until its connections are reset", () => {
+  const node = new Node1().lose().play(endpoints(slice(["node1"])));
+  expect([node.wait(14_000).living, node.wait(2_000).table]).toEqual([[others[0]], noTable]);
 });
 
 test("a named port has the number of each slice", () => {
