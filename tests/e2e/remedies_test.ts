@@ -24,9 +24,9 @@ const secondSubnet = {
   node2: "ip address add 10.20.0.2/24 dev eth0",
 };
 const strict =
-  "ip link add other up type veth peer other2; ip link set other2 up; ip route add default dev other metric 0 || ip route prepend default dev other; sysctl -w net.ipv4.conf.eth0.rp_filter=1";
+  "ip link add other up type veth peer other2; ip link set other2 up; ip route replace default dev other; sysctl -w net.ipv4.conf.eth0.rp_filter=1";
 const undo =
-  "ip address flush dev eth0 to 10.20.0.0/24; sysctl -w net.ipv4.conf.eth0.rp_filter=0; ip link delete other; true";
+  "ip address flush dev eth0 to 10.20.0.0/24; sysctl -w net.ipv4.conf.eth0.rp_filter=0; ip link delete other && ip route add default via 192.168.1.1; true";
 
 /** `stays`: the problem that the button cannot end. */
 const cases = [
@@ -35,7 +35,9 @@ const cases = [
   { remedy: "announce-bgp", objects: [routed, peer()] },
   { remedy: "use-as", objects: [routed, bgp, peer({ peerASN: 64999 })] },
   { remedy: "graceful-restart", objects: [routed, bgp, peer()] },
-  { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()] },
+  { remedy: "exclude", objects: [pool("192.168.1.254-192.168.1.255"), l2()] },
+  // The Service has the router's address already, and keeps it.
+  { remedy: "exclude", objects: [pool("192.168.1.1-192.168.1.5"), l2()], stays: "conflict.probe" },
   { remedy: "every-interface", objects: [lan, l2({ interfaces: ["ens192"] })] },
   { remedy: "rename", objects: [lan, l2()], annotations: { "metallb.io/adress-pool": "own" } },
   { remedy: "any-pool", objects: [] },
@@ -52,7 +54,6 @@ const cases = [
     remedy: "return-via-peer",
     objects: [routed, bgp, peer()],
     network: { node1: strict, node2: strict, node3: strict },
-    stays: "lint.return-no-right",
   },
 ];
 
@@ -117,9 +118,10 @@ describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking
         );
 
       if (stays) {
-        await until(`${stays} stays`, async () =>
-          (await status()).problems.some(({ code }) => code === stays),
-        );
+        await until(`${stays} stays`, async () => {
+          expect((await status()).problems.map(({ code }) => code)).toContain(stays);
+          return true;
+        });
         expect((await status()).services.reachable).toBe(0);
         return;
       }

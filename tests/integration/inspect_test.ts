@@ -6,6 +6,7 @@
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import { join } from "node:path";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { graceMs } from "#core/cluster/mod.ts";
 import { TestCluster as Reports } from "#core/cluster/testing/mod.ts";
 import type { AttentionItem } from "#core/report/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
@@ -183,6 +184,8 @@ describe("the administrator's verbs", () => {
   });
 
   test("status counts the healthy objects and names the others", async () => {
+    // A Service that has just been created raises no alarm.
+    await Bun.sleep(graceMs.unannounced);
     const { stdout, code } = await metallb(["status"]);
     expect(stdout).toContain("Services of type LoadBalancer: 3, reachable 1, down 1, waiting 1");
     expect(stdout).toMatch(/✗ Pool is full: first-pool.*\n +1 Service waits: default\/late/);

@@ -76,7 +76,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
 
   test("a policy that rejects the nodes is no alarm, but a closed port is", async () => {
     const rule = "type filter hook forward priority 0; tcp dport 81 reject with tcp reset;";
-    for (const node of nodes) await on(node, "nft", `table ip fault { chain policy { ${rule} }; }`);
+    for (const node of nodes) await on(node, "nft", `table ip fault { chain guard { ${rule} }; }`);
     const spec = { type: "LoadBalancer", selector: { app: "demo" }, ports: [{ port: 81 }] };
     const metadata = { name: "closed", labels: { temporary: "true" } };
     await env.applyObject({ apiVersion: "v1", kind: "Service", metadata, spec });
@@ -127,11 +127,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
   test("an address leaves a node that hears no ARP requests, and returns when it hears them again", async () => {
     const { address, announcer } = await env.serve("unheard");
     const rule = `oifname ${announcer} arp operation request arp daddr ip ${address} drop`;
-    await on(
-      "lan",
-      "nft",
-      `table bridge radio { chain pass { type filter hook forward priority 0; ${rule}; }; }`,
-    );
+    await env.lan.nft(`table bridge radio { chain pass { type filter hook forward priority 0; ${rule}; }; }`);
     try {
       expect((await metallb("explain", "--probe", "unheard")).stdout).toContain("ARP or NDP requests for");
       await untilServed(address, (node) => node !== announcer);
@@ -139,7 +135,7 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
         (await metallb("status")).stdout.includes(`do not reach ${announcer}`),
       );
     } finally {
-      await on("lan", "nft", "delete table bridge radio");
+      await env.lan.nft("delete table bridge radio");
     }
     await untilServed(address, (node) => node === announcer);
   });
