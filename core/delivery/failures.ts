@@ -25,7 +25,8 @@ export class Failures {
       if (isFailing(row)) row.hold ??= new Hold();
       row.hold?.update(failureOf(row), now);
     }
-    const sample = rows.filter(({ tenant }) => tenant);
+    // A row that can no longer be tried is no evidence, whatever it has shown before.
+    const sample = rows.filter(({ tenant, last }) => tenant && !last?.why);
     const evidence = wholeNodeFailures(sample, this.node.failure ? this.node.since : now).filter(failureOf);
     const deaf = rows.filter((row) => row.path === "link" && isFailing(row));
     // The event goes to this Service, where the tenant finds it.

@@ -265,7 +265,8 @@ if (isAll)
         metallb("IPAddressPool", "many", { addresses: ["192.168.1.128/26", "fd00:1::100/122"] }),
         metallb("L2Advertisement", "many", { ipAddressPools: ["many"] }),
       );
-      await untilSaid("status", "answering: 6");
+      // The two Services over BGP have IPv6 addresses, for which the router cannot be tried.
+      await untilSaid("status", "answering: 4");
       let isOver = false;
       const changes = (async () => {
         await cluster.kubectl("rollout", "restart", "deployment");
@@ -282,7 +283,7 @@ if (isAll)
       await until("all answer", async () => {
         const { code, stdout } = await terminal().tryRun("metallb status");
         if (code !== 0) alarms.push(stdout);
-        return isOver && stdout.includes("answering: 56");
+        return isOver && stdout.includes("answering: 54");
       }).finally(() => changes);
       expect(alarms).toEqual([]);
     });
