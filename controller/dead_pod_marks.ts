@@ -98,7 +98,7 @@ export class DeadPodMarks {
     const mayMark = startedAt - (this.#distrustedAt.get(node) ?? -Infinity) >= distrustMs;
     const notReady = new Set<string>();
     const renewals = new Set<unknown>();
-    for (let failures = 0; !signal.aborted && clock.steady() - startedAt < watchedMs; ) {
+    for (let failures = 0, looks = 0; !signal.aborted && clock.steady() - startedAt < watchedMs; ) {
       try {
         const [pods, renewal, isAnswering] = await Promise.all([
           podsOn(client, node),
@@ -110,7 +110,8 @@ export class DeadPodMarks {
         for (const { uid, isReady } of pods) if (!isReady) notReady.add(uid);
         if (mayMark && !isAnswering)
           await this.#markAll(client, node, this.#choose(pods, node), notReady, signal);
-        await sleep(clock, againMs.done, signal);
+        // The second look finds the other replica's marks, before a living kubelet undoes them.
+        if (looks++ > 0) await sleep(clock, againMs.done, signal);
       } catch (error) {
         if (failures++ === 0) log.warn("cannot mark the Pods of a dead node", { node, error: String(error) });
         await sleep(clock, Math.min(againMs.done, failures * againMs.open), signal);
