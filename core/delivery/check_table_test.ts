@@ -706,3 +706,15 @@ describe("the table", () => {
     expect(node.packets).toBeWithin(80, 330);
   });
 });
+
+test.each([
+  [4_000, false],
+  [20_000, true],
+])("a proxy follows a change %d ms late: the address moves, and it is a problem: %p", (lagMs, isReported) => {
+  const node = working();
+  node.table.hurry("web", "changed", node.now);
+  const endsAt = node.now + lagMs;
+  node.network = (packet) => (node.now < endsAt ? ownDrops(packet) : "answered");
+  const tookMs = node.run(60_000, () => node.failures.reported.length > 0);
+  expect([node.hasFailed.has("web"), tookMs < 60_000]).toEqual([true, isReported]);
+});

@@ -10,12 +10,16 @@ import { wholeNodeFailures } from "./whole_node.ts";
 const failedServicesMax = 48;
 /** A node that hears no requests for more addresses fails as a whole. No tenant can cause that. */
 const deafMax = 7;
+/** In a rolling update, one node's proxy may follow the endpoints some seconds late. This includes the first hold. */
+const updateMs = 15_000;
 
 /** What the election reads from the rows. Each failure stays until its row has passed for a while. */
 export class Failures {
   readonly node = new Hold();
   /** Their namespaces take turns in the list. */
   services: readonly DeliveryFailure[] = [];
+  /** Those that are a problem: all but the ones that have just begun, soon after a change of their Service. */
+  reported: readonly DeliveryFailure[] = [];
   /** Those that move away. */
   addresses: readonly string[] = [];
 
@@ -42,6 +46,10 @@ export class Failures {
         .values()
         .every((own) => own.some((each) => failing.has(each)));
     this.services = inTurns(held, ({ service }) => namespaceOf(service)).slice(0, failedServicesMax);
+    const isUpdating = ({ hold, changedAt }: CheckRow): boolean =>
+      hold !== undefined && hold.since - changedAt < updateMs && now - hold.since < updateMs;
+    const passing = new Set(rows.filter(isUpdating).map(({ hold }) => hold?.failure));
+    this.reported = this.services.filter((each) => !passing.has(each));
     this.addresses = [...new Set(this.services.filter(moves).map(({ serviceAddress }) => serviceAddress))];
   }
 }

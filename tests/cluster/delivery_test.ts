@@ -262,7 +262,7 @@ if (isAll)
 
     test("status ends with 0 all through a rolling update of the application, and the creation of 50 Services", async () => {
       await apply(
-        metallb("IPAddressPool", "many", { addresses: ["192.168.1.128/26", "fd00:1::100/122"] }),
+        metallb("IPAddressPool", "many", { addresses: ["192.168.1.128/26", "fd00:1::300/122"] }),
         metallb("L2Advertisement", "many", { ipAddressPools: ["many"] }),
       );
       // The two Services over BGP have IPv6 addresses, for which the router cannot be tried.
@@ -283,7 +283,8 @@ if (isAll)
       await until("all answer", async () => {
         const { code, stdout } = await terminal().tryRun("metallb status");
         if (code !== 0) alarms.push(stdout);
-        return isOver && stdout.includes("answering: 54");
+        expect(stdout).toContain("answering: 54");
+        return isOver;
       }).finally(() => changes);
       expect(alarms).toEqual([]);
     });

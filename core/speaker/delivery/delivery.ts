@@ -80,7 +80,7 @@ export class Delivery implements Part {
       failingNodes: nodeFacts.flatMap(({ name, hasSpeaker, facts }) =>
         name !== this.settings.nodeName && hasSpeaker && facts?.failsCheck ? name : [],
       ),
-      failedServices: this.failures.services.map(({ serviceAddress: _, ...shown }) => shown),
+      failedServices: this.failures.reported.map(({ serviceAddress: _, ...shown }) => shown),
       ...listsOf([...this.table.rows], (service) => announcements.announced(service)?.pool),
     };
     const isEmpty = !failure && Object.values(lists).every(({ length }) => length === 0);
