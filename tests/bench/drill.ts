@@ -114,6 +114,8 @@ function runCount(text: string): number {
 /** Returns the function that counts one fault. No client starts during a fault, because that takes CPU time. */
 async function connectClients(installed: Installed): Promise<(fault: Fault) => Promise<Loss[]>> {
   const { cluster } = installed;
+  // After a fault, the client may still use a node that no longer announces, and would not notice the next one.
+  await cluster.exec("client", "ip", "neighbour", "flush", "all");
   const callers = await callersOf(cluster, [{ addresses }, ...more]);
   const holding = options.ingress ? [...addresses, ingress] : addresses;
   const held = await holdConnections(cluster, holding, connections, stallLimitMs, pauseMs);
