@@ -106,10 +106,14 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
         ...rounds.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
       ],
     },
-    // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
     postrouting: {
       hook: { type: "filter", name: "postrouting", priority: priorities.postrouting },
-      rules: [`tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`],
+      rules: [
+        // No proxy translates a stray FIN or reset. Routed back to the LAN, it would begin round after round.
+        `${ttl} ${roundEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
+        // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
+        `tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`,
+      ],
     },
     delay: {
       rules: [

@@ -58,13 +58,19 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy resets`))[1]);
 
     /** `round`: its nodes in order. */
-    async function setRules({ round = "", settlingUntilMs = 0, leaseEndsAt, moved = {} } = {}) {
+    async function setRules({
+      round = "",
+      settlingUntilMs = 0,
+      leaseEndsAt,
+      moved = {},
+      counted = [address],
+    } = {}) {
       const ranges = [{ first: parseAddress(address), last: parseAddress(address) }];
       for (const node of nodes) {
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
         const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
         const resets = resetTables({ ranges, settlingUntilMs, rounds });
-        const counters = trafficTables({ counted: [address], open: [], moved: moved[node] ?? [] }, true);
+        const counters = trafficTables({ counted, open: [], moved: moved[node] ?? [] }, true);
         const { parts } = await drivers.get(node).want({ resets, counters }, [], leaseEndsAt);
         expect(parts).toEqual({ resets: "done", counters: "done" });
       }
@@ -124,6 +130,24 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       await eventually("B has an entry", async () => (await on("B", "conntrack", "-L", "-r", nobody)) !== "");
       await setRules({ moved: { B: [{ address, passOn: { gateway: addressOf("A"), untilMs: inAnHour } }] } });
       expect(await answer).toBe("A");
+    });
+
+    test("that no proxy translates makes one round, although the nodes route it to each other", async () => {
+      // The rules of a counted address refuse this segment, but not a FIN.
+      await setRules({ round: "BC", settlingUntilMs: inAnHour, counted: [] });
+      const routed = `chain routed { type filter hook forward priority 0; counter quota over 50 kbytes drop; }`;
+      for (const [node, other] of ["BC", "CB"]) {
+        for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
+          lan.sysctl(node, `net.${setting}=1`);
+        lan.ip(node, "neighbour", "replace", address, "lladdr", lan.mac(other), "dev", "eth0");
+        await on(node, "nft", `flush chain ${ip} proxy pods; table ${ip} proxy { ${routed}; }`);
+      }
+      const routedBy = async (node: string) =>
+        Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy routed`))[1]);
+      const answer = send();
+      await eventually("B has routed it", async () => (await routedBy("B")) > 0);
+      sendTo("A");
+      expect([await answer, await routedBy("C")]).toEqual(["A", 0]);
     });
 
     test("is picked up after a flush of conntrack, also while the cluster settles", async () => {
