@@ -49,21 +49,33 @@ apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: { name: web, labels: { kubernetes.io/service-name: web } }
 addressType: IPv4
-endpoints: [{ addresses: [10.244.0.200], nodeName: node1, conditions: { ready: true }, targetRef: { kind: Pod, name: web } }]
+endpoints:
+  - addresses: [10.244.0.200]
+    nodeName: node1
+    conditions: { ready: true }
+    targetRef: { kind: Pod, name: web }
 ports: [{ port: 80 }]
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: { name: routed, labels: { kubernetes.io/service-name: routed } }
 addressType: IPv4
-endpoints: [{ addresses: [10.244.0.200], nodeName: node1, conditions: { ready: true }, targetRef: { kind: Pod, name: web } }]
+endpoints:
+  - addresses: [10.244.0.200]
+    nodeName: node1
+    conditions: { ready: true }
+    targetRef: { kind: Pod, name: web }
 ports: [{ port: 80 }]
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: { name: conflict, labels: { kubernetes.io/service-name: conflict } }
 addressType: IPv4
-endpoints: [{ addresses: [10.244.0.200], nodeName: node1, conditions: { ready: true }, targetRef: { kind: Pod, name: web } }]
+endpoints:
+  - addresses: [10.244.0.200]
+    nodeName: node1
+    conditions: { ready: true }
+    targetRef: { kind: Pod, name: web }
 ports: [{ port: 80 }]
 ---
 apiVersion: v1
