@@ -1,13 +1,12 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
-import { clusterIpServices } from "#core/delivery/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
 import { allSlices, watchOwnSlices } from "./own_slices.ts";
+import { watchSpeakerServices } from "./speaker_services.ts";
 import { type Informer, type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
 import {
-  announcedServiceView,
   announcedSliceView,
   type ConfigObject,
   configObject,
@@ -72,12 +71,8 @@ export function watchForSpeaker(
   const sliceView = options.keepsPods ? steeredSliceView : announcedSliceView;
   const { keepsPodsOf: node } = options;
   const watch = watcher(options);
-  const { client, namespace, log, signal, clock } = options;
-  const checked = clusterIpServices(namespace);
-  const services = watch({
-    resource: resources.services,
-    project: (object) => announcedServiceView(object, checked),
-  });
+  const { client, namespace, log, signal, clock, after } = options;
+  const services = watchSpeakerServices(client, namespace, { log, signal, clock, after });
   return {
     services,
     slices: watchOwnSlices(client, services, namespace, {

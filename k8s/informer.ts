@@ -17,11 +17,9 @@ export interface InformerOptions<T> extends ListOptions {
   resource: ResourceType;
   /**
    * Reduces an object to the fields that are used. It may throw (`ShapeError`): then the object is logged and left out,
-   * or its last valid version stays. Other objects are not affected.
+   * or its last valid version stays. Other objects are not affected. Undefined: the object is not kept.
    */
-  project: (object: KubeObject) => T;
-  /** Such an object is neither projected nor kept. */
-  isLeftOut?: (object: KubeObject) => boolean;
+  project: (object: KubeObject) => T | undefined;
   log: Logger;
   /** Ends list and watch. */
   signal: AbortSignal;
@@ -34,12 +32,10 @@ export interface InformerOptions<T> extends ListOptions {
 export function createInformer<T>(
   client: KubeClient,
   options: InformerOptions<T>,
-): Informer<T> & Pick<Store<T>, "addListed"> {
-  const { resource, namespace, labelSelector, fieldSelector, log, signal, clock = systemClock } = options;
+): Informer<T> & Pick<Store<T>, "select" | "selectMore" | "drop"> {
+  const { resource, log, signal, clock = systemClock } = options;
   const store = new Store<T>(options);
-  const scope: ListOptions = { namespace, labelSelector, fieldSelector };
-  const relist = () => store.relist;
-  const run = () => reflect({ client, resource, scope, sink: store, log, clock, signal, relist });
+  const run = () => reflect({ client, resource, sink: store, log, clock, signal });
   (options.after ? options.after.then(run) : run()).catch((error: unknown) => {
     log.error("the reflector crashed", {
       resource: resource.plural,
@@ -58,12 +54,13 @@ interface Entry<T> {
 
 /** The local copy: a reflector fills it, and it calls the handlers. */
 class Store<T> implements Informer<T>, ReflectorSink {
+  scope: ListOptions;
   readonly #entries = new Map<string, Entry<T>>();
   readonly #handlers: InformerHandler<T>[] = [];
   readonly #connectionListeners: ((connected: boolean) => void)[] = [];
   readonly #firstList = Promise.withResolvers<void>();
   readonly #firstAnswer = Promise.withResolvers<void>();
-  /** For each list that {@link addListed} waits for: the objects of which the watch has told since. */
+  /** For each list that {@link selectMore} waits for: the objects of which the watch has told since. */
   readonly #newerThanList = new Set<Set<string>>();
   #listedKeys: Set<string> | undefined;
   #listBeganAt: SteadyMs = Number.NEGATIVE_INFINITY;
@@ -71,6 +68,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
   #freshSince: SteadyMs = Number.NEGATIVE_INFINITY;
   #waiting: { since: SteadyMs; resolve: () => void }[] = [];
   #relist = new AbortController();
+  #rewatch = new AbortController();
   #isSynced = false;
   #isConnected = false;
   #isRefused = false;
@@ -80,6 +78,8 @@ class Store<T> implements Informer<T>, ReflectorSink {
   readonly #hasServices: boolean;
 
   constructor(private readonly options: InformerOptions<T>) {
+    const { namespace, labelSelector, fieldSelector } = options;
+    this.scope = { namespace, labelSelector, fieldSelector };
     this.#clock = options.clock ?? systemClock;
     this.#hasServices = options.resource.kind === "Service";
   }
@@ -125,6 +125,10 @@ class Store<T> implements Informer<T>, ReflectorSink {
     return this.#relist.signal;
   }
 
+  get rewatch(): AbortSignal {
+    return this.#rewatch.signal;
+  }
+
   get(key: string): T | undefined {
     return this.#entries.get(key)?.value;
   }
@@ -142,13 +146,30 @@ class Store<T> implements Informer<T>, ReflectorSink {
     this.#connectionListeners.push(listener);
   }
 
-  /** Adds objects that were left out, and are needed now. If their list fails, everything is listed again. */
-  async addListed(list: Promise<{ items: KubeObject[] }>): Promise<void> {
+  /** Lists everything again, with another selector. */
+  select(labelSelector: string): void {
+    this.scope = { ...this.scope, labelSelector };
+    this.#relist.abort();
+  }
+
+  /** The watch goes on with another selector, and `list` has the objects that are new in it. If that fails, everything is listed again. */
+  async selectMore(labelSelector: string, list: () => Promise<{ items: KubeObject[] }>): Promise<void> {
+    if (labelSelector !== this.scope.labelSelector) {
+      this.scope = { ...this.scope, labelSelector };
+      this.#rewatch.abort();
+      this.#rewatch = new AbortController();
+    }
+    // A list that is older than the start of the watch would lack the changes in between.
+    if (this.#listedKeys) await this.freshSince(this.#listBeganAt);
     const newer = new Set<string>();
     this.#newerThanList.add(newer);
-    const found = await list.catch(() => this.#relist.abort());
+    const found = await list().catch(() => this.#relist.abort());
     if (!this.#newerThanList.delete(newer)) return;
     for (const object of found?.items ?? []) if (!newer.has(keyOf(object))) this.listed(object);
+  }
+
+  drop(isUnwanted: (value: T) => boolean): void {
+    for (const { key, value } of this.#entries.values()) if (isUnwanted(value)) this.#remove(key);
   }
 
   listBegan(): void {
@@ -186,10 +207,6 @@ class Store<T> implements Informer<T>, ReflectorSink {
   #take(object: KubeObject, managedFields?: unknown): void {
     const key = keyOf(object);
     for (const newer of this.#newerThanList) newer.add(key);
-    if (this.options.isLeftOut?.(object)) {
-      this.#remove(key);
-      return;
-    }
     const { uid, resourceVersion } = object.metadata;
     let before = this.#entries.get(key);
     // Deleted and created again while the watch was down: two objects, not a change of one.
@@ -197,12 +214,16 @@ class Store<T> implements Informer<T>, ReflectorSink {
       this.#remove(key);
       before = undefined;
     }
-    let value: T;
+    let value: T | undefined;
     try {
       value = this.options.project(object);
     } catch (error) {
       const { log, resource } = this.options;
       log.error("cannot read an object", { resource: resource.plural, object: key, error: String(error) });
+      return;
+    }
+    if (value === undefined) {
+      this.#remove(key);
       return;
     }
     withoutManagedFields(object);

@@ -2,48 +2,75 @@
 import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
-import { type Informer, type KubeClient, type KubeObject, resources } from "./types.ts";
-import { sharedKey } from "./views/shared.ts";
+import { type Informer, type KubeClient, resources } from "./types.ts";
+import type { EndpointSliceView } from "./views/mod.ts";
 
 const serviceLabel = "kubernetes.io/service-name";
 export const allSlices = { resource: resources.endpointSlices, labelSelector: serviceLabel };
+/** So many slices cost less to keep than the requests for each new Service would. */
+const fewSlices = { always: 100, perService: 4 };
+/** Proxies before an API server often refuse a request line of 8 KiB. With more names, this process drops the other slices. */
+const selectorLengthMax = 6_000;
+
+export function isNeeded(view: ServiceView, ownNamespace: string): boolean {
+  const { type, externalIPs, namespace } = view;
+  const isAnnounced = type === "LoadBalancer" || externalIPs !== undefined;
+  return isAnnounced || namespace === ownNamespace || serviceKey(view) === apiService;
+}
 
 /**
- * The EndpointSlices without those of Services that no load balancer serves. A slice that comes before its Service is kept,
- * so a new Service costs no request. One that changes its type costs a list of its own slices.
+ * The EndpointSlices of at least the needed Services. If most slices are of others, the API server selects ours by name. A
+ * new Service then costs a list of its slices and a new watch, which both run while the controller allocates its address.
  */
-export function watchOwnSlices<T>(
+export function watchOwnSlices(
   client: KubeClient,
   services: Informer<ServiceView>,
   ownNamespace: string,
-  options: Pick<InformerOptions<T>, "project" | "log" | "signal" | "clock">,
-): Informer<T> {
-  const isNeeded = ({ type, externalIPs, namespace }: ServiceView, key: string): boolean =>
-    type === "LoadBalancer" || externalIPs !== undefined || namespace === ownNamespace || key === apiService;
-  /** The Services with a slice that was left out, and whether Kubernetes deletes all of these with the Service. */
-  const skipped = new Map<string, boolean>();
-  const isLeftOut = ({ metadata: { namespace, labels, ownerReferences } }: KubeObject): boolean => {
-    const key = `${namespace}/${labels?.[serviceLabel]}`;
-    const view = services.get(key);
-    if (!view || isNeeded(view, key)) return false;
-    skipped.set(sharedKey(key), ownerReferences?.[0]?.kind === "Service" && skipped.get(key) !== false);
-    return true;
-  };
+  options: Pick<InformerOptions<EndpointSliceView>, "project" | "log" | "signal" | "clock">,
+): Informer<EndpointSliceView> {
+  const needed = new Set<string>();
+  /** Undefined: all Services. One that is no longer needed stays until the next one comes. */
+  let selected: ReadonlySet<string> | undefined;
+  /** With more Services, ours may have become the majority. */
+  let selectedMax = 0;
+  const isLeftOut = (service = ""): boolean => selected?.has(service) === false;
   const slices = createInformer(client, {
     ...options,
     ...allSlices,
-    isLeftOut,
+    project(object) {
+      const { namespace, labels } = object.metadata;
+      return isLeftOut(`${namespace}/${labels?.[serviceLabel]}`) ? undefined : options.project(object);
+    },
     after: services.whenAnswered(),
+  });
+  slices.subscribe({
+    changed() {
+      if (selected || slices.size <= fewSlices.always + fewSlices.perService * needed.size) return;
+      selected = new Set(needed);
+      selectedMax = fewSlices.always + 2 * needed.size;
+      slices.select(selectorOf(selected));
+    },
+    removed() {},
   });
   services.subscribe({
     changed(view, _, key) {
-      if (!isNeeded(view, key) || !skipped.delete(key)) return;
-      const own = { namespace: view.namespace, labelSelector: `${serviceLabel}=${view.name}` };
-      void slices.addListed(client.list(allSlices.resource, own));
+      if (isNeeded(view, ownNamespace)) needed.add(key);
+      else needed.delete(key);
+      if (!needed.has(key) || !selected || selected.has(key)) return;
+      selected = needed.size <= selectedMax ? new Set(needed) : undefined;
+      slices.drop(({ service }) => isLeftOut(service));
+      const added = { namespace: view.namespace, labelSelector: `${serviceLabel}=${view.name}` };
+      if (selected)
+        void slices.selectMore(selectorOf(selected), () => client.list(allSlices.resource, added));
+      else slices.select(serviceLabel);
     },
-    removed(view) {
-      if (skipped.get(serviceKey(view))) skipped.delete(serviceKey(view));
-    },
+    removed: (view) => void needed.delete(serviceKey(view)),
   });
   return slices;
+}
+
+function selectorOf(services: ReadonlySet<string>): string {
+  const names = [...new Set(services.values().map((key) => key.slice(key.indexOf("/") + 1)))].join();
+  const fits = names !== "" && encodeURIComponent(names).length <= selectorLengthMax;
+  return fits ? `${serviceLabel} in (${names})` : serviceLabel;
 }

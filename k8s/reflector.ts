@@ -6,6 +6,11 @@ import { BrokenWatchError } from "./watch_stream.ts";
 
 /** Receives the objects that a reflector lists and watches. */
 export interface ReflectorSink {
+  readonly scope: ListOptions;
+  /** Aborts when a new list is needed, whatever the watch has delivered. From {@link listBegan} on it is a new signal. */
+  readonly relist: AbortSignal;
+  /** Aborts when the watch must go on with a new scope. */
+  readonly rewatch: AbortSignal;
   /** A complete list starts. After {@link listEnded}, objects that were not listed are gone. */
   listBegan(): void;
   listed(object: KubeObject): void;
@@ -19,16 +24,10 @@ export interface ReflectorSink {
 export interface ReflectorOptions {
   client: KubeClient;
   resource: ResourceType;
-  scope: ListOptions;
   sink: ReflectorSink;
   log: Logger;
   clock: Clock;
   signal: AbortSignal;
-  /**
-   * Aborts when a new list is needed, whatever the watch has delivered. From {@link ReflectorSink.listBegan} on it
-   * returns a new signal.
-   */
-  relist: () => AbortSignal;
 }
 
 /** A watch that ends sooner counts as a failure; otherwise a server that closes at once would be called in a loop. */
@@ -51,22 +50,25 @@ export async function reflect(options: ReflectorOptions): Promise<void> {
   while (!signal.aborted) {
     delete cursor.aliveAt;
     let problem: unknown;
+    let rewatch: AbortSignal | undefined;
     try {
       if (cursor.resourceVersion === undefined) {
         cursor.resourceVersion = await listAll(options);
         cursor.listedAt = clock.steady();
         cursor.isBroken = false;
       }
-      await watchOn(options, cursor.resourceVersion, cursor);
+      rewatch = sink.rewatch;
+      if (!sink.relist.aborted) await watchOn(options, cursor.resourceVersion, cursor);
     } catch (error) {
       problem = error;
     }
     if (signal.aborted) return;
-    cursor.isBroken = problem !== undefined;
-    if (options.relist().aborted) {
+    if (sink.relist.aborted) {
       delete cursor.resourceVersion;
       continue;
     }
+    if (rewatch?.aborted) continue;
+    cursor.isBroken = problem !== undefined;
     if (cursor.aliveAt !== undefined) {
       const isLong = clock.steady() - cursor.aliveAt >= watchShortMs;
       if (isLong || cursor.hasEvents) {
@@ -96,7 +98,7 @@ export async function reflect(options: ReflectorOptions): Promise<void> {
     };
     const isReported = failures === (isRefusal(problem) ? 1 : reportedFailures);
     log[isReported ? "warn" : "debug"]("lost the watch", fields);
-    await sleep(clock, delayMs, AbortSignal.any([signal, options.relist()]));
+    await sleep(clock, delayMs, AbortSignal.any([signal, sink.relist]));
   }
 }
 
@@ -114,11 +116,11 @@ interface Cursor {
 }
 
 async function listAll(options: ReflectorOptions): Promise<string> {
-  const { client, resource, scope, sink, signal } = options;
+  const { client, resource, sink, signal } = options;
   let version = "";
   sink.listBegan();
-  for await (const page of client.pages(resource, { ...scope, signal })) {
-    if (signal.aborted) return version;
+  for await (const page of client.pages(resource, { ...sink.scope, signal })) {
+    if (signal.aborted || sink.relist.aborted) return version;
     for (const object of page.items) sink.listed(object);
     version = page.resourceVersion;
   }
@@ -128,14 +130,14 @@ async function listAll(options: ReflectorOptions): Promise<string> {
 }
 
 async function watchOn(options: ReflectorOptions, from: string, cursor: Cursor): Promise<void> {
-  const { client, resource, scope, sink, clock, signal } = options;
+  const { client, resource, sink, clock, signal } = options;
   // 30 to 60 minutes, the API server's own default.
   // Random, so that a thousand clients that lost one server do not keep reconnecting at the same time.
   const timeoutSeconds = 1_800 + Math.floor(clock.random() * 1_800);
   cursor.hasEvents = false;
   const watch = client.watch(resource, from, {
-    ...scope,
-    signal: AbortSignal.any([signal, options.relist()]),
+    ...sink.scope,
+    signal: AbortSignal.any([signal, sink.relist, sink.rewatch]),
     timeoutSeconds,
     checksVersion: cursor.isBroken ?? false,
     onOpen: () => {

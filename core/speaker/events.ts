@@ -33,6 +33,7 @@ export type SpeakerEvent =
   /** Without `view` the object was deleted. */
   | { type: "node"; name: string; view?: NodeView }
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
+  | { type: "cluster-ip-block"; block: string }
   | {
       type: "endpoints";
       service: string;

@@ -23,6 +23,8 @@ export class KnownState {
   readonly nodes = new RevisedMap<string, NodeView>();
   /** Also those of other load balancers. */
   readonly services = new RevisedMap<string, ServiceView>();
+  /** The `clusterIpBlocks` of the Services that are not kept. */
+  readonly otherBlocks = new RevisedMap<string, true>();
   /** By Service, with NET_ADMIN: its ready Pods, and all its Pods on this node. */
   readonly readyPods = new RevisedMap<string, readonly ReadyPods[]>();
   readonly localPods = new RevisedMap<string, readonly LocalPod[]>();
@@ -41,10 +43,20 @@ export class KnownState {
   isStopped = false;
 }
 
+export function clusterIpBlocksOf({
+  services,
+  otherBlocks,
+}: Pick<KnownState, "services" | "otherBlocks">): string[] {
+  return [
+    ...new Set(services.values().flatMap(({ clusterIpBlocks = [] }) => clusterIpBlocks)).union(otherBlocks),
+  ];
+}
+
 export function applyEvent(state: KnownState, event: SpeakerEvent): void {
   if (event.type === "config") state.config = event.config;
   else if (event.type === "node") state.nodes.put(event.name, event.view);
   else if (event.type === "service") state.services.put(event.service, event.view);
+  else if (event.type === "cluster-ip-block") state.otherBlocks.put(event.block, true);
   else if (event.type === "endpoints") {
     state.readyPods.put(event.service, event.pods?.length ? event.pods : undefined);
     state.localPods.put(event.service, event.local?.length ? event.local : undefined);

@@ -1,5 +1,5 @@
 /**
- * Services and endpoints as a speaker stores them: it has all of the cluster's, but needs little of each. Fields that
+ * Services and endpoints as a speaker stores them: it needs little of each. Fields that
  * it does not need are empty, and equal values are shared.
  */
 import * as v from "valibot";

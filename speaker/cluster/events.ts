@@ -26,6 +26,7 @@ export async function sendClusterEvents(
     },
     removed: (view) => send({ type: "service", service: serviceKey(view) }),
   });
+  cluster.services.onBlock((block) => send({ type: "cluster-ip-block", block }));
   new EndpointIndex(cluster.slices, (service, endpoints, index) =>
     send({
       type: "endpoints",

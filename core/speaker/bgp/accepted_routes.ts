@@ -7,6 +7,7 @@ import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { KernelArea } from "../events.ts";
 import { type Part, shareStatus, type View, type Yields } from "../part.ts";
+import { clusterIpBlocksOf } from "../state.ts";
 
 /** For each peer, of the installed routes and of the refused ones. */
 const listedMax = 50;
@@ -98,13 +99,12 @@ export class AcceptedRoutesPart implements Part {
   }
 }
 
-function clusterNetworks({ nodes, services }: View): ClusterNetworks {
-  const blocks = new Set(services.values().map(({ clusterIpBlocks = [] }) => clusterIpBlocks));
+function clusterNetworks(view: View): ClusterNetworks {
   return {
-    pods: [...nodes.values()].flatMap(({ podCIDRs = [] }) =>
+    pods: [...view.nodes.values()].flatMap(({ podCIDRs = [] }) =>
       podCIDRs.flatMap((text) => parsePrefix(text) ?? []),
     ),
-    clusterIps: [...new Set([...blocks].flat())].flatMap((text) => parseAddress(text) ?? []),
+    clusterIps: clusterIpBlocksOf(view).flatMap((text) => parseAddress(text) ?? []),
   };
 }
 

@@ -26,6 +26,7 @@ import {
   withoutPorts,
 } from "#core/traffic/mod.ts";
 import { type Handlers, type Part, shareStatus, type View, type Yields } from "../part.ts";
+import { clusterIpBlocksOf } from "../state.ts";
 
 /** One source address, with all Services that call out from it. */
 interface Source {
@@ -264,15 +265,13 @@ class Plan {
 }
 
 function insideOf(view: View, pods: readonly string[]): AddressRange[] {
-  const { services, nodeFacts } = view;
-  const blocks = new Set(services.values().flatMap(({ clusterIpBlocks = [] }) => clusterIpBlocks));
-  const hosts = nodeFacts.flatMap(({ addresses = [], facts }) => [
+  const hosts = view.nodeFacts.flatMap(({ addresses = [], facts }) => [
     ...addresses,
     ...(facts?.linkAddresses ?? []),
   ]);
   const prefixes = [
     ...podRangesOf(view, pods),
-    ...blocks.values().map((block) => `${block}/${familyOf(block) === "ipv4" ? 24 : 112}`),
+    ...clusterIpBlocksOf(view).map((block) => `${block}/${familyOf(block) === "ipv4" ? 24 : 112}`),
     ...hosts.map(hostPrefix),
   ];
   return mergeRanges(prefixes.flatMap((text) => parsePrefix(text) ?? []).map(prefixToRange));

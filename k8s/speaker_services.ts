@@ -1,0 +1,45 @@
+import { clusterIpServices } from "#core/delivery/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
+import { createInformer, type InformerOptions } from "./informer.ts";
+import { isNeeded } from "./own_slices.ts";
+import { type Informer, type KubeClient, resources } from "./types.ts";
+import { announcedServiceView } from "./views/mod.ts";
+
+/** More than a /12 and a /108 have. In a larger network the Services of further blocks are kept, so that those blocks end with them. */
+const blocksMax = 4_200;
+
+export interface SpeakerServices extends Informer<ServiceView> {
+  /** The listener gets each of the `clusterIpBlocks` of the Services that were left out, also the earlier ones. */
+  onBlock(listener: (block: string) => void): void;
+}
+
+/** Of the other Services, a speaker needs only to know where their cluster IPs are. */
+export function watchSpeakerServices(
+  client: KubeClient,
+  ownNamespace: string,
+  options: Pick<InformerOptions<ServiceView>, "log" | "signal" | "clock" | "after">,
+): SpeakerServices {
+  const checked = clusterIpServices(ownNamespace);
+  const blocks = new Set<string>();
+  let tell = (_block: string): void => {};
+  const remember = (block: string): boolean => {
+    if (!blocks.has(block) && blocks.size < blocksMax) {
+      blocks.add(block);
+      tell(block);
+    }
+    return blocks.has(block);
+  };
+  const services = createInformer(client, {
+    ...options,
+    resource: resources.services,
+    project(object) {
+      const view = announcedServiceView(object, checked);
+      return !isNeeded(view, ownNamespace) && (view.clusterIpBlocks ?? []).every(remember) ? undefined : view;
+    },
+  });
+  const onBlock: SpeakerServices["onBlock"] = (listener) => {
+    tell = listener;
+    for (const block of blocks) tell(block);
+  };
+  return Object.assign(services, { onBlock });
+}
