@@ -137,6 +137,20 @@ test.each([
   },
 );
 
+test("an announcer that only the controller has lost is no outage, and its time is unknown", async () => {
+  const { cluster, periods } = await start();
+  const members = ["node1", "node2", "node3"].map((node) => ({ node, state: "alive" }));
+  for (const node of ["node1", "node2"]) cluster.speaker(node, { members });
+  const announce = () => cluster.speaker("node3", { members, announcements: [announcement("192.0.2.1")] });
+  announce();
+  await pass(40);
+  cluster.silence("node3");
+  await pass(60);
+  announce();
+  await pass(60);
+  expect(periods()).toEqual(["unknown 10", "up 50", "unknown 120", "up 180"]);
+});
+
 test("without the right it still observes, and says why nothing is stored", async () => {
   const one = await start();
   one.link.error = new KubeError(403, "Forbidden", "configmaps is forbidden");

@@ -14,7 +14,7 @@ import {
   type Outage,
   trimmed,
 } from "./record.ts";
-import { causeOf, type ServiceVerdict, timeOf, verdictsOf } from "./verdicts.ts";
+import { causeOf, isGuess, type ServiceVerdict, timeOf, verdictsOf } from "./verdicts.ts";
 
 /** At rest. A process that has missed two looks was paused, and has seen nothing. */
 export const lookEveryMs = 5_000;
@@ -94,19 +94,24 @@ export class Observer {
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
     this.#ofNodes = { faults, silences };
+    const all = verdictsOf(state);
+    const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
+    const verdicts = new Map(all.entries().filter(([, verdict]) => !guesses.has(verdict)));
+    const { observed } = this.#lasting;
     const ended = {
+      observed: guesses.size > 0 ? endedAt(this.#lasting, now - unnoticedMs).observed : [],
       faults: [
         ...newIn(faults, before.faults).filter(({ endedAt }) => endedAt < Infinity),
         ...this.#vanished(now),
       ],
       outages: [
-        ...this.#followVerdicts(state, now),
+        ...this.#followVerdicts(state, verdicts, now),
         ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
       ],
       unknownUntil: this.#adopted.splice(0),
     };
     const lasting = {
-      observed: [{ startedAt: this.#seesFrom, endedAt: Infinity }],
+      observed: guesses.size > 0 ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
       faults: faults
         .filter(({ endedAt }) => endedAt === Infinity)
         .map((fault) => ({ ...fault, isSeen: true })),
@@ -131,8 +136,7 @@ export class Observer {
   }
 
   /** Returns the outages that have ended. */
-  #followVerdicts(state: ClusterState, now: WallMs): Outage[] {
-    const verdicts = verdictsOf(state);
+  #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, ServiceVerdict>, now: WallMs): Outage[] {
     const ended: Outage[] = [];
     for (const [service, { verdict, outage }] of this.#suffering) {
       const next = verdicts.get(service);

@@ -50,6 +50,15 @@ export const verdictsOf: (state: ClusterState) => ReadonlyMap<string, ServiceVer
   },
 );
 
+/** Only the controller has lost the announcer, as behind a firewall. The other speakers hear it, so clients may too. */
+export function isGuess({ speakers }: ClusterState, { cause: { code, subject } }: ServiceVerdict): boolean {
+  if (code !== "speaker.silent") return false;
+  const views = speakers.announcers
+    .states()
+    .flatMap(({ members }) => members.find(({ node }) => node === subject.name) ?? []);
+  return views.length > 0 && views.every(({ state }) => state === "alive");
+}
+
 /** `faulty`: the nodes that have just had a fault. */
 export function causeOf(
   state: ClusterState,
