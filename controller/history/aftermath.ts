@@ -9,6 +9,8 @@ const followMs = 120_000;
 const atOnceMs = 5_000;
 /** A speaker may act on a change before the controller has seen it. */
 const earlyMs = 250;
+/** The objects of one `kubectl apply` share what follows them. */
+const togetherMs = 1_000;
 const laterMax = 50;
 const subjectsMax = 4;
 
@@ -18,32 +20,59 @@ export function causeText(object: string): string {
   return `cause:${object}`.toLowerCase();
 }
 
-/** The outages that have the edited object among their causes, within two minutes and before its next edit. */
-export function outagesAfter(
-  database: Database,
-  at: WallMs,
-  subject: string,
-  { object }: Edit,
-): HistoryRow["outages"] {
+/** A subject of each edit since 0.5.0. Earlier releases recorded no causes. */
+export const knowsCauses = "cause:";
+
+/** A condition on entries, and the time of the edit that ends the search. */
+interface Search {
+  readonly where: string;
+  readonly values: readonly (string | number)[];
+  readonly next: WallMs | null;
+}
+
+/** Those that have the edited object among their causes, before its next edit. */
+function byCause(database: Database, at: WallMs, subject: string, { object }: Edit): Search {
   const { next } = database
     .query(
       `SELECT min(at) AS next FROM subject JOIN entry ON id = entry WHERE name = ? AND at > ? AND at < ? AND kind IN (${editKinds})`,
     )
-    .get(subject, at, at + followMs) as { next: number | null };
+    .get(subject, at, at + followMs) as Pick<Search, "next">;
   const name = object.namespace === undefined ? object.name : `${object.namespace}/${object.name}`;
+  const where = "EXISTS (SELECT 1 FROM subject WHERE entry = id AND (name = ? OR name = ? AND at < ?))";
+  return {
+    where,
+    values: [causeText(`${object.kind}/${name}`), causeText(`${object.kind}/`), at + atOnceMs],
+    next,
+  };
+}
+
+/** All before the next edit of any object. A deleted Service is no outage. */
+function byTime(database: Database, at: WallMs): Search {
+  const { next } = database
+    .query(`SELECT min(at) AS next FROM entry WHERE at > ? AND at < ? AND kind IN (${editKinds})`)
+    .get(at + togetherMs, at + followMs) as Pick<Search, "next">;
+  const where = `kind IN ('lost', 'conflict', 'session-down')
+    OR kind = 'released' AND body -> 'why' IS NOT NULL
+    OR kind = 'withdrawn' AND EXISTS (SELECT 1 FROM subject WHERE entry = id AND name GLOB 'service:*')`;
+  return { where, values: [], next };
+}
+
+/** Within two minutes of the edit. */
+export function outagesAfter(
+  database: Database,
+  id: number,
+  at: WallMs,
+  subject: string,
+  edit: Edit,
+): HistoryRow["outages"] {
+  const hasCauses = database.query("SELECT 1 FROM subject WHERE name = ? AND entry = ?").get(knowsCauses, id);
+  const { where, values, next } = hasCauses ? byCause(database, at, subject, edit) : byTime(database, at);
   const found = database
     .query(
       `SELECT body, min(at) AS first, sum(body ->> 'count') AS count FROM entry
-       WHERE at >= ? AND at < ? AND EXISTS (SELECT 1 FROM subject WHERE entry = id AND (name = ? OR name = ? AND at < ?))
-       GROUP BY kind ORDER BY first`,
+       WHERE at >= ? AND at < ? AND (${where}) GROUP BY kind ORDER BY first`,
     )
-    .all(
-      at - earlyMs,
-      (next ?? at + followMs) - earlyMs,
-      causeText(`${object.kind}/${name}`),
-      causeText(`${object.kind}/`),
-      at + atOnceMs,
-    ) as { body: string; count: number }[];
+    .all(at - earlyMs, (next ?? at + followMs) - earlyMs, ...values) as { body: string; count: number }[];
   if (found.length === 0) return undefined;
   return found.map(({ body, count }) => {
     const { kind, at, subjects, why, text } = JSON.parse(body) as HistoryRow;

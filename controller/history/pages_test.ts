@@ -1,3 +1,4 @@
+import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -95,6 +96,34 @@ test("a file of format 2 from before changes had details opens whole, and takes 
     expect(counts.reduce((sum, count) => sum + count)).toBe(written.rows.length);
     store.add(entry("drained", written.rows[0].at + 1));
     expect(store.query(all).rows.slice(1)).toEqual(written.rows);
+  } finally {
+    store.close();
+    rmSync(directory, { recursive: true });
+  }
+});
+
+test("an edit that 0.4.0 has recorded keeps the outages that followed it", () => {
+  const directory = mkdtempSync(join(tmpdir(), "history-"));
+  const file = join(directory, "history.db");
+  const store = new HistoryStore(file);
+  try {
+    const edit = editOf(
+      { apiVersion: "v", kind: "BGPPeer", name: "tor" },
+      { spec: { peerASN: 1 } },
+      { spec: {} },
+    );
+    const changed = entry("changed", 1_000, [], { edit, subjects: [{ is: "object", name: "BGPPeer/tor" }] });
+    using earlier = new Database(file);
+    for (const { key, ...row } of [changed, entry("lost", 2_000, ["shop/web"])])
+      earlier.run("INSERT INTO entry (key, at, kind, body) VALUES (?, ?, ?, ?)", [
+        key,
+        row.at,
+        row.kind,
+        JSON.stringify(row),
+      ]);
+    expect(store.query({ ...all, group: "configuration" }).rows[0].outages).toMatchObject([
+      { kind: "lost", count: 1 },
+    ]);
   } finally {
     store.close();
     rmSync(directory, { recursive: true });

@@ -9,7 +9,7 @@ import {
 } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
-import { causeText, isChangedAgain, outagesAfter } from "./aftermath.ts";
+import { causeText, isChangedAgain, knowsCauses, outagesAfter } from "./aftermath.ts";
 import type { UseSample } from "./forecast.ts";
 import { groupedPage, joined, plainPage } from "./pages.ts";
 
@@ -132,6 +132,7 @@ export class HistoryStore {
     const insert = this.#database.query("INSERT OR IGNORE INTO subject (entry, name) VALUES (?, ?)");
     for (const subject of row.subjects.slice(0, subjectsMax)) insert.run(id, subjectText(subject));
     for (const cause of causes.slice(0, subjectsMax)) insert.run(id, causeText(cause));
+    if (row.edit) insert.run(id, knowsCauses);
   }
 
   /** Replaces the entries about outages. Their source is the record of incidents, where they still change. */
@@ -169,7 +170,7 @@ export class HistoryStore {
       const isShown = namespaces
         ? `${ownServices(namespaces)} OR name GLOB 'node:*' OR name GLOB 'address:*' AND
            (SELECT body ->> 'count' FROM entry AS found WHERE found.id = subject.entry) = 1`
-        : "TRUE";
+        : "name NOT GLOB 'cause:*'";
       conditions.push(`id IN (SELECT entry FROM subject WHERE instr(name, ?) > 0 AND (${isShown}))`);
       values.push(wanted, ...(namespaces ?? []).flatMap(servicesOf));
     }
@@ -200,7 +201,7 @@ export class HistoryStore {
     const isChanged = isChangedAgain(this.#database, id, subjectText(subject), edit);
     return {
       ...row,
-      outages: outagesAfter(this.#database, row.at, subjectText(subject), edit),
+      outages: outagesAfter(this.#database, id, row.at, subjectText(subject), edit),
       isChangedAgain: isChanged || undefined,
     };
   }
