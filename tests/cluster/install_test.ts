@@ -17,7 +17,7 @@ import {
   withConsole,
 } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { cluster, runDuringTest, step, terminal } from "./harness/shared.ts";
+import { afterTest, cluster, runDuringTest, step, terminal } from "./harness/shared.ts";
 import { expectStatusWithoutReports, expectUsualStatus } from "./harness/status.ts";
 
 const applyPool = `kubectl apply -f - <<EOF${firstPool}---${l2Advertisement}EOF\n`;
@@ -76,6 +76,37 @@ onCluster("Helm 3, with another release name", {}, () => {
     expect(listed).toMatch(/Service default\/metallb-demo +address 192\.168\.1\.240/);
     expect(listed).toMatch(/CustomResourceDefinition ipaddresspools\.metallb\.io +objects: 1/);
     expect(await addressesOfService("metallb-demo")).toEqual([address]);
+    await admin.run(step("Uninstall", "metallb cleanup"));
+    await expectNothingLeft(admin);
+  });
+});
+
+onCluster("the profile, with one node for its controllers and an address for the console", {}, () => {
+  test("helm --wait ends, and a client gets the console", async () => {
+    await provideImage();
+    afterTest(() => cluster.kubectl("uncordon", "node2", "node3"));
+    await cluster.kubectl("cordon", "node2", "node3");
+    const admin = terminal();
+    await admin.run(
+      documented("docs/start.md", "At layer 2").replace(
+        "--wait",
+        "--wait --set console.service.type=LoadBalancer",
+      ),
+    );
+    expect(
+      await cluster.kubectl("get", "pods", "-A", "-l=component=controller", "-o=jsonpath={..spec.nodeName}"),
+    ).toBe("node1 node1");
+    const port = await cluster.kubectl(
+      "get",
+      "services",
+      "-A",
+      "--field-selector=spec.type=LoadBalancer",
+      "-o=jsonpath={..ports[0].port}",
+    );
+    const login = () =>
+      cluster.exec("client", "curl", "-sSm5", "--noproxy", "*", `http://${address}:${port}/login`);
+    expect(await until("the console answers", login)).toContain("<html");
+    await uninstall(admin, "helm uninstall metallb -n metallb-system --wait");
     await admin.run(step("Uninstall", "metallb cleanup"));
     await expectNothingLeft(admin);
   });
