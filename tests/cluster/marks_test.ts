@@ -80,6 +80,16 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     await until("the Pod is ready again", async () => readyOf(await podOn(node)).status === "True");
   });
 
+  test("after a silence of 4 s the kubelet takes the mark back", async () => {
+    await faults["silent-4"].run(cluster);
+    const returnedAt = performance.now();
+    await until("the Pod is ready again", async () => readyOf(await podOn(victim)).status === "True");
+    console.log(
+      `The Pod was ready ${Math.round(performance.now() - returnedAt)} ms after its node's return.`,
+    );
+    expect(await cluster.kubectl("get", ...marks)).toContain(`pod/${victim}`);
+  });
+
   test("a killed speaker, closed ports and a silent switch mark no Pod", async () => {
     cluster.setNote("fault", "none of which is a death");
     await cluster.exec(victim, "pkill", "-KILL", "-f", "^/usr/bin/metallb speaker");
