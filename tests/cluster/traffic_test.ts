@@ -15,7 +15,7 @@ import { proxyModes } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
-import { audit, cluster, system } from "./harness/shared.ts";
+import { afterTest, audit, cluster, system } from "./harness/shared.ts";
 
 const withPods: NodeName[] = ["node1", "node2"];
 const families = ["ipv4", "ipv6"] as const;
@@ -70,6 +70,41 @@ for (const proxyMode of inTurn(proxyModes, 0).reverse())
 
 onCluster("traffic without NET_ADMIN", { rights: "default", objects }, () => {
   beforeEach(expectServedByPolicy);
+
+  if (isAll)
+    test("among many other slices, a Service that changes its type is announced, and follows its Pods", async () => {
+      const labels = { "kubernetes.io/service-name": "other" };
+      const slice = {
+        apiVersion: "discovery.k8s.io/v1",
+        kind: "EndpointSlice",
+        addressType: "IPv4",
+        endpoints: [],
+      };
+      afterTest(() =>
+        cluster.kubectl(
+          "delete",
+          "--raw",
+          "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=other",
+        ),
+      );
+      afterTest(() => cluster.kubectl("delete", "service", "late"));
+      await apply(
+        {
+          apiVersion: "v1",
+          kind: "Service",
+          metadata: { name: "late", annotations: { "metallb.io/address-pool": "layer2" } },
+          spec: { selector: { node: withPods[0] }, ports: [{ port: 80 }] },
+        },
+        ...Array.from({ length: 160 }, (_, at) => ({ ...slice, metadata: { name: `other-${at}`, labels } })),
+      );
+      for (const node of withPods) {
+        const spec = { type: "LoadBalancer", externalTrafficPolicy: "Local", selector: { node } };
+        await cluster.kubectl("patch", "service", "late", "-p", JSON.stringify({ spec }));
+        const [address] = await addressesOfService("late");
+        await until(`${node} answers`, async () => (await ask(address))[0].pod.startsWith(node));
+        expect(await neighbourFor(address)).toBe(node);
+      }
+    });
 
   if (isAll)
     test("accept-routes without NET_ADMIN is a finding, and the addresses stay announced", async () => {
