@@ -65,7 +65,7 @@ export class ServiceEvents {
     this.#record(service, "Warning", "nodeNotDelivering", reasonText(why));
   }
 
-  /** The last announcer failed, and this node took over. */
+  /** This node took over. It may be the one that is cut off, so the message blames nobody. */
   announcerLost(services: readonly string[], { address, from, tookMs }: Takeover): void {
     const { node, clock } = this.#options;
     const seconds = (tookMs / 1000).toFixed(2);
@@ -75,7 +75,7 @@ export class ServiceEvents {
         service,
         "Warning",
         "announcerLost",
-        `node "${from}" stopped answering: node "${node}" announces ${address} since ${seconds} s after its last sign of life`,
+        `node "${node}" no longer hears node "${from}", and announces ${address} since ${seconds} s after its last sign of life`,
       );
     }
   }

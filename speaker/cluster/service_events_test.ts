@@ -54,7 +54,7 @@ describe("ServiceEvents", () => {
     const { recorded, events } = open();
     events.announcerLost(["shop/web", "shop/dns"], { address: "192.0.2.1", from: "node2", tookMs: 612 });
     expect(recorded[0]).toBe(
-      'Warning announcerLost Service shop/web: node "node2" stopped answering: node "node1" announces 192.0.2.1 since 0.61 s after its last sign of life',
+      'Warning announcerLost Service shop/web: node "node1" no longer hears node "node2", and announces 192.0.2.1 since 0.61 s after its last sign of life',
     );
     expect(recorded.length).toBe(2);
   });

@@ -173,7 +173,7 @@ metadata:
         (await serviceEvents(cluster, service)).find(({ reason }) => reason === "announcerLost"),
       );
       expect(lost).toMatchObject({ type: "Warning" });
-      expect(lost.message).toContain(`node "${leader}" stopped answering: node "${next}" announces ${vip}`);
+      expect(lost.message).toContain(`node "${next}" no longer hears node "${leader}", and announces ${vip}`);
       await eventually("nodeAssigned names the new one", async () => (await assigned(next)).length === 1);
       const { stdout } = await speakerMetrics(next);
       expect(stdout).toContain("metallb_speaker_takeover_duration_seconds_count 1");
