@@ -1,13 +1,12 @@
 import type { ProblemRow } from "../row.ts";
-import { fault, finding, freeAddress } from "./common.ts";
+import { freeAddress, reportedFault, reportedFinding } from "./common.ts";
+
+const conflict = { ...reportedFault, kind: "address-conflict", severity: "critical" } as const;
 
 export const addressRows = {
   "conflict.two-nodes": {
-    ...fault,
-    kind: "address-conflict",
-    severity: "critical",
+    ...conflict,
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "several nodes report that they announce the address: {nodes}",
       ko: "여러 노드가 이 주소를 광고한다고 보고합니다: {nodes}",
@@ -18,11 +17,8 @@ export const addressRows = {
     },
   },
   "conflict.owned": {
-    ...fault,
-    kind: "address-conflict",
-    severity: "critical",
+    ...conflict,
     effect: "none",
-    needsSpeakers: true,
     explains: ["conflict.owned"],
     text: {
       en: "another host, MAC {mac}, uses {address} on interface {interface} of node {node}, which announces it with MAC {ownMac}",
@@ -31,11 +27,8 @@ export const addressRows = {
     remedy: freeAddress,
   },
   "conflict.probe": {
-    ...fault,
-    kind: "address-conflict",
-    severity: "critical",
+    ...conflict,
     effect: "unannounced",
-    needsSpeakers: true,
     explains: ["conflict.probe"],
     text: {
       en: "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host gives it up",
@@ -44,10 +37,9 @@ export const addressRows = {
     remedy: freeAddress,
   },
   "conflict.on-node": {
-    ...finding,
+    ...reportedFinding,
     kind: "address-conflict",
     effect: "some-clients",
-    needsSpeakers: true,
     explains: ["conflict.on-node"],
     text: {
       en: "node {node} has {address} on its interface {interface}, so its kernel answers for it and other nodes do not announce it",
@@ -59,11 +51,8 @@ export const addressRows = {
     },
   },
   "conflict.strict-arp": {
-    ...fault,
-    kind: "address-conflict",
-    severity: "critical",
+    ...conflict,
     effect: "some-clients",
-    needsSpeakers: true,
     explains: ["conflict.strict-arp"],
     text: {
       en: "kube-proxy runs in IPVS mode without strictARP, so these nodes answer ARP for every address on {interface}: {nodes}",
@@ -75,11 +64,8 @@ export const addressRows = {
     },
   },
   "conflict.arp-ignore": {
-    ...fault,
-    kind: "address-conflict",
-    severity: "critical",
+    ...conflict,
     effect: "some-clients",
-    needsSpeakers: true,
     explains: ["conflict.arp-ignore"],
     text: {
       en: "addresses of Services, such as {address}, are on the interface {interface} of these nodes, so their kernels answer ARP for them: {nodes}",

@@ -1,13 +1,19 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, fault, finding, giveNetAdmin, sessionDown } from "./common.ts";
+import { checkNftables, giveNetAdmin, reportedFault, reportedFinding, sessionDown } from "./common.ts";
+
+const notInstalled = {
+  ...reportedFault,
+  kind: "routes-not-installed",
+  severity: "warning",
+  effect: "none",
+} as const;
 
 export const bgpRows = {
   "bgp.session-down": {
-    ...fault,
+    ...reportedFault,
     kind: "session-down",
     severity: "critical",
     effect: "unannounced",
-    needsSpeakers: true,
     explains: sessionDown,
     action: "remedy.edit",
     isRepeated: true,
@@ -21,11 +27,10 @@ export const bgpRows = {
     },
   },
   "bgp.other-as": {
-    ...fault,
+    ...reportedFault,
     kind: "session-down",
     severity: "critical",
     effect: "unannounced",
-    needsSpeakers: true,
     explains: sessionDown,
     action: "remedy.use-as",
     isRepeated: true,
@@ -39,10 +44,9 @@ export const bgpRows = {
     },
   },
   "bgp.not-forwarded": {
-    ...finding,
+    ...reportedFinding,
     kind: "routes-not-used",
     effect: "unreachable",
-    needsSpeakers: true,
     text: {
       en: "the router of BGPPeer {peer} was sent a route for {address}, but does not forward SYNs from {nodes} to it",
       ko: "{peer} 피어의 라우터에 {address} 경로를 보냈지만, 라우터가 {nodes} 노드의 SYN을 그 주소로 전달하지 않습니다",
@@ -53,11 +57,10 @@ export const bgpRows = {
     },
   },
   "bgp.no-graceful-restart": {
-    ...fault,
+    ...reportedFault,
     kind: "no-graceful-restart",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "BGPPeer {peer} asks for graceful restart, but the router did not agree with {nodes}. A speaker's restart withdraws its routes and cuts connections",
       ko: "BGPPeer {peer}에 그레이스풀 리스타트가 설정되어 있지만 라우터가 {nodes} 노드와의 세션에서 동의하지 않았습니다. 스피커가 재시작하면 경로가 철회되고 연결이 끊깁니다",
@@ -65,11 +68,10 @@ export const bgpRows = {
     remedy: { en: "Turn on the router's helper mode", ko: "라우터의 헬퍼 모드를 켜세요" },
   },
   "bgp.restart-cuts": {
-    ...finding,
+    ...reportedFinding,
     kind: "no-graceful-restart",
     severity: "info",
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.graceful-restart",
     text: {
       en: "BGPPeer {peer} has no graceful restart, so each update of the speakers withdraws their routes and cuts open connections",
@@ -81,11 +83,7 @@ export const bgpRows = {
     },
   },
   "accept.limit": {
-    ...fault,
-    kind: "routes-not-installed",
-    severity: "warning",
-    effect: "none",
-    needsSpeakers: true,
+    ...notInstalled,
     text: {
       en: "BGPPeer {peer} sends more than {limit} routes that metallb.io/accept-routes matches. The others are not installed; the session stays up",
       ko: "BGPPeer {peer}에서 metallb.io/accept-routes 조건에 맞는 경로가 {limit}개보다 많이 옵니다. 나머지는 설치하지 않으며 세션은 유지됩니다",
@@ -96,11 +94,7 @@ export const bgpRows = {
     },
   },
   "accept.no-right": {
-    ...fault,
-    kind: "routes-not-installed",
-    severity: "warning",
-    effect: "none",
-    needsSpeakers: true,
+    ...notInstalled,
     text: {
       en: "BGPPeer {peer} has metallb.io/accept-routes, but the speaker runs without --net-admin, so it installs no route. Addresses are still announced",
       ko: "BGPPeer {peer}에 metallb.io/accept-routes가 있지만 스피커가 --net-admin 없이 실행 중이어서 경로를 설치하지 않습니다. 주소는 계속 광고됩니다",
@@ -108,11 +102,7 @@ export const bgpRows = {
     remedy: giveNetAdmin,
   },
   "accept.failed": {
-    ...fault,
-    kind: "routes-not-installed",
-    severity: "warning",
-    effect: "none",
-    needsSpeakers: true,
+    ...notInstalled,
     text: {
       en: "the routes of BGPPeer {peer} cannot be installed: {problem}",
       ko: "BGPPeer {peer}의 경로를 설치할 수 없습니다: {problem}",

@@ -3,13 +3,12 @@
 export const fault = { mayBeIntended: false, awaitsObject: false, explains: [] } as const;
 /** It is valid, and probably a mistake. */
 export const finding = { ...fault, kind: "config-lint", severity: "warning", mayBeIntended: true } as const;
+/** The objects alone show it, and no Service suffers. */
+export const objectFinding = { ...finding, effect: "none", needsSpeakers: false } as const;
+export const reportedFault = { ...fault, needsSpeakers: true } as const;
+export const reportedFinding = { ...finding, needsSpeakers: true } as const;
 /** The Service itself still answers. */
-export const egressFault = {
-  ...fault,
-  kind: "egress",
-  severity: "warning",
-  effect: "none",
-} as const;
+export const egressFault = { ...reportedFault, kind: "egress", severity: "warning", effect: "none" } as const;
 export const egressFinding = { ...egressFault, mayBeIntended: true } as const;
 
 export const sessionDown = ["bgp.session-down", "bgp.session-failing"] as const;

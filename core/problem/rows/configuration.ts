@@ -1,5 +1,7 @@
 import type { ProblemRow } from "../row.ts";
-import { correctValue, createObject, fault, finding, noCandidate } from "./common.ts";
+import { correctValue, createObject, fault, noCandidate, objectFinding } from "./common.ts";
+
+const editable = { ...objectFinding, action: "remedy.edit" } as const;
 
 export const configurationRows = {
   "config.rejected": {
@@ -17,11 +19,8 @@ export const configurationRows = {
     remedy: { en: "Correct the field that the message names", ko: "메시지에 나온 필드를 고치세요" },
   },
   "lint.no-node": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...editable,
     explains: [...noCandidate, "state.no-peer"],
-    action: "remedy.edit",
     text: {
       en: "its selectors match no node (the cluster has {count}), so it has no effect",
       ko: "셀렉터에 맞는 노드가 없어 효과가 없습니다(클러스터의 노드: {count}개)",
@@ -32,12 +31,9 @@ export const configurationRows = {
     },
   },
   "lint.peer-missing": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...editable,
     awaitsObject: true,
     explains: ["state.no-peer"],
-    action: "remedy.edit",
     text: {
       en: 'there is no BGPPeer "{peer}" in force; nothing is sent by this entry until there is one',
       ko: '적용된 "{peer}" BGPPeer가 없습니다. 생길 때까지 이 항목으로는 경로를 보내지 않습니다',
@@ -45,11 +41,8 @@ export const configurationRows = {
     remedy: createObject,
   },
   "lint.pool-missing": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...editable,
     awaitsObject: true,
-    action: "remedy.edit",
     text: {
       en: 'there is no IPAddressPool "{pool}" in force; this entry selects nothing until there is one',
       ko: '적용된 "{pool}" IPAddressPool이 없습니다. 생길 때까지 이 항목은 아무것도 선택하지 않습니다',
@@ -57,11 +50,8 @@ export const configurationRows = {
     remedy: createObject,
   },
   "lint.no-pool": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...editable,
     awaitsObject: true,
-    action: "remedy.edit",
     text: {
       en: "its selectors match no IPAddressPool, so it announces nothing",
       ko: "셀렉터에 맞는 IPAddressPool이 없어 아무것도 광고하지 않습니다",
@@ -72,10 +62,7 @@ export const configurationRows = {
     },
   },
   "lint.interface-name": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: '"{text}" cannot be the name of an interface, so this entry selects none',
       ko: '"{text}" 값은 인터페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다',
@@ -86,10 +73,7 @@ export const configurationRows = {
     },
   },
   "lint.aggregate-local": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "it announces aggregates of /{length}, but Services of its pools have externalTrafficPolicy Local ({count}, such as {service}): every node with an endpoint of one attracts the traffic of all, and drops it where it has none",
       ko: "/{length} 단위로 집계해 광고하지만, 풀에 externalTrafficPolicy가 Local인 서비스가 {count}개 있습니다(예: {service}). 그중 하나의 엔드포인트만 있는 노드도 전체 트래픽을 받아 나머지를 버립니다",
@@ -100,10 +84,7 @@ export const configurationRows = {
     },
   },
   "lint.failback-differs": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "L2Advertisement {other} announces Services of pool {pool}, too, and asks for a longer failback; for them the longest counts",
       ko: "{other} L2Advertisement도 {pool} 풀의 서비스를 광고하며 metallb.io/failback 값이 더 깁니다. 이런 서비스에는 가장 긴 값이 적용됩니다",
@@ -111,10 +92,7 @@ export const configurationRows = {
     remedy: { en: "Give both the same metallb.io/failback", ko: "두 값을 같게 하세요" },
   },
   "lint.spread-partial": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "L2Advertisement {other} announces Services of pool {pool}, too, without metallb.io/spread; these are not spread",
       ko: "{other} L2Advertisement도 {pool} 풀의 서비스를 광고하지만 metallb.io/spread가 없습니다. 이런 서비스는 분산되지 않습니다",
@@ -122,9 +100,7 @@ export const configurationRows = {
     remedy: { en: "Annotate both or neither", ko: "둘 다 설정하거나 둘 다 빼세요" },
   },
   "annotation.misspelt": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     action: "remedy.rename",
     text: {
       en: "there is no annotation {name}, so it has no effect",
@@ -133,10 +109,7 @@ export const configurationRows = {
     remedy: { en: "Did you mean {nearest}?", ko: "{nearest} 애너테이션을 쓰려고 했나요?" },
   },
   "annotation.other-kind": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{name} has no effect on the kind {kind}",
       ko: "{name} 애너테이션은 {kind} 오브젝트에서는 효과가 없습니다",
@@ -144,9 +117,7 @@ export const configurationRows = {
     remedy: { en: "It belongs on the kind {other}", ko: "{other} 오브젝트에 설정하세요" },
   },
   "annotation.as-label": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "{name} is written as a label, where it has no effect",
       ko: "{name} 키는 레이블로 쓰면 효과가 없습니다",
@@ -154,10 +125,7 @@ export const configurationRows = {
     remedy: { en: "Move it to metadata.annotations", ko: "metadata.annotations로 옮기세요" },
   },
   "annotation.unknown": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "there is no annotation {name}, so it has no effect; the kind {kind} can have: {known}",
       ko: "{name} 애너테이션은 없으므로 효과가 없습니다. {kind} 오브젝트에 쓸 수 있는 애너테이션: {known}",
@@ -165,10 +133,7 @@ export const configurationRows = {
     remedy: { en: "Use one of these, or remove it", ko: "이 중 하나를 쓰거나 애너테이션을 지우세요" },
   },
   "annotation.foreign": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{name} is read by another load balancer, not by this one",
       ko: "{name} 애너테이션은 다른 로드 밸런서용입니다",
@@ -176,10 +141,7 @@ export const configurationRows = {
     remedy: { en: "Write {own}", ko: "{own} 애너테이션을 쓰세요" },
   },
   "annotation.finding-code": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: 'metallb.io/ignore-findings lists "{text}", which is no code of a finding, so it silences nothing',
       ko: 'metallb.io/ignore-findings의 "{text}" 값은 경고 코드가 아니므로 효과가 없습니다',
@@ -190,10 +152,7 @@ export const configurationRows = {
     },
   },
   "annotation.flag": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: '{name} is "{value}", which is neither true nor false, so it has no effect',
       ko: '{name} 값 "{value}"은(는) true도 false도 아니므로 효과가 없습니다',
@@ -201,10 +160,7 @@ export const configurationRows = {
     remedy: correctValue,
   },
   "annotation.serve-from": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{text} is neither all-nodes nor announcer, so metallb.io/serve-from has no effect",
       ko: "{text}은(는) all-nodes도 announcer도 아니므로 metallb.io/serve-from은 효과가 없습니다",
@@ -212,10 +168,7 @@ export const configurationRows = {
     remedy: correctValue,
   },
   "annotation.egress-to": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{text} in metallb.io/egress-to is no address, range or CIDR, so that entry has no effect",
       ko: "metallb.io/egress-to의 {text} 항목은 주소도 범위도 CIDR도 아니므로 효과가 없습니다",
@@ -223,10 +176,7 @@ export const configurationRows = {
     remedy: correctValue,
   },
   "annotation.endpoints-from": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{text} is not default/kubernetes, the only source of metallb.io/endpoints-from, so it has no effect",
       ko: "{text}은(는) metallb.io/endpoints-from의 유일한 값인 default/kubernetes가 아니므로 효과가 없습니다",
@@ -234,10 +184,7 @@ export const configurationRows = {
     remedy: correctValue,
   },
   "annotation.foreign-unmet": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{name} asks for {wanted}, but the Service has {held}: that address is in no pool or is taken, or the Service had one before",
       ko: "{name} 애너테이션은 {wanted} 주소를 요청하지만 서비스의 주소는 {held}입니다. 그 주소가 어느 풀에도 없거나 이미 쓰이고 있거나, 서비스에 이미 주소가 있었습니다",
@@ -248,9 +195,7 @@ export const configurationRows = {
     },
   },
   "api-address.not-allowed": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "metallb.io/endpoints-from has no effect on this Service",
       ko: "이 서비스에서는 metallb.io/endpoints-from이 효과가 없습니다",
@@ -261,9 +206,7 @@ export const configurationRows = {
     },
   },
   "api-address.missing-san": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "the certificate of the API server on {servers} lacks the SAN {address}, so clients refuse it there",
       ko: "{servers}에 있는 API 서버의 인증서에 SAN {address}이(가) 없어 클라이언트가 이 주소에서는 인증서를 거부합니다",
@@ -274,9 +217,7 @@ export const configurationRows = {
     },
   },
   "api-address.nodes-depend": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "{where} names {address}, so kubelets and kube-proxy probably use it. The address needs them to work, so after a power cut nothing would start",
       ko: "{where}에 {address} 주소가 있으므로 kubelet과 kube-proxy가 이 주소를 쓸 가능성이 큽니다. 이 주소는 이들이 있어야 동작하므로 정전 뒤에는 아무것도 시작되지 않습니다",
@@ -287,10 +228,7 @@ export const configurationRows = {
     },
   },
   "annotation.address-count": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: 'metallb.io/addresses is "{value}", so it has no effect',
       ko: 'metallb.io/addresses의 "{value}" 값은 효과가 없습니다',
@@ -301,10 +239,7 @@ export const configurationRows = {
     },
   },
   "annotation.address-count-shared": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "metallb.io/addresses has no effect together with metallb.io/allow-shared-ip",
       ko: "metallb.io/addresses는 metallb.io/allow-shared-ip와 함께 쓰면 효과가 없습니다",

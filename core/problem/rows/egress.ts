@@ -43,7 +43,6 @@ export const egressRows = {
   },
   "egress.host-network": {
     ...egressFinding,
-    needsSpeakers: true,
     text: {
       en: "A Pod of {service} on {node} uses the host network, so it calls out from the node's address",
       ko: "{node} 노드에 있는 {service} 서비스의 파드는 호스트 네트워크를 쓰므로 노드 주소로 나갑니다",
@@ -52,7 +51,6 @@ export const egressRows = {
   },
   "egress.two-services": {
     ...egressFinding,
-    needsSpeakers: true,
     text: {
       en: "Pod {pod} of {service} on {node} calls out from the address of {other}, which selects it too",
       ko: "{node} 노드에 있는 {service} 서비스의 {pod} 파드는 이 파드를 함께 선택하는 {other} 서비스의 주소로 나갑니다",
@@ -64,7 +62,6 @@ export const egressRows = {
   },
   "egress.unanswered": {
     ...egressFinding,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} call out from {address}, but no connection gets a reply. The destination is down or never replies, or a switch or firewall drops that source",
       ko: "{node} 노드에 있는 {service} 서비스의 파드가 {address} 주소로 나가지만 응답을 받은 연결이 없습니다. 목적지가 중단되었거나 원래 응답하지 않거나, 스위치나 방화벽이 그 출발지를 버립니다",
@@ -76,7 +73,6 @@ export const egressRows = {
   },
   "egress.no-right": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} keep their ordinary way out, because no speaker of this release with NET_ADMIN runs there",
       ko: "{node} 노드에 NET_ADMIN이 있는 이 릴리스의 스피커가 없어 그 노드에 있는 {service} 서비스의 파드는 평소 경로로 나갑니다",
@@ -85,7 +81,6 @@ export const egressRows = {
   },
   "egress.no-slice": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} keep their ordinary way out, because the node has no source ports in pool {pool}",
       ko: "{pool} 풀에 {node} 노드의 출발지 포트가 없어 그 노드에 있는 {service} 서비스의 파드는 평소 경로로 나갑니다",
@@ -97,7 +92,6 @@ export const egressRows = {
   },
   "egress.unannounced": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} keep their ordinary way out, because no node announces its address",
       ko: "주소를 광고하는 노드가 없어 {node} 노드에 있는 {service} 서비스의 파드는 평소 경로로 나갑니다",
@@ -106,7 +100,6 @@ export const egressRows = {
   },
   "egress.no-path": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} keep their ordinary way out, because no probe shows that {announcer} can pass replies to them",
       ko: "{announcer} 노드가 응답을 넘길 수 있는지 시험 패킷으로 확인되지 않아 {node} 노드에 있는 {service} 서비스의 파드는 평소 경로로 나갑니다",
@@ -118,7 +111,6 @@ export const egressRows = {
   },
   "egress.bypassed": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The Pods of {service} on {node} keep their ordinary way out, because the Pod network or its proxy bypasses nftables",
       ko: "파드 네트워크나 그 프록시가 nftables를 거치지 않아 {node} 노드에 있는 {service} 서비스의 파드는 평소 경로로 나갑니다",
@@ -130,7 +122,6 @@ export const egressRows = {
   },
   "egress.rules-fail": {
     ...egressFault,
-    needsSpeakers: true,
     text: {
       en: "The rules for the Pods of {service} on {node} cannot be installed: {problem}",
       ko: "{node} 노드에 있는 {service} 서비스 파드의 규칙을 설치할 수 없습니다: {problem}",

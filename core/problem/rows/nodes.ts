@@ -1,13 +1,12 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, fault, finding, openPorts } from "./common.ts";
+import { checkNftables, openPorts, reportedFault, reportedFinding } from "./common.ts";
 
 export const nodeRows = {
   "speaker.silent": {
-    ...fault,
+    ...reportedFault,
     kind: "speaker-silent",
     severity: "critical",
     effect: "unannounced",
-    needsSpeakers: true,
     explains: [
       "announce.speaker-absent",
       "announce.not-yet",
@@ -24,11 +23,10 @@ export const nodeRows = {
     },
   },
   "node.isolated": {
-    ...fault,
+    ...reportedFault,
     kind: "speaker-silent",
     severity: "critical",
     effect: "none",
-    needsSpeakers: true,
     explains: ["node.down"],
     text: {
       en: "the other nodes cannot reach {node}, but its kubelet reaches the API server. So its Pods stay ready, and the controller has stopped marking them",
@@ -40,11 +38,10 @@ export const nodeRows = {
     },
   },
   "ring.blocked": {
-    ...fault,
+    ...reportedFault,
     kind: "ring-blocked",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s",
       ko: "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다",
@@ -52,11 +49,10 @@ export const nodeRows = {
     remedy: openPorts,
   },
   "ring.cut-off": {
-    ...fault,
+    ...reportedFault,
     kind: "ring-blocked",
     severity: "critical",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "the speaker of node {node} runs, but it and most other speakers take each other for failed, so two nodes may answer for one address",
       ko: "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다",
@@ -64,10 +60,9 @@ export const nodeRows = {
     remedy: openPorts,
   },
   "node.shared-mac": {
-    ...finding,
+    ...reportedFinding,
     kind: "shared-mac",
     effect: "some-requests",
-    needsSpeakers: true,
     text: {
       en: "{nodes} have the MAC {mac} on one link, so the switch sends their frames now to one, now to another",
       ko: "같은 링크에서 {nodes}의 MAC이 모두 {mac}입니다. 스위치가 프레임을 이 노드들에 번갈아 보냅니다",
@@ -78,12 +73,11 @@ export const nodeRows = {
     },
   },
   "delivery.failed": {
-    ...fault,
+    ...reportedFault,
     explains: ["delivery.no-arp", "delivery.cannot-move", "delivery.partly"],
     kind: "node-not-delivering",
     severity: "critical",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}",
       ko: "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다",
@@ -94,11 +88,10 @@ export const nodeRows = {
     },
   },
   "delivery.pod-network": {
-    ...fault,
+    ...reportedFault,
     kind: "service-not-delivered",
     severity: "critical",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "{count} Services answer only through the nodes that have their Pods, so their addresses go there",
       ko: "서비스 {count}개가 자기 파드가 있는 노드를 거칠 때만 응답하므로 주소를 그 노드로 옮깁니다",
@@ -109,11 +102,10 @@ export const nodeRows = {
     },
   },
   "pods.on-dead-node": {
-    ...fault,
+    ...reportedFault,
     kind: "dead-pods",
     severity: "critical",
     effect: "some-requests",
-    needsSpeakers: true,
     text: {
       en: "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and get requests through {by}",
       ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready로 표시되어 있고, {by} 노드가 그 파드로 요청을 보냅니다",
@@ -124,11 +116,10 @@ export const nodeRows = {
     },
   },
   "pods.all-on-dead-node": {
-    ...fault,
+    ...reportedFault,
     kind: "dead-pods",
     severity: "critical",
     effect: "unreachable",
-    needsSpeakers: true,
     text: {
       en: "all ready Pods are on {nodes}, which answers nothing",
       ko: "준비된 파드가 모두 전혀 응답하지 않는 {nodes} 노드에 있습니다",
@@ -139,12 +130,11 @@ export const nodeRows = {
     },
   },
   "connections.rules-fail": {
-    ...fault,
+    ...reportedFault,
     explains: ["egress.rules-fail", "egress.no-path"],
     kind: "nftables",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "node {node} neither keeps connections nor counts traffic ({problem})",
       ko: "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem})",
@@ -152,11 +142,10 @@ export const nodeRows = {
     remedy: checkNftables,
   },
   "connections.ebpf": {
-    ...fault,
+    ...reportedFault,
     kind: "nftables",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "on node {node}, Services answer packets that nftables never sees. A proxy takes them first, as those in eBPF or Open vSwitch do, so --net-admin neither keeps connections nor counts traffic",
       ko: "{node} 노드에서는 nftables가 보지 못한 패킷에 서비스가 응답합니다. eBPF나 Open vSwitch 같은 프록시가 패킷을 먼저 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
@@ -167,10 +156,9 @@ export const nodeRows = {
     },
   },
   "connections.no-passing": {
-    ...finding,
+    ...reportedFinding,
     kind: "nftables",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot pass packets on, and serve only what they receive",
       ko: "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 넘길 수 없어 직접 받은 트래픽만 처리합니다",
@@ -181,10 +169,9 @@ export const nodeRows = {
     },
   },
   "connections.path-blocked": {
-    ...finding,
+    ...reportedFinding,
     kind: "path-blocked",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "{from} and {to} pass no packets to each other (such pairs: {count}), because a probe from {from} to {gateway} does not return. Between them, serve-from has no effect and a move cuts connections",
       ko: "{from} 노드가 {gateway} 주소로 보낸 시험 패킷이 돌아오지 않아 {from} 노드와 {to} 노드는 서로 패킷을 넘기지 않습니다(이런 노드 쌍: {count}개). 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
@@ -195,11 +182,10 @@ export const nodeRows = {
     },
   },
   "connections.no-dup": {
-    ...fault,
+    ...reportedFault,
     kind: "nftables",
     severity: "info",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
       ko: "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",

@@ -1,5 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { addRange, exclude, finding, noCandidate } from "./common.ts";
+import { addRange, exclude, finding, noCandidate, objectFinding, reportedFinding } from "./common.ts";
 
 export const poolRows = {
   "pool.full": {
@@ -17,10 +17,8 @@ export const poolRows = {
     remedy: addRange,
   },
   "pool.nearly-full": {
-    ...finding,
+    ...objectFinding,
     kind: "pool-nearly-full",
-    effect: "none",
-    needsSpeakers: false,
     action: "remedy.add-addresses",
     text: {
       en: '{used} % of the addresses of pool "{pool}" are taken',
@@ -61,9 +59,8 @@ export const poolRows = {
     },
   },
   "lint.interface-missing": {
-    ...finding,
+    ...reportedFinding,
     effect: "unannounced",
-    needsSpeakers: true,
     explains: noCandidate,
     action: "remedy.every-interface",
     text: {
@@ -73,9 +70,8 @@ export const poolRows = {
     remedy: { en: "Correct spec.interfaces, or remove it", ko: "spec.interfaces를 고치거나 지우세요" },
   },
   "lint.outside-subnets": {
-    ...finding,
+    ...reportedFinding,
     effect: "unreachable",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "{range} is in no subnet of the nodes that may announce it ({subnets}), so no host asks for these addresses by ARP or NDP",
@@ -87,9 +83,8 @@ export const poolRows = {
     },
   },
   "lint.subnet-on-some-nodes": {
-    ...finding,
+    ...reportedFinding,
     effect: "unreachable",
-    needsSpeakers: true,
     action: "remedy.require-route",
     text: {
       en: "{range} is in the subnet {subnet}, which some nodes have ({having}) and others do not ({lacking}), so an address that one of the others announces cannot be reached",
@@ -101,9 +96,8 @@ export const poolRows = {
     },
   },
   "lint.subnet-on-other-interface": {
-    ...finding,
+    ...reportedFinding,
     effect: "unreachable",
-    needsSpeakers: true,
     action: "remedy.every-interface",
     text: {
       en: "{range} is in a subnet of an interface that the pool's L2Advertisements do not name ({subnets}), so no node answers there",
@@ -115,9 +109,8 @@ export const poolRows = {
     },
   },
   "lint.bgp-inside-subnet": {
-    ...finding,
+    ...reportedFinding,
     effect: "some-clients",
-    needsSpeakers: true,
     awaitsObject: true,
     action: "remedy.announce-layer2",
     text: {
@@ -130,9 +123,8 @@ export const poolRows = {
     },
   },
   "lint.subnet-edge": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.exclude",
     text: {
       en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}: a Service that gets it cannot be reached",
@@ -141,9 +133,8 @@ export const poolRows = {
     remedy: exclude,
   },
   "lint.gateway": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.exclude",
     text: {
       en: "{range} contains the gateway {address}: a Service that gets it takes the whole network's traffic",
@@ -152,9 +143,7 @@ export const poolRows = {
     remedy: exclude,
   },
   "lint.node-address": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     action: "remedy.exclude",
     text: {
       en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}): a Service that gets it takes the node's traffic",
@@ -163,9 +152,7 @@ export const poolRows = {
     remedy: exclude,
   },
   "lint.pod-cidr": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     action: "remedy.edit",
     text: {
       en: "{range} overlaps {cidr}, from which node {node} gives Pods their addresses",
@@ -174,9 +161,7 @@ export const poolRows = {
     remedy: { en: "Choose addresses outside the Pod network", ko: "파드 네트워크 밖의 주소를 쓰세요" },
   },
   "lint.cluster-ip": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     action: "remedy.edit",
     text: {
       en: "{range} contains clusterIPs of Services ({count}, such as {address} of {service})",
@@ -185,9 +170,7 @@ export const poolRows = {
     remedy: { en: "Choose addresses outside the Service network", ko: "서비스 네트워크 밖의 주소를 쓰세요" },
   },
   "lint.namespace-missing": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     awaitsObject: true,
     action: "remedy.edit",
     text: {
@@ -200,9 +183,7 @@ export const poolRows = {
     },
   },
   "lint.namespace-name": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     action: "remedy.edit",
     text: {
       en: '"{text}" cannot be the name of a namespace, so this entry selects nothing',

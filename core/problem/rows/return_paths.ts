@@ -1,11 +1,10 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, finding, giveNetAdmin, nameRouter } from "./common.ts";
+import { checkNftables, giveNetAdmin, nameRouter, objectFinding, reportedFinding } from "./common.ts";
 
 export const returnPathRows = {
   "lint.rp-filter": {
-    ...finding,
+    ...reportedFinding,
     effect: "some-clients",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "on {nodes}, requests from other networks arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
@@ -17,9 +16,8 @@ export const returnPathRows = {
     },
   },
   "lint.rp-filter-bgp": {
-    ...finding,
+    ...reportedFinding,
     effect: "unreachable",
-    needsSpeakers: true,
     action: "remedy.return-via-peer",
     text: {
       en: "on {nodes}, requests from the router arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
@@ -28,9 +26,7 @@ export const returnPathRows = {
     remedy: { en: "Set metallb.io/return-via to peer", ko: "metallb.io/return-via를 peer로 지정하세요" },
   },
   "lint.return-no-peer": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     awaitsObject: true,
     action: "remedy.edit",
     text: {
@@ -40,9 +36,8 @@ export const returnPathRows = {
     remedy: { en: "Add one, or name a gateway", ko: "BGPAdvertisement를 추가하거나 게이트웨이를 지정하세요" },
   },
   "lint.return-outside-subnets": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "the gateway {gateway} of metallb.io/return-via is in no subnet of any node, so replies follow the nodes' own routes",
@@ -51,9 +46,8 @@ export const returnPathRows = {
     remedy: nameRouter,
   },
   "lint.return-no-right": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "metallb.io/return-via has no effect on {nodes}",
@@ -62,9 +56,8 @@ export const returnPathRows = {
     remedy: giveNetAdmin,
   },
   "lint.return-rules-fail": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "the rules for metallb.io/return-via cannot be installed on {nodes} ({problem})",
@@ -73,9 +66,8 @@ export const returnPathRows = {
     remedy: checkNftables,
   },
   "lint.return-gateway-silent": {
-    ...finding,
+    ...reportedFinding,
     effect: "some-clients",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "the gateway {gateway} of metallb.io/return-via does not answer ARP or NDP from {nodes}, so replies to other networks are lost",
@@ -84,9 +76,8 @@ export const returnPathRows = {
     remedy: nameRouter,
   },
   "lint.return-peer-unusable": {
-    ...finding,
+    ...reportedFinding,
     effect: "none",
-    needsSpeakers: true,
     action: "remedy.edit",
     text: {
       en: "BGPPeer {peer} cannot be the gateway for replies on {nodes}. It must be in a subnet of the node, and IPv6 replies need a session over IPv6",

@@ -1,5 +1,14 @@
 import type { ProblemRow } from "../row.ts";
-import { correctTargetPort, fault, finding, seeExplain, separateWriters } from "./common.ts";
+import {
+  correctTargetPort,
+  fault,
+  finding,
+  objectFinding,
+  reportedFault,
+  reportedFinding,
+  seeExplain,
+  separateWriters,
+} from "./common.ts";
 
 const letRequestsPass = {
   en: "On Wi-Fi, turn on promiscuous mode: ip link set wlan0 promisc on. Otherwise check ARP inspection, MLD snooping and port security on the switch",
@@ -20,6 +29,13 @@ const unlistedPort = {
   },
 } as const;
 
+const unanswered = {
+  ...reportedFault,
+  kind: "service-unanswered",
+  severity: "warning",
+  effect: "unreachable",
+} as const;
+
 export const serviceRows = {
   "service.pending": {
     ...fault,
@@ -35,12 +51,11 @@ export const serviceRows = {
     },
   },
   "service.unannounced": {
-    ...fault,
+    ...reportedFault,
     explains: ["egress.unannounced"],
     kind: "no-announcer",
     severity: "critical",
     effect: "unannounced",
-    needsSpeakers: true,
     text: {
       en: "the Service has an address that no node announces",
       ko: "서비스의 주소를 광고하는 노드가 없습니다",
@@ -61,11 +76,10 @@ export const serviceRows = {
     },
   },
   "service.partial": {
-    ...fault,
+    ...reportedFault,
     kind: "service-partial",
     severity: "warning",
     effect: "partial",
-    needsSpeakers: true,
     text: {
       en: "the Service is announced, but a node or a BGP peer is missing",
       ko: "서비스가 광고되지만 일부 노드나 BGP 피어가 빠져 있습니다",
@@ -73,11 +87,7 @@ export const serviceRows = {
     remedy: seeExplain,
   },
   "delivery.unanswered": {
-    ...fault,
-    kind: "service-unanswered",
-    severity: "warning",
-    effect: "unreachable",
-    needsSpeakers: true,
+    ...unanswered,
     text: {
       en: "{address}, port {port}, does not accept connections through {nodes}. The nodes are not the cause, so nothing moves",
       ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트에 연결할 수 없습니다. 노드 문제가 아니므로 주소를 옮기지 않습니다",
@@ -88,11 +98,7 @@ export const serviceRows = {
     },
   },
   "delivery.address-blocked": {
-    ...fault,
-    kind: "service-unanswered",
-    severity: "warning",
-    effect: "unreachable",
-    needsSpeakers: true,
+    ...unanswered,
     text: {
       en: "{address}, port {port}, does not answer through {nodes}, but its node port {nodePort} does. Either the network drops this address, or kube-proxy has no rule for it",
       ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트는 응답하지 않지만 노드 포트 {nodePort}번은 응답합니다. 네트워크가 이 주소를 막거나 kube-proxy에 이 주소의 규칙이 없습니다",
@@ -103,11 +109,7 @@ export const serviceRows = {
     },
   },
   "delivery.refused": {
-    ...fault,
-    kind: "service-unanswered",
-    severity: "warning",
-    effect: "unreachable",
-    needsSpeakers: true,
+    ...unanswered,
     text: {
       en: "{address}, port {port}, refuses connections: its Pods answer with a reset",
       ko: "{address}의 {port} 포트가 연결을 거부합니다. 파드가 리셋으로 응답합니다",
@@ -118,11 +120,7 @@ export const serviceRows = {
     },
   },
   "delivery.cannot-move": {
-    ...fault,
-    kind: "service-unanswered",
-    severity: "warning",
-    effect: "unreachable",
-    needsSpeakers: true,
+    ...unanswered,
     text: {
       en: "{address}, port {port}, gets no answer through {nodes}, and cannot move to a node that works",
       ko: "{nodes} 노드를 거치면 {address}의 {port} 포트가 응답하지 않지만, 정상인 노드로 옮길 수 없습니다",
@@ -133,11 +131,9 @@ export const serviceRows = {
     },
   },
   "delivery.partly": {
-    ...finding,
+    ...reportedFinding,
     kind: "service-not-delivered",
-    severity: "warning",
     effect: "some-requests",
-    needsSpeakers: true,
     text: {
       en: "about {percent}% of new connections to {address}, port {port}, fail through {nodes}",
       ko: "{nodes} 노드를 거쳐 {address}의 {port} 포트로 가는 새 연결의 약 {percent}%가 실패합니다",
@@ -148,11 +144,10 @@ export const serviceRows = {
     },
   },
   "delivery.nodes-apart": {
-    ...fault,
+    ...reportedFault,
     kind: "node-not-delivering",
     severity: "warning",
     effect: "some-requests",
-    needsSpeakers: true,
     text: {
       en: "{node} and {other} cannot reach each other, so about {percent}% of new connections fail",
       ko: "{node} 노드와 {other} 노드가 서로 통신하지 못해 새 연결의 약 {percent}%가 실패합니다",
@@ -163,11 +158,7 @@ export const serviceRows = {
     },
   },
   "delivery.no-arp": {
-    ...fault,
-    kind: "service-unanswered",
-    severity: "warning",
-    effect: "unreachable",
-    needsSpeakers: true,
+    ...unanswered,
     text: {
       en: "ARP or NDP requests for {address} get no answer from {nodes}, so new clients do not find it",
       ko: "{address} 주소의 ARP 또는 NDP 요청에 {nodes} 노드가 응답하지 않아 새 클라이언트가 주소를 찾지 못합니다",
@@ -175,12 +166,11 @@ export const serviceRows = {
     remedy: letRequestsPass,
   },
   "delivery.deaf": {
-    ...fault,
+    ...reportedFault,
     explains: ["delivery.no-arp"],
     kind: "node-not-delivering",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "ARP or NDP requests for {address} do not reach {nodes}, but do reach {reference}. Other nodes come first for it",
       ko: "{address} 주소의 ARP 또는 NDP 요청이 {reference} 노드에는 도착하지만 {nodes} 노드에는 도착하지 않습니다. 다른 노드가 먼저 주소를 맡습니다",
@@ -188,11 +178,9 @@ export const serviceRows = {
     remedy: letRequestsPass,
   },
   "service.outside-subnet": {
-    ...finding,
+    ...reportedFinding,
     kind: "service-unanswered",
-    severity: "warning",
     effect: "unreachable",
-    needsSpeakers: true,
     text: {
       en: "{node} announces {address}, but lacks its subnet, and no node in that subnet can take it",
       ko: "{node} 노드가 {address} 주소를 광고하지만 그 서브넷에 속하지 않고, 서브넷 안에는 주소를 맡을 수 있는 노드가 없습니다",
@@ -203,11 +191,10 @@ export const serviceRows = {
     },
   },
   "delivery.service-failed": {
-    ...fault,
+    ...reportedFault,
     kind: "service-not-delivered",
     severity: "warning",
     effect: "none",
-    needsSpeakers: true,
     text: {
       en: "SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service moves, and not even it while a namespace that works shares its address",
       ko: "{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이면 옮기지 않습니다",
@@ -229,10 +216,8 @@ export const serviceRows = {
     remedy: correctTargetPort,
   },
   "service.port-unserved": {
-    ...finding,
+    ...objectFinding,
     kind: "port-unserved",
-    effect: "none",
-    needsSpeakers: false,
     text: {
       en: 'port {port} refuses connections: it has targetPort "{wanted}", and no ready Pod has a port of that name',
       ko: '{port} 포트가 연결을 거부합니다. targetPort는 "{wanted}"인데, 준비된 파드에 그 이름의 포트가 없습니다',
@@ -242,10 +227,8 @@ export const serviceRows = {
   "service.no-port-listed": { ...unlistedPort, effect: "unreachable" },
   "service.port-unlisted": { ...unlistedPort, effect: "none" },
   "service.stuck-in-deletion": {
-    ...finding,
+    ...objectFinding,
     kind: "stuck-in-deletion",
-    effect: "none",
-    needsSpeakers: false,
     explains: [
       "address.taken",
       "address.sharing-key",
@@ -263,9 +246,7 @@ export const serviceRows = {
     },
   },
   "service.other-writer": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: 'another program (field manager "{manager}") keeps overwriting status.loadBalancer',
       ko: '다른 프로그램(필드 매니저 "{manager}")이 status.loadBalancer를 계속 덮어씁니다',
@@ -273,9 +254,7 @@ export const serviceRows = {
     remedy: separateWriters,
   },
   "service.unknown-writer": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "another program keeps overwriting status.loadBalancer; the audit log of the API server names it",
       ko: "다른 프로그램이 status.loadBalancer를 계속 덮어씁니다. 어떤 프로그램인지는 API 서버의 감사 로그에 나옵니다",
@@ -283,9 +262,7 @@ export const serviceRows = {
     remedy: separateWriters,
   },
   "service.annotation-removed": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "another program keeps removing the annotation metallb.io/ip-allocated-from-pool, so the controller writes it less and less often. The address stays",
       ko: "다른 프로그램이 metallb.io/ip-allocated-from-pool 애너테이션을 계속 지워, 컨트롤러가 다시 기록하는 간격을 늘립니다. 주소는 유지됩니다",
@@ -296,9 +273,7 @@ export const serviceRows = {
     },
   },
   "lint.other-class": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: 'the Service has the loadBalancerClass {class}, so another load balancer serves it, but its address {address} is of pool "{pool}". We neither announce this address nor give it to another Service',
       ko: "이 서비스는 loadBalancerClass 값이 {class}이므로 다른 로드 밸런서가 처리하지만, {address} 주소는 “{pool}” 풀에 속합니다. 이 주소는 광고하지도, 다른 서비스에 할당하지도 않습니다",
@@ -309,9 +284,7 @@ export const serviceRows = {
     },
   },
   "lint.local-without-selector": {
-    ...finding,
-    effect: "none",
-    needsSpeakers: false,
+    ...objectFinding,
     text: {
       en: "externalTrafficPolicy is Local and spec.selector is empty, so MetalLB lets it share {address} with Service {other}, whose policy is Cluster: a node without a local endpoint may attract and drop its traffic",
       ko: "externalTrafficPolicy가 Local이고 spec.selector가 비어 있어, 정책이 Cluster인 {other} 서비스와 {address} 주소를 공유합니다. 로컬 엔드포인트가 없는 노드가 트래픽을 받아 버릴 수 있습니다",
