@@ -21,6 +21,6 @@ export { nearestName } from "./nearest.ts";
 export { pruneUnknown, type UnknownField } from "./prune.ts";
 export { Relevance } from "./relevance.ts";
 export type { Schema, ValidationRule } from "./schema.ts";
-export { isTextMap } from "./text_map.ts";
+export { isRecord, isTextMap } from "./text_map.ts";
 export { type BrokenRule, findProblems, type SchemaProblem, typeName } from "./validate.ts";
 export { valueText } from "./value_text.ts";

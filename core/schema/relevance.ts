@@ -20,12 +20,9 @@ export class Relevance {
 
   /** The named fields to visit. */
   properties(schema: Schema): [string, Schema][] {
-    let found = this.#properties.get(schema);
-    if (found === undefined) {
-      found = Object.entries(schema.properties ?? {}).filter(([, property]) => this.has(property));
-      this.#properties.set(schema, found);
-    }
-    return found;
+    return this.#properties.getOrInsertComputed(schema, () =>
+      Object.entries(schema.properties ?? {}).filter(([, property]) => this.has(property)),
+    );
   }
 
   /** `visiting` breaks the cycles of recursive types; only a final result is cached. */

@@ -3,7 +3,11 @@
  * `prototype` and `constructor`, which are valid names.
  */
 export function isTextMap(value: unknown): value is Record<string, string> {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
-  for (const name in value) if (typeof (value as Record<string, unknown>)[name] !== "string") return false;
+  if (!isRecord(value)) return false;
+  for (const name in value) if (typeof value[name] !== "string") return false;
   return true;
+}
+
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

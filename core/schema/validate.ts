@@ -1,5 +1,6 @@
 import { isInIntegerFormat, matchesFormat } from "./formats.ts";
 import type { Schema } from "./schema.ts";
+import { isRecord } from "./text_map.ts";
 
 /** The schema keyword that a value violates. */
 export type BrokenRule =
@@ -61,9 +62,7 @@ function check(value: unknown, schema: Schema, path: string, report: Report): vo
   if (typeof value === "string") checkString(value, schema, path, report);
   else if (typeof value === "number") checkNumber(value, schema, path, report);
   else if (Array.isArray(value)) checkArray(value, schema, path, report);
-  else if (typeof value === "object" && value !== null) {
-    checkObject(value as Record<string, unknown>, schema, path, report);
-  }
+  else if (isRecord(value)) checkObject(value, schema, path, report);
   checkCombinations(value, schema, path, report);
 }
 
@@ -185,12 +184,7 @@ const patterns = new Map<string, RegExp>();
  * everything.
  */
 function compiled(pattern: string): RegExp {
-  let expression = patterns.get(pattern);
-  if (expression === undefined) {
-    expression = compile(pattern, "u") ?? compile(pattern, "") ?? /(?:)/;
-    patterns.set(pattern, expression);
-  }
-  return expression;
+  return patterns.getOrInsertComputed(pattern, () => compile(pattern, "u") ?? compile(pattern, "") ?? /(?:)/);
 }
 
 function compile(pattern: string, flags: string): RegExp | undefined {
