@@ -2,7 +2,7 @@ import { reason, reasonText } from "#core/reason/mod.ts";
 import { isContentAnnotation } from "./annotations/issues.ts";
 import { FieldReader, type Report } from "./field_reader.ts";
 import { limits } from "./limits.ts";
-import { originOf, setOrigin } from "./origins.ts";
+import { origins } from "./origins.ts";
 import { type RejectedMark, readMark } from "./rejected_mark.ts";
 import type { ConfigIssue, Resource } from "./types.ts";
 
@@ -114,7 +114,7 @@ function readValue<T extends object>(
     if (!paths.has(path)) report(path, ...rest);
   };
   const value = parse(new FieldReader(resource.spec, "spec", own), resource);
-  setOrigin(value, resource);
+  origins.set(value, resource);
   return value;
 }
 
@@ -146,7 +146,7 @@ function rankOf(
   if (creationTimestamp === youngest) return before ? ranks.underAdmission : ranks.changed;
   if (currentMark) return ranks.marked;
   const value = before?.get(name);
-  const origin = value && originOf(value);
+  const origin = value && origins.get(value);
   return origin && isSameContent(origin, resource) ? ranks.inForce : ranks.changed;
 }
 

@@ -28,8 +28,7 @@ export function parseAliases(spec: FieldReader): Alias[] {
   const aliases: Alias[] = [];
   for (const entry of spec.objects("communities")) {
     const name = entry.text("name");
-    if (name === "")
-      entry.report(entry.at("name"), "community.name-missing", reason("rule.community-name-missing"));
+    if (name === "") entry.reject("name", "rule.community-name-missing");
     const first = aliases.find((alias) => alias.name === name);
     if (first) {
       const sentence = reason("rule.community-duplicate-2", { name, path: first.path });

@@ -103,7 +103,7 @@ export class ObjectsInForce {
   }
 
   addAdvertisement(ad: BgpAdvertisement): void {
-    for (const name of ad.ipAddressPools ?? []) listOf(this.#adsByPoolName, name).push(ad);
+    for (const name of ad.ipAddressPools ?? []) this.#adsByPoolName.getOrInsert(name, []).push(ad);
     if (ad.ipAddressPoolSelectors || !ad.ipAddressPools) this.#selectingAds.push(ad);
   }
 
@@ -181,7 +181,7 @@ export class ObjectsInForce {
   }
 
   addPeer(peer: BgpPeer, hasEcho: boolean): void {
-    listOf(this.#peersByTarget, targetOf(peer)).push(peer);
+    this.#peersByTarget.getOrInsert(targetOf(peer), []).push(peer);
     if (hasEcho) this.#echoPeers.push(peer);
   }
 
@@ -302,10 +302,4 @@ function targetOf(peer: BgpPeer): string {
   const zone = peer.interface === undefined ? "" : `%${peer.interface}`;
   const place = peer.peerAddress ? formatAddress(peer.peerAddress) + zone : `interface ${peer.interface}`;
   return `${place} port ${peer.peerPort}${peer.vrf === undefined ? "" : ` in VRF ${peer.vrf}`}`;
-}
-
-function listOf<T>(lists: Map<string, T[]>, key: string): T[] {
-  const list = lists.get(key) ?? [];
-  lists.set(key, list);
-  return list;
 }

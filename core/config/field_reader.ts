@@ -1,4 +1,4 @@
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { type Reason, type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
 /** Reports a fault at a path. */
 export type Report = (path: string, code: string, why: Reason) => void;
 
@@ -25,6 +25,11 @@ export class FieldReader {
     return `${this.path}.${name}`;
   }
 
+  /** Reports a field that breaks a rule. The issue is named after it: `rule.peer-zone` gives `peer.zone`. */
+  reject(name: string, rule: Extract<ReasonCode, `rule.${string}`>, params?: ReasonParams): void {
+    this.report(this.at(name), rule.replace(/^rule\.(\w+)-/, "$1."), reason(rule, params));
+  }
+
   has(name: string): boolean {
     return this.#get(name) !== undefined;
   }
@@ -48,7 +53,7 @@ export class FieldReader {
     const value = this.#get(name);
     if (value === undefined) return undefined;
     if (typeof value === "number" && Number.isInteger(value) && min <= value && value <= max) return value;
-    this.report(this.at(name), "field.range", reason("rule.field-range", { value: quote(value), min, max }));
+    this.reject(name, "rule.field-range", { value: quote(value), min, max });
     return undefined;
   }
 

@@ -20,12 +20,10 @@ export {
   foreignRequest,
   foreignSharingKey,
 } from "./annotations/foreign.ts";
-export { ignoreFindingsAnnotation, isFinding, isIgnored } from "./annotations/ignored_findings.ts";
+export { isFinding, isIgnored } from "./annotations/ignored_findings.ts";
 export {
-  type AnnotationIssue,
   addressCount,
   annotationsAsLabels,
-  poolStateAnnotations,
   unknownAnnotations,
 } from "./annotations/issues.ts";
 export {
@@ -44,13 +42,14 @@ export {
   annotationFindings,
   type ConfigFinding,
   concernsService,
+  finding,
   interfaceTo,
   type LintFacts,
   lint,
   lintWithSilenced,
   type NodeNetwork,
 } from "./lint/mod.ts";
-export { type NodeOverrides, overridePeers } from "./node_overrides.ts";
+export { overridePeers } from "./node_overrides.ts";
 export { parseConfig } from "./parse_config.ts";
 export {
   type DhcpLease,
@@ -63,7 +62,8 @@ export type { PoolPolicy } from "./pool_policy.ts";
 export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
 export { type PortSlice, sliceCounts } from "./pool_slices.ts";
 export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts";
-export { parseRange, whyNoAddress } from "./range_text.ts";
+export { commonRange, firstIndex } from "./range_claims.ts";
+export { parseRange } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { bgpAdvertisementsOf, isSentTo, peersOfPool } from "./return_peers.ts";
 export { disagreement } from "./route_settings.ts";

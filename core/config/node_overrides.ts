@@ -1,8 +1,9 @@
-import { reason, reasonText } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { issuesOf } from "./accept.ts";
 import type { Annotated, Annotation } from "./annotations/annotation.ts";
 import type { PeerOverride } from "./annotations/lists.ts";
 import { nodeAnnotations } from "./annotations/table.ts";
-import { quote, type Report } from "./field_reader.ts";
+import { quote } from "./field_reader.ts";
 import type { BgpPeer, ConfigIssue } from "./types.ts";
 
 export interface NodeOverrides {
@@ -18,9 +19,7 @@ export function overridePeers(
   declared: readonly BgpPeer[],
   node: Annotated & { readonly name: string },
 ): NodeOverrides {
-  const issues: ConfigIssue[] = [];
-  const report: Report = (path, code, why) =>
-    issues.push({ kind: "Node", name: node.name, path, code, message: `${path}: ${reasonText(why)}`, why });
+  const { issues, report } = issuesOf({ kind: "Node", metadata: { name: node.name } });
   let peers = [...declared];
 
   function override<Value>(

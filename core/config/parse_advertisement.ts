@@ -3,7 +3,7 @@ import { bgpAnnotations, l2Annotations } from "./annotations/table.ts";
 import { parseCommunity } from "./community.ts";
 import type { FieldReader } from "./field_reader.ts";
 import { parseL2Policy } from "./l2_policy.ts";
-import { originOf, setOrigin } from "./origins.ts";
+import { origins } from "./origins.ts";
 import { parseSelector, parseSelectors } from "./parse_selector.ts";
 import { matchesAnySelector } from "./selector.ts";
 import type { BgpAdvertisement, CommunityText, L2Advertisement, Pool, Resource } from "./types.ts";
@@ -23,7 +23,7 @@ export function parseL2Advertisement(spec: FieldReader, { metadata }: Resource):
     preferredNodeSelectors: spec.objects("preferredNodeSelectors").map((entry) => {
       const weight = entry.integer("weight", 1, 100);
       for (const field of ["weight", "preference"]) {
-        if (!entry.has(field)) entry.report(entry.at(field), "field.missing", reason("rule.field-missing"));
+        if (!entry.has(field)) entry.reject(field, "rule.field-missing");
       }
       return { weight: weight ?? 1, preference: parseSelector(entry.object("preference")) };
     }),
@@ -47,8 +47,7 @@ export function parseBgpAdvertisement(
       ["aggregationLengthV6", aggregationLengthV6, 128],
     ] as const) {
       if (length === full) continue;
-      const sentence = reason("rule.advertisement-selectors-with-aggregation", { length, full });
-      spec.report(spec.at(name), "advertisement.selectors-with-aggregation", sentence);
+      spec.reject(name, "rule.advertisement-selectors-with-aggregation", { length, full });
     }
   }
   const localPref = spec.integer("localPref", 0, localPrefMax);
@@ -109,8 +108,8 @@ function namesOf(ad: PoolSelection, pools: readonly Pool[], every: ReadonlySet<s
 
 function withNames<T extends L2Advertisement | BgpAdvertisement>(ad: T, names: ReadonlySet<string>): T {
   const complete = { ...ad, pools: names };
-  const origin = originOf(ad);
-  if (origin) setOrigin(complete, origin);
+  const origin = origins.get(ad);
+  if (origin) origins.set(complete, origin);
   return complete;
 }
 

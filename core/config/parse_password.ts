@@ -1,4 +1,3 @@
-import { reason } from "#core/reason/mod.ts";
 import type { FieldReader } from "./field_reader.ts";
 import type { ConfigResources } from "./types.ts";
 
@@ -15,10 +14,9 @@ export function parsePassword(
 ): string {
   const written = withoutLineEnd(spec.text("password"));
   if (written !== "" && secretName !== "") {
-    const sentence = reason("rule.peer-two-passwords");
-    spec.report(spec.at("password"), "peer.two-passwords", sentence);
+    spec.reject("password", "rule.peer-two-passwords");
   }
-  checkLength(spec, spec.at("password"), written);
+  checkLength(spec, "password", written);
   if (written !== "" || secretName === "" || secrets === undefined) return written;
   return passwordOf(spec, secretName, secrets);
 }
@@ -29,24 +27,21 @@ function passwordOf(
   name: string,
   secrets: Exclude<ConfigResources["secrets"], undefined>,
 ): string {
-  const path = spec.object("passwordSecret").at("name");
+  const reference = spec.object("passwordSecret");
   if ("unreadable" in secrets) {
-    const sentence = reason("rule.peer-secret-unreadable", { name, unreadable: secrets.unreadable });
-    spec.report(path, "peer.secret-unreadable", sentence);
+    reference.reject("name", "rule.peer-secret-unreadable", { name, unreadable: secrets.unreadable });
     return "";
   }
   const secret = secrets.find((each) => each.name === name);
   if (!secret) {
-    const sentence = reason("rule.peer-secret-unknown", { name, secretType });
-    spec.report(path, "peer.secret-unknown", sentence);
+    reference.reject("name", "rule.peer-secret-unknown", { name, secretType });
   } else if (secret.type !== secretType) {
-    const sentence = reason("rule.peer-secret-type", { name, type: secret.type, secretType });
-    spec.report(path, "peer.secret-type", sentence);
+    reference.reject("name", "rule.peer-secret-type", { name, type: secret.type, secretType });
   } else if (secret.password === undefined) {
-    spec.report(path, "peer.secret-no-password", reason("rule.peer-secret-no-password", { name }));
+    reference.reject("name", "rule.peer-secret-no-password", { name });
   } else {
     const password = withoutLineEnd(secret.password);
-    checkLength(spec, path, password);
+    checkLength(reference, "name", password);
     return password;
   }
   return "";
@@ -57,9 +52,8 @@ function withoutLineEnd(password: string): string {
   return password.replace(/\r?\n$/, "");
 }
 
-function checkLength(spec: FieldReader, path: string, password: string): void {
+function checkLength(spec: FieldReader, field: string, password: string): void {
   const bytes = new TextEncoder().encode(password).length;
   if (bytes <= passwordBytesMax) return;
-  const sentence = reason("rule.peer-password-long", { bytes, passwordBytesMax });
-  spec.report(path, "peer.password-long", sentence);
+  spec.reject(field, "rule.peer-password-long", { bytes, passwordBytesMax });
 }

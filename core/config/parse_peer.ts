@@ -22,13 +22,12 @@ export function parsePeer(
 ): BgpPeer {
   const myASN = spec.integer("myASN", 1, asnMax) ?? 0;
   if (!spec.has("myASN")) {
-    spec.report(spec.at("myASN"), "peer.my-asn-missing", reason("rule.peer-my-asn-missing", { asnMax }));
+    spec.reject("myASN", "rule.peer-my-asn-missing", { asnMax });
   }
   const peerPort = spec.integer("peerPort", 0, 16_384) || 179;
   const routerID = optionalAddress(spec, "routerID");
   if (routerID && (routerID.family !== "ipv4" || routerID.value === 0n)) {
-    const sentence = reason("rule.peer-router-id", { text: spec.text("routerID") });
-    spec.report(spec.at("routerID"), "peer.router-id", sentence);
+    spec.reject("routerID", "rule.peer-router-id", { text: spec.text("routerID") });
   }
   const passwordSecret = spec.object("passwordSecret").text("name");
   const password = parsePassword(spec, passwordSecret, secrets);
@@ -62,8 +61,7 @@ function parsePeerAsn(spec: FieldReader, myASN: number): Pick<BgpPeer, "peerASN"
   const peerASN = spec.integer("peerASN", 0, asnMax) ?? 0;
   const dynamicASN = spec.text("dynamicASN");
   if (dynamicASN !== "" && dynamicASN !== "internal" && dynamicASN !== "external") {
-    const sentence = reason("rule.peer-dynamic-asn", { dynamicASN });
-    spec.report(spec.at("dynamicASN"), "peer.dynamic-asn", sentence);
+    spec.reject("dynamicASN", "rule.peer-dynamic-asn", { dynamicASN });
     return {};
   }
   if ((peerASN === 0) === (dynamicASN === "")) {
@@ -72,8 +70,7 @@ function parsePeerAsn(spec: FieldReader, myASN: number): Pick<BgpPeer, "peerASN"
     spec.report(spec.at("peerASN"), "peer.asn-or-dynamic", sentence);
   }
   if (peerASN !== 0 && peerASN === myASN && spec.flag("ebgpMultiHop", false)) {
-    const sentence = reason("rule.peer-multihop-ibgp", { myASN });
-    spec.report(spec.at("ebgpMultiHop"), "peer.multihop-ibgp", sentence);
+    spec.reject("ebgpMultiHop", "rule.peer-multihop-ibgp", { myASN });
   }
   return { ...(peerASN !== 0 && { peerASN }), ...(dynamicASN !== "" && { dynamicASN }) };
 }
@@ -86,11 +83,9 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
   const device = spec.text("interface") || zone;
   const isLinkLocal = peerAddress !== undefined && prefixContains(linkLocal, peerAddress);
   if (isLinkLocal && zone === "") {
-    const sentence = reason("rule.peer-no-zone", { written: quote(written), address: written });
-    spec.report(spec.at("peerAddress"), "peer.no-zone", sentence);
+    spec.reject("peerAddress", "rule.peer-no-zone", { written: quote(written), address: written });
   } else if (peerAddress && !isLinkLocal && zone !== "") {
-    const sentence = reason("rule.peer-zone", { written: quote(written), zone: quote(`%${zone}`) });
-    spec.report(spec.at("peerAddress"), "peer.zone", sentence);
+    spec.reject("peerAddress", "rule.peer-zone", { written: quote(written), zone: quote(`%${zone}`) });
   }
   if ((spec.text("peerAddress") === "") === (spec.text("interface") === "")) {
     const fields = { one: "spec.peerAddress", other: "spec.interface" };
@@ -98,11 +93,10 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
     spec.report(spec.at("peerAddress"), "peer.address-or-interface", sentence);
   }
   if (peerAddress && sourceAddress && peerAddress.family !== sourceAddress.family) {
-    const sentence = reason("rule.peer-source-family", {
+    spec.reject("sourceAddress", "rule.peer-source-family", {
       sourceAddress: spec.text("sourceAddress"),
       peerAddress: spec.text("peerAddress"),
     });
-    spec.report(spec.at("sourceAddress"), "peer.source-family", sentence);
   }
   return {
     peerAddress,
@@ -120,14 +114,14 @@ function parseTimers(spec: FieldReader): Pick<BgpPeer, "holdTimeMs" | "keepalive
   const keepaliveTimeMs = keepalive ?? (hold as number) / 3;
   const seconds = Math.trunc(holdTimeMs / 1000);
   if ((seconds !== 0 && seconds < 3) || holdTimeMs > holdTimeMaxMs) {
-    const sentence = reason("rule.peer-hold-time", { holdTime: formatDuration(holdTimeMs) });
-    spec.report(spec.at(hold === undefined ? "keepaliveTime" : "holdTime"), "peer.hold-time", sentence);
+    spec.reject(hold === undefined ? "keepaliveTime" : "holdTime", "rule.peer-hold-time", {
+      holdTime: formatDuration(holdTimeMs),
+    });
   } else if (keepaliveTimeMs > holdTimeMs) {
-    const sentence = reason("rule.peer-keepalive-time", {
+    spec.reject("keepaliveTime", "rule.peer-keepalive-time", {
       keepaliveTime: formatDuration(keepaliveTimeMs),
       holdTime: formatDuration(holdTimeMs),
     });
-    spec.report(spec.at("keepaliveTime"), "peer.keepalive-time", sentence);
   }
   return { holdTimeMs, keepaliveTimeMs };
 }
@@ -135,13 +129,11 @@ function parseTimers(spec: FieldReader): Pick<BgpPeer, "holdTimeMs" | "keepalive
 function parseConnectTime(spec: FieldReader): Pick<BgpPeer, "connectTimeMs"> {
   const connectTimeMs = optionalDuration(spec, "connectTime");
   if (spec.has("connectTime") && spec.text("connectTime") === "") {
-    const sentence = reason("rule.peer-duration-malformed");
-    spec.report(spec.at("connectTime"), "peer.duration-malformed", sentence);
+    spec.reject("connectTime", "rule.peer-duration-malformed");
   }
   if (connectTimeMs === undefined) return {};
   if (connectTimeMs % 1000 !== 0 || connectTimeMs < 1000 || connectTimeMs > 65_535_000) {
-    const sentence = reason("rule.peer-connect-time", { text: spec.text("connectTime") });
-    spec.report(spec.at("connectTime"), "peer.connect-time", sentence);
+    spec.reject("connectTime", "rule.peer-connect-time", { text: spec.text("connectTime") });
   }
   return { connectTimeMs };
 }

@@ -14,15 +14,13 @@ export function parsePool(spec: FieldReader, { metadata }: Resource): Pool {
     if (addresses.length > 0)
       spec.report(spec.at("addresses"), "pool.dhcp-with-ranges", reason("rule.dhcp-with-ranges"));
   } else if (addresses.length === 0) {
-    const sentence = reason("rule.pool-empty");
-    spec.report(spec.at("addresses"), "pool.empty", sentence);
+    spec.reject("addresses", "rule.pool-empty");
   }
   if (addresses.length > limits.rangesMax) {
-    const sentence = reason("rule.pool-too-many-ranges", {
+    spec.reject("addresses", "rule.pool-too-many-ranges", {
       count: addresses.length,
       rangesMax: limits.rangesMax,
     });
-    spec.report(spec.at("addresses"), "pool.too-many-ranges", sentence);
   }
   const ranges = addresses.slice(0, limits.rangesMax).flatMap((text, index) => {
     const range = parseRange(text);

@@ -1,4 +1,5 @@
-import { reason } from "#core/reason/mod.ts";
+import { type ReasonCode, reason } from "#core/reason/mod.ts";
+import { isLabelValue, isQualifiedName } from "#core/schema/mod.ts";
 import { type FieldReader, quote } from "./field_reader.ts";
 import type { LabelSelector } from "./types.ts";
 
@@ -11,23 +12,11 @@ const operators: Readonly<Record<string, "some values" | "no values">> = {
   DoesNotExist: "no values",
 };
 
-/** Kubernetes label syntax: a key may have a DNS prefix, a value may be empty; 63 characters each. */
-const labelName = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
-const labelPrefix = /^(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
-
 /** A list of selectors. As in MetalLB, two equal ones are reported. */
 export function parseSelectors(reader: FieldReader, name: string): LabelSelector[] {
   const readers = reader.objects(name);
   const selectors = readers.map(parseSelector);
-  const seen = new Map<string, number>();
-  for (const [index, selector] of selectors.entries()) {
-    const first = seen.get(canonical(selector));
-    if (first === undefined) seen.set(canonical(selector), index);
-    else {
-      const sentence = reason("rule.selector-duplicate", { path: reader.at(name), first });
-      reader.report(`${reader.at(name)}[${index}]`, "selector.duplicate", sentence);
-    }
-  }
+  checkUnique(reader, name, selectors.map(canonical), "rule.selector-duplicate");
   return selectors;
 }
 
@@ -38,18 +27,19 @@ export function parseSelector(reader: FieldReader): LabelSelector {
     checkValue(reader, `${reader.at("matchLabels")}.${key}`, value);
   }
   const matchExpressions = reader.objects("matchExpressions").flatMap(parseExpression);
-  const seen = new Map<string, number>();
-  for (const [index, expression] of matchExpressions.entries()) {
-    const key = JSON.stringify(expression);
-    const first = seen.get(key);
-    if (first === undefined) seen.set(key, index);
-    else {
-      const path = reader.at("matchExpressions");
-      const sentence = reason("rule.selector-duplicate-2", { path, first });
-      reader.report(`${path}[${index}]`, "selector.duplicate", sentence);
-    }
-  }
+  const texts = matchExpressions.map((expression) => JSON.stringify(expression));
+  checkUnique(reader, "matchExpressions", texts, "rule.selector-duplicate-2");
   return { matchLabels, matchExpressions };
+}
+
+function checkUnique(reader: FieldReader, name: string, texts: readonly string[], code: ReasonCode): void {
+  const path = reader.at(name);
+  const seen = new Map<string, number>();
+  for (const [index, text] of texts.entries()) {
+    const first = seen.getOrInsert(text, index);
+    if (first !== index)
+      reader.report(`${path}[${index}]`, "selector.duplicate", reason(code, { path, first }));
+  }
 }
 
 function parseExpression(reader: FieldReader): Expression[] {
@@ -61,11 +51,10 @@ function parseExpression(reader: FieldReader): Expression[] {
     checkValue(reader, `${reader.at("values")}[${index}]`, value);
   const needs = Object.hasOwn(operators, operator) ? operators[operator] : undefined;
   if (needs === undefined) {
-    const sentence = reason("rule.selector-operator", {
+    reader.reject("operator", "rule.selector-operator", {
       operator,
       operators: Object.keys(operators).join(", "),
     });
-    reader.report(reader.at("operator"), "selector.operator", sentence);
     return [];
   }
   if ((needs === "some values") !== values.length > 0) {
@@ -79,15 +68,13 @@ function parseExpression(reader: FieldReader): Expression[] {
 }
 
 function checkKey(reader: FieldReader, path: string, key: string): void {
-  const slash = key.indexOf("/");
-  const prefixIsGood = slash < 0 || labelPrefix.test(key.slice(0, slash));
-  if (prefixIsGood && labelName.test(key.slice(slash + 1))) return;
+  if (isQualifiedName(key)) return;
   const sentence = reason("rule.selector-key", { key: quote(key) });
   reader.report(path, "selector.key", sentence);
 }
 
 function checkValue(reader: FieldReader, path: string, value: string): void {
-  if (value === "" || labelName.test(value)) return;
+  if (isLabelValue(value)) return;
   const sentence = reason("rule.selector-value", { value: quote(value) });
   reader.report(path, "selector.value", sentence);
 }

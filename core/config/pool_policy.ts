@@ -17,6 +17,7 @@ import { quote, type Report } from "./field_reader.ts";
 import type { DhcpSource } from "./pool_leases.ts";
 import { inPrefix, type PrefixSource } from "./pool_prefix.ts";
 import { type PortSlice, parseSlices } from "./pool_slices.ts";
+import { firstIndex } from "./range_claims.ts";
 
 /** What a pool's annotations say about who gets its addresses. */
 export interface PoolPolicy {
@@ -188,13 +189,6 @@ function contains(ranges: readonly AddressRange[], address: IpAddress): boolean 
 
 /** Whether the range shares an address with the others, which are sorted and do not overlap. */
 function meets(ranges: readonly AddressRange[], range: AddressRange): boolean {
-  let low = 0;
-  let high = ranges.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (compareAddress((ranges[middle] as AddressRange).last, range.first) < 0) low = middle + 1;
-    else high = middle;
-  }
-  const found = ranges[low];
+  const found = ranges[firstIndex(ranges, ({ last }) => compareAddress(last, range.first) >= 0)];
   return found !== undefined && rangesOverlap(found, range);
 }

@@ -100,14 +100,7 @@ export class RangeClaims {
 
   /** Index of the first claim that ends at the address or after it. */
   #firstFrom(address: IpAddress): number {
-    let low = 0;
-    let high = this.#ascending.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (compareAddress((this.#ascending[middle] as RangeClaim).range.last, address) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.#ascending, ({ range }) => compareAddress(range.last, address) >= 0);
   }
 }
 
@@ -117,4 +110,16 @@ export function commonRange(a: AddressRange, b: AddressRange): AddressRange {
     first: a.first.value > b.first.value ? a.first : b.first,
     last: a.last.value < b.last.value ? a.last : b.last,
   };
+}
+
+/** The first index for which `isPast` is true; it must stay true after that. */
+export function firstIndex<T>(list: readonly T[], isPast: (item: T) => boolean): number {
+  let low = 0;
+  let high = list.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isPast(list[middle] as T)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }

@@ -1,7 +1,7 @@
 import { annotationsBytesMax } from "#core/schema/mod.ts";
 import { commonAnnotations } from "./annotations/table.ts";
 import { listOfKind } from "./kinds.ts";
-import { originOf } from "./origins.ts";
+import { origins } from "./origins.ts";
 import { readStored, textsOf } from "./stored_json.ts";
 import type { Config, Resource } from "./types.ts";
 
@@ -45,7 +45,7 @@ export function formatMark({ kind, metadata }: Resource, config: Config): string
   const list = listOfKind[kind];
   const values: readonly { name: string }[] = list && list in config ? config[list as keyof Config] : [];
   const value = values.find(({ name }) => name === metadata.name);
-  const origin = value && originOf(value);
+  const origin = value && origins.get(value);
   const spec = { ...(origin?.spec as object | undefined) };
   if (!value || !origin) return JSON.stringify({ generation });
   const short = JSON.stringify({ generation, inForce: true });

@@ -1,5 +1,5 @@
-import { parseJson } from "#core/input/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
+import { readStored } from "../stored_json.ts";
 import { convertPeerSpec, keptAnnotation, type PeerVersion } from "./bgp_peer.ts";
 import { isJsonObject, type JsonObject } from "./json.ts";
 
@@ -54,13 +54,7 @@ function versionOf(apiVersion: unknown): PeerVersion | undefined {
 
 /** Anyone can edit the annotation, so an unreadable value counts as absent. */
 function readKept(text: string | undefined): { fields: JsonObject; both: readonly string[] } | undefined {
-  if (text === undefined) return undefined;
-  try {
-    const kept: unknown = parseJson(text);
-    if (!isJsonObject(kept) || !isJsonObject(kept.fields)) return undefined;
-    const both = Array.isArray(kept.both) ? kept.both.filter((name) => typeof name === "string") : [];
-    return { fields: kept.fields, both };
-  } catch {
-    return undefined;
-  }
+  const { fields, both } = readStored(text) ?? {};
+  if (!isJsonObject(fields)) return undefined;
+  return { fields, both: Array.isArray(both) ? both.filter((name) => typeof name === "string") : [] };
 }

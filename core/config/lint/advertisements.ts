@@ -1,7 +1,7 @@
-import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { matchesAnySelector } from "../selector.ts";
 import type { BgpAdvertisement, Config, L2Advertisement, LabelSelector } from "../types.ts";
-import type { ConfigFinding, LintFacts, ServiceFacts } from "./types.ts";
+import { type ConfigFinding, finding, type LintFacts, type ServiceFacts } from "./types.ts";
 
 /**
  * Names and selectors of advertisements and peers that match nothing, and aggregates that attract traffic which nodes
@@ -34,11 +34,11 @@ function lintSelection(
   const findings = ipAddressPools.flatMap((pool, index) =>
     pools.has(pool)
       ? []
-      : [finding(kind, name, `spec.ipAddressPools[${index}]`, "lint.pool-missing", { pool })],
+      : [finding(kind, name, `spec.ipAddressPools[${index}]`, reason("lint.pool-missing", { pool }))],
   );
   // If it also names pools, it still announces those.
   if (ipAddressPoolSelectors.length > 0 && ad.pools.size === 0) {
-    findings.push(finding(kind, name, "spec.ipAddressPoolSelectors", "lint.no-pool"));
+    findings.push(finding(kind, name, "spec.ipAddressPoolSelectors", reason("lint.no-pool")));
   }
   return [...findings, ...lintNodes(kind, name, ad.nodeSelectors, facts)];
 }
@@ -48,7 +48,14 @@ function lintInterfaces({ name, interfaces }: L2Advertisement): ConfigFinding[] 
   return interfaces.flatMap((text, index) =>
     /^[^\s/*?,]{1,15}$/.test(text)
       ? []
-      : [finding("L2Advertisement", name, `spec.interfaces[${index}]`, "lint.interface-name", { text })],
+      : [
+          finding(
+            "L2Advertisement",
+            name,
+            `spec.interfaces[${index}]`,
+            reason("lint.interface-name", { text }),
+          ),
+        ],
   );
 }
 
@@ -61,14 +68,14 @@ function lintNodes(
   if (!nodes || nodes.length === 0 || nodes.some(({ labels }) => matchesAnySelector(selectors, labels))) {
     return [];
   }
-  return [finding(kind, name, "spec.nodeSelectors", "lint.no-node", { count: nodes.length })];
+  return [finding(kind, name, "spec.nodeSelectors", reason("lint.no-node", { count: nodes.length }))];
 }
 
 function lintPeers({ name, peers }: BgpAdvertisement, known: ReadonlySet<string>): ConfigFinding[] {
   return peers.flatMap((peer, index) =>
     known.has(peer)
       ? []
-      : [finding("BGPAdvertisement", name, `spec.peers[${index}]`, "lint.peer-missing", { peer })],
+      : [finding("BGPAdvertisement", name, `spec.peers[${index}]`, reason("lint.peer-missing", { peer }))],
   );
 }
 
@@ -90,16 +97,6 @@ function lintAggregation(ad: BgpAdvertisement, services: readonly ServiceFacts[]
     const [first] = local;
     if (!first) return [];
     const params = { length, full, count: local.length, service: first.service };
-    return [finding("BGPAdvertisement", ad.name, `spec.${field}`, "lint.aggregate-local", params)];
+    return [finding("BGPAdvertisement", ad.name, `spec.${field}`, reason("lint.aggregate-local", params))];
   });
-}
-
-function finding(
-  kind: string,
-  name: string,
-  path: string,
-  code: ReasonCode,
-  params: ReasonParams = {},
-): ConfigFinding {
-  return { severity: "warning", kind, name, path, why: reason(code, params) };
 }

@@ -1,5 +1,5 @@
 import { type AnnotationIssue, annotationsAsLabels, unknownAnnotations } from "../annotations/issues.ts";
-import { originOf } from "../origins.ts";
+import { origins } from "../origins.ts";
 import type { Config, Resource } from "../types.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
 
@@ -7,22 +7,17 @@ import type { ConfigFinding, LintFacts } from "./types.ts";
 interface Annotated {
   readonly kind: string;
   readonly name: string;
-  readonly annotations: Readonly<Record<string, string>> | undefined;
-  readonly labels: Readonly<Record<string, string>> | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The configuration, nodes and Services. */
 export function annotatedObjects(config: Config, { nodes = [], services = [] }: LintFacts): Annotated[] {
   const objects = Object.values(config)
     .flat()
-    .flatMap((value: object) => originOf(value) ?? []);
+    .flatMap((value: object) => origins.get(value) ?? []);
   return [
-    ...objects.map(({ kind, metadata: { name, annotations, labels } }) => ({
-      kind,
-      name,
-      annotations,
-      labels,
-    })),
+    ...objects.map(({ kind, metadata }) => ({ ...metadata, kind })),
     ...nodes.map(({ name, annotations, labels }) => ({ kind: "Node", name, annotations, labels })),
     ...services.map(({ service, annotations, labels }) => ({
       kind: "Service",

@@ -25,7 +25,7 @@ import type { ConfigFinding, LintFacts } from "./types.ts";
 export { annotationFindings } from "./annotations.ts";
 export { concernsService } from "./concerns.ts";
 export { interfaceTo } from "./return_path.ts";
-export type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
+export { type ConfigFinding, finding, type LintFacts, type NodeNetwork } from "./types.ts";
 
 /** In the order of kinds and names that the configuration has; each path of an object once for each reason. */
 export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {

@@ -2,7 +2,7 @@ import { type ReasonCode, reason } from "#core/reason/mod.ts";
 import { l2Annotations } from "../annotations/table.ts";
 import { matchesAnySelector } from "../selector.ts";
 import type { Config, L2Advertisement } from "../types.ts";
-import type { ConfigFinding, LintFacts } from "./types.ts";
+import { type ConfigFinding, finding, type LintFacts } from "./types.ts";
 
 /** Election settings of an L2Advertisement that another one for the same Services overrides. */
 export function lintPolicies({ l2Advertisements }: Config, facts: LintFacts): ConfigFinding[] {
@@ -16,7 +16,15 @@ export function lintPolicies({ l2Advertisements }: Config, facts: LintFacts): Co
     ) => {
       for (const other of others) {
         const pool = isInTheWay(other) ? sharedPool(ad, other, facts) : undefined;
-        if (pool !== undefined) return [finding(ad.name, name, code, other.name, pool)];
+        if (pool !== undefined)
+          return [
+            finding(
+              "L2Advertisement",
+              ad.name,
+              l2Annotations[name].path,
+              reason(code, { other: other.name, pool }),
+            ),
+          ];
       }
       return [];
     };
@@ -46,15 +54,4 @@ function sharedPool(
         matchesAnySelector(b.serviceSelectors, labels),
     ),
   );
-}
-
-function finding(
-  name: string,
-  annotation: keyof typeof l2Annotations,
-  code: ReasonCode,
-  other: string,
-  pool: string,
-): ConfigFinding {
-  const { path } = l2Annotations[annotation];
-  return { severity: "warning", kind: "L2Advertisement", name, path, why: reason(code, { other, pool }) };
 }

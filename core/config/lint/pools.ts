@@ -25,9 +25,7 @@ export function lintPools(config: Config, facts: LintFacts): ConfigFinding[] {
   const note = (claim: RangeClaim | undefined, code: ReasonCode, params: ReasonParams) => {
     if (!claim) return;
     const key = `${claim.pool} ${claim.index} ${code}`;
-    const known = found.get(key);
-    if (known) known.count++;
-    else found.set(key, { claim, code, params, count: 1 });
+    found.getOrInsert(key, { claim, code, params, count: 0 }).count++;
   };
 
   for (const { name: node, internalIPs, podCIDRs = [] } of facts.nodes ?? []) {

@@ -14,7 +14,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { matchesAnySelector } from "../selector.ts";
 import type { Config, L2Advertisement, NodeLabels, Pool } from "../types.ts";
-import type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
+import { type ConfigFinding, finding, type LintFacts, type NodeNetwork } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
 
@@ -55,26 +55,14 @@ export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
     const isSelected = ({ labels }: NodeLabels): boolean =>
       ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, labels));
     const about = (path: string, why: Reason | undefined, nodes?: string[]): ConfigFinding[] =>
-      why
-        ? [
-            {
-              severity: "warning",
-              kind: "IPAddressPool",
-              name: pool.name,
-              path,
-              why,
-              ...(nodes && { nodes }),
-            },
-          ]
-        : [];
+      why ? [{ ...finding("IPAddressPool", pool.name, path, why), ...(nodes && { nodes }) }] : [];
     if (!allowed.some(isSelected)) {
       const excluded = nodes.filter(isSelected).map(({ name }) => name);
       if (excluded.length === 0) return [];
       return about("metadata.name", reason("lint.nodes-excluded", { nodes: listed(excluded) }));
     }
     const key = layer2.map(({ name }) => name).join();
-    const reach = reaches.get(key) ?? layer2Reach(layer2, allowed, networks);
-    reaches.set(key, reach);
+    const reach = reaches.getOrInsertComputed(key, () => layer2Reach(layer2, allowed, networks));
     if (reach.nodes.length === 0 && reach.otherSubnets.length > 0 && !reach.isPartial) {
       const interfaces = listed(layer2.flatMap((ad) => [...ad.interfaces, ...(ad.interfacePatterns ?? [])]));
       return about(

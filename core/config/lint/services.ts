@@ -2,7 +2,7 @@ import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { foreignRequest } from "../annotations/foreign.ts";
 import type { Config } from "../types.ts";
-import type { ConfigFinding, LintFacts, ServiceFacts } from "./types.ts";
+import { type ConfigFinding, finding, type LintFacts, type ServiceFacts } from "./types.ts";
 
 export function lintServices(config: Config, { services = [] }: LintFacts): ConfigFinding[] {
   return [
@@ -23,9 +23,7 @@ function unmet({ service, addresses, annotations }: ServiceFacts): ConfigFinding
     wanted: asked.join(", ") || "-",
     held: addresses.join(", "),
   });
-  return [
-    { severity: "warning", kind: "Service", name: service, path: `metadata.annotations["${name}"]`, why },
-  ];
+  return [finding("Service", service, `metadata.annotations["${name}"]`, why)];
 }
 
 /** Another load balancer has given it an address of our pools. */
@@ -39,7 +37,7 @@ function ofOtherClass({ pools }: Config, { service, foreign }: ServiceFacts): Co
       address,
       pool: pool.name,
     });
-    return [{ severity: "warning", kind: "Service", name: service, path: "spec.loadBalancerClass", why }];
+    return [finding("Service", service, "spec.loadBalancerClass", why)];
   }
   return [];
 }
@@ -64,6 +62,6 @@ function withoutSelector(services: readonly ServiceFacts[]): ConfigFinding[] {
     if (address === undefined) return [];
     const other = clusterHolders.get(address) ?? "";
     const why = reason("lint.local-without-selector", { address, other });
-    return [{ severity: "warning", kind: "Service", name: service, path: "spec.selector", why }];
+    return [finding("Service", service, "spec.selector", why)];
   });
 }

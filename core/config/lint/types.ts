@@ -14,6 +14,10 @@ export interface ConfigFinding {
   readonly nodes?: string[];
 }
 
+export function finding(kind: string, name: string, path: string, why: Reason): ConfigFinding {
+  return { severity: "warning", kind, name, path, why };
+}
+
 /** Known facts about the cluster. */
 export interface LintFacts {
   readonly nodes?: readonly (NodeLabels & {
