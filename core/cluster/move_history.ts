@@ -1,4 +1,4 @@
-import type { WallMs } from "#core/time/mod.ts";
+import { firstIndex } from "#core/config/mod.ts";
 import type { Move } from "./shapes/mod.ts";
 
 const movesMax = 500;
@@ -28,24 +28,13 @@ export class MoveHistory {
     const twin = this.#byAddress.get(move.address)?.find((other) => isSameMove(other, move));
     if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return false;
     if (twin) this.#remove(twin);
-    const place = this.#placeFor(move.at);
+    const place = firstIndex(this.#moves, ({ at }) => at <= move.at);
     if (place >= movesMax) return false;
     this.#moves.splice(place, 0, move);
     this.#byAddress.set(move.address, [move, ...(this.#byAddress.get(move.address) ?? [])]);
     const oldest = this.#moves[movesMax];
     if (oldest) this.#remove(oldest);
     return true;
-  }
-
-  /** Index of the first move that is not newer. */
-  #placeFor(at: WallMs): number {
-    let [low, high] = [0, this.#moves.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#moves[middle] as Move).at > at) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   #remove(move: Move): void {

@@ -3,6 +3,7 @@ import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { isSamePrefix } from "./shared_links.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -259,17 +260,11 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.ranksReadiness === b.ranksReadiness &&
     a.hasNetAdmin === b.hasNetAdmin &&
     a.knowsEgress === b.knowsEgress &&
-    sameEach(a.interfaces, b.interfaces, (one, other) => {
-      if (one.name !== other.name) return false;
-      return sameEach(
-        one.connected,
-        other.connected,
-        (left, right) =>
-          left.length === right.length &&
-          left.address.family === right.address.family &&
-          left.address.value === right.address.value,
-      );
-    })
+    sameEach(
+      a.interfaces,
+      b.interfaces,
+      (one, other) => one.name === other.name && sameEach(one.connected, other.connected, isSamePrefix),
+    )
   );
 }
 

@@ -17,14 +17,14 @@ export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | u
   to.interfaces.forEach(({ name, connected }, index) => {
     const mac = to.macs?.[index];
     for (const prefix of connected) {
-      const own = from.interfaces.find((each) => each.connected.some((other) => isSame(other, prefix)));
+      const own = from.interfaces.find((each) => each.connected.some((other) => isSamePrefix(other, prefix)));
       if (own && mac !== undefined) links.push({ prefix, from: own.name, to: name, mac });
     }
   });
   return links;
 }
 
-function isSame(a: Prefix, b: Prefix): boolean {
+export function isSamePrefix(a: Prefix, b: Prefix): boolean {
   return (
     a.length === b.length && a.address.family === b.address.family && a.address.value === b.address.value
   );

@@ -1,4 +1,6 @@
-import { type AddressRange, type IpAddress, rangeSize } from "#core/net/mod.ts";
+import { commonRange, firstIndex } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { type AddressRange, type IpAddress, rangeSize, rangesOverlap } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { countBuggy, endsBuggy } from "./buggy.ts";
@@ -106,29 +108,16 @@ export class AddressBlock {
    * no longer; undefined if nothing changed.
    */
   exclude(ranges: readonly AddressRange[]): AddressUse[] | undefined {
-    const { first, last } = this.range;
-    const own: AddressRange[] = [];
-    for (const range of ranges) {
-      if (range.first.family !== first.family) continue;
-      if (range.last.value < first.value || range.first.value > last.value) continue;
-      own.push({
-        first: range.first.value < first.value ? first : range.first,
-        last: range.last.value > last.value ? last : range.last,
-      });
-    }
-    const isSame =
-      own.length === this.#excluded.length &&
-      own.every((range, at) => {
-        const before = this.#excluded[at];
-        return range.first.value === before?.first.value && range.last.value === before.last.value;
-      });
-    if (isSame) return undefined;
+    const own = ranges
+      .filter((range) => rangesOverlap(range, this.range))
+      .map((range) => commonRange(range, this.range));
+    if (isEqual(own, this.#excluded)) return undefined;
     const held = [...this.held()];
     const before = new Set(held.filter(({ address }) => this.excludes(address.value)));
     this.#excluded = own;
     this.#size = this.#count(this.range) - own.reduce((sum, range) => sum + this.#count(range), 0n);
     // Addresses that can be allocated again may be anywhere, so the next search starts from the beginning, once.
-    this.#frontier = first.value;
+    this.#frontier = this.range.first.value;
     this.#givenBack = new MinHeap();
     for (const record of before) this.#offerToSharers(record);
     return held.filter((record) => before.has(record) !== this.excludes(record.address.value));
@@ -208,12 +197,7 @@ export class AddressBlock {
 
   share(value: bigint, sharing: Sharing): void {
     const id = sharingId(sharing);
-    let addresses = this.#shared.get(id);
-    if (!addresses) {
-      addresses = new SharedAddresses();
-      this.#shared.set(id, addresses);
-    }
-    addresses.add(value);
+    this.#shared.getOrInsertComputed(id, () => new SharedAddresses()).add(value);
     this.#sharedAs.set(value, id);
   }
 
@@ -245,14 +229,7 @@ export class AddressBlock {
   }
 
   #exclusionAt(value: bigint): AddressRange | undefined {
-    let low = 0;
-    let high = this.#excluded.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#excluded[middle] as AddressRange).last.value < value) low = middle + 1;
-      else high = middle;
-    }
-    const range = this.#excluded[low];
+    const range = this.#excluded[firstIndex(this.#excluded, ({ last }) => last.value >= value)];
     return range && range.first.value <= value ? range : undefined;
   }
 

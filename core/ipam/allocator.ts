@@ -10,7 +10,7 @@
  */
 
 import { assert } from "#core/bytes/mod.ts";
-import { inPrefix, isHostPart, type Pool, type Reservation } from "#core/config/mod.ts";
+import { inPrefix, isHostPart, type Pool } from "#core/config/mod.ts";
 import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -52,7 +52,7 @@ import type {
 export class Allocator {
   readonly #coolDown = new CoolDown();
   readonly #ledger = new Ledger(this.#coolDown);
-  readonly #reservations = new Reservations(this.#ledger);
+  readonly reservations = new Reservations(this.#ledger);
   readonly #pools = new Map<string, PoolState>();
   #order: { pinned: PoolState[]; unpinned: PoolState[] } = { pinned: [], unpinned: [] };
   #heldPools: ReadonlySet<string> = new Set();
@@ -76,7 +76,7 @@ export class Allocator {
     this.#order = inOrder(this.#pools.values());
     if (!change.changed) return { ...change, changed };
     this.#coolDown.rehome((address) => this.#ledger.placeOf(address));
-    const touched = new Set([...change.touched, ...this.#reservations.declare(pools)]);
+    const touched = new Set([...change.touched, ...this.reservations.declare(pools)]);
     return { ...change, touched, changed };
   }
 
@@ -92,19 +92,9 @@ export class Allocator {
     return this.#keptPools.has(pool) || this.#pools.get(pool)?.pool.policy?.onRemoval === "keep";
   }
 
-  /** Replaces the reservation that the Service requested; without addresses it ends. */
-  record(reservation: Reservation): Opening[] {
-    return this.#reservations.record(reservation);
-  }
-
-  /** Replaces the Service's `spec.externalIPs`, which no other Service gets. */
-  setExternal(reservation: Reservation): Opening[] {
-    return this.#reservations.setExternal(reservation);
-  }
-
   /** The Services that have the address in `spec.externalIPs`. */
   externalUsers(address: IpAddress): readonly string[] {
-    return this.#reservations.externalUsers(address);
+    return this.reservations.externalUsers(address);
   }
 
   /** Why the claimant may not use an address of a pool as an external IP. */
@@ -129,7 +119,7 @@ export class Allocator {
   /** The pools in which {@link allocate} would succeed, or wait for a lease, if it named them. Nothing is taken. */
   poolsFor(claimant: Claimant, families: FamilyDemand): string[] {
     const serves = (state: PoolState): boolean => {
-      const own = ownAddresses(claimant, this.#ledger, this.#reservations, this.#coolDown, state.pool.name);
+      const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, state.pool.name);
       const search: Search = { trace: [], open: [] };
       return (choose([state], "by name", claimant, families, search, own) ?? search.awaited) !== undefined;
     };
@@ -174,7 +164,7 @@ export class Allocator {
     if (block.excludes(address.value)) return "excluded";
     const owners = block.at(address.value)?.reservedFor;
     if (!owners || owners.includes(service)) return undefined;
-    return this.#reservations.isOnlyExternal(address) ? "external" : "reserved";
+    return this.reservations.isOnlyExternal(address) ? "external" : "reserved";
   }
 
   /** The Services for which an address is reserved. */
@@ -184,13 +174,9 @@ export class Allocator {
 
   /** Claimants with the same request and the same key get the same result: reservations, cool-downs and quotas differ. */
   claimantKey({ service, namespace }: Claimant): string {
-    const isKnown = this.#reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
+    const isKnown = this.reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
     if (isKnown) return service;
     return this.#pools.values().some((pool) => pool.hasQuota) ? namespace : "";
-  }
-
-  get hasExternalIps(): boolean {
-    return this.#reservations.hasExternal;
   }
 
   get hasPools(): boolean {
@@ -250,7 +236,7 @@ export class Allocator {
    * without autoAssign.
    */
   allocate(claimant: Claimant, families: FamilyDemand, poolName?: string): Allocation | Refusal {
-    const own = ownAddresses(claimant, this.#ledger, this.#reservations, this.#coolDown, poolName);
+    const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, poolName);
     if (own.size > 0) {
       const search: Search = { trace: [], open: [] };
       const choice = choose([...own.keys()], "by name", claimant, families, search, own);
@@ -376,7 +362,7 @@ export class Allocator {
       waitsFor: { pools: first ? [first.pool] : [], addresses: [] },
     });
     if (!pool) return refuse(reason("pool.held", { pool: first?.pool ?? "" }));
-    const own = ownAddresses(claimant, this.#ledger, this.#reservations, this.#coolDown, first?.pool);
+    const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, first?.pool);
     const unused = own
       .get(pool)
       ?.filter(({ address }) => !held.some((each) => sameAddress(each.address, address)));
@@ -468,7 +454,7 @@ export class Allocator {
 
   #refusalOfNew(address: IpAddress, claimant: Claimant): Reason | undefined {
     return (
-      this.#refusalAt(address, claimant, "") ?? this.#reservations.refusalOfNew(address, claimant.service)
+      this.#refusalAt(address, claimant, "") ?? this.reservations.refusalOfNew(address, claimant.service)
     );
   }
 

@@ -38,21 +38,24 @@ function parsed(annotations: Record<string, string>, addresses: string[] = []): 
 describe("an external IP", () => {
   test("is kept from other Services until it is removed, also after a change of the pools", () => {
     const allocator = withPools();
-    allocator.setExternal(reservation("default/dns=10.0.0.1"));
+    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
     allocator.setPools([pool("lan", lan)]);
-    expect([allocator.hasExternalIps, allocator.externalUsers(one)]).toEqual([true, ["default/dns"]]);
+    expect([allocator.reservations.hasExternal, allocator.externalUsers(one)]).toEqual([
+      true,
+      ["default/dns"],
+    ]);
     expect(outcome(allocator.allocateExactly(web, [one]))).toBe("external.reserved");
     expect(show(allocator.allocate(web, ipv4))).toBe("lan: 10.0.0.2");
-    expect(allocator.setExternal({ service: dns.service, addresses: [] })).toEqual([
+    expect(allocator.reservations.setExternal({ service: dns.service, addresses: [] })).toEqual([
       { address: one, pool: "lan" },
     ]);
-    expect([allocator.hasExternalIps, allocator.externalUsers(one)]).toEqual([false, []]);
+    expect([allocator.reservations.hasExternal, allocator.externalUsers(one)]).toEqual([false, []]);
   });
 
   test("stays with the Service that had the address before", () => {
     const allocator = withPools(pool("lan", lan));
     allocator.allocate(web, ipv4);
-    allocator.setExternal(reservation("default/dns=10.0.0.1"));
+    allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
     expect(allocator.holdingOf(web.service).map((part) => allocator.grace(part, web.service))).toEqual([
       "external",
     ]);

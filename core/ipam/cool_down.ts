@@ -85,14 +85,12 @@ export class CoolDown {
   }
 }
 
-function addTo<K>(map: Map<K, Set<AddressUse>>, key: K, record: AddressUse): void {
-  const set = map.get(key);
-  if (set) set.add(record);
-  else map.set(key, new Set([record]));
+export function addTo<Key, Item>(map: Map<Key, Set<Item>>, key: Key, item: Item): void {
+  map.getOrInsertComputed(key, () => new Set()).add(item);
 }
 
-function removeFrom<K>(map: Map<K, Set<AddressUse>>, key: K, record: AddressUse): void {
+export function removeFrom<Key, Item>(map: Map<Key, Set<Item>>, key: Key, item: Item): void {
   const set = map.get(key);
-  set?.delete(record);
+  set?.delete(item);
   if (set?.size === 0) map.delete(key);
 }

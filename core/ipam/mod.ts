@@ -43,5 +43,5 @@ export type {
   ServiceView,
   TraceStep,
 } from "./service/types.ts";
-export { notShared, sameSharing } from "./sharing.ts";
+export { notShared } from "./sharing.ts";
 export type * from "./types.ts";

@@ -1,5 +1,6 @@
 import type { NamespaceQuota } from "#core/config/mod.ts";
 import type { AddressUse } from "./address_block.ts";
+import { splitServiceKey } from "./service/service_key.ts";
 import type { NamespaceHolding } from "./types.ts";
 
 /** How many addresses of a pool each namespace holds, against the pool's quota. A shared address counts once in each. */
@@ -9,9 +10,8 @@ export class NamespaceUse {
   constructor(readonly quota: NamespaceQuota) {}
 
   count(held: AddressUse, service: string, change: 1 | -1): void {
-    const namespace = namespaceOf(service);
-    const own = this.#held.get(namespace) ?? new Map<AddressUse, number>();
-    this.#held.set(namespace, own);
+    const { namespace } = splitServiceKey(service);
+    const own = this.#held.getOrInsertComputed(namespace, () => new Map());
     const services = (own.get(held) ?? 0) + change;
     if (services > 0) own.set(held, services);
     else own.delete(held);
@@ -43,8 +43,4 @@ export class NamespaceUse {
   addressesOf(namespace: string): Iterable<AddressUse> {
     return this.#held.get(namespace)?.keys() ?? [];
   }
-}
-
-export function namespaceOf(service: string): string {
-  return service.slice(0, service.indexOf("/"));
 }

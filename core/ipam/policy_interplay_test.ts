@@ -62,12 +62,12 @@ describe("exclusions", () => {
 describe("reservations", () => {
   test("that end free the address, also in a range that was full", () => {
     const allocator = withPools(withPolicy({}));
-    for (const name of ["a", "b"]) allocator.record(reservation(`default/${name}=10.0.0.1`));
+    for (const name of ["a", "b"]) allocator.reservations.record(reservation(`default/${name}=10.0.0.1`));
     expect([give(allocator, "c"), give(allocator, "d")]).toEqual([2, 5]);
-    allocator.record({ service: "default/a", addresses: [] });
+    allocator.reservations.record({ service: "default/a", addresses: [] });
     expect([1, 6, 9].map((last) => allocator.reservedFor(at(last)))).toEqual([["default/b"], [], []]);
     expect([allocator.poolUse("p")?.reserved.ipv4, allocator.holdersOf(at(1))]).toEqual([1, undefined]);
-    expect(allocator.record({ service: "default/b", addresses: [] })).toEqual([
+    expect(allocator.reservations.record({ service: "default/b", addresses: [] })).toEqual([
       { address: at(1), pool: "p" },
     ]);
     expect([allocator.poolUse("p")?.reserved.ipv4, give(allocator, "e")]).toEqual([0, 1]);
@@ -76,9 +76,9 @@ describe("reservations", () => {
   test("of the pool come before those that Services recorded", () => {
     const allocator = withPools(withPolicy(reserving("a=10.0.0.5")));
     for (const text of ["b=10.0.0.5", "c=10.0.0.6", "d=10.9.9.9"])
-      allocator.record(reservation(`default/${text}`));
+      allocator.reservations.record(reservation(`default/${text}`));
     expect(["b", "c", "d", "a"].map((name) => give(allocator, name))).toEqual([1, 6, 2, 5]);
-    expect(allocator.record({ service: "default/d", addresses: [] })).toEqual([]);
+    expect(allocator.reservations.record({ service: "default/d", addresses: [] })).toEqual([]);
   });
 
   test("of a held address leave it to its holder, and keep sharers away while they last", () => {
@@ -131,7 +131,7 @@ describe("a cool-down", () => {
 
   test("ends with a reservation, when the holder asks for its address, or with the annotation", () => {
     const allocator = released(withPolicy(cooling));
-    allocator.record(reservation("default/x=10.0.0.1"));
+    allocator.reservations.record(reservation("default/x=10.0.0.1"));
     expect(give(allocator, "b", {}, 2)).toBe(2);
     allocator.release("default/b", { coolDown: false });
     expect(allocator.poolUse("p")?.cooling.ipv4).toBe(0);

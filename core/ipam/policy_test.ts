@@ -160,11 +160,11 @@ describe("reservations", () => {
 
   test("are recorded and forgotten one by one", () => {
     const allocator = withPools(pool("p", ["10.0.0.0/30"]));
-    allocator.record(reservation("default/db=10.0.0.0"));
+    allocator.reservations.record(reservation("default/db=10.0.0.0"));
     expect(give(allocator, "a")).toBe("p: 10.0.0.1");
     allocator.setPools([pool("p", ["10.0.0.0/29"])]);
     expect(give(allocator, "b")).toBe("p: 10.0.0.2");
-    allocator.record({ service: "default/db", addresses: [] });
+    allocator.reservations.record({ service: "default/db", addresses: [] });
     expect(give(allocator, "c")).toBe("p: 10.0.0.0");
   });
 });

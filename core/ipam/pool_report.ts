@@ -8,9 +8,7 @@ import type { HeldAddress, PoolUse } from "./types.ts";
 export function poolUses(states: readonly PoolState[], ledger: Ledger): PoolUse[] {
   const outside = new Map<string, Record<Family, number>>();
   for (const { pool, address } of ledger.orphans.values()) {
-    const own = outside.get(pool) ?? { ipv4: 0, ipv6: 0 };
-    own[address.family]++;
-    outside.set(pool, own);
+    outside.getOrInsert(pool, { ipv4: 0, ipv6: 0 })[address.family]++;
   }
   return states.map((state) => {
     const use = state.use();

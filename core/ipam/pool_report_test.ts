@@ -115,7 +115,7 @@ test("the reason of a full pool follows its reservations, and counts one family"
   allocator.allocate(claimant("a"), requireDual);
   allocator.release("default/a");
   for (const reserved of [1, 2]) {
-    allocator.record(reservation(`default/r${reserved}=10.0.0.${2 - reserved}`));
+    allocator.reservations.record(reservation(`default/r${reserved}=10.0.0.${2 - reserved}`));
     expect(allocator.allocate(claimant("b"), ipv4).trace).toMatchObject([
       { verdict: "skipped", why: { params: { reserved, cooling: 2 - reserved } } },
     ]);

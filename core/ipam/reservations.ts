@@ -30,9 +30,7 @@ class ReservationList {
     this.byService.set(service, addresses);
     for (const address of addresses) {
       const text = formatAddress(address);
-      const reserved = this.byAddress.get(text) ?? { address, services: new Set() };
-      this.byAddress.set(text, reserved);
-      reserved.services.add(service);
+      this.byAddress.getOrInsert(text, { address, services: new Set() }).services.add(service);
     }
   }
 }

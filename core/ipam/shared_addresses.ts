@@ -1,3 +1,4 @@
+import { firstIndex } from "#core/config/mod.ts";
 import { MinHeap } from "./min_heap.ts";
 
 /** The progress of the search for one set of ports: below `frontier` only the addresses in `opened` can have room. */
@@ -67,13 +68,6 @@ export class SharedAddresses {
 
   /** Index of the first address that is not below `value`. */
   #firstFrom(value: bigint): number {
-    let low = 0;
-    let high = this.#ascending.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#ascending[middle] as bigint) < value) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.#ascending, (other) => other >= value);
   }
 }

@@ -41,7 +41,7 @@ function allocateRequested(draft: Draft, request: ServiceRequest, kept: readonly
       ? allocator.allocateExactly(claimant, addressesAfterMove(draft, request, kept), pool)
       : (allocatePreferred(draft, request) ?? allocator.allocate(claimant, families, pool));
   if ("why" in result && kept.length > 0) {
-    draft.steps(result.trace);
+    draft.trace.push(...result.trace);
     rejectRequest(draft, result.why, kept);
     draft.waitsFor = result.waitsFor;
     return;
@@ -85,7 +85,7 @@ function addFurther(draft: Draft, count: number): void {
       if ("why" in extended) {
         const why = reason("service.further-missing", { has, count, family: familyNames[family] });
         draft.warn("AdditionalAssignFailed", reasonText(why), extended.why);
-        draft.steps(extended.trace);
+        draft.trace.push(...extended.trace);
         draft.note("blocked", why);
         const { pools = [], addresses = [] } = draft.waitsFor ?? {};
         draft.waitsFor = { pools: [...new Set([...pools, ...extended.waitsFor.pools])], addresses };
@@ -150,7 +150,7 @@ function complete(draft: Draft, request: ServiceRequest, held: IpAddress, lostFa
 
 function lackSecond(draft: Draft, held: IpAddress, { why, trace, waitsFor }: Refusal): void {
   if (!draft.trace.some(({ stage, verdict }) => stage === "address" && verdict === "chosen")) keep(draft);
-  draft.steps(trace);
+  draft.trace.push(...trace);
   const missing = reason("service.second-address-missing", {
     address: formatAddress(held),
     details: reasonText(why),
@@ -162,7 +162,7 @@ function lackSecond(draft: Draft, held: IpAddress, { why, trace, waitsFor }: Ref
 
 function take(draft: Draft, result: Allocation | Refusal): void {
   if ("why" in result) {
-    draft.steps(result.trace);
+    draft.trace.push(...result.trace);
     failed(draft, result.why, result.waitsFor);
   } else {
     taken(draft, result, result.addresses);
@@ -172,7 +172,7 @@ function take(draft: Draft, result: Allocation | Refusal): void {
 function taken(draft: Draft, allocation: Allocation, added: readonly IpAddress[]): void {
   draft.openings.push(...allocation.openings);
   if (added.length === allocation.addresses.length) draft.holder = draft.claimant;
-  draft.steps(allocation.trace);
+  draft.trace.push(...allocation.trace);
   const texts: string[] = [];
   for (const { text, address, pool } of draft.allocator.holdingOf(draft.key)) {
     const isNew = added.some((each) => sameAddress(each, address));

@@ -17,7 +17,7 @@ import { formatIdentity } from "./dhcp_identity.ts";
 import { type ConvergeContext, Draft } from "./draft.ts";
 import { decideExternal } from "./external_ips.ts";
 import { formerAddresses } from "./renumber.ts";
-import { sharingOf } from "./request.ts";
+import { sameList, sharingOf } from "./request.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
 import { isServed, type Settled, settle } from "./settle.ts";
 import { noteFormerSharing } from "./sharing_grace.ts";
@@ -210,8 +210,7 @@ export function differs(
     view.annotations[onRemovalAnnotation] === (outlivesPool ? "keep" : undefined) &&
     (dhcpClient === undefined || view.annotations[dhcpClientAnnotation] === dhcpClient) &&
     !view.hasIngressHostname &&
-    view.ingress.length === addresses.length &&
-    view.ingress.every((text, at) => text === addresses[at]);
+    sameList(view.ingress, addresses);
   if (isSame) return false;
   if (view.type !== "LoadBalancer") {
     const gaveUp = (context.previous?.addresses.length ?? 0) > 0 && view.ingress.length > 0;
@@ -247,8 +246,7 @@ export function sameDecision(a: Decision | undefined, b: Decision): boolean {
     a.pool === b.pool &&
     JSON.stringify(a.external) === JSON.stringify(b.external) &&
     a.outlivesPool === b.outlivesPool &&
-    a.addresses.length === b.addresses.length &&
-    a.addresses.every((address, at) => address === b.addresses[at]) &&
+    sameList(a.addresses, b.addresses) &&
     (a.pending && reasonText(a.pending)) === (b.pending && reasonText(b.pending))
   );
 }

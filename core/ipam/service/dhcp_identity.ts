@@ -1,7 +1,7 @@
 import { sha256 } from "#core/bytes/mod.ts";
 import { type DhcpRecord, type Pool, readStored, serviceAnnotations, textsOf } from "#core/config/mod.ts";
 import { type Mac, macFromBytes } from "#core/net/mod.ts";
-import { dhcpClientAnnotation } from "./service_key.ts";
+import { dhcpClientAnnotation, splitServiceKey } from "./service_key.ts";
 import type { ServiceView } from "./types.ts";
 
 /*
@@ -53,7 +53,7 @@ export function nameClients(
 ): void {
   const owners = new Map<string, string>();
   for (const [service, { hostName, clientId }] of records) {
-    if (hostName !== undefined || !clientId) owners.set(hostName ?? nameOf(service), service);
+    if (hostName !== undefined || !clientId) owners.set(hostName ?? splitServiceKey(service).name, service);
   }
   for (const [service, { hostName: current, ...record }] of records) {
     const view = viewOf(service);
@@ -68,20 +68,16 @@ export function nameClients(
 }
 
 function defaultHostNames(service: string, mac: Mac): string[] {
-  const [namespace, name] = service.split("/");
+  const { namespace, name } = splitServiceKey(service);
   const full = `${name}-${namespace}`;
   const tail = `-${mac.replaceAll(":", "").slice(-6)}`;
   return [
-    ...(namespace === "default" ? [nameOf(service)] : []),
+    ...(namespace === "default" ? [name] : []),
     ...(full.length <= hostNameLengthMax ? [full] : []),
     full.slice(0, hostNameLengthMax - tail.length) + tail,
   ];
 }
 
 export function hostNameOf(service: string, { hostName }: DhcpRecord): string {
-  return hostName ?? nameOf(service);
-}
-
-function nameOf(service: string): string {
-  return service.slice(service.indexOf("/") + 1);
+  return hostName ?? splitServiceKey(service).name;
 }

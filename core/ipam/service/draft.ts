@@ -1,6 +1,6 @@
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
-import type { Claimant, HeldPart, Opening, PoolStep, Sharing, WaitsFor } from "../types.ts";
+import type { Claimant, HeldPart, Opening, Sharing, WaitsFor } from "../types.ts";
 import { poolAnnotation } from "./service_key.ts";
 import type { ServiceDecision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
 
@@ -73,10 +73,6 @@ export class Draft {
     subject = this.key,
   ) {
     this.trace.push({ stage, subject, verdict, why });
-  }
-
-  steps(steps: readonly PoolStep[]): void {
-    this.trace.push(...steps);
   }
 
   release(): void {

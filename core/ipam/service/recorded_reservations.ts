@@ -97,12 +97,12 @@ export class RecordedReservations {
     this.#entries.set(service, entry);
     this.#texts.delete(entry.pool);
     this.#lengths.set(entry.pool, (this.#lengths.get(entry.pool) ?? 0) + lengthOf(service, entry));
-    this.#allocator.record({ service, addresses: entry.addresses });
+    this.#allocator.reservations.record({ service, addresses: entry.addresses });
   }
 
   #drop(service: string): Opening[] {
     this.#unset(service);
-    return this.#allocator.record({ service, addresses: [] });
+    return this.#allocator.reservations.record({ service, addresses: [] });
   }
 
   #unset(service: string): void {

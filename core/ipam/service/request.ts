@@ -178,7 +178,7 @@ function isResult(name: string): boolean {
   return name === poolAnnotation || name === onRemovalAnnotation || name === dhcpClientAnnotation;
 }
 
-function sameList(a: readonly string[], b: readonly string[]): boolean {
+export function sameList(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((text, at) => text === b[at]);
 }
 

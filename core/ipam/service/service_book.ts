@@ -457,7 +457,7 @@ export class ServiceBook {
 
   /** Reserves the Service's external IPs. Other Services that hold one of them are told so. */
   #setExternal(service: string, addresses: readonly IpAddress[]): Opening[] {
-    const openings = this.allocator.setExternal({ service, addresses });
+    const openings = this.allocator.reservations.setExternal({ service, addresses });
     for (const address of [...addresses, ...openings.map((each) => each.address)]) {
       this.#markOutdated(this.allocator.holdersOf(address)?.services ?? [], service);
     }
@@ -466,7 +466,7 @@ export class ServiceBook {
 
   /** Whether an external IP is announced depends on who holds it. */
   #holdersChanged(service: string, ...decisions: (Decision | undefined)[]): void {
-    if (!this.allocator.hasExternalIps) return;
+    if (!this.allocator.reservations.hasExternal) return;
     for (const text of decisions.flatMap((decision) => decision?.addresses ?? [])) {
       const address = parseAddress(text);
       if (address) this.#markOutdated(this.allocator.externalUsers(address), service);

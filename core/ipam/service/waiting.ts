@@ -6,8 +6,10 @@
  * available address concerns only those groups, and only the first Service of each is tried.
  */
 import { assert } from "#core/bytes/mod.ts";
+import { firstIndex } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { Allocator } from "../allocator.ts";
+import { addTo, removeFrom } from "../cool_down.ts";
 import type { Opening, WaitsFor } from "../types.ts";
 import { includes, type Settled } from "./settle.ts";
 
@@ -74,8 +76,8 @@ export class WaitingList {
     if (!group) {
       group = { name, waitsFor, waiters: [] };
       this.#groups.set(name, group);
-      for (const pool of waitsFor.pools) setOf(this.#byPool, pool).add(group);
-      for (const address of waitsFor.addresses) setOf(this.#byAddress, address).add(group);
+      for (const pool of waitsFor.pools) addTo(this.#byPool, pool, group);
+      for (const address of waitsFor.addresses) addTo(this.#byAddress, address, group);
     }
     group.waiters.splice(firstNotBefore(group.waiters, waiter), 0, waiter);
     this.#membership.set(waiter.service, { group, waiter });
@@ -159,33 +161,6 @@ function compareHeads({ waiters: [a] }: WaitingGroup, { waiters: [b] }: WaitingG
 
 function firstNotBefore(waiters: readonly Waiter[], waiter: Waiter): number {
   return firstIndex(waiters, (other) => compareWaiters(other, waiter) >= 0);
-}
-
-/** The first index for which `isPast` is true; it must stay true after that. */
-function firstIndex<T>(list: readonly T[], isPast: (item: T) => boolean): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isPast(list[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
-
-function setOf(map: Map<string, Set<Group>>, key: string): Set<Group> {
-  let set = map.get(key);
-  if (!set) {
-    set = new Set();
-    map.set(key, set);
-  }
-  return set;
-}
-
-function removeFrom(map: Map<string, Set<Group>>, key: string, group: Group): void {
-  const set = map.get(key);
-  set?.delete(group);
-  if (set?.size === 0) map.delete(key);
 }
 
 const cycleLengthMax = 64;

@@ -56,19 +56,17 @@ export function pool(
     avoidBuggyIPs: false,
     ...options,
     ...(policy && { policy: { ...noPolicy, ...policy } }),
-    ...(serviceAllocation && {
-      serviceAllocation: {
-        priority: 0,
-        namespaces: [],
-        namespaceSelectors: [],
-        serviceSelectors: [],
-        ...serviceAllocation,
-      },
-    }),
+    ...(serviceAllocation && { serviceAllocation: { ...anyService, ...serviceAllocation } }),
   };
 }
 
-const noPolicy: PoolPolicy = { excluded: [], reservations: [], recorded: [], reuseAfterMs: 0 };
+export const anyService: ServiceAllocation = {
+  priority: 0,
+  namespaces: [],
+  namespaceSelectors: [],
+  serviceSelectors: [],
+};
+export const noPolicy: PoolPolicy = { excluded: [], reservations: [], recorded: [], reuseAfterMs: 0 };
 
 export function claimant(name: string, options: Partial<Claimant> = {}): Claimant {
   return {

@@ -4,28 +4,17 @@ import { reasonText } from "#core/reason/mod.ts";
 import { ServiceBook } from "../service/service_book.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../service/service_key.ts";
 import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
-import { range } from "./fixtures.ts";
+import { anyService, noPolicy } from "./fixtures.ts";
 
-export { range };
-
-export function pool(name: string, ranges: string[], options: Partial<Pool> = {}): Pool {
-  return { name, labels: {}, ranges: ranges.map(range), autoAssign: true, avoidBuggyIPs: false, ...options };
-}
+export { pool, range } from "./fixtures.ts";
 
 /** The policy from a pool's annotations. */
 export function policy(options: Partial<PoolPolicy>): { policy: PoolPolicy } {
-  return { policy: { excluded: [], reservations: [], recorded: [], reuseAfterMs: 0, ...options } };
+  return { policy: { ...noPolicy, ...options } };
 }
 
 export function allocation(options: Partial<ServiceAllocation>): { serviceAllocation: ServiceAllocation } {
-  const serviceAllocation = {
-    priority: 0,
-    namespaces: [],
-    namespaceSelectors: [],
-    serviceSelectors: [],
-    ...options,
-  };
-  return { serviceAllocation };
+  return { serviceAllocation: { ...anyService, ...options } };
 }
 
 /** A LoadBalancer Service with IPv4 and port 80; the digits in its name set its creation time. */
