@@ -8,11 +8,9 @@
  */
 export {
   type ProblemEffect,
-  type ProblemKind,
-  type ProblemRow,
   problemKinds,
 } from "./row.ts";
-export { type Subject, type SubjectKind, subjectKinds } from "./subject.ts";
+export { objectKinds, type Subject, type SubjectKind, subjectKinds } from "./subject.ts";
 export {
   isProblemCode,
   type ProblemCode,

@@ -1,4 +1,4 @@
-export const subjectKinds = [
+export const objectKinds = [
   "IPAddressPool",
   "L2Advertisement",
   "BGPAdvertisement",
@@ -7,9 +7,8 @@ export const subjectKinds = [
   "Community",
   "Service",
   "Node",
-  "Address",
-  "Cluster",
 ] as const;
+export const subjectKinds = [...objectKinds, "Address", "Cluster"] as const;
 export type SubjectKind = (typeof subjectKinds)[number];
 
 /** What a problem is about, or one of its causes. */

@@ -40,16 +40,14 @@ function whyUnproved(own: NodeFacts, others: readonly NodeFacts[], address: stri
 
 /** With `metallb.io/serve-from`, for a change of the nodes that serve or announce. */
 export function connectionsAmong(state: ClusterState, address: string): ConnectionEffect {
-  const [known, link] = [effectsByLink(state), linkIn(state, address)];
-  if (known.has(link)) return known.get(link) as ConnectionEffect;
-  const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
-  const why = living
-    .values()
-    .map((own) => whyUnproved(own, living, address))
-    .find(Boolean);
-  const effect = { areKept: !why, why: why ?? reason("connections.all-nodes") };
-  known.set(link, effect);
-  return effect;
+  return effectsByLink(state).getOrInsertComputed(linkIn(state, address), () => {
+    const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
+    const why = living
+      .values()
+      .map((own) => whyUnproved(own, living, address))
+      .find(Boolean);
+    return { areKept: !why, why: why ?? reason("connections.all-nodes") };
+  });
 }
 
 const effectsByLink = cachedByRevision(() => new Map<string, ConnectionEffect>(), ["facts"]);

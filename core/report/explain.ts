@@ -2,7 +2,7 @@ import { type ClusterState, selectsPool } from "#core/cluster/mod.ts";
 import { concernsService, matchesAnySelector } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
-import { reason } from "#core/reason/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "./addresses_on_nodes.ts";
 import { answeringFor, missingOf, routingNodes, whyNoRoute, whyNotYet } from "./announcements.ts";
 import { lossOf, nodesWithAllPods, whyLost } from "./dead_pods.ts";
@@ -52,18 +52,22 @@ export function explain(state: ClusterState, service: string): TraceStep[] {
   return [...decision.trace, ...stages.flatMap((steps) => steps(state, decision))];
 }
 
+function step(
+  stage: TraceStep["stage"],
+  subject: string,
+  verdict: TraceStep["verdict"],
+  why: Reason,
+): TraceStep {
+  return { stage, subject, verdict, why };
+}
+
 function shareSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   const why = whyNotPassing(state, service);
   return [
-    ...sharesOf(state, service).map(
-      (share): TraceStep => ({
-        stage: "node",
-        subject: share.node,
-        verdict: "noted",
-        why: reason("connections.share", share),
-      }),
+    ...sharesOf(state, service).map((share) =>
+      step("node", share.node, "noted", reason("connections.share", share)),
     ),
-    ...(why ? [{ stage: "service", subject: service, verdict: "noted", why } as const] : []),
+    ...(why ? [step("service", service, "noted", why)] : []),
   ];
 }
 
@@ -79,13 +83,8 @@ function findingSteps(state: ClusterState, { service, pool, addresses, trace }: 
   return lintFindings(state)
     .filter((finding) => concernsService(finding, subject, state.config))
     .filter(({ why }) => why.code !== "lint.pool-unadvertised")
-    .filter(({ why }) => !trace.some((step) => isEqual(step.why, why)))
-    .map(({ kind, name, why }) => ({
-      stage: findingStages[kind] ?? "advertisement",
-      subject: name,
-      verdict: "noted",
-      why,
-    }));
+    .filter(({ why }) => !trace.some((other) => isEqual(other.why, why)))
+    .map(({ kind, name, why }) => step(findingStages[kind] ?? "advertisement", name, "noted", why));
 }
 
 /** Missing announcements that speakers report. Conflicts, and nodes that send no route at all, have their own steps. */
@@ -93,27 +92,26 @@ function missingSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   return missingOf(state, service)
     .filter(({ why }) => !why.code.startsWith("conflict."))
     .filter(({ node, protocol }) => protocol === "layer2" || routingNodes(state, service).includes(node))
-    .map(({ node, why }) => ({ stage: "announcer", subject: node, verdict: "blocked", why }));
+    .map(({ node, why }) => step("announcer", node, "blocked", why));
 }
 
 function deadPodSteps(state: ClusterState, { service }: Decision): TraceStep[] {
-  const step = { stage: "service", subject: service } as const;
   const dead = nodesWithAllPods(state, service);
   if (dead)
     return [
-      { ...step, verdict: "blocked", why: reason("pods.all-on-dead-node", { nodes: namedNodes(dead) }) },
+      step("service", service, "blocked", reason("pods.all-on-dead-node", { nodes: namedNodes(dead) })),
     ];
   const loss = lossOf(state, service);
   if (!loss) return [];
   const why =
     loss.percent > 0 ? whyLost([loss]) : reason("pods.avoided", { nodes: namedNodes(loss.deadNodes) });
-  return [{ ...step, verdict: "noted", why }];
+  return [step("service", service, "noted", why)];
 }
 
 function portSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   const { code, why } = unservedPorts(state).get(service) ?? {};
   const verdict = code === "service.no-port-served" ? "blocked" : "noted";
-  return why ? [{ stage: "service", subject: service, verdict, why }] : [];
+  return why ? [step("service", service, verdict, why)] : [];
 }
 
 /** Of the Service itself, and of the one whose address it waits for. */
@@ -121,7 +119,7 @@ function deletionSteps(state: ClusterState, { service, trace }: Decision): Trace
   const holders = trace.flatMap(({ why }) => why.params.holder ?? []).map(String);
   return [...new Set([service, ...holders])].flatMap((subject) => {
     const why = stuckDeletions(state).get(subject)?.why;
-    return why ? { stage: "service", subject, verdict: "noted", why } : [];
+    return why ? step("service", subject, "noted", why) : [];
   });
 }
 
@@ -134,21 +132,17 @@ function deliverySteps(state: ClusterState, { service, addresses }: Decision): T
       absent === undefined ? [] : { node, why: reason("state.standing-in", { node, absent }) },
     );
   return [
-    ...[...failingNodes(state), ...standIns].map(
-      ({ node, why }): TraceStep => ({ stage: "node", subject: node, verdict: "noted", why }),
-    ),
+    ...[...failingNodes(state), ...standIns].map(({ node, why }) => step("node", node, "noted", why)),
     ...[lossyServices, servicesFailingAlone, unansweredServices]
       .flatMap((found) => found(state))
       .filter((each) => each.service === service)
-      .map(({ why }): TraceStep => ({ stage: "service", subject: service, verdict: "noted", why })),
+      .map(({ why }) => step("service", service, "noted", why)),
   ];
 }
 
 function routerSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   const { subject, why } = obstacleOf(state, service) ?? {};
-  return subject?.kind === "BGPPeer" && why
-    ? [{ stage: "announcer", subject: subject.name, verdict: "blocked", why }]
-    : [];
+  return subject?.kind === "BGPPeer" && why ? [step("announcer", subject.name, "blocked", why)] : [];
 }
 
 /** Other hosts and nodes that have an address, and other programs that write the status. */
@@ -156,22 +150,15 @@ function conflictSteps(state: ClusterState, { service, addresses }: Decision): T
   const { speakers, otherWriters } = state;
   const steps = addresses
     .flatMap((address) => speakers.announcers.conflictsOf(address))
-    .map((conflict): TraceStep => {
-      return {
-        stage: "announcer",
-        subject: conflict.address,
-        verdict: "blocked",
-        why: whyConflict(conflict),
-      };
-    });
+    .map((conflict) => step("announcer", conflict.address, "blocked", whyConflict(conflict)));
   for (const subject of addresses) {
     const why = addressesOnNodes(state).get(subject);
-    if (why) steps.push({ stage: "announcer", subject, verdict: "blocked", why });
+    if (why) steps.push(step("announcer", subject, "blocked", why));
   }
   for (const { why } of state.apiAddressFindings.filter((each) => each.service === service))
-    steps.push({ stage: "service", subject: service, verdict: "noted", why });
+    steps.push(step("service", service, "noted", why));
   const why = otherWriters.get(service);
-  return why ? [...steps, { stage: "service", subject: service, verdict: "blocked", why }] : steps;
+  return why ? [...steps, step("service", service, "blocked", why)] : steps;
 }
 
 const protocols = [
@@ -188,16 +175,15 @@ function advertisementSteps(state: ClusterState, decision: Decision): TraceStep[
       const isOfPool = selectsPool(advertisement, pool);
       const isOfService = matchesAnySelector(advertisement.serviceSelectors, view.labels);
       const subject = advertisement.name;
-      const stage = "advertisement";
       if (!isOfPool)
-        return { stage, subject, verdict: "skipped", why: reason("announce.other-pool", { protocol, pool }) };
+        return step("advertisement", subject, "skipped", reason("announce.other-pool", { protocol, pool }));
       if (!isOfService) {
-        return {
-          stage,
+        return step(
+          "advertisement",
           subject,
-          verdict: "skipped",
-          why: reason("announce.service-not-selected", { protocol }),
-        };
+          "skipped",
+          reason("announce.service-not-selected", { protocol }),
+        );
       }
       const patterns = "interfaces" in advertisement && advertisement.interfacePatterns;
       const why = patterns
@@ -206,12 +192,12 @@ function advertisementSteps(state: ClusterState, decision: Decision): TraceStep[
             interfaces: [...advertisement.interfaces, ...patterns].join(", "),
           })
         : reason("announce.selected", { protocol, pool });
-      return { stage, subject, verdict: "chosen", why };
+      return step("advertisement", subject, "chosen", why);
     }),
   );
-  if (steps.some((step) => step.verdict === "chosen")) return steps;
+  if (steps.some(({ verdict }) => verdict === "chosen")) return steps;
   const why = reason("announce.no-advertisement", { protocol: "layer 2 or BGP", pool });
-  return [...steps, { stage: "advertisement", subject: pool, verdict: "blocked", why }];
+  return [...steps, step("advertisement", pool, "blocked", why)];
 }
 
 function layer2Steps(state: ClusterState, { service, addresses }: Decision): TraceStep[] {
@@ -226,7 +212,7 @@ function layer2Steps(state: ClusterState, { service, addresses }: Decision): Tra
     if (node === undefined)
       return electionSteps(state, service, first).filter(({ stage }) => stage === "announcer");
     const why = reason("announce.won-own-address", { node, address: part.join(", ") });
-    return [{ stage: "announcer", subject: node, verdict: "chosen", why }];
+    return [step("announcer", node, "chosen", why)];
   });
   return [...announcers, ...steps.filter(({ stage, verdict }) => stage === "node" && verdict === "blocked")];
 }
@@ -238,16 +224,11 @@ function electionSteps(state: ClusterState, service: string, address: string): T
   const steps = ranking.flatMap(({ node, rank, why }): TraceStep | [] => {
     if (node === announcer) {
       const announces = rank === 1 ? why : reason("announce.over-layer2", { node });
-      return { stage: "announcer", subject: node, verdict: "chosen", why: announces };
+      return step("announcer", node, "chosen", announces);
     }
-    if (rank !== 1) return { stage: "node", subject: node, verdict: rank === 0 ? "blocked" : "skipped", why };
+    if (rank !== 1) return step("node", node, rank === 0 ? "blocked" : "skipped", why);
     if (announcer !== undefined)
-      return {
-        stage: "node",
-        subject: node,
-        verdict: "skipped",
-        why: reason("announce.other-node", { node, announcer }),
-      };
+      return step("node", node, "skipped", reason("announce.other-node", { node, announcer }));
     // A conflict has its own step.
     const cause = whyProbing(state, address)
       ? reason("state.probing", { node })
@@ -255,16 +236,9 @@ function electionSteps(state: ClusterState, service: string, address: string): T
     // So has what the speaker itself says.
     if (!cause && missingOf(state, service).some((one) => one.node === node && one.protocol === "layer2"))
       return [];
-    return {
-      stage: "announcer",
-      subject: node,
-      verdict: "blocked",
-      why: cause ?? whyNotYet(state, node, service, address),
-    };
+    return step("announcer", node, "blocked", cause ?? whyNotYet(state, node, service, address));
   });
-  return blocked
-    ? [...steps, { stage: "announcer", subject: address, verdict: "blocked", why: blocked }]
-    : steps;
+  return blocked ? [...steps, step("announcer", address, "blocked", blocked)] : steps;
 }
 
 function bgpSteps(state: ClusterState, { service: key }: Decision): TraceStep[] {
@@ -274,9 +248,9 @@ function bgpSteps(state: ClusterState, { service: key }: Decision): TraceStep[] 
   return clusterOf(state).nodes.map((facts): TraceStep => {
     const { name: node } = facts;
     const { blocked } = offeredRoutes(state, service, facts);
-    if (blocked) return { stage: "node", subject: node, verdict: "blocked", why: blocked };
+    if (blocked) return step("node", node, "blocked", blocked);
     return senders.includes(node)
-      ? { stage: "announcer", subject: node, verdict: "chosen", why: reason("announce.over-bgp", { node }) }
-      : { stage: "announcer", subject: node, verdict: "blocked", why: whyNoRoute(state, node, key) };
+      ? step("announcer", node, "chosen", reason("announce.over-bgp", { node }))
+      : step("announcer", node, "blocked", whyNoRoute(state, node, key));
   });
 }

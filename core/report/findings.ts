@@ -2,6 +2,7 @@ import { type ClusterState, cachedByRevision, graceMs } from "#core/cluster/mod.
 import {
   type ConfigFinding,
   type ConfigIssue,
+  finding,
   isIgnored,
   type LintFacts,
   lint,
@@ -64,24 +65,17 @@ export function networkFindings(state: ClusterState): ConfigFinding[] {
 
 /** Everything that is in force and may not do what was meant. */
 export function findingsOf(state: ClusterState): ConfigFinding[] {
-  const overwritten = [...state.otherWriters]
-    .filter(([service, why]) => !isIgnored(why, state.book.view(service)?.annotations))
-    .map(([name, why]): ConfigFinding => {
+  const ofLeader = [
+    ...Array.from(state.otherWriters, ([service, why]) => {
       const path = why.code === "service.annotation-removed" ? "metadata.annotations" : "status.loadBalancer";
-      return { severity: "warning", kind: "Service", name, path, why };
-    });
-  const ofApi = state.apiAddressFindings
-    .filter(({ service, why }) => !isIgnored(why, state.book.view(service)?.annotations))
-    .map(
-      ({ service: name, why }): ConfigFinding => ({
-        severity: "warning",
-        kind: "Service",
-        name,
-        path: serviceAnnotations.endpointsFrom.path,
-        why,
-      }),
-    );
-  return [...lintFindings(state), ...overwritten, ...ofApi];
+      return finding("Service", service, path, why);
+    }),
+    ...state.apiAddressFindings.map(({ service, why }) =>
+      finding("Service", service, serviceAnnotations.endpointsFrom.path, why),
+    ),
+  ];
+  const shown = ofLeader.filter(({ name, why }) => !isIgnored(why, state.book.view(name)?.annotations));
+  return [...lintFindings(state), ...shown];
 }
 
 function lintFacts(state: ClusterState): LintFacts {

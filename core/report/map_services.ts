@@ -36,8 +36,7 @@ const shared = new Map<string, Announcers>();
 function sharedAnnouncers(announcers: Announcers): Announcers {
   const key = `${announcers.layer2} ${announcers.bgp}`;
   if (shared.size >= sharedMax) shared.clear();
-  if (!shared.has(key)) shared.set(key, announcers);
-  return shared.get(key) as Announcers;
+  return shared.getOrInsert(key, announcers);
 }
 
 const reported = cachedByRecord((state, { key, status = "pending", endpoints }): MapService => {

@@ -48,74 +48,13 @@ export { needsAttention } from "./problems/views.ts";
 export { isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";
 export { healthOf, serviceDetail, servicePage, serviceRow } from "./services.ts";
-export type { Page, Topic } from "./shapes/common.ts";
 export {
-  type HistoryGroup,
-  type HistoryKind,
-  type HistoryPage,
-  type HistoryQuery,
-  type HistoryRow,
-  type HistorySubject,
   historyKinds,
   kindsIn,
 } from "./shapes/history.ts";
-export type {
-  Availability,
-  Incident,
-  IncidentPage,
-  IncidentQuery,
-  OutageRow,
-  PastQuery,
-} from "./shapes/incidents.ts";
-export type { Layer2Leader, Layer2Row } from "./shapes/layer2.ts";
-export type { LeadershipView } from "./shapes/leadership.ts";
-export type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
-export type { AttentionItem, Contact, Overview, Problem, Remedy } from "./shapes/overview.ts";
-export type {
-  AddressHolder,
-  MapCell,
-  PoolAllocation,
-  PoolCounts,
-  PoolDetail,
-  PoolPolicies,
-  PoolSummary,
-} from "./shapes/pools.ts";
-export type {
-  AddressMove,
-  Effect,
-  Effects,
-  NodeEvent,
-  NodeOutcome,
-  RouteEffect,
-  ServiceNote,
-  SessionEffect,
-  TriedRoute,
-  TriedService,
-} from "./shapes/prediction.ts";
+export type * from "./shapes/mod.ts";
+export type * from "./shapes/prediction.ts";
 export { nodeEvents } from "./shapes/prediction.ts";
-export type { AcceptedRoutes, PeerRoute, PeerRoutes, SessionPast, SessionPeriod } from "./shapes/routes.ts";
-export type {
-  EgressNode,
-  MissingAnnouncement,
-  PoolRefusal,
-  Proof,
-  ServiceCounts,
-  ServiceDetail,
-  ServiceExplanation,
-  ServicePage,
-  ServiceQuery,
-  ServiceRow,
-  ServiceSort,
-  ServiceTry,
-} from "./shapes/services.ts";
-export type {
-  ShadowChange,
-  ShadowChangeKind,
-  ShadowChoice,
-  ShadowElection,
-  ShadowReport,
-} from "./shapes/shadow.ts";
-export type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 export { sharedMacs } from "./shared_macs.ts";
 export {
   cutOffSpeakers,

@@ -100,9 +100,7 @@ class Lines {
 
   between(from: MapBox, to: MapBox, kind: MapLine["kind"]): MapLine {
     const key = `${from.id} ${to.id} ${kind}`;
-    const line = this.all.get(key) ?? { from: from.id, to: to.id, kind };
-    this.all.set(key, line);
-    return line;
+    return this.all.getOrInsert(key, { from: from.id, to: to.id, kind });
   }
 }
 

@@ -19,9 +19,7 @@ export function peerRoutes(states: Iterable<SpeakerState>, peer: string): PeerRo
   for (const state of all) {
     for (const group of groupsOf(state, peer)) {
       unlisted += group.count - group.prefixes.length;
-      const attributes = attributesOf(group);
-      const known = byAttributes.get(attributes) ?? new Map<string, Entry>();
-      byAttributes.set(attributes, known);
+      const known = byAttributes.getOrInsert(attributesOf(group), new Map());
       const withNode = joiner(state.node, group.nextHops);
       for (const prefix of group.prefixes) {
         const entry = known.get(prefix);
@@ -51,16 +49,11 @@ const noSenders: Senders = { nodes: [], nextHops: [] };
 /** Adds a node to the senders of a prefix. Most prefixes have the same senders, and share one list. */
 function joiner(node: string, nextHops: readonly string[]): (before: Senders) => Senders {
   const made = new Map<Senders, Senders>();
-  return (before) => {
-    const known = made.get(before);
-    if (known) return known;
-    const after = {
+  return (before) =>
+    made.getOrInsertComputed(before, () => ({
       nodes: [...before.nodes, node],
       nextHops: [...new Set([...before.nextHops, ...nextHops])],
-    };
-    made.set(before, after);
-    return after;
-  };
+    }));
 }
 
 /** The speaker's route groups for the peer, with as many of their prefixes as can be found. */

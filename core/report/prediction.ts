@@ -149,7 +149,7 @@ export class Prediction {
   /** The map after the change. */
   map(): NetworkMap {
     const announcersOf = (state: ClusterState, placement: Placement): Announcers => ({
-      layer2: [...placement.layer2.values()].flatMap(({ node }) => node ?? []),
+      layer2: layer2Nodes(placement),
       bgp: preferredNodes(state, placement),
     });
     const changed = new Map<string, Announcers>();
@@ -242,10 +242,7 @@ export class Prediction {
     );
     return drained.flatMap(({ name: node }) =>
       this.#compared.flatMap(({ service, after }) => {
-        const nodes = [
-          ...Array.from(after.layer2.values(), (answer) => answer.node),
-          ...preferredNodes(this.after, after),
-        ];
+        const nodes = [...layer2Nodes(after), ...preferredNodes(this.after, after)];
         const isLocal = this.after.book.view(service)?.externalTrafficPolicy === "Local";
         return nodes.includes(node)
           ? { service, why: reason(isLocal ? "predict.stays-local" : "predict.stays", { node }) }
@@ -274,9 +271,8 @@ export class Prediction {
 
   #announcerEffect({ service, ...placements }: Compared): Effects["announcers"] {
     const [before, after] = [announcersIn(placements.before), announcersIn(placements.after)];
-    const nodesOf = ({ layer2 }: Placement): unknown =>
-      Array.from(layer2.values(), ({ node }) => node ?? []).flat();
-    if (isEqual(before, after) && isEqual(nodesOf(placements.before), nodesOf(placements.after))) return [];
+    if (isEqual(before, after) && isEqual(layer2Nodes(placements.before), layer2Nodes(placements.after)))
+      return [];
     return [
       { service, before, after, why: after.length === 0 ? whyUnannounced(this.after, service) : undefined },
     ];
@@ -379,11 +375,12 @@ function preferredNodes(state: ClusterState, { bgp }: Placement): readonly strin
   return undrained.length > 0 ? undrained : bgp;
 }
 
-function announcersIn({ layer2, bgp }: Placement): Effects["announcers"][number]["before"] {
-  return announcerList(
-    [...layer2.values()].flatMap(({ node }) => node ?? []),
-    bgp,
-  );
+function layer2Nodes({ layer2 }: Placement): string[] {
+  return [...layer2.values()].flatMap(({ node }) => node ?? []);
+}
+
+function announcersIn(placement: Placement): Effects["announcers"][number]["before"] {
+  return announcerList(layer2Nodes(placement), placement.bgp);
 }
 
 function sessionEffects(before: ClusterState, after: ClusterState): SessionEffect[] {
@@ -424,10 +421,8 @@ function routeEffects(compared: readonly Compared[]): RouteEffect[] {
     const changed = kept.filter(
       (key) => before.get(key)?.symmetricDifference(after.get(key) ?? new Set()).size,
     ).length;
-    const [had, has] = [before, after].map((routes) => keys.filter((key) => routes.has(key)).length) as [
-      number,
-      number,
-    ];
+    const had = keys.filter((key) => before.has(key)).length;
+    const has = keys.filter((key) => after.has(key)).length;
     return { peer, before: had, after: has, added: has - kept.length, removed: had - kept.length, changed };
   }).filter(({ added, removed, changed }) => added + removed + changed > 0);
 }

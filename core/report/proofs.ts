@@ -12,8 +12,7 @@ const indexes = new WeakMap<readonly AddressProof[], ReadonlyMap<string, readonl
 function reportedBy(state: ClusterState, node: string, service: string): readonly AddressProof[] | undefined {
   const all = state.speakers.announcers.stateOf(node)?.proofs;
   if (!all) return undefined;
-  const index = indexes.get(all) ?? Map.groupBy(all, (proof) => proof.service);
-  indexes.set(all, index);
+  const index = indexes.getOrInsertComputed(all, () => Map.groupBy(all, (proof) => proof.service));
   return index.get(service) ?? [];
 }
 
@@ -23,13 +22,11 @@ const dropped = new WeakMap<readonly AddressProof[], readonly NotForwarded[]>();
 
 /** Of one speaker's proofs. */
 export function droppedIn(proofs: readonly AddressProof[]): readonly NotForwarded[] {
-  const found =
-    dropped.get(proofs) ??
+  return dropped.getOrInsertComputed(proofs, () =>
     proofs.flatMap(({ service, address, routers = [] }) =>
       routers.flatMap(({ peer, result }) => (result === "drops" ? { peer, service, address } : [])),
-    );
-  dropped.set(proofs, found);
-  return found;
+    ),
+  );
 }
 
 /** A node that announces an address, and what it has found. */

@@ -21,6 +21,7 @@ import {
 } from "#core/traffic/mod.ts";
 import { announcedService, electionOf, expectedRoutes, isAdvertised } from "./expected.ts";
 import { clusterOf } from "./nodes.ts";
+import { grouped } from "./problems/detected.ts";
 import type { Share } from "./shapes/services.ts";
 import { namedNodes } from "./speakers.ts";
 
@@ -88,26 +89,17 @@ interface Group {
 }
 
 function groupsFor(state: ClusterState, address: string): readonly Group[] {
-  const [known, link] = [groupsByLink(state), linkIn(state, address)];
   const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
+  const namesOf = (nodes: readonly NodeFacts[]): string[] => nodes.map(({ name }) => name);
   const passes = ({ facts }: NodeFacts): boolean => facts?.passesOn === true;
   const reachedFrom = (own: NodeFacts): NodeFacts[] =>
     living.filter((node) => node === own || (passes(own) && passes(node) && gatewayTo(node, own, address)));
-  const groups =
-    known.get(link) ??
-    Array.from(
-      Map.groupBy(living, (own) =>
-        reachedFrom(own)
-          .map(({ name }) => name)
-          .join(),
-      ).values(),
-      (same) => ({
-        nodes: reachedFrom(same[0] as NodeFacts),
-        of: same.map(({ name }) => name),
-      }),
-    );
-  known.set(link, groups);
-  return groups;
+  return groupsByLink(state).getOrInsertComputed(linkIn(state, address), () =>
+    grouped(living, (own) => namesOf(reachedFrom(own)).join()).map((same) => ({
+      nodes: reachedFrom(same[0]),
+      of: namesOf(same),
+    })),
+  );
 }
 
 /** Addresses with the same result have the same paths between all nodes. */

@@ -45,10 +45,8 @@ export const explainedProblems: (state: ClusterState) => readonly Explained[] = 
   const all = detectedProblems(state);
   const bySubject = new Map<string, Detected[]>();
   for (const problem of all.filter(({ code }) => problemTable[code].explains.length > 0))
-    for (const key of new Set([keyOf(problem.subject), keyOf({ ...problem.subject, name: "" })])) {
-      const same = bySubject.get(key) ?? [];
-      if (same.push(problem) === 1) bySubject.set(key, same);
-    }
+    for (const key of new Set([keyOf(problem.subject), keyOf({ ...problem.subject, name: "" })]))
+      bySubject.getOrInsert(key, []).push(problem);
   const causeOf = (problem: Detected): Detected => {
     const { code } = problem.why ?? problem;
     for (const subject of problem.causes ?? []) {

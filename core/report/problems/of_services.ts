@@ -47,8 +47,7 @@ export function serviceProblems(state: ClusterState): Detected[] {
       if (!affected || endsByItself(affected.why)) continue;
       const { code, why, pool } = affected;
       const key = `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`;
-      const group = groups.get(key) ?? [];
-      if (group.push(record) === 1) groups.set(key, group);
+      groups.getOrInsert(key, []).push(record);
     }
   return [...groups.values()]
     .flatMap((group) => (group.length > listedMax ? [group] : group.map((record) => [record])))

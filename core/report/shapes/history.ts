@@ -12,6 +12,7 @@ import {
   text,
   texts,
 } from "#core/cluster/shapes/mod.ts";
+import { objectKinds } from "#core/problem/mod.ts";
 import { type Column, pageOf } from "./common.ts";
 
 /** The kinds of events, grouped by what they are about. */
@@ -46,16 +47,7 @@ const editSchema = about(
   v.object({
     object: v.object({
       apiVersion: text,
-      kind: v.picklist([
-        "IPAddressPool",
-        "L2Advertisement",
-        "BGPAdvertisement",
-        "BGPPeer",
-        "BFDProfile",
-        "Community",
-        "Service",
-        "Node",
-      ]),
+      kind: v.picklist(objectKinds),
       namespace: v.optional(about("Of a Service", text)),
       name: text,
     }),

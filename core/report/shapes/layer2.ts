@@ -32,7 +32,6 @@ const candidateSchema = v.object({
   rank: about("1 announces, 2 is the backup; 0 is no candidate", count),
   why: reasonSchema,
 });
-export type Layer2Candidate = v.InferOutput<typeof candidateSchema>;
 
 export const layer2Schema = v.object({
   address: text,

@@ -12,7 +12,7 @@ import {
   text,
 } from "#core/cluster/shapes/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
-import { problemKinds, subjectKinds } from "#core/problem/mod.ts";
+import { objectKinds, problemKinds, subjectKinds } from "#core/problem/mod.ts";
 import { problemCodeSchema } from "./common.ts";
 import { leadershipSchema } from "./leadership.ts";
 import { poolSchema } from "./pools.ts";
@@ -54,16 +54,7 @@ const remedySchema = about(
   v.object({
     label: reasonSchema,
     target: v.object({
-      kind: v.picklist([
-        "IPAddressPool",
-        "L2Advertisement",
-        "BGPAdvertisement",
-        "BGPPeer",
-        "BFDProfile",
-        "Community",
-        "Service",
-        "Node",
-      ]),
+      kind: v.picklist(objectKinds),
       namespace: v.optional(about("Of a Service", text)),
       name: text,
     }),
