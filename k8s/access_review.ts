@@ -49,9 +49,7 @@ export async function reviewAccess(
   const identified = await client.review(resources.tokenReviews, { spec: { token } });
   const { authenticated, user } = v.parse(tokenReview, identified).status;
   if (!authenticated || !user) return { code: "unauthenticated" };
-  const username = user.username ?? "";
-  const groups = user.groups ?? [];
-  const { uid, extra } = user;
+  const { username, groups, uid, extra } = user;
   const spec: V1SubjectAccessReviewSpec = { user: username, uid, groups, extra, ...attributes };
   const reviewed: KubeObject = await client.review(resources.subjectAccessReviews, { spec });
   const { allowed } = v.parse(accessReview, reviewed).status;

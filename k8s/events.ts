@@ -4,7 +4,7 @@ import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
-import { type KubeClient, KubeError, type ObjectOf, resources } from "./types.ts";
+import { type KubeClient, KubeError, metaTime, type ObjectOf, resources } from "./types.ts";
 
 /** The object an event is about (core/v1 ObjectReference). */
 export type EventSubject = Required<Pick<V1ObjectReference, "apiVersion" | "kind" | "name">> &
@@ -179,7 +179,7 @@ export class EventRecorder {
       try {
         await this.#client.patch(resources.events, target, "merge", {
           count,
-          lastTimestamp: iso(lastAt),
+          lastTimestamp: metaTime(lastAt),
         });
         return;
       } catch (error) {
@@ -211,8 +211,8 @@ export class EventRecorder {
       reportingComponent: component,
       reportingInstance: cut(host ?? "", instanceBytesMax),
       count,
-      firstTimestamp: iso(firstAt),
-      lastTimestamp: iso(lastAt),
+      firstTimestamp: metaTime(firstAt),
+      lastTimestamp: metaTime(lastAt),
     };
   }
 }
@@ -222,19 +222,12 @@ function namespaceOf(event: Queued): string {
   return event.subject.namespace ?? "default";
 }
 
-/** metav1.Time has whole seconds. */
-function iso(epochMs: WallMs): string {
-  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
-}
-
 /** The text, truncated to the limit. */
 function cut(text: string, bytesMax: number): string {
   if (Buffer.byteLength(text) <= bytesMax) return text;
-  const bytes = Buffer.from(text);
-  let end = bytesMax;
-  // Do not cut inside a character: its further bytes are 10xxxxxx.
-  while (((bytes[end] ?? 0) & 0xc0) === 0x80) end--;
-  return bytes.subarray(0, end).toString("utf8");
+  // It writes whole characters only.
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
+  return text.slice(0, read).toWellFormed();
 }
 
 /** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */

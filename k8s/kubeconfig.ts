@@ -7,7 +7,7 @@ import { newClusters, newContexts, newUsers } from "@kubernetes/client-node/dist
 import * as v from "valibot";
 import { type Clock, systemClock } from "#clock/mod.ts";
 import { accessByAuthProvider } from "./auth_provider.ts";
-import { type Access, type Credentials, remembered } from "./credentials.ts";
+import { type Access, type Credentials, readText, remembered } from "./credentials.ts";
 import { accessByExec, execSchema } from "./exec_plugin.ts";
 import type { TlsOptions } from "./http.ts";
 import { decodeText, readYaml } from "./yaml/mod.ts";
@@ -208,7 +208,7 @@ async function readPem(
 async function readNamed(path: string, field: string, file: string): Promise<string> {
   const full = isAbsolute(path) ? path : join(dirname(file), path);
   try {
-    return (await readFile(full, "utf8")).trim();
+    return await readText(full);
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === "ENOENT";
     const why = isMissing ? "there is no such file" : (cause as Error).message;

@@ -12,11 +12,8 @@
  */
 
 export { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
-export type { ReviewedIdentity } from "./access_review.ts";
-export { PathAccess, TokenReviewer, type TokenReviewerOptions } from "./access_review.ts";
+export { PathAccess, TokenReviewer } from "./access_review.ts";
 export {
-  type ClusterOptions,
-  type ConfigCaches,
   type ConfigKind,
   type ControllerCaches,
   configKinds,
@@ -30,9 +27,9 @@ export {
   whenAllocatable,
   whenAnswered,
 } from "./cluster.ts";
-export { type Component, type ConfigurationResult, ConfigurationStateWriter } from "./configuration_state.ts";
+export { type Component, ConfigurationStateWriter } from "./configuration_state.ts";
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
-export { ApiContact, type Denial } from "./contact/mod.ts";
+export { ApiContact } from "./contact/mod.ts";
 export type { Credentials } from "./credentials.ts";
 export {
   clusterRoleBindings,
@@ -44,11 +41,10 @@ export {
   roles,
 } from "./diagnosis_kinds.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
-export { EventRecorder, type EventSubject, type RecorderOptions } from "./events.ts";
+export { EventRecorder, type EventSubject } from "./events.ts";
 export { ConnectionPool } from "./http.ts";
 export { createInformer, type InformerOptions } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
-export { KeyedQueue } from "./keyed_queue.ts";
 export {
   defaultLeaseMs,
   LeaseElector,
@@ -63,13 +59,11 @@ export type { Logger } from "./logger.ts";
 export { labelValue, objectName } from "./names.ts";
 export {
   ObjectReconciler,
-  type ReconcilerOptions,
   type StoredObject,
   type WantedObject,
 } from "./object_reconciler.ts";
 export { ownPod, type PodReference } from "./own_pod.ts";
 export { secretValue } from "./secret_value.ts";
 export * from "./types.ts";
-export { isOlderVersion } from "./types.ts";
 export * from "./views/mod.ts";
 export { sharedKey, sharedValue } from "./views/shared.ts";

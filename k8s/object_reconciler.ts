@@ -1,6 +1,7 @@
 import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { isRecord } from "#core/schema/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { createInformer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
@@ -12,6 +13,7 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
+  metaTime,
   type ResourceType,
 } from "./types.ts";
 
@@ -411,7 +413,7 @@ export class ObjectReconciler {
       conditions: conditions.map((condition) => {
         const known = before.find(({ type }) => type === condition.type);
         const isSame = known?.status === condition.status && known.lastTransitionTime !== undefined;
-        const lastTransitionTime = isSame ? known.lastTransitionTime : seconds(this.#clock.now());
+        const lastTransitionTime = isSame ? known.lastTransitionTime : metaTime(this.#clock.now());
         return { ...condition, lastTransitionTime };
       }),
     };
@@ -480,8 +482,7 @@ export class ObjectReconciler {
     const { client, resource, namespace, creates } = this.#options;
     if (!creates) return;
     const { generated } = creates;
-    const labels: Record<string, string> = {};
-    for (const [label, value] of this.#labels) labels[label] = value;
+    const labels = Object.fromEntries(this.#labels);
     const parts = key.split("/");
     for (const label of generated?.keyLabels ?? []) {
       const value = parts.shift();
@@ -640,15 +641,6 @@ function mergePatch(stored: unknown, wanted: object): object {
   return Object.fromEntries([...gone.map((name) => [name, null]), ...merged]);
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 function isOlder({ metadata: a }: StoredObject, { metadata: b }: StoredObject): boolean {
   return `${a.creationTimestamp ?? ""} ${a.name}` < `${b.creationTimestamp ?? ""} ${b.name}`;
-}
-
-/** metav1.Time has whole seconds. */
-function seconds(epochMs: WallMs): string {
-  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }

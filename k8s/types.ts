@@ -1,5 +1,5 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 
 /** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
 export type Json<Model> = Model extends Date
@@ -39,127 +39,54 @@ export interface ResourceType {
   readonly namespaced: boolean;
 }
 
+export function namespaced(group: string, version: string, plural: string, kind: string): ResourceType {
+  return { group, version, plural, kind, namespaced: true };
+}
+
+export function clusterScoped(group: string, version: string, plural: string, kind: string): ResourceType {
+  return { group, version, plural, kind, namespaced: false };
+}
+
 /** The kinds that the product reads or writes. */
 export const resources = {
-  services: { group: "", version: "v1", plural: "services", kind: "Service", namespaced: true },
-  nodes: { group: "", version: "v1", plural: "nodes", kind: "Node", namespaced: false },
-  namespaces: { group: "", version: "v1", plural: "namespaces", kind: "Namespace", namespaced: false },
-  pods: { group: "", version: "v1", plural: "pods", kind: "Pod", namespaced: true },
-  secrets: { group: "", version: "v1", plural: "secrets", kind: "Secret", namespaced: true },
-  events: { group: "", version: "v1", plural: "events", kind: "Event", namespaced: true },
-  leases: {
-    group: "coordination.k8s.io",
-    version: "v1",
-    plural: "leases",
-    kind: "Lease",
-    namespaced: true,
-  },
-  deployments: { group: "apps", version: "v1", plural: "deployments", kind: "Deployment", namespaced: true },
-  endpointSlices: {
-    group: "discovery.k8s.io",
-    version: "v1",
-    plural: "endpointslices",
-    kind: "EndpointSlice",
-    namespaced: true,
-  },
-  tokenReviews: {
-    group: "authentication.k8s.io",
-    version: "v1",
-    plural: "tokenreviews",
-    kind: "TokenReview",
-    namespaced: false,
-  },
-  subjectAccessReviews: {
-    group: "authorization.k8s.io",
-    version: "v1",
-    plural: "subjectaccessreviews",
-    kind: "SubjectAccessReview",
-    namespaced: false,
-  },
-  ipAddressPools: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "ipaddresspools",
-    kind: "IPAddressPool",
-    namespaced: true,
-  },
-  l2Advertisements: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "l2advertisements",
-    kind: "L2Advertisement",
-    namespaced: true,
-  },
-  bgpAdvertisements: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "bgpadvertisements",
-    kind: "BGPAdvertisement",
-    namespaced: true,
-  },
-  bgpPeers: {
-    group: "metallb.io",
-    version: "v1beta2",
-    plural: "bgppeers",
-    kind: "BGPPeer",
-    namespaced: true,
-  },
-  bfdProfiles: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "bfdprofiles",
-    kind: "BFDProfile",
-    namespaced: true,
-  },
-  communities: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "communities",
-    kind: "Community",
-    namespaced: true,
-  },
-  configurationStates: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "configurationstates",
-    kind: "ConfigurationState",
-    namespaced: true,
-  },
-  validatingWebhookConfigurations: {
-    group: "admissionregistration.k8s.io",
-    version: "v1",
-    plural: "validatingwebhookconfigurations",
-    kind: "ValidatingWebhookConfiguration",
-    namespaced: false,
-  },
-  customResourceDefinitions: {
-    group: "apiextensions.k8s.io",
-    version: "v1",
-    plural: "customresourcedefinitions",
-    kind: "CustomResourceDefinition",
-    namespaced: false,
-  },
-  serviceBgpStatuses: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "servicebgpstatuses",
-    kind: "ServiceBGPStatus",
-    namespaced: true,
-  },
-  bgpSessionStates: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "bgpsessionstates",
-    kind: "BGPSessionState",
-    namespaced: true,
-  },
-  serviceL2Statuses: {
-    group: "metallb.io",
-    version: "v1beta1",
-    plural: "servicel2statuses",
-    kind: "ServiceL2Status",
-    namespaced: true,
-  },
+  services: namespaced("", "v1", "services", "Service"),
+  nodes: clusterScoped("", "v1", "nodes", "Node"),
+  namespaces: clusterScoped("", "v1", "namespaces", "Namespace"),
+  pods: namespaced("", "v1", "pods", "Pod"),
+  secrets: namespaced("", "v1", "secrets", "Secret"),
+  events: namespaced("", "v1", "events", "Event"),
+  leases: namespaced("coordination.k8s.io", "v1", "leases", "Lease"),
+  deployments: namespaced("apps", "v1", "deployments", "Deployment"),
+  endpointSlices: namespaced("discovery.k8s.io", "v1", "endpointslices", "EndpointSlice"),
+  tokenReviews: clusterScoped("authentication.k8s.io", "v1", "tokenreviews", "TokenReview"),
+  subjectAccessReviews: clusterScoped(
+    "authorization.k8s.io",
+    "v1",
+    "subjectaccessreviews",
+    "SubjectAccessReview",
+  ),
+  ipAddressPools: namespaced("metallb.io", "v1beta1", "ipaddresspools", "IPAddressPool"),
+  l2Advertisements: namespaced("metallb.io", "v1beta1", "l2advertisements", "L2Advertisement"),
+  bgpAdvertisements: namespaced("metallb.io", "v1beta1", "bgpadvertisements", "BGPAdvertisement"),
+  bgpPeers: namespaced("metallb.io", "v1beta2", "bgppeers", "BGPPeer"),
+  bfdProfiles: namespaced("metallb.io", "v1beta1", "bfdprofiles", "BFDProfile"),
+  communities: namespaced("metallb.io", "v1beta1", "communities", "Community"),
+  configurationStates: namespaced("metallb.io", "v1beta1", "configurationstates", "ConfigurationState"),
+  validatingWebhookConfigurations: clusterScoped(
+    "admissionregistration.k8s.io",
+    "v1",
+    "validatingwebhookconfigurations",
+    "ValidatingWebhookConfiguration",
+  ),
+  customResourceDefinitions: clusterScoped(
+    "apiextensions.k8s.io",
+    "v1",
+    "customresourcedefinitions",
+    "CustomResourceDefinition",
+  ),
+  serviceBgpStatuses: namespaced("metallb.io", "v1beta1", "servicebgpstatuses", "ServiceBGPStatus"),
+  bgpSessionStates: namespaced("metallb.io", "v1beta1", "bgpsessionstates", "BGPSessionState"),
+  serviceL2Statuses: namespaced("metallb.io", "v1beta1", "servicel2statuses", "ServiceL2Status"),
 } as const satisfies Record<string, ResourceType>;
 
 /** Labels of the speakers' Pods in MetalLB's manifests. */
@@ -313,4 +240,9 @@ export interface Informer<T> {
 export function isOlderVersion(version: string, than: string): boolean {
   if (!/^\d+$/.test(version) || !/^\d+$/.test(than)) return false;
   return version.length === than.length ? version < than : version.length < than.length;
+}
+
+/** metav1.Time has whole seconds. */
+export function metaTime(epochMs: WallMs): string {
+  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }

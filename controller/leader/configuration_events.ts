@@ -130,8 +130,7 @@ export class ConfigurationEvents {
   #tellServices({ finding, key, text }: Notice): void {
     if (!finding || rowOf(finding.why)?.effect === "none") return;
     const { book, config } = this.#context.loop.state;
-    const told = this.#told.get(key) ?? new Set<string>();
-    this.#told.set(key, told);
+    const told = this.#told.getOrInsert(key, new Set());
     for (const { service, pool, addresses } of book.decisions()) {
       if (told.size >= servicesMax) return;
       const uid = book.view(service)?.uid ?? service;

@@ -79,8 +79,7 @@ export class OtherWriters {
 
   /** The Service was as decided, and was changed. */
   #overwritten(service: string): void {
-    const contest = this.#contests.get(service) ?? { overwrites: 0 };
-    this.#contests.set(service, contest);
+    const contest = this.#contests.getOrInsert(service, { overwrites: 0 });
     contest.cancel?.();
     const { loop, clock, signal } = this.context;
     contest.cancel = clock.after(quietMs, () => {

@@ -2,6 +2,7 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type Connection,
+  configMaps,
   connectKubernetes,
   type KubeClient,
   KubeError,
@@ -208,7 +209,6 @@ async function readLeader(
 }
 
 async function hasConfigMap({ client, namespace }: Connection): Promise<boolean> {
-  const configMaps = { group: "", version: "v1", plural: "configmaps", kind: "ConfigMap", namespaced: true };
   return client.get(configMaps, "config", namespace).then(
     () => true,
     () => false,

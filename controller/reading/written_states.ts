@@ -6,6 +6,7 @@ import {
   peersOf,
   type SpeakerPodView,
 } from "#core/cluster/mod.ts";
+import { isSentTo } from "#core/config/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { announcedService, clusterOf, issuesOf, offeredRoutes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -19,11 +20,7 @@ export const statusKinds = [
 ] as const;
 
 /** The state of one node, from its status objects. */
-interface NodeState {
-  announcements: SpeakerState["announcements"];
-  routes: SpeakerState["routes"];
-  sessions: SpeakerState["sessions"];
-}
+type NodeState = Pick<SpeakerState, "announcements" | "routes" | "sessions">;
 
 /** What speakers reject, and is no problem of the report yet. Each has its nodes, sorted. */
 export function rejectedBySpeakers(
@@ -143,9 +140,9 @@ export class WrittenStates {
     const advertisements = announced
       ? matchingAdvertisements(announced, this.state.config.bgpAdvertisements)
       : [];
-    const isFor = (peer: string): boolean =>
-      advertisements.some((one) => one.peers.length === 0 || one.peers.includes(peer));
-    const missing = sessions.filter(({ peer, state }) => state !== "Established" && isFor(peer));
+    const missing = sessions.filter(
+      ({ peer, state }) => state !== "Established" && isSentTo(advertisements, peer),
+    );
     const sent = Array.isArray(peers) ? peers.map(String) : [];
     const all = [...new Set([...sent, ...missing.map(({ peer }) => peer)])];
     for (const prefix of writtenAddresses(this.state, service))
@@ -175,9 +172,7 @@ export class WrittenStates {
   }
 
   #of(node: unknown): NodeState {
-    const known = this.#byNode.get(String(node)) ?? emptyState();
-    this.#byNode.set(String(node), known);
-    return known;
+    return this.#byNode.getOrInsertComputed(String(node), emptyState);
   }
 }
 

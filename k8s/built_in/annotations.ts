@@ -12,7 +12,7 @@ export const annotations: Readonly<Record<string, Partial<Schema>>> = {
   "V1ManagedFieldsEntry.fieldsV1": { type: "object" },
 
   // core/v1 Service
-  "V1ServiceSpec.ports": { ...mapOf(["port", "protocol"]), "x-kubernetes-patch-merge-key": "port" },
+  "V1ServiceSpec.ports": mapOf(["port", "protocol"]),
   "V1ServiceSpec.selector": { "x-kubernetes-map-type": "atomic" },
   "V1ServiceSpec.type": oneOf("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"),
   "V1ServiceSpec.sessionAffinity": oneOf("ClientIP", "None"),
@@ -37,10 +37,7 @@ export const annotations: Readonly<Record<string, Partial<Schema>>> = {
   "V1PodSpec.hostAliases": mapOf(["ip"]),
   "V1PodSpec.schedulingGates": mapOf(["name"]),
   "V1PodSpec.resourceClaims": { ...mapOf(["name"]), "x-kubernetes-patch-strategy": "merge,retainKeys" },
-  "V1PodSpec.topologySpreadConstraints": {
-    ...mapOf(["topologyKey", "whenUnsatisfiable"]),
-    "x-kubernetes-patch-merge-key": "topologyKey",
-  },
+  "V1PodSpec.topologySpreadConstraints": mapOf(["topologyKey", "whenUnsatisfiable"]),
   "V1PodSpec.tolerations": atomic(),
   "V1PodSpec.nodeSelector": { "x-kubernetes-map-type": "atomic" },
   "V1PodSpec.restartPolicy": { ...oneOf("Always", "Never", "OnFailure"), default: "Always" },
@@ -179,10 +176,7 @@ export const mustBeSet: Readonly<Record<string, string[]>> = {
 
 function containerAnnotations(model: string): Record<string, Partial<Schema>> {
   return {
-    [`${model}.ports`]: {
-      ...mapOf(["containerPort", "protocol"]),
-      "x-kubernetes-patch-merge-key": "containerPort",
-    },
+    [`${model}.ports`]: mapOf(["containerPort", "protocol"]),
     [`${model}.env`]: mapOf(["name"]),
     [`${model}.volumeMounts`]: mapOf(["mountPath"]),
     [`${model}.volumeDevices`]: mapOf(["devicePath"]),

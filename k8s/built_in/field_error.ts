@@ -25,11 +25,7 @@ export function invalid(field: string, value: unknown, detail: string): FieldErr
 
 /** A value of the wrong JSON type; `value` is the name of the actual type. */
 export function typeInvalid(field: string, value: unknown, detail: string): FieldError {
-  return {
-    reason: "FieldValueTypeInvalid",
-    field,
-    message: withDetail(`Invalid value: ${quoted(value)}`, detail),
-  };
+  return { ...invalid(field, value, detail), reason: "FieldValueTypeInvalid" };
 }
 
 export function notSupported(field: string, value: unknown, supported: readonly unknown[]): FieldError {

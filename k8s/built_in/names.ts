@@ -1,3 +1,4 @@
+import { annotationsBytesMax } from "#core/schema/mod.ts";
 import { type FieldError, invalid, required, tooLong } from "./field_error.ts";
 
 /** The error in a name of the kind; undefined for a valid one. */
@@ -7,8 +8,6 @@ const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const qualified = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const qualifiedPattern = new RegExp(`^${qualified}$`);
 const labelValuePattern = new RegExp(`^(${qualified})?$`);
-/** apimachinery pkg/util/validation: all annotations of an object together. */
-const annotationsBytesMax = 256 * 1024;
 
 export const dnsSubdomain: NameRule = rule(
   `${label}(\\.${label})*`,

@@ -11,7 +11,6 @@ export {
   createAuthority,
   issueCertificate,
   type KeyedCertificate,
-  type Validity,
 } from "./authority.ts";
 export { type Chain, createChain } from "./chain.ts";
 export { createSelfSigned, selfSignedSource } from "./self_signed.ts";

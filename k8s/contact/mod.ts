@@ -10,15 +10,17 @@
  */
 
 import type { Clock } from "#clock/mod.ts";
-import type { ComponentName } from "#core/cluster/mod.ts";
+import {
+  type ComponentName,
+  effectOfMissingRight,
+  type MissingRight,
+  otherConfigResources,
+} from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "../logger.ts";
 import type { ContactListener } from "../transport.ts";
 import type { KubeError } from "../types.ts";
 import { CachedState, type WatchedCopy } from "./cached_state.ts";
-import { type Denial, Denials } from "./missing_rights.ts";
-
-export type { Denial } from "./missing_rights.ts";
 
 interface Options {
   readonly part: ComponentName;
@@ -32,14 +34,32 @@ interface Options {
 /** Longer than the silence at rest: the Lease is renewed every 12 s, and watches get a bookmark each minute. */
 const quietMs: Readonly<Record<ComponentName, number>> = { controller: 13_000, speaker: 70_000 };
 
+const verbs: Readonly<Record<string, string>> = { POST: "create", PUT: "update" };
+/** Many times the number of rules in our roles. */
+const denialsMax = 256;
+
+/**
+ * For the `Ready` condition, the published reports of speakers, and the record of incidents. The roles of MetalLB and of earlier releases lack
+ * them, and everything else works.
+ */
+const optional: ReadonlySet<string> = new Set([
+  ...otherConfigResources.map((kind) => `patch ${kind}/status`),
+  "patch configurationstates",
+  "get configmaps",
+  "patch configmaps",
+]);
+
 type Called = Parameters<ContactListener["denied"]>[0];
 
 export class ApiContact implements ContactListener {
   readonly #cached: CachedState;
-  readonly #denials: Denials;
+  readonly #options: Options;
+  /** The rights that are missing now: added when a request is denied, removed when the same kind of request is allowed. */
+  readonly #denials = new Map<string, MissingRight>();
 
-  constructor({ part, log, clock, signal, changed }: Options) {
-    this.#denials = new Denials(part, log, clock, changed);
+  constructor(options: Options) {
+    const { part, log, clock, signal, changed } = options;
+    this.#options = options;
     this.#cached = new CachedState({
       clock,
       signal,
@@ -63,11 +83,6 @@ export class ApiContact implements ContactListener {
     return this.#cached.problem;
   }
 
-  /** The rights that are missing. */
-  denials(): Denial[] {
-    return this.#denials.list();
-  }
-
   monitor(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
     this.#cached.monitor(copies, ask);
   }
@@ -76,15 +91,39 @@ export class ApiContact implements ContactListener {
     this.#cached.answered();
   }
 
-  isDenied(called: Called): boolean {
-    return this.#denials.has(called);
+  denials(): MissingRight[] {
+    return [...this.#denials.values()].filter((denial) => !optional.has(keyOf(denial)));
   }
 
-  denied(called: Called, error: KubeError): void {
-    this.#denials.denied(called, error);
+  isDenied(called: Called): boolean {
+    return this.#denials.has(keyOf(called));
+  }
+
+  denied(called: Called, { message }: KubeError): void {
+    const key = keyOf(called);
+    const [verb = "", resource = ""] = key.split(" ");
+    if (this.#denials.has(key) || this.#denials.size >= denialsMax) return;
+    this.#denials.set(key, { verb, resource, since: this.#options.clock.now(), message });
+    if (optional.has(key)) {
+      this.#options.log.info("an optional right is missing", { verb, resource });
+      return;
+    }
+    const { why } = effectOfMissingRight(this.#options.part, verb, resource);
+    this.#options.log.warn("a right is missing", { verb, resource, effect: why, error: message });
+    this.#options.changed();
   }
 
   allowed(called: Called): void {
-    this.#denials.allowed(called);
+    if (this.#denials.size === 0) return;
+    const key = keyOf(called);
+    if (!this.#denials.delete(key)) return;
+    const [verb, resource] = key.split(" ");
+    this.#options.log.info("a missing right was granted", { verb, resource });
+    this.#options.changed();
   }
+}
+
+/** `create events`, as a Role writes it. */
+function keyOf({ verb, resource }: Called): string {
+  return `${verbs[verb] ?? verb.toLowerCase()} ${resource}`;
 }

@@ -6,10 +6,4 @@
  * for (const { path, message } of issues ?? []) console.error(message);
  * ```
  */
-export {
-  type ObjectIssue,
-  type ValidatedObject,
-  type ValidateOptions,
-  validateBySchema,
-  validateObject,
-} from "./validate_object.ts";
+export { validateBySchema, validateObject } from "./validate_object.ts";

@@ -1,7 +1,14 @@
 import { convertObject, isJsonObject, withoutV1beta1Zeros } from "#core/config/conversion/mod.ts";
-import type { ConfigIssue, Resource } from "#core/config/mod.ts";
+import { type ConfigIssue, type Resource, textsOf } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, type ReasonParams, reason, reasonText } from "#core/reason/mod.ts";
-import { applyDefaults, findProblems, nearestName, pruneUnknown, type Schema } from "#core/schema/mod.ts";
+import {
+  applyDefaults,
+  findProblems,
+  isRecord,
+  nearestName,
+  pruneUnknown,
+  type Schema,
+} from "#core/schema/mod.ts";
 import { type ConfigKind, configKinds, group, stateKinds } from "./definitions.ts";
 import { validateMetadata } from "./metadata.ts";
 import { reasonOfProblem, reasonOfUnknown } from "./reasons.ts";
@@ -156,17 +163,6 @@ function resourceOf(object: Record<string, unknown>, kind: string): Resource {
   };
 }
 
-function textsOf(value: unknown): Record<string, string> {
-  if (!isRecord(value)) return {};
-  return Object.fromEntries(
-    Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
-  );
-}
-
 function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,3 +1,4 @@
+import { isRecord } from "#core/schema/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type KubeClient,
@@ -90,16 +91,12 @@ export class MemoryApi implements KubeClient {
     body: unknown,
   ): Promise<KubeObject> {
     this.#admit(`patch ${target.subresource ? "status " : ""}${target.name}`, body);
-    const { apiVersion, kind, ...before } = await this.get(resource, target.name, target.namespace);
+    const before = await this.get(resource, target.name, target.namespace);
     const { status, ...rest } = body as Record<string, unknown>;
     const patch = target.subresource ? { status } : rest;
     const isApplied = type === "apply" && target.subresource;
-    const after = isApplied ? { ...before, status } : (merge(before, patch) as Omit<KubeObject, "kind">);
-    return this.put(resource, {
-      ...(apiVersion && { apiVersion }),
-      ...(kind && { kind }),
-      ...after,
-    } as KubeObject);
+    const after = isApplied ? { ...before, status } : (merge(before, patch) as KubeObject);
+    return this.put(resource, after);
   }
 
   async remove(resource: ResourceType, name: string, namespace?: string): Promise<void> {
@@ -174,9 +171,8 @@ function isSelected(
 
 /** RFC 7396. */
 function merge(before: unknown, patch: unknown): unknown {
-  if (typeof patch !== "object" || patch === null || Array.isArray(patch)) return patch;
-  const isObject = typeof before === "object" && before !== null && !Array.isArray(before);
-  const merged: Record<string, unknown> = isObject ? { ...before } : {};
+  if (!isRecord(patch)) return patch;
+  const merged: Record<string, unknown> = isRecord(before) ? { ...before } : {};
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete merged[name];
     else if (value !== undefined) merged[name] = merge(merged[name], value);
