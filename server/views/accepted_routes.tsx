@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { AcceptedRoutes } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
-import { Table } from "./parts/table.tsx";
 
 const nodesShownMax = 3;
 
@@ -25,39 +25,33 @@ export function AcceptedRouteList({
         <p class="lead error">{words.reason(why)}</p>
       ))}
       {rows.length === 0 ? null : (
-        <Table
+        <ListTable<AcceptedRoutes["rows"][number]>
           caption={t("accepted.title")}
+          rows={rows}
           columns={[
-            { label: t("column.state"), width: 9 },
-            { label: t("peer.prefix"), width: 17 },
-            { label: t("accepted.detail") },
-            { label: t("column.node"), width: 21 },
-          ]}
-        >
-          {rows.map(({ prefix, why, nextHop, isStale, nodes }) => (
-            <tr>
-              <td>
-                {why ? (
-                  <Mark tone="idle" word={t("accepted.refused")} />
-                ) : (
-                  <Mark
-                    tone={isStale ? "warning" : "good"}
-                    word={t(isStale ? "accepted.stale" : "accepted.installed")}
-                  />
-                )}
-              </td>
-              <th scope="row" class="address">
-                {prefix}
-              </th>
+            column.state(t("column.state"), 9, ({ why, isStale }) =>
+              why ? (
+                <Mark tone="idle" word={t("accepted.refused")} />
+              ) : (
+                <Mark
+                  tone={isStale ? "warning" : "good"}
+                  word={t(isStale ? "accepted.stale" : "accepted.installed")}
+                />
+              ),
+            ),
+            column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
+            column.custom(t("accepted.detail"), "rest", ({ why, nextHop }) => (
               <td class={why ? "why" : "address"} data-label={t("accepted.detail")}>
                 {why ? words.reason(why) : nextHop}
               </td>
+            )),
+            column.custom(t("column.node"), 21, ({ nodes }) => (
               <td data-label={t("column.node")} title={nodes.join(", ")}>
                 {nodes.length > nodesShownMax ? t("nodes.count", { count: nodes.length }) : nodes.join(", ")}
               </td>
-            </tr>
-          ))}
-        </Table>
+            )),
+          ]}
+        />
       )}
       <p class="more">{t("accepted.listed")}</p>
     </section>

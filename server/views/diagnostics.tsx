@@ -6,9 +6,9 @@ import type { Words } from "../i18n/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
 import { may } from "./actions/may.tsx";
 import { Heading } from "./layout.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
-import { Table } from "./parts/table.tsx";
 import { Clock } from "./parts/time.tsx";
 
 interface DiagnosticsProps {
@@ -154,30 +154,36 @@ function explainSilence(node: string, address: string, announcers: string[], t: 
     : { tone: "critical", word: t("probe.mute", { address, announcers: announcers.join(", ") }) };
 }
 
+interface Check {
+  tone: Tone;
+  title: string;
+  found: string;
+}
+
 /** What other components must do for MetalLB to work. Problems of our own are on the overview. */
 function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) {
   const { t } = words;
+  const { kubeProxy, hasOldConfig } = otherComponents;
+  const checks: Check[] = [
+    { tone: proxyTones[kubeProxy], title: "kube-proxy", found: t(`check.proxy.${kubeProxy}`) },
+  ];
+  if (hasOldConfig && overview.pools.length === 0)
+    checks.push({ tone: "warning", title: "ConfigMap config", found: t("check.oldConfig") });
   return (
     <section aria-labelledby="check-title">
       <h2 id="check-title">{t("check.title")}</h2>
       <p class="muted lead">
         {t("check.at")} <Clock at={now} /> · <a href="/diagnostics">{t("check.again")}</a>
       </p>
-      <Table
+      <ListTable<Check>
         caption={t("check.title")}
+        rows={checks}
         columns={[
-          { label: t("column.state"), width: 8 },
-          { label: t("check.what"), width: 14 },
-          { label: t("check.found") },
+          column.text(t("column.state"), 8, ({ tone }) => <Mark tone={tone} word={wordOf(tone, words)} />),
+          column.header(t("check.what"), 14, ({ title }) => title),
+          column.long(t("check.found"), "rest", ({ found }) => found),
         ]}
-      >
-        <ProxyRow kubeProxy={otherComponents.kubeProxy} words={words} />
-        {otherComponents.hasOldConfig && overview.pools.length === 0 ? (
-          <Row tone="warning" title="ConfigMap config" words={words}>
-            {t("check.oldConfig")}
-          </Row>
-        ) : null}
-      </Table>
+      />
     </section>
   );
 }
@@ -189,36 +195,6 @@ const proxyTones: Record<OtherComponents["kubeProxy"], Tone> = {
   unread: "info",
 };
 
-function ProxyRow({ kubeProxy, words }: { kubeProxy: OtherComponents["kubeProxy"]; words: Words }) {
-  return (
-    <Row tone={proxyTones[kubeProxy]} title="kube-proxy" words={words}>
-      {words.t(`check.proxy.${kubeProxy}`)}
-    </Row>
-  );
-}
-
 function wordOf(tone: Tone, { t }: Words): string {
   return tone === "good" || tone === "idle" ? t("membership.well") : t(`severity.${tone}`);
-}
-
-interface RowProps {
-  tone: Tone;
-  title: string;
-  words: Words;
-  children?: unknown;
-}
-
-function Row({ tone, title, words, children }: RowProps) {
-  const { t } = words;
-  return (
-    <tr>
-      <td data-label={t("column.state")}>
-        <Mark tone={tone} word={wordOf(tone, words)} />
-      </td>
-      <th scope="row">{title}</th>
-      <td class="long" data-label={t("check.found")}>
-        {children}
-      </td>
-    </tr>
-  );
 }

@@ -4,8 +4,8 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
-import { Table } from "./parts/table.tsx";
 import { Clock } from "./parts/time.tsx";
 
 interface HeldBackProps {
@@ -34,31 +34,21 @@ export function HeldBack(props: HeldBackProps) {
   return (
     <section aria-labelledby="held-back-title">
       <h2 id="held-back-title">{t("heldBack.title")}</h2>
-      <Table
+      <ListTable<Line>
         caption={t("heldBack.title")}
+        rows={lines.slice(0, shownMax)}
+        rowAttributes={({ address }) => ({ id: `back:${address}` })}
         columns={[
-          { label: t("column.address"), width: 17 },
-          { label: t("column.state"), width: 12 },
-          { label: t("column.why") },
+          column.addressHeader(t("column.address"), 17, ({ address }) => address),
+          column.text(t("column.state"), 12, ({ state }) => (
+            <span class="mark">
+              <CellGlyph state={state} />
+              {t(`map.${state}`)}
+            </span>
+          )),
+          column.long(t("column.why"), "rest", ({ why }) => why),
         ]}
-      >
-        {lines.slice(0, shownMax).map(({ address, state, why }) => (
-          <tr id={`back:${address}`}>
-            <th scope="row" class="address">
-              {address}
-            </th>
-            <td data-label={t("column.state")}>
-              <span class="mark">
-                <CellGlyph state={state} />
-                {t(`map.${state}`)}
-              </span>
-            </td>
-            <td class="long" data-label={t("column.why")}>
-              {why}
-            </td>
-          </tr>
-        ))}
-      </Table>
+      />
       {hidden > 0 ? <p class="more">{t("policies.more", { count: hidden })}</p> : null}
     </section>
   );

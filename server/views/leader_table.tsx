@@ -3,34 +3,56 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { Layer2Leader, Layer2Row } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Succession } from "./parts/succession.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { servicePath } from "./paths.ts";
 
 /** The announcer of each address with its interfaces, start and counters, and its backups. */
 export function LeaderTable({ rows, now, words }: { rows: Layer2Row[]; now: Instant; words: Words }) {
   const { t } = words;
+  const ageLine = (at: Instant | undefined) => (
+    <div>
+      <Age at={at} now={now} words={words} />
+    </div>
+  );
   return (
-    <Table
+    <ListTable<Layer2Row>
       caption={t("layer2.caption")}
+      rows={rows}
+      rowAttributes={(row) => ({ id: `layer2:${row.address}`, "data-state": stateOf(row) })}
       columns={[
-        { label: t("column.address"), width: 11 },
-        { label: t("nav.services") },
-        { label: t("layer2.leader"), width: 14 },
-        { label: t("layer2.interface"), width: 14 },
-        { label: t("layer2.since"), width: 6, isNumber: true },
-        { label: t("layer2.gratuitous"), width: 7, isNumber: true },
-        { label: t("layer2.traffic"), width: 12, isNumber: true },
-        { label: t("layer2.candidates"), width: 17 },
+        column.addressHeader(t("column.address"), 11, ({ address }) => address),
+        column.text(t("nav.services"), "rest", ({ services }) =>
+          services.map(({ namespace, name }) => (
+            <div class="clip" title={`${namespace}/${name}`}>
+              <a href={servicePath(namespace, name)}>
+                <span class="muted">{namespace}/</span>
+                {name}
+              </a>
+            </div>
+          )),
+        ),
+        column.text(t("layer2.leader"), 14, (row) => <Leaders row={row} now={now} words={words} />),
+        column.text(t("layer2.interface"), 14, ({ leaders }) =>
+          leaders.map((leader) => <Interfaces leader={leader} />),
+        ),
+        column.number(t("layer2.since"), 6, ({ leaders }) => leaders.map(({ since }) => ageLine(since))),
+        column.number(t("layer2.gratuitous"), 7, ({ leaders }) =>
+          leaders.map(({ gratuitousAt }) => ageLine(gratuitousAt)),
+        ),
+        column.number(t("layer2.traffic"), 12, ({ leaders }) =>
+          leaders.map(({ counters }) => (
+            <div>
+              {counters ? `${words.number(counters.requests)} / ${words.number(counters.responses)}` : "–"}
+            </div>
+          )),
+        ),
+        column.long(t("layer2.candidates"), 17, (row) => <Succession row={row} words={words} />),
       ]}
-    >
-      {rows.map((row) => (
-        <LeaderRow row={row} now={now} words={words} />
-      ))}
-    </Table>
+    />
   );
 }
 
@@ -40,79 +62,21 @@ interface RowProps {
   words: Words;
 }
 
-/** Two nodes that answer are a conflict, unless one is handing over to the other. */
-function stateOf({ leaders, conflicts = [] }: Layer2Row): "led" | "nobody" | "conflict" {
-  const answering = leaders.filter(
-    ({ phase, yieldingTo }) => phase !== "probing" && yieldingTo === undefined,
-  );
-  if (answering.length > 1 || conflicts.length > 0) return "conflict";
-  return leaders.length === 0 ? "nobody" : "led";
+function isAnswering({ phase, yieldingTo }: Layer2Leader): boolean {
+  return phase !== "probing" && yieldingTo === undefined;
 }
 
-function LeaderRow({ row, now, words }: RowProps) {
-  const { t } = words;
-  const { leaders } = row;
-  return (
-    <tr id={`layer2:${row.address}`} data-state={stateOf(row)}>
-      <th scope="row" class="address">
-        {row.address}
-      </th>
-      <td data-label={t("nav.services")}>
-        {row.services.map(({ namespace, name }) => (
-          <div class="clip" title={`${namespace}/${name}`}>
-            <a href={servicePath(namespace, name)}>
-              <span class="muted">{namespace}/</span>
-              {name}
-            </a>
-          </div>
-        ))}
-      </td>
-      <td data-label={t("layer2.leader")}>
-        <Leaders row={row} now={now} words={words} />
-      </td>
-      <td data-label={t("layer2.interface")}>
-        {leaders.map((leader) => (
-          <Interfaces leader={leader} />
-        ))}
-      </td>
-      <td class="number" data-label={t("layer2.since")}>
-        {leaders.map((leader) => (
-          <div>
-            <Age at={leader.since} now={now} words={words} />
-          </div>
-        ))}
-      </td>
-      <td class="number" data-label={t("layer2.gratuitous")}>
-        {leaders.map((leader) => (
-          <div>
-            {leader.gratuitousAt === undefined ? (
-              "–"
-            ) : (
-              <Age at={leader.gratuitousAt} now={now} words={words} />
-            )}
-          </div>
-        ))}
-      </td>
-      <td class="number" data-label={t("layer2.traffic")}>
-        {leaders.map(({ counters }) => (
-          <div>
-            {counters ? `${words.number(counters.requests)} / ${words.number(counters.responses)}` : "–"}
-          </div>
-        ))}
-      </td>
-      <td class="long" data-label={t("layer2.candidates")}>
-        <Succession row={row} words={words} />
-      </td>
-    </tr>
-  );
+/** Two nodes that answer are a conflict, unless one is handing over to the other. */
+function stateOf({ leaders, conflicts = [] }: Layer2Row): "led" | "nobody" | "conflict" {
+  const answering = leaders.filter(isAnswering);
+  if (answering.length > 1 || conflicts.length > 0) return "conflict";
+  return leaders.length === 0 ? "nobody" : "led";
 }
 
 function Leaders({ row, now, words }: RowProps) {
   const { t } = words;
   const { leaders, conflicts = [] } = row;
-  const answering = leaders.filter(
-    ({ phase, yieldingTo }) => phase !== "probing" && yieldingTo === undefined,
-  );
+  const answering = leaders.filter(isAnswering);
   return (
     <>
       {leaders.length === 0 ? <Mark tone="critical" word={t("announcer.nobody")} /> : null}

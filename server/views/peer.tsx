@@ -2,28 +2,27 @@
 
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
-import { Bfd } from "./bfd.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";
 import { largeRegionThrottleMs, region, regionLink } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
-import { sessionTone, stateSince } from "./parts/session_state.ts";
 import { sortedColumn } from "./parts/sorted_column.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { type Column, Table } from "./parts/table.tsx";
-import { Age } from "./parts/time.tsx";
+import { Table } from "./parts/table.tsx";
 import { historyPath, listPath, peerPath, type RouteQuery } from "./paths.ts";
-import { FamilyCounts, SessionDetails } from "./session_details.tsx";
-import { ErrorAgo } from "./sessions.tsx";
+import { SessionDetails } from "./session_details.tsx";
+import { sessionColumns } from "./sessions.tsx";
 
 const regionId = "peer";
 /** Sessions with problems come first; more than these would push the routes far down the page. */
@@ -199,77 +198,45 @@ function Sessions({ peer, sessions, query, now, words }: PeerProps) {
   );
 }
 
-type SessionTableProps = Omit<SessionProps, "session"> & Pick<PeerProps, "sessions">;
+type SessionTableProps = Pick<PeerProps, "sessions" | "now" | "words"> & { period: string };
 
 function SessionTable({ sessions, period, now, words }: SessionTableProps) {
   const { t } = words;
+  const common = sessionColumns(now, words);
+  const columns: ListColumn<PeerSession>[] = [
+    common.state,
+    column.custom(t("column.node"), 12, ({ node }) => (
+      <th scope="row" class="clip" title={node}>
+        <SpeakerLink node={node} />
+      </th>
+    )),
+    common.since,
+    column.long(t("peer.past", { period }), 21, ({ past }) => <SessionStrip past={past} words={words} />),
+    column.number(t("peer.downTotal"), 9, ({ past }) => (
+      <>
+        {past.outages === 0 ? "–" : words.elapsed(past.downMs)}
+        {past.outages > 1 ? <div class="muted">{t("peer.outages", { count: past.outages })}</div> : null}
+      </>
+    )),
+    common.prefixes,
+    common.bfd,
+    common.lastError,
+  ];
   return (
-    <Table
-      caption={t("bgp.sessions")}
-      columns={[
-        { label: t("column.state"), width: 9 },
-        { label: t("column.node"), width: 12 },
-        { label: t("bgp.since"), width: 7, isNumber: true },
-        { label: t("peer.past", { period }), width: 21 },
-        { label: t("peer.downTotal"), width: 9, isNumber: true },
-        { label: t("bgp.prefixes"), width: 9, isNumber: true },
-        { label: t("bgp.bfd"), width: 10 },
-        { label: t("bgp.lastError") },
-      ]}
-    >
+    <Table caption={t("bgp.sessions")} columns={columns}>
       {sessions.map((session) => (
-        <SessionRow session={session} period={period} now={now} words={words} />
+        <>
+          <tr id={`session:${session.node}`} data-state={session.state}>
+            {columns.map(({ cell }) => cell(session))}
+          </tr>
+          <tr class="under">
+            <td colspan={columns.length} class="long">
+              <SessionDetails session={session} now={now} words={words} />
+            </td>
+          </tr>
+        </>
       ))}
     </Table>
-  );
-}
-
-interface SessionProps {
-  session: PeerSession;
-  period: string;
-  now: Instant;
-  words: Words;
-}
-
-function SessionRow({ session, period, now, words }: SessionProps) {
-  const { t } = words;
-  const { node, state, past } = session;
-  return (
-    <>
-      <tr id={`session:${node}`} data-state={state}>
-        <td>
-          <Mark tone={sessionTone(state)} word={state} />
-        </td>
-        <th scope="row" class="clip" title={node}>
-          <SpeakerLink node={node} />
-        </th>
-        <td class="number" data-label={t("bgp.since")}>
-          <Age at={stateSince(session)} now={now} words={words} />
-        </td>
-        <td class="long" data-label={t("peer.past", { period })}>
-          <SessionStrip past={past} words={words} />
-        </td>
-        <td class="number" data-label={t("peer.downTotal")}>
-          {past.outages === 0 ? "–" : words.elapsed(past.downMs)}
-          {past.outages > 1 ? <div class="muted">{t("peer.outages", { count: past.outages })}</div> : null}
-        </td>
-        <td class="number" data-label={t("bgp.prefixes")}>
-          {words.number(session.prefixesSent)} / {words.number(session.prefixesReceived)}
-          <FamilyCounts session={session} words={words} />
-        </td>
-        <td data-label={t("bgp.bfd")}>
-          <Bfd session={session} now={now} words={words} />
-        </td>
-        <td class="long" data-label={t("bgp.lastError")}>
-          <ErrorAgo session={session} now={now} words={words} />
-        </td>
-      </tr>
-      <tr class="under">
-        <td colspan={8} class="long">
-          <SessionDetails session={session} now={now} words={words} />
-        </td>
-      </tr>
-    </>
   );
 }
 
@@ -319,70 +286,56 @@ interface RouteTableProps extends Pick<PeerProps, "peer" | "query" | "words"> {
 
 function RouteTable({ peer, rows, query, words }: RouteTableProps) {
   const { t } = words;
-  const sorted = (column: Column, sort: RouteQuery["sort"]) =>
-    sortedColumn(column, sort, query, regionId, (order) => peerPath(peer, { ...query, ...order, page: 1 }));
+  const sorted = (sort: RouteQuery["sort"], plain: ListColumn<PeerRoute>) =>
+    sortedColumn(plain, sort, query, regionId, (order) => peerPath(peer, { ...query, ...order, page: 1 }));
   return (
-    <Table
+    <ListTable<PeerRoute>
       caption={t("peer.routes")}
+      rows={rows}
+      rowAttributes={({ state }) => ({ "data-state": state })}
       columns={[
-        sorted({ label: t("column.state"), width: 9 }, "state"),
-        sorted({ label: t("peer.prefix"), width: 17 }, "prefix"),
-        sorted({ label: t("column.service") }, "service"),
-        { label: t("column.node"), width: 12 },
-        { label: t("peer.nextHops"), width: 15 },
-        { label: t("peer.communities"), width: 15 },
-        { label: t("peer.attributes"), width: 14 },
+        sorted(
+          "state",
+          column.state(t("column.state"), 9, ({ state }) => (
+            <Mark tone={routeTones[state]} word={t(`route.${state}`)} />
+          )),
+        ),
+        sorted(
+          "prefix",
+          column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
+        ),
+        sorted(
+          "service",
+          column.long(t("column.service"), "rest", ({ services, why }) => (
+            <>
+              {services.slice(0, namesShownMax).map((service) => (
+                <>
+                  <ServiceLink {...splitServiceKey(service)} />{" "}
+                </>
+              ))}
+              <More names={services} />
+              {why === undefined ? null : <div class="why">{words.reason(why)}</div>}
+            </>
+          )),
+        ),
+        column.text(t("column.node"), 12, ({ nodes }) => <FirstNames names={nodes} />),
+        column.address(t("peer.nextHops"), 15, ({ nextHops }) => <FirstNames names={nextHops} />),
+        column.address(t("peer.communities"), 15, ({ communities }) => communities.join(" ") || "–"),
+        column.text(t("peer.attributes"), 14, (route) => attributesText(route, words)),
       ]}
-    >
-      {rows.map((route) => (
-        <RouteRow route={route} words={words} />
-      ))}
-    </Table>
+    />
   );
 }
 
-function RouteRow({ route, words }: { route: PeerRoute; words: Words }) {
-  const { t } = words;
-  const { prefix, services, state, why, nodes, nextHops, communities, localPref } = route;
-  const { asPathPrepend, med, weight } = route.steering ?? {};
+function attributesText({ localPref, steering }: PeerRoute, { t }: Words): string {
+  const { asPathPrepend, med, weight } = steering ?? {};
   const attributes = [
     localPref !== undefined && t("playground.localPref", { value: localPref }),
     asPathPrepend !== undefined && t("route.prepend", { count: asPathPrepend }),
     med !== undefined && t("route.med", { value: String(med) }),
     weight !== undefined && t("route.weight", { value: weight }),
   ];
-  return (
-    <tr data-state={state}>
-      <td>
-        <Mark tone={routeTones[state]} word={t(`route.${state}`)} />
-      </td>
-      <th scope="row" class="address">
-        {prefix}
-      </th>
-      <td class="long" data-label={t("column.service")}>
-        {services.slice(0, namesShownMax).map((service) => {
-          const [namespace = "", name = ""] = service.split("/");
-          return (
-            <>
-              <ServiceLink namespace={namespace} name={name} />{" "}
-            </>
-          );
-        })}
-        <More names={services} />
-        {why === undefined ? null : <div class="why">{words.reason(why)}</div>}
-      </td>
-      <td data-label={t("column.node")}>
-        <FirstNames names={nodes} />
-      </td>
-      <td class="address" data-label={t("peer.nextHops")}>
-        <FirstNames names={nextHops} />
-      </td>
-      <td class="address" data-label={t("peer.communities")}>
-        {communities.join(" ") || "–"}
-      </td>
-      <td data-label={t("peer.attributes")}>{attributes.filter(Boolean).join(", ") || "–"}</td>
-    </tr>
-  );
+  return attributes.filter(Boolean).join(", ") || "–";
 }
 
 /** The first names, and how many more there are. */

@@ -6,12 +6,12 @@ import type { Words } from "../i18n/mod.ts";
 import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
+import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { sortedColumn } from "./parts/sorted_column.tsx";
-import { type Column, Table } from "./parts/table.tsx";
 import { type PoolQuery, poolPath, poolsPath, servicesPath } from "./paths.ts";
 
 interface PoolsProps {
@@ -70,43 +70,37 @@ export function PoolsRegion(props: PoolsProps) {
 
 function PoolTable({ pools, query, now, words }: PoolsProps) {
   const { t } = words;
-  const sorted = (column: Column, key: PoolQuery["sort"]) =>
-    sortedColumn(column, key, query, regionId, (by) => poolsPath({ ...query, ...by }));
+  const sorted = (key: PoolQuery["sort"], plain: ListColumn<PoolSummary>) =>
+    sortedColumn(plain, key, query, regionId, (by) => poolsPath({ ...query, ...by }));
   return (
-    <Table
+    <ListTable<PoolSummary>
       caption={t("pools.caption")}
+      rows={pools}
+      rowAttributes={({ name }) => ({ id: `pool:${name}` })}
       columns={[
-        sorted({ label: t("column.pool"), width: 14 }, "name"),
-        sorted({ label: t("pools.use") }, "use"),
-        { label: t("pools.ranges"), width: 17 },
-        { label: t("pools.advertised"), width: 12 },
-        { label: t("pools.giving"), width: 12 },
-        sorted({ label: t("nav.services"), width: 7, isNumber: true }, "services"),
+        sorted(
+          "name",
+          column.custom(t("column.pool"), 14, ({ name }) => (
+            <th scope="row" class="clip" title={name}>
+              <a href={poolPath(name)}>{name}</a>
+            </th>
+          )),
+        ),
+        sorted(
+          "use",
+          column.long(t("pools.use"), "rest", (pool) => <PoolMeters pool={pool} now={now} words={words} />),
+        ),
+        column.address(t("pools.ranges"), 17, (pool) => <Ranges pool={pool} words={words} />),
+        column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} words={words} />),
+        column.text(t("pools.giving"), 12, (pool) => <AllowedServices pool={pool} words={words} />),
+        sorted(
+          "services",
+          column.number(t("nav.services"), 7, ({ name, serviceCount }) => (
+            <a href={servicesPath({ search: name })}>{words.number(serviceCount)}</a>
+          )),
+        ),
       ]}
-    >
-      {pools.map((pool) => (
-        <tr id={`pool:${pool.name}`}>
-          <th scope="row" class="clip" title={pool.name}>
-            <a href={poolPath(pool.name)}>{pool.name}</a>
-          </th>
-          <td class="long" data-label={t("pools.use")}>
-            <PoolMeters pool={pool} now={now} words={words} />
-          </td>
-          <td class="address" data-label={t("pools.ranges")}>
-            <Ranges pool={pool} words={words} />
-          </td>
-          <td data-label={t("pools.advertised")}>
-            <Advertisements pool={pool} words={words} />
-          </td>
-          <td data-label={t("pools.giving")}>
-            <AllowedServices pool={pool} words={words} />
-          </td>
-          <td class="number" data-label={t("nav.services")}>
-            <a href={servicesPath({ search: pool.name })}>{words.number(pool.serviceCount)}</a>
-          </td>
-        </tr>
-      ))}
-    </Table>
+    />
   );
 }
 

@@ -16,10 +16,10 @@ import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { ShareList } from "./parts/shares.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath, servicesPath } from "./paths.ts";
@@ -224,34 +224,19 @@ function Events({ service, now, words }: ServiceProps) {
       {service.events.length === 0 ? (
         <p class="muted">{t("events.none")}</p>
       ) : (
-        <Table
+        <ListTable<ServiceDetail["events"][number]>
           caption={t("events.title")}
+          rows={service.events}
           columns={[
-            { label: t("events.ago"), width: 8, isNumber: true },
-            { label: t("events.reason"), width: 14 },
-            { label: t("events.message") },
-            { label: t("events.source"), width: 14 },
-            { label: t("events.count"), width: 6, isNumber: true },
+            column.number(t("events.ago"), 8, ({ at }) => <Age at={at} now={now} words={words} />),
+            column.text(t("events.reason"), 14, ({ type, reason }) => (
+              <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
+            )),
+            column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
+            column.text(t("events.source"), 14, ({ source }) => source),
+            column.number(t("events.count"), 6, ({ count }) => words.number(count)),
           ]}
-        >
-          {service.events.map((event) => (
-            <tr>
-              <td class="number" data-label={t("events.ago")}>
-                <Age at={event.at} now={now} words={words} />
-              </td>
-              <td data-label={t("events.reason")}>
-                <Mark tone={event.type === "Warning" ? "warning" : "idle"} word={event.reason} />
-              </td>
-              <td class="long" data-label={t("events.message")}>
-                <Quoted text={event.message} />
-              </td>
-              <td data-label={t("events.source")}>{event.source}</td>
-              <td class="number" data-label={t("events.count")}>
-                {words.number(event.count)}
-              </td>
-            </tr>
-          ))}
-        </Table>
+        />
       )}
     </section>
   );

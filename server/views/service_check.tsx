@@ -7,8 +7,8 @@ import type { Words } from "../i18n/mod.ts";
 import { annotate } from "../ports.ts";
 import { HiddenFields } from "./actions/change_button.tsx";
 import { may } from "./actions/may.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 
 /** A step that fails may be a policy that admits only clients. If it is a fault, the state says so. */
@@ -37,28 +37,17 @@ export function ServiceCheck({ service: { namespace, name, tries = [] }, now, wo
           </form>
         ) : null}
       </div>
-      <Table
+      <ListTable<ServiceTry>
         caption={t("check.title")}
+        rows={tries}
         columns={[
-          { label: t("check.result"), width: 11 },
-          { label: t("check.step") },
-          { label: t("events.ago"), width: 8, isNumber: true },
+          column.state(t("check.result"), 11, ({ verdict }) => (
+            <Mark tone={tones[verdict]} word={t(`check.${verdict}`)} />
+          )),
+          column.long(t("check.step"), "rest", ({ why }) => words.reason(why)),
+          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} now={now} words={words} />),
         ]}
-      >
-        {tries.map(({ verdict, why, at }) => (
-          <tr>
-            <td>
-              <Mark tone={tones[verdict]} word={t(`check.${verdict}`)} />
-            </td>
-            <td class="long" data-label={t("check.step")}>
-              {words.reason(why)}
-            </td>
-            <td class="number" data-label={t("events.ago")}>
-              {at === undefined ? "–" : <Age at={at} now={now} words={words} />}
-            </td>
-          </tr>
-        ))}
-      </Table>
+      />
     </section>
   );
 }

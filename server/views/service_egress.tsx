@@ -2,8 +2,8 @@
 import type { EgressNode, ServiceDetail } from "#core/report/mod.ts";
 import { egressText } from "../explanation.ts";
 import type { Words } from "../i18n/mod.ts";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
-import { Table } from "./parts/table.tsx";
 
 const tones: Record<EgressNode["result"], Tone> = {
   answered: "good",
@@ -21,30 +21,18 @@ export function ServiceEgress({ egress, words }: Pick<ServiceDetail, "egress"> &
       {egress.nodes.length === 0 ? (
         <p>{egress.why ? <Mark tone="warning" word={words.reason(egress.why)} /> : t("egress.noPods")}</p>
       ) : (
-        <Table
+        <ListTable<EgressNode>
           caption={t("egress.title")}
+          rows={egress.nodes}
           columns={[
-            { label: t("check.result"), width: 11 },
-            { label: t("column.node"), width: 12 },
-            { label: t("egress.source"), width: 15 },
-            { label: t("egress.details") },
+            column.state(t("check.result"), 11, ({ result }) => (
+              <Mark tone={tones[result]} word={t(`egress.${result}`)} />
+            )),
+            column.text(t("column.node"), 12, ({ node }) => node),
+            column.address(t("egress.source"), 15, ({ address }) => address),
+            column.long(t("egress.details"), "rest", (row) => egressText(row, words) || "–"),
           ]}
-        >
-          {egress.nodes.map((row) => (
-            <tr>
-              <td>
-                <Mark tone={tones[row.result]} word={t(`egress.${row.result}`)} />
-              </td>
-              <td data-label={t("column.node")}>{row.node}</td>
-              <td class="address" data-label={t("egress.source")}>
-                {row.address}
-              </td>
-              <td class="long" data-label={t("egress.details")}>
-                {egressText(row, words) || "–"}
-              </td>
-            </tr>
-          ))}
-        </Table>
+        />
       )}
     </section>
   );

@@ -29,9 +29,7 @@ export function SessionDetails({ session, now, words }: Props) {
     <details>
       <summary>{t("bgp.messages", { count: total(messages.sent) + total(messages.received) })}</summary>
       <dl class="facts">
-        <Fact name={t("bgp.timers")}>
-          {seconds(session.holdTimeMs)} / {seconds(session.keepaliveTimeMs)}
-        </Fact>
+        <Fact name={t("bgp.timers")}>{timersText(session)}</Fact>
         <Fact name={t("bgp.flaps")}>{words.number(session.flaps)}</Fact>
         {peerName === undefined ? null : <Fact name={t("bgp.peerName")}>{peerName}</Fact>}
         {kinds
@@ -74,8 +72,8 @@ function Fact({ name, isWide = false, children }: { name: string; isWide?: boole
   );
 }
 
-export function seconds(ms: number | undefined): string {
-  return ms === undefined ? "–" : String(ms / 1_000);
+export function timersText({ holdTimeMs, keepaliveTimeMs }: BgpSessionRow): string {
+  return [holdTimeMs, keepaliveTimeMs].map((ms) => (ms === undefined ? "–" : ms / 1_000)).join(" / ");
 }
 
 /** Counts for each family, if the session carries two. */

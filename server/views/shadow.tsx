@@ -1,14 +1,14 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Child } from "hono/jsx";
+import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
+import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 
 interface ShadowProps {
@@ -33,6 +33,17 @@ const shownMax = 200;
 export function ShadowRegion({ report, now, words }: ShadowProps) {
   const { t } = words;
   const { comparedAt, changes, choices = [], otherAnnouncers, services, elections, notCompared } = report;
+  const kindColumn = column.text(t("shadow.kind"), 12, ({ kind }: ShadowChange) => (
+    <Mark tone={tones[kind]} word={t(`shadow.${kind}`)} />
+  ));
+  const addressColumns: ListColumn<ShadowChoice>[] = [
+    column.text(t("shadow.has"), 12, ({ has }) => <Allocation {...has} words={words} />),
+    column.text(t("shadow.wants"), 12, ({ wants }) => <Allocation {...wants} words={words} />),
+  ];
+  const nodeColumns: ListColumn<ShadowElection>[] = [
+    column.text(t("shadow.has"), 12, ({ has }) => has.join(", ") || t("announcer.nobody")),
+    column.text(t("shadow.wants"), 12, ({ wants }) => wants ?? t("announcer.nobody")),
+  ];
   return (
     <div {...region("shadow", "/shadow", ["services"])} class="stack">
       <p class="muted lead">{t("shadow.hint")}</p>
@@ -47,7 +58,13 @@ export function ShadowRegion({ report, now, words }: ShadowProps) {
             {changes.length === 0 ? (
               <NoDifference word={t("shadow.same", { count: services })} />
             ) : (
-              <Changes caption={t("shadow.changes")} changes={changes} now={now} words={words} />
+              <Differences
+                caption={t("shadow.changes")}
+                rows={changes}
+                columns={[kindColumn, ...addressColumns]}
+                now={now}
+                words={words}
+              />
             )}
           </section>
           <section aria-labelledby="shadow-elections">
@@ -59,14 +76,26 @@ export function ShadowRegion({ report, now, words }: ShadowProps) {
             ) : otherAnnouncers.length === 0 ? (
               <NoDifference word={t("shadow.sameElections", { count: elections })} />
             ) : (
-              <Elections elections={otherAnnouncers} now={now} words={words} />
+              <Differences
+                caption={t("shadow.elections")}
+                rows={otherAnnouncers}
+                columns={nodeColumns}
+                now={now}
+                words={words}
+              />
             )}
           </section>
           {choices.length === 0 ? null : (
             <section aria-labelledby="shadow-choices">
               <h2 id="shadow-choices">{t("shadow.choices")}</h2>
               <p class="muted lead">{t("shadow.choicesHint")}</p>
-              <Changes caption={t("shadow.choices")} changes={choices} now={now} words={words} />
+              <Differences
+                caption={t("shadow.choices")}
+                rows={choices}
+                columns={addressColumns}
+                now={now}
+                words={words}
+              />
             </section>
           )}
         </>
@@ -90,124 +119,48 @@ const tones: Readonly<Record<ShadowChange["kind"], Tone>> = {
   records: "idle",
 };
 
-interface ChangesProps {
+interface DifferencesProps<Row> {
   caption: string;
-  /** Choices have no kind of change. */
-  changes: readonly (ShadowChoice & { kind?: ShadowChange["kind"] })[];
+  rows: readonly Row[];
+  /** Between the Service and the reason. */
+  columns: readonly ListColumn<Row>[];
   now: WallMs;
   words: Words;
 }
 
-function Changes({ caption, changes, now, words }: ChangesProps) {
-  const { t } = words;
-  const kinds = changes.some(({ kind }) => kind !== undefined) ? { kind: t("shadow.kind") } : {};
-  return (
-    <Rows caption={caption} {...kinds} total={changes.length} words={words}>
-      {changes.slice(0, shownMax).map(({ service, kind, has, wants, why, since }) => (
-        <tr>
-          <ServiceCell service={service} />
-          {kind === undefined ? null : (
-            <td data-label={t("shadow.kind")}>
-              <Mark tone={tones[kind]} word={t(`shadow.${kind}`)} />
-            </td>
-          )}
-          <Allocation label={t("shadow.has")} holding={has} words={words} />
-          <Allocation label={t("shadow.wants")} holding={wants} words={words} />
-          <td class="long" data-label={t("column.why")}>
-            {why ? words.reason(why) : ""}
-          </td>
-          <td class="number" data-label={t("column.age")}>
-            <Age at={since} now={now} words={words} />
-          </td>
-        </tr>
-      ))}
-    </Rows>
-  );
-}
-
-function Elections({
-  elections,
+function Differences<Row extends ShadowChoice | ShadowElection>({
+  caption,
+  rows,
+  columns,
   now,
   words,
-}: {
-  elections: readonly ShadowElection[];
-  now: WallMs;
-  words: Words;
-}) {
+}: DifferencesProps<Row>) {
   const { t } = words;
-  return (
-    <Rows caption={t("shadow.elections")} total={elections.length} words={words}>
-      {elections.slice(0, shownMax).map(({ service, has, wants, why, since }) => (
-        <tr>
-          <ServiceCell service={service} />
-          <td data-label={t("shadow.has")}>{has.join(", ") || t("announcer.nobody")}</td>
-          <td data-label={t("shadow.wants")}>{wants ?? t("announcer.nobody")}</td>
-          <td class="long" data-label={t("column.why")}>
-            {why ? words.reason(why) : ""}
-          </td>
-          <td class="number" data-label={t("column.age")}>
-            <Age at={since} now={now} words={words} />
-          </td>
-        </tr>
-      ))}
-    </Rows>
-  );
-}
-
-interface RowsProps {
-  caption: string;
-  /** Head of the column with the kind of change; absent: there is no such column. */
-  kind?: string;
-  total: number;
-  words: Words;
-  children: Child;
-}
-
-function Rows({ caption, kind, total, words, children }: RowsProps) {
-  const { t } = words;
+  const hidden = rows.length - shownMax;
   return (
     <>
-      <Table
+      <ListTable<Row>
         caption={caption}
+        rows={rows.slice(0, shownMax)}
         columns={[
-          { label: t("column.service"), width: 15 },
-          ...(kind === undefined ? [] : [{ label: kind, width: 12 } as const]),
-          { label: t("shadow.has"), width: 12 },
-          { label: t("shadow.wants"), width: 12 },
-          { label: t("column.why") },
-          { label: t("column.age"), width: 6, isNumber: true },
+          column.header(t("column.service"), 15, ({ service }) => (
+            <ServiceLink {...splitServiceKey(service)} />
+          )),
+          ...columns,
+          column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
+          column.number(t("column.age"), 6, ({ since }) => <Age at={since} now={now} words={words} />),
         ]}
-      >
-        {children}
-      </Table>
-      {total > shownMax ? <p class="muted">{t("nodes.more", { count: total - shownMax })}</p> : null}
+      />
+      {hidden > 0 ? <p class="muted">{t("nodes.more", { count: hidden })}</p> : null}
     </>
   );
 }
 
-function ServiceCell({ service }: { service: string }) {
-  const [namespace = "", name = ""] = service.split("/");
+function Allocation({ addresses, pool, words }: ShadowChange["has"] & { words: Words }) {
   return (
-    <th scope="row">
-      <ServiceLink namespace={namespace} name={name} />
-    </th>
-  );
-}
-
-function Allocation({
-  label,
-  holding,
-  words,
-}: {
-  label: string;
-  holding: ShadowChange["has"];
-  words: Words;
-}) {
-  const { addresses, pool } = holding;
-  return (
-    <td data-label={label}>
+    <>
       <span class="address">{addresses.join(", ") || words.t("shadow.nothing")}</span>
       {pool === undefined ? null : <small class="muted"> {pool}</small>}
-    </td>
+    </>
   );
 }

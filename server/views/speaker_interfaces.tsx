@@ -4,8 +4,8 @@ import type { SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
-import { Table } from "./parts/table.tsx";
 
 /** The node's interfaces, and why some are not used. */
 export function SpeakerInterfaces({
@@ -22,30 +22,19 @@ export function SpeakerInterfaces({
       {interfaces.length === 0 ? (
         <p class="muted">{t("speaker.interfacesNone")}</p>
       ) : (
-        <Table
+        <ListTable<SpeakerInterface>
           caption={t("speaker.interfaces")}
+          rows={interfaces}
+          rowAttributes={({ name }) => ({ id: `interface:${name}` })}
           columns={[
-            { label: t("column.state"), width: 15 },
-            { label: t("speaker.interface"), width: 12 },
-            { label: t("speaker.mac"), width: 12 },
-            { label: t("speaker.addresses") },
+            column.state(t("column.state"), 15, (one) => (
+              <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
+            )),
+            column.header(t("speaker.interface"), 12, ({ name }) => name),
+            column.address(t("speaker.mac"), 12, ({ mac }) => mac || "–"),
+            column.address(t("speaker.addresses"), "rest", ({ addresses }) => addresses.join(", ") || "–"),
           ]}
-        >
-          {interfaces.map((one) => (
-            <tr id={`interface:${one.name}`}>
-              <td>
-                <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
-              </td>
-              <th scope="row">{one.name}</th>
-              <td class="address" data-label={t("speaker.mac")}>
-                {one.mac || "–"}
-              </td>
-              <td class="address" data-label={t("speaker.addresses")}>
-                {one.addresses.join(", ") || "–"}
-              </td>
-            </tr>
-          ))}
-        </Table>
+        />
       )}
     </section>
   );

@@ -3,9 +3,9 @@
 import type { Instant, SpeakerMember } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { speakerPath } from "./paths.ts";
 
@@ -31,22 +31,27 @@ export function SpeakerMembers({ speaker: { node, fellows }, now, words }: Membe
       {sorted.length === 0 ? (
         <p class="muted">{t("speaker.noOthers")}</p>
       ) : (
-        <Table
+        <ListTable<SpeakerMember>
           caption={t("speaker.others")}
+          rows={sorted.slice(0, shownMax)}
+          rowAttributes={(member) => ({ id: `member:${member.node}` })}
           columns={[
-            { label: t("column.state"), width: 9 },
-            { label: t("speaker.otherNode") },
-            { label: t("speakers.address"), width: 14 },
-            { label: t("speaker.by"), width: 10 },
-            { label: t("speaker.since"), width: 7, isNumber: true },
-            { label: t("speaker.heard"), width: 8, isNumber: true },
-            { label: t("speaker.roundTrip"), width: 9, isNumber: true },
+            column.state(t("column.state"), 9, ({ state }) => (
+              <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
+            )),
+            column.header(t("speaker.otherNode"), "rest", (member) => <SpeakerLink node={member.node} />),
+            column.address(t("speakers.address"), 14, ({ address }) => address),
+            column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
+            column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} now={now} words={words} />),
+            // For a live member this is the heartbeat that made it alive, which can be long ago.
+            column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
+              state === "alive" ? "–" : <Age at={lastHeardAt} now={now} words={words} />,
+            ),
+            column.number(t("speaker.roundTrip"), 9, ({ roundTripMs }) =>
+              roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) }),
+            ),
           ]}
-        >
-          {sorted.slice(0, shownMax).map((member) => (
-            <Member member={member} now={now} words={words} />
-          ))}
-        </Table>
+        />
       )}
       {sorted.length > shownMax ? (
         <p class="more">
@@ -56,38 +61,5 @@ export function SpeakerMembers({ speaker: { node, fellows }, now, words }: Membe
         </p>
       ) : null}
     </section>
-  );
-}
-
-function Member({ member, now, words }: { member: SpeakerMember; now: Instant; words: Words }) {
-  const { t } = words;
-  const { node, address, state, since, by, lastHeardAt, roundTripMs } = member;
-  return (
-    <tr id={`member:${node}`}>
-      <td>
-        <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
-      </td>
-      <th scope="row">
-        <SpeakerLink node={node} />
-      </th>
-      <td class="address" data-label={t("speakers.address")}>
-        {address}
-      </td>
-      <td data-label={t("speaker.by")}>{by === undefined ? "–" : t(`speaker.by.${by}`)}</td>
-      <td class="number" data-label={t("speaker.since")}>
-        <Age at={since} now={now} words={words} />
-      </td>
-      <td class="number" data-label={t("speaker.heard")}>
-        {/* For a live member this is the heartbeat that made it alive, which can be long ago. */}
-        {lastHeardAt === undefined || state === "alive" ? (
-          "–"
-        ) : (
-          <Age at={lastHeardAt} now={now} words={words} />
-        )}
-      </td>
-      <td class="number" data-label={t("speaker.roundTrip")}>
-        {roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) })}
-      </td>
-    </tr>
   );
 }

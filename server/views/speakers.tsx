@@ -7,12 +7,12 @@ import { region } from "./hx.ts";
 import { Heading } from "./layout.tsx";
 import { Membership } from "./membership.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
 
@@ -78,59 +78,38 @@ function NoSpeakers({ words, search }: { words: Words; search: string }) {
 function SpeakerTable({ speakers, now, words }: { speakers: SpeakerRow[]; now: Instant; words: Words }) {
   const { t } = words;
   return (
-    <Table
+    <ListTable<SpeakerRow>
       caption={t("speakers.caption")}
+      rows={speakers}
+      rowAttributes={({ node }) => ({ id: `speaker:${node}` })}
       columns={[
-        { label: t("column.state") },
-        { label: t("column.node"), width: 12 },
-        { label: t("speakers.pod"), width: 12 },
-        { label: t("speakers.address"), width: 12 },
-        { label: t("speakers.layer2"), width: 7, isNumber: true },
-        { label: t("speakers.bgp"), width: 6, isNumber: true },
-        { label: t("speakers.sessions"), width: 8, isNumber: true },
-        { label: t("speakers.members"), width: 9, isNumber: true },
-        { label: t("speakers.version"), width: 8 },
-        { label: t("speakers.uptime"), width: 8, isNumber: true },
-      ]}
-    >
-      {speakers.map((speaker) => (
-        <tr id={`speaker:${speaker.node}`}>
-          <td>
-            <SpeakerState speaker={speaker} now={now} words={words} />
-          </td>
-          <th scope="row">
-            <SpeakerLink node={speaker.node} />
-            {speaker.isDraining ? (
+        column.state(t("column.state"), "rest", (row) => (
+          <SpeakerState speaker={row} now={now} words={words} />
+        )),
+        column.header(t("column.node"), 12, ({ node, isDraining }) => (
+          <>
+            <SpeakerLink node={node} />
+            {isDraining ? (
               <div>
                 <span class="tag">{t("speakers.draining")}</span>
               </div>
             ) : null}
-          </th>
-          <td class="clip" title={speaker.pod} data-label={t("speakers.pod")}>
-            {speaker.pod}
+          </>
+        )),
+        column.custom(t("speakers.pod"), 12, ({ pod }) => (
+          <td class="clip" title={pod} data-label={t("speakers.pod")}>
+            {pod}
           </td>
-          <td class="address" data-label={t("speakers.address")}>
-            {speaker.address}
-          </td>
-          <td class="number" data-label={t("speakers.layer2")}>
-            {words.number(speaker.announcedLayer2)}
-          </td>
-          <td class="number" data-label={t("speakers.bgp")}>
-            {words.number(speaker.announcedBgp)}
-          </td>
-          <td class="number" data-label={t("speakers.sessions")}>
-            {speaker.sessionsUp} / {speaker.sessionsTotal}
-          </td>
-          <td class="number" data-label={t("speakers.members")}>
-            <Members speaker={speaker} words={words} />
-          </td>
-          <td data-label={t("speakers.version")}>{speaker.version ?? "–"}</td>
-          <td class="number" data-label={t("speakers.uptime")}>
-            {speaker.startedAt === undefined ? "–" : <Age at={speaker.startedAt} now={now} words={words} />}
-          </td>
-        </tr>
-      ))}
-    </Table>
+        )),
+        column.address(t("speakers.address"), 12, ({ address }) => address),
+        column.number(t("speakers.layer2"), 7, (row) => words.number(row.announcedLayer2)),
+        column.number(t("speakers.bgp"), 6, (row) => words.number(row.announcedBgp)),
+        column.number(t("speakers.sessions"), 8, (row) => `${row.sessionsUp} / ${row.sessionsTotal}`),
+        column.number(t("speakers.members"), 9, (row) => <Members speaker={row} words={words} />),
+        column.text(t("speakers.version"), 8, ({ version }) => version ?? "–"),
+        column.number(t("speakers.uptime"), 8, (row) => <Age at={row.startedAt} now={now} words={words} />),
+      ]}
+    />
   );
 }
 

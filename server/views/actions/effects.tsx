@@ -5,10 +5,10 @@ import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
+import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { ShareList } from "../parts/shares.tsx";
-import { Table } from "../parts/table.tsx";
 
 interface EffectListProps {
   effects: Effects;
@@ -255,25 +255,20 @@ function EffectTable({
   const { t } = words;
   const folded = rows.slice(rowsInSightMax);
   const table = (some: readonly Row[], caption: string): Child => (
-    <Table
+    <ListTable<Row>
       caption={caption}
+      rows={some}
       columns={[
-        { label: subject },
-        { label: t("effects.before"), width: 21 },
-        { label: t("effects.after"), width: 21 },
-      ]}
-    >
-      {some.map((row) => (
-        <tr>
-          <th scope="row">
+        column.header(subject, "rest", (row) => (
+          <>
             {row.subject}
             {row.note ? <p class="why">{row.note}</p> : null}
-          </th>
-          <td data-label={t("effects.before")}>{row.before}</td>
-          <td data-label={t("effects.after")}>{row.after}</td>
-        </tr>
-      ))}
-    </Table>
+          </>
+        )),
+        column.text(t("effects.before"), 21, ({ before }) => before),
+        column.text(t("effects.after"), 21, ({ after }) => after),
+      ]}
+    />
   );
   const showMore = t("effects.showMore", { count: folded.length });
   return (

@@ -4,7 +4,7 @@ import { compareNames } from "#core/cluster/mod.ts";
 import { type FormKind, formKinds } from "../../editor/fields.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
-import { Table } from "../parts/table.tsx";
+import { column, ListTable } from "../parts/list_table.tsx";
 import { editPath, objectPath, peerPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
 import { May, may } from "./may.tsx";
@@ -17,6 +17,7 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
   );
   const creatable = formKinds.filter((kind) => may("create", { kind }));
   const hasActions = sorted.some((target) => may("patch", target) || may("delete", target));
+  const actionsOf = (target: ObjectName) => <ObjectActions target={target} words={words} />;
   return (
     <section aria-labelledby="objects-title">
       <div class="title">
@@ -35,28 +36,18 @@ export function ObjectList({ objects, words }: { objects: readonly ObjectName[];
       {sorted.length === 0 ? (
         <p class="calm">{t("objects.none")}</p>
       ) : (
-        <Table
+        <ListTable<ObjectName>
           caption={t("objects.title")}
+          rows={sorted}
+          rowAttributes={({ kind, name }) => ({ id: `object:${kind}:${name}` })}
           columns={[
-            { label: t("objects.kind"), width: 14 },
-            { label: t("field.metadata.name") },
-            ...(hasActions ? [{ label: t("objects.actions"), width: 14 } as const] : []),
+            column.text(t("objects.kind"), 14, ({ kind }) => kind),
+            column.header(t("field.metadata.name"), "rest", (target) => (
+              <a href={pageOf(target)}>{target.name}</a>
+            )),
+            ...(hasActions ? [column.text(t("objects.actions"), 14, actionsOf)] : []),
           ]}
-        >
-          {sorted.map((target) => (
-            <tr id={`object:${target.kind}:${target.name}`}>
-              <td data-label={t("objects.kind")}>{target.kind}</td>
-              <th scope="row">
-                <a href={pageOf(target)}>{target.name}</a>
-              </th>
-              {hasActions ? (
-                <td data-label={t("objects.actions")}>
-                  <ObjectActions target={target} words={words} />
-                </td>
-              ) : null}
-            </tr>
-          ))}
-        </Table>
+        />
       )}
     </section>
   );

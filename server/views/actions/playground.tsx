@@ -6,10 +6,10 @@ import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
+import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { ReasonList } from "../parts/reason_list.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
-import { Table } from "../parts/table.tsx";
 import { PathView } from "../path_view.tsx";
 import { poolPath } from "../paths.ts";
 import { ChangeButton } from "./change_button.tsx";
@@ -155,35 +155,23 @@ function Routes({ routes, words }: { routes: readonly TriedRoute[]; words: Words
       ? all.join(", ")
       : `${all.slice(0, namesShownMax).join(", ")} ${t("policies.more", { count: all.length - namesShownMax })}`;
   return (
-    <Table
+    <ListTable<TriedRoute>
       caption={t("playground.routes")}
+      rows={routes}
       columns={[
-        { label: t("playground.route"), width: 14 },
-        { label: t("playground.from") },
-        { label: t("playground.to") },
-        { label: t("playground.attributes"), width: 17 },
-      ]}
-    >
-      {routes.map(({ prefix, advertisement, nodes, peers, communities, localPref }) => (
-        <tr>
-          <th scope="row" class="address">
-            {prefix}
-          </th>
-          <td class="long" data-label={t("playground.from")}>
-            {names(nodes)}
-          </td>
-          <td class="long" data-label={t("playground.to")}>
-            {names(peers) || "–"}
-          </td>
-          <td class="long" data-label={t("playground.attributes")}>
+        column.addressHeader(t("playground.route"), 14, ({ prefix }) => prefix),
+        column.long(t("playground.from"), "rest", ({ nodes }) => names(nodes)),
+        column.long(t("playground.to"), "rest", ({ peers }) => names(peers) || "–"),
+        column.long(t("playground.attributes"), 17, ({ advertisement, communities, localPref }) => (
+          <>
             {advertisement}
             {communities.length === 0 ? null : <div class="address">{communities.join(", ")}</div>}
             {localPref === undefined ? null : (
               <div class="muted">{t("playground.localPref", { value: localPref })}</div>
             )}
-          </td>
-        </tr>
-      ))}
-    </Table>
+          </>
+        )),
+      ]}
+    />
   );
 }

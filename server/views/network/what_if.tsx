@@ -8,10 +8,10 @@ import { annotate } from "../../ports.ts";
 import { ChangeButton } from "../actions/change_button.tsx";
 import { ShareEffects } from "../actions/effects.tsx";
 import { regionLink, swapRegion } from "../hx.ts";
+import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { SpeakerLink } from "../parts/speaker_link.tsx";
-import { Table } from "../parts/table.tsx";
 
 export interface WhatIf {
   node: string;
@@ -121,19 +121,16 @@ function Losses({ result: { losing, losses }, words: { t } }: { result: NodeOutc
     <details>
       <summary>{t("whatIf.losing.title")}</summary>
       <p class="muted">{t("whatIf.losing.why")}</p>
-      <Table
+      <ListTable<NodeOutcome["losses"][number]>
         caption={t("whatIf.losing.title")}
-        columns={[{ label: t("column.service") }, { label: t("whatIf.losing.column"), width: 21 }]}
-      >
-        {losses.map(({ service, percent }) => (
-          <tr>
-            <th scope="row">
-              <ServiceLink {...splitServiceKey(service)} />
-            </th>
-            <td data-label={t("whatIf.losing.column")}>{percent}%</td>
-          </tr>
-        ))}
-      </Table>
+        rows={losses}
+        columns={[
+          column.header(t("column.service"), "rest", ({ service }) => (
+            <ServiceLink {...splitServiceKey(service)} />
+          )),
+          column.text(t("whatIf.losing.column"), 21, ({ percent }) => `${percent}%`),
+        ]}
+      />
       {hidden > 0 ? <p class="muted">{t("policies.more", { count: hidden })}</p> : null}
     </details>
   );
@@ -144,42 +141,30 @@ function Moves({ moves, hidden, words }: { moves: readonly AddressMove[]; hidden
   return (
     <details>
       <summary>{t("whatIf.addresses")}</summary>
-      <Table
+      <ListTable<AddressMove>
         caption={t("whatIf.addresses")}
+        rows={moves}
         columns={[
-          { label: t("column.address"), width: 17 },
-          { label: t("column.service") },
-          { label: t("effects.after"), width: 21 },
+          column.addressHeader(t("column.address"), 17, ({ address }) => address),
+          column.text(t("column.service"), "rest", ({ services }) =>
+            services.map((service) => (
+              <div>
+                <ServiceLink {...splitServiceKey(service)} />
+              </div>
+            )),
+          ),
+          column.long(t("effects.after"), 21, ({ to, why }) =>
+            to === undefined ? (
+              <>
+                <Mark tone="critical" word={t("announcer.nobody")} />
+                {why === undefined ? null : <p class="why">{words.reason(why)}</p>}
+              </>
+            ) : (
+              <SpeakerLink node={to} />
+            ),
+          ),
         ]}
-      >
-        {moves.map(({ address, services, to, why }) => (
-          <tr>
-            <th scope="row" class="address">
-              {address}
-            </th>
-            <td data-label={t("column.service")}>
-              {services.map((service) => {
-                const [namespace = "", name = ""] = service.split("/");
-                return (
-                  <div>
-                    <ServiceLink namespace={namespace} name={name} />
-                  </div>
-                );
-              })}
-            </td>
-            <td class="long" data-label={t("effects.after")}>
-              {to === undefined ? (
-                <>
-                  <Mark tone="critical" word={t("announcer.nobody")} />
-                  {why === undefined ? null : <p class="why">{words.reason(why)}</p>}
-                </>
-              ) : (
-                <SpeakerLink node={to} />
-              )}
-            </td>
-          </tr>
-        ))}
-      </Table>
+      />
       {hidden > 0 ? <p class="muted">{t("policies.more", { count: hidden })}</p> : null}
     </details>
   );

@@ -8,13 +8,13 @@ interface Sorted<Key extends string> {
 }
 
 /** A column head that sorts; a second click reverses the order. */
-export function sortedColumn<Key extends string>(
-  column: Column,
+export function sortedColumn<Key extends string, Plain extends Column>(
+  column: Plain,
   key: Key,
   query: Sorted<Key>,
   regionId: string,
   urlOf: (sorted: Sorted<Key>) => string,
-): Column {
+): Plain {
   const isSorted = query.sort === key;
   const url = urlOf({ sort: key, descending: isSorted && !query.descending });
   return {

@@ -4,13 +4,14 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 
 interface TimeProps {
-  at: Instant;
+  at: Instant | undefined;
   now: Instant;
   words: Words;
 }
 
 /** Time since then; the page's script keeps it current. */
 export function Age({ at, now, words }: TimeProps) {
+  if (at === undefined) return <>–</>;
   const iso = new Date(at).toISOString();
   return (
     <time datetime={iso} title={iso} data-age={String(at)}>
