@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
 import type { Context } from "hono";
+import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { withTenantLinks } from "../access/tenant_paths.ts";
 import { RightsContext } from "../views/actions/may.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
-import { type Done, Layout } from "../views/layout.tsx";
+import { type Done, Heading, Layout } from "../views/layout.tsx";
 import { MessagePage } from "../views/message.tsx";
 import type { ConsoleEnv } from "./context.ts";
 
@@ -64,6 +65,36 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
     </Layout>
   );
   return c.html(render(c, document).then((html) => `<!doctype html>${html}`));
+}
+
+interface RegionView extends Omit<View, "page" | "fragment"> {
+  /** Links to the pages above this one. */
+  crumbs?: Child;
+  /** Default: the title. */
+  heading?: string;
+  /** Beside the heading. */
+  buttons?: Child;
+}
+
+/** A page with a heading, and below it one region that refreshes. */
+export function showRegion(
+  c: Context<ConsoleEnv>,
+  region: Element,
+  view: RegionView,
+): Response | Promise<Response> {
+  const { crumbs, heading = view.title, buttons } = view;
+  const page = () => (
+    <>
+      {crumbs && (
+        <nav class="crumbs" aria-label={c.var.words.t("crumbs.label")}>
+          {crumbs}
+        </nav>
+      )}
+      <Heading title={heading}>{buttons}</Heading>
+      {region}
+    </>
+  );
+  return show(c, { ...view, page, fragment: () => region });
 }
 
 /** Renders with the user's rights: a second time if a control asked about rights that had to be fetched. */

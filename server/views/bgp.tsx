@@ -2,20 +2,15 @@
 
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { NoSessions } from "./parts/no_sessions.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
 import { sessionTone, stateSince } from "./parts/session_state.ts";
 import { Age } from "./parts/time.tsx";
 import { type ListQuery, listPath, peerPath } from "./paths.ts";
 import { SessionTable } from "./sessions.tsx";
-
-const regionId = "bgp";
 
 export interface BgpProps {
   /** The nodes on this page of the matrix, and their sessions. */
@@ -23,42 +18,15 @@ export interface BgpProps {
   peers: { name: string; address: string }[];
   sessions: readonly BgpSessionRow[];
   query: ListQuery;
-  /** Changes are possible. */
-  canAct?: boolean;
   now: Instant;
   words: Words;
-}
-
-export function BgpPage(props: BgpProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.bgp")}>
-        {props.canAct ? <NewObject kind="BGPPeer" words={props.words} /> : null}
-      </Heading>
-      <BgpRegion {...props} />
-    </>
-  );
 }
 
 export function BgpRegion(props: BgpProps) {
   const { nodes, sessions, query, now, words } = props;
   return (
-    <div {...region(regionId, listPath("/bgp", query), ["bgp"])} class="stack">
-      <div class="toolbar">
-        <SearchForm
-          path="/bgp"
-          regionId={regionId}
-          search={query.search}
-          placeholder={words.t("bgp.search")}
-          words={words}
-        />
-        <Pager
-          {...nodes}
-          regionId={regionId}
-          urlOf={(page) => listPath("/bgp", { ...query, page })}
-          words={words}
-        />
-      </div>
+    <div {...region("bgp", listPath("/bgp", query), ["bgp"])} class="stack">
+      <ListToolbar list="bgp" search={query.search} shown={nodes} words={words} />
       {sessions.length === 0 ? (
         <NoResults query={query} words={words} />
       ) : (

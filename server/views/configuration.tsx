@@ -6,7 +6,6 @@ import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
@@ -21,15 +20,6 @@ interface ConfigurationProps {
   /** Absent: the console is read-only. */
   objects?: readonly ObjectName[];
   words: Words;
-}
-
-export function ConfigurationPage(props: ConfigurationProps) {
-  return (
-    <>
-      <Heading title={props.words.t("configuration.heading")} />
-      <ConfigurationRegion {...props} />
-    </>
-  );
 }
 
 /** An issue or a finding about one field of an object. */

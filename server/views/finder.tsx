@@ -45,9 +45,7 @@ interface FoundProps {
 export function FoundList({ found, text, words }: FoundProps) {
   return (
     <div id="found" class="found" data-count={String(found.length)}>
-      {text === "" ? null : found.length === 0 ? (
-        <p class="muted">{words.t("search.nothing", { search: text })}</p>
-      ) : (
+      {text === "" ? null : (
         <ul>
           {found.map(({ kind, name, more, href }) => (
             <li>

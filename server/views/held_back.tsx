@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
+import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
@@ -54,15 +55,21 @@ export function HeldBack(props: HeldBackProps) {
   );
 }
 
-function reservedLines({ pool, words }: HeldBackProps): Line[] {
-  const held = new Set(pool.holders.map((holder) => holder.address));
-  const owners = new Map<string, { namespace: string; name: string }[]>();
-  for (const { namespace, name, addresses } of pool.policies?.reservations ?? []) {
+/** The Services for which each address is reserved, as `namespace/name`. */
+export function ownersOf({ policies }: PoolDetail): Map<string, string[]> {
+  const owners = new Map<string, string[]>();
+  for (const { namespace, name, addresses } of policies?.reservations ?? []) {
     for (const address of addresses) {
-      if (!held.has(address)) owners.set(address, [...(owners.get(address) ?? []), { namespace, name }]);
+      owners.set(address, [...(owners.get(address) ?? []), `${namespace}/${name}`]);
     }
   }
-  return [...owners].map(([address, services]) => ({
+  return owners;
+}
+
+function reservedLines({ pool, words }: HeldBackProps): Line[] {
+  const held = new Set(pool.holders.map((holder) => holder.address));
+  const unused = [...ownersOf(pool)].filter(([address]) => !held.has(address));
+  return unused.map(([address, services]) => ({
     address,
     state: "reserved",
     why: (
@@ -71,7 +78,7 @@ function reservedLines({ pool, words }: HeldBackProps): Line[] {
         {services.map((service, index) => (
           <>
             {index === 0 ? null : ", "}
-            <ServiceLink {...service} />
+            <ServiceLink {...splitServiceKey(service)} />
           </>
         ))}
       </>

@@ -4,7 +4,6 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { type HistoryPage as Found, type HistoryGroup, historyKinds } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
@@ -23,15 +22,6 @@ export interface HistoryProps {
   nodes: readonly string[];
   now: Instant;
   words: Words;
-}
-
-export function HistoryPage(props: HistoryProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.history")} />
-      <HistoryRegion {...props} />
-    </>
-  );
 }
 
 export function HistoryRegion({ history, query, nodes, now, words }: HistoryProps) {

@@ -5,16 +5,12 @@ import type { HistoryRow, Layer2Row, Page, Problem } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { LeaderTable } from "./leader_table.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
 import { ProblemCards } from "./problems.tsx";
-
-const regionId = "layer2";
 
 interface Layer2Props {
   rows: Page<Layer2Row>;
@@ -27,19 +23,10 @@ interface Layer2Props {
   words: Words;
 }
 
-export function Layer2Page(props: Layer2Props) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.layer2")} />
-      <Layer2Region {...props} />
-    </>
-  );
-}
-
 export function Layer2Region(props: Layer2Props) {
   const { rows, moves, alarms, query, now, words } = props;
   return (
-    <div {...region(regionId, listPath("/layer2", query), ["layer2", "history"])} class="stack">
+    <div {...region("layer2", listPath("/layer2", query), ["layer2", "history"])} class="stack">
       {alarms.length === 0 ? null : (
         <section aria-labelledby="attention-title">
           <h2 id="attention-title">{words.t("overview.attention")}</h2>
@@ -55,21 +42,7 @@ export function Layer2Region(props: Layer2Props) {
           <MovesTimeline rows={moves} now={now} words={words} />
         </section>
       )}
-      <div class="toolbar">
-        <SearchForm
-          path="/layer2"
-          regionId={regionId}
-          search={query.search}
-          placeholder={words.t("layer2.search")}
-          words={words}
-        />
-        <Pager
-          {...rows}
-          regionId={regionId}
-          urlOf={(page) => listPath("/layer2", { ...query, page })}
-          words={words}
-        />
-      </div>
+      <ListToolbar list="layer2" search={query.search} shown={rows} words={words} />
       {rows.total === 0 ? (
         <NoResults query={query} words={words} />
       ) : (

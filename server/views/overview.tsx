@@ -7,10 +7,10 @@ import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
-import { Heading } from "./layout.tsx";
 import { LeadershipLine } from "./leadership.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { type WhatIf, WhatIfForm, WhatIfResult } from "./network/what_if.tsx";
+import { Fact } from "./parts/fact.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
@@ -36,15 +36,6 @@ interface OverviewProps {
 const regionId = "overview";
 const poolsShownMax = 6;
 const manyServices = 1_000;
-
-export function OverviewPage(props: OverviewProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.overview")} />
-      <OverviewRegion {...props} />
-    </>
-  );
-}
 
 /** The whole page below its heading. A prediction is expensive, so it is only renewed with the slow tick. */
 export function OverviewRegion(props: OverviewProps) {
@@ -160,20 +151,17 @@ interface FigureProps {
   term: Child;
   of: readonly [part: number, all: number];
   words: Words;
-  children?: unknown;
+  children?: Child;
 }
 
 function Figure({ term, of: [part, all], words, children }: FigureProps) {
   return (
-    <div>
-      <dt>{term}</dt>
-      <dd>
-        <span class="figure">
-          {words.number(part)} <small>/ {words.number(all)}</small>
-        </span>
-        {children}
-      </dd>
-    </div>
+    <Fact name={term}>
+      <span class="figure">
+        {words.number(part)} <small>/ {words.number(all)}</small>
+      </span>
+      {children}
+    </Fact>
   );
 }
 

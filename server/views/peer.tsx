@@ -1,6 +1,5 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
@@ -10,8 +9,8 @@ import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";
 import { largeRegionThrottleMs, region, regionLink } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { Fact } from "./parts/fact.tsx";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
@@ -43,50 +42,17 @@ export interface PeerProps {
   words: Words;
 }
 
-export function PeerPage(props: PeerProps) {
-  return (
-    <Frame
-      peer={props.peer}
-      words={props.words}
-      actions={
-        <>
-          <ObjectActions target={{ kind: "BGPPeer", name: props.peer }} words={props.words} />
-          <a href={`/setup/routers/${encodeURIComponent(props.peer)}`}>{props.words.t("router.link")}</a>
-        </>
-      }
-    >
-      <PeerRegion {...props} />
-    </Frame>
-  );
-}
-
-interface GoneProps {
-  peer: string;
-  words: Words;
-}
-
-export function PeerGonePage(props: GoneProps) {
-  return (
-    <Frame {...props}>
-      <PeerGone {...props} />
-    </Frame>
-  );
-}
-
-function Frame({ peer, words, actions, children }: GoneProps & { actions?: Child; children: Child }) {
+export function PeerButtons({ peer, words }: Pick<PeerProps, "peer" | "words">) {
   return (
     <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href="/bgp">{words.t("nav.bgp")}</a>
-      </nav>
-      <Heading title={peer}>{actions}</Heading>
-      {children}
+      <ObjectActions target={{ kind: "BGPPeer", name: peer }} words={words} />
+      <a href={`/setup/routers/${encodeURIComponent(peer)}`}>{words.t("router.link")}</a>
     </>
   );
 }
 
 /** Shown if no node has a session with this peer; the page fills itself once one has. */
-export function PeerGone({ peer, words }: GoneProps) {
+export function PeerGone({ peer, words }: Pick<PeerProps, "peer" | "words">) {
   return (
     <div {...region(regionId, peerPath(peer), ["bgp"])} class="stack">
       <Empty title={words.t("peer.gone", { name: peer })} command="kubectl -n metallb-system get bgppeers" />
@@ -114,39 +80,26 @@ function Facts({ sessions, words }: PeerProps) {
   const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
   return (
     <dl class="facts">
-      <div>
-        <dt>{t("bgp.sessions")}</dt>
-        <dd>
-          <Mark
-            tone={up === sessions.length ? "good" : "critical"}
-            word={t("peer.established", { up, total: sessions.length })}
-          />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("column.address")}</dt>
-        <dd class="address">
-          <FirstNames names={distinct(sessions.map(({ address }) => address))} />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("bgp.asn")}</dt>
-        <dd>{distinct(sessions.map(({ myASN, peerASN }) => `${myASN} → ${peerASN ?? "?"}`)).join(", ")}</dd>
-      </div>
-      <div>
-        <dt>{t("bgp.prefixes")}</dt>
-        <dd>
-          {number(sum(sessions.map(({ prefixesSent }) => prefixesSent)))} /{" "}
-          {number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
-        </dd>
-      </div>
+      <Fact name={t("bgp.sessions")}>
+        <Mark
+          tone={up === sessions.length ? "good" : "critical"}
+          word={t("peer.established", { up, total: sessions.length })}
+        />
+      </Fact>
+      <Fact name={t("column.address")} kind="address">
+        <FirstNames names={distinct(sessions.map(({ address }) => address))} />
+      </Fact>
+      <Fact name={t("bgp.asn")}>
+        {distinct(sessions.map(({ myASN, peerASN }) => `${myASN} → ${peerASN ?? "?"}`)).join(", ")}
+      </Fact>
+      <Fact name={t("bgp.prefixes")}>
+        {number(sum(sessions.map(({ prefixesSent }) => prefixesSent)))} /{" "}
+        {number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
+      </Fact>
       {returnPools.length === 0 ? null : (
-        <div>
-          <dt>{t("peer.returnPools")}</dt>
-          <dd>
-            <FirstNames names={returnPools} />
-          </dd>
-        </div>
+        <Fact name={t("peer.returnPools")}>
+          <FirstNames names={returnPools} />
+        </Fact>
       )}
     </dl>
   );

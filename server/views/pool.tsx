@@ -1,6 +1,5 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
@@ -8,11 +7,11 @@ import { May } from "./actions/may.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { ReserveForm } from "./actions/reserve_form.tsx";
 import { AddressMap, MapLegend } from "./chart/address_map.tsx";
-import { HeldBack } from "./held_back.tsx";
+import { HeldBack, ownersOf } from "./held_back.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { Fact } from "./parts/fact.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
@@ -26,8 +25,6 @@ interface PoolProps {
   pool: PoolDetail;
   /** Page of the list of holders, from 1. */
   page: number;
-  /** Changes are possible. */
-  canAct?: boolean;
   now: Instant;
   words: Words;
 }
@@ -35,42 +32,13 @@ interface PoolProps {
 const regionId = "pool";
 const largeMap = 512;
 
-export function PoolPage(props: PoolProps) {
-  return (
-    <Frame name={props.pool.name} canAct={props.canAct ?? false} words={props.words}>
-      <PoolRegion {...props} />
-    </Frame>
-  );
-}
-
-export function PoolGonePage(props: PoolGoneProps) {
-  return (
-    <Frame {...props}>
-      <PoolGone {...props} />
-    </Frame>
-  );
-}
-
-interface PoolGoneProps {
-  name: string;
-  words: Words;
-}
-
-function Frame({ name, canAct, words, children }: PoolGoneProps & { canAct?: boolean; children: Child }) {
+export function PoolButtons({ name, words }: { name: string; words: Words }) {
   return (
     <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href="/pools">{words.t("nav.pools")}</a>
-      </nav>
-      <Heading title={name}>
-        {canAct ? <ObjectActions target={{ kind: "IPAddressPool", name }} words={words} /> : null}
-        {canAct ? (
-          <May verb="create" kind="IPAddressPool">
-            <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{words.t("setup.test")}</a>
-          </May>
-        ) : null}
-      </Heading>
-      {children}
+      <ObjectActions target={{ kind: "IPAddressPool", name }} words={words} />
+      <May verb="create" kind="IPAddressPool">
+        <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{words.t("setup.test")}</a>
+      </May>
     </>
   );
 }
@@ -115,7 +83,7 @@ function OwnRanges({ pool, words }: PoolProps) {
 }
 
 /** Shown if there is no such pool; the page fills itself once there is one. */
-export function PoolGone({ name, words }: PoolGoneProps) {
+export function PoolGone({ name, words }: { name: string; words: Words }) {
   return (
     <div {...region(regionId, poolPath(name), ["pools", "configuration"])} class="stack">
       <Empty
@@ -141,36 +109,21 @@ function PoolFacts({ pool, now, words }: { pool: PoolDetail; now: Instant; words
   const { t } = words;
   return (
     <dl class="facts">
-      <div class="wide">
-        <dt>{t("pools.use")}</dt>
-        <dd>
-          <PoolMeters pool={pool} now={now} words={words} />
-        </dd>
-      </div>
-      <div class="wide">
-        <dt>{t("pools.ranges")}</dt>
-        <dd class="address">
-          <Ranges pool={pool} words={words} all />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("pools.advertised")}</dt>
-        <dd>
-          <Advertisements pool={pool} words={words} />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("pools.giving")}</dt>
-        <dd>
-          <AllowedServices pool={pool} words={words} all />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("nav.services")}</dt>
-        <dd class="number">
-          <a href={servicesPath({ search: pool.name })}>{words.number(pool.serviceCount)}</a>
-        </dd>
-      </div>
+      <Fact name={t("pools.use")} isWide>
+        <PoolMeters pool={pool} now={now} words={words} />
+      </Fact>
+      <Fact name={t("pools.ranges")} kind="address" isWide>
+        <Ranges pool={pool} words={words} all />
+      </Fact>
+      <Fact name={t("pools.advertised")}>
+        <Advertisements pool={pool} words={words} />
+      </Fact>
+      <Fact name={t("pools.giving")}>
+        <AllowedServices pool={pool} words={words} all />
+      </Fact>
+      <Fact name={t("nav.services")} kind="number">
+        <a href={servicesPath({ search: pool.name })}>{words.number(pool.serviceCount)}</a>
+      </Fact>
     </dl>
   );
 }
@@ -216,17 +169,6 @@ function Holders({ pool, page, words }: PoolProps) {
       )}
     </section>
   );
-}
-
-/** The Services for which each address is reserved, as `namespace/name`. */
-function ownersOf({ policies }: PoolDetail): Map<string, string[]> {
-  const owners = new Map<string, string[]>();
-  for (const { namespace, name, addresses } of policies?.reservations ?? []) {
-    for (const address of addresses) {
-      owners.set(address, [...(owners.get(address) ?? []), `${namespace}/${name}`]);
-    }
-  }
-  return owners;
 }
 
 interface HolderProps {

@@ -3,6 +3,7 @@ import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { Fact } from "./parts/fact.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 
 /** List entries beyond this number are only counted. */
@@ -171,13 +172,10 @@ interface PolicyProps {
 
 function Policy({ term, annotation, children }: PolicyProps) {
   return (
-    <div>
-      <dt>{term}</dt>
-      <dd>
-        {children}
-        <small class="origin">{`metallb.io/${annotation}`}</small>
-      </dd>
-    </div>
+    <Fact name={term}>
+      {children}
+      <small class="origin">{`metallb.io/${annotation}`}</small>
+    </Fact>
   );
 }
 

@@ -3,9 +3,7 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
-import { NewObject } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
@@ -19,21 +17,8 @@ interface PoolsProps {
   /** There are no pools at all, regardless of the search. */
   isEmpty: boolean;
   query: PoolQuery;
-  /** Changes are possible. */
-  canAct?: boolean;
   now: Instant;
   words: Words;
-}
-
-export function PoolsPage(props: PoolsProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.pools")}>
-        {props.canAct ? <NewObject kind="IPAddressPool" words={props.words} /> : null}
-      </Heading>
-      <PoolsRegion {...props} />
-    </>
-  );
 }
 
 const regionId = "pools";

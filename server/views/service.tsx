@@ -1,6 +1,5 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "../explanation.ts";
@@ -11,10 +10,10 @@ import { ServiceActions } from "./actions/service_actions.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
-import { Heading } from "./layout.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { Fact } from "./parts/fact.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -22,7 +21,7 @@ import { Quoted } from "./parts/quoted.tsx";
 import { ShareList } from "./parts/shares.tsx";
 import { Age } from "./parts/time.tsx";
 import { PathView } from "./path_view.tsx";
-import { listPath, poolPath, servicePath, servicesPath } from "./paths.ts";
+import { listPath, poolPath, servicePath } from "./paths.ts";
 import { RemedyText } from "./problems.tsx";
 import { ServiceCheck } from "./service_check.tsx";
 import { ServiceEgress } from "./service_egress.tsx";
@@ -40,40 +39,10 @@ interface ServiceProps {
   words: Words;
 }
 
-export function ServicePage(props: ServiceProps) {
-  const { namespace, name } = props.service;
-  return (
-    <Frame namespace={namespace} name={name} words={props.words}>
-      <ServiceRegion {...props} />
-    </Frame>
-  );
-}
-
-export function ServiceGonePage(props: ServiceGoneProps) {
-  return (
-    <Frame {...props}>
-      <ServiceGone {...props} />
-    </Frame>
-  );
-}
-
 interface ServiceGoneProps {
   namespace: string;
   name: string;
   words: Words;
-}
-
-function Frame({ namespace, name, words, children }: ServiceGoneProps & { children: Child }) {
-  return (
-    <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href="/services">{words.t("nav.services")}</a>
-        <a href={servicesPath({ search: `${namespace}/` })}>{namespace}</a>
-      </nav>
-      <Heading title={name} />
-      {children}
-    </>
-  );
 }
 
 export function ServiceRegion({ service, pools, history, past, now, words }: ServiceProps) {
@@ -146,72 +115,42 @@ function ServiceFacts({ service, now, words }: ServiceProps) {
   const { t } = words;
   return (
     <dl class="facts">
-      <div>
-        <dt>{t("column.state")}</dt>
-        <dd>
-          <Mark {...serviceMark(service, words)} />
-        </dd>
-      </div>
-      <div>
-        <dt>{t("column.address")}</dt>
-        <dd class="address">
-          {service.addresses.length === 0
-            ? "–"
-            : service.addresses.map((address) => (
-                <div>
-                  <a href={listPath("/layer2", { search: address })}>{address}</a>
-                </div>
-              ))}
-        </dd>
-      </div>
-      <div>
-        <dt>{t("column.pool")}</dt>
-        <dd>{service.pool === undefined ? "–" : <a href={poolPath(service.pool)}>{service.pool}</a>}</dd>
-      </div>
-      <div>
-        <dt>{t("column.announcer")}</dt>
-        <dd>
-          {service.announcers.length === 0 ? (
-            "–"
-          ) : (
-            <AnnouncerList announcers={service.announcers} words={words} />
-          )}
-        </dd>
-      </div>
+      <Fact name={t("column.state")}>
+        <Mark {...serviceMark(service, words)} />
+      </Fact>
+      <Fact name={t("column.address")} kind="address">
+        {service.addresses.length === 0
+          ? "–"
+          : service.addresses.map((address) => (
+              <div>
+                <a href={listPath("/layer2", { search: address })}>{address}</a>
+              </div>
+            ))}
+      </Fact>
+      <Fact name={t("column.pool")}>
+        {service.pool === undefined ? "–" : <a href={poolPath(service.pool)}>{service.pool}</a>}
+      </Fact>
+      <Fact name={t("column.announcer")}>
+        <AnnouncerList announcers={service.announcers} words={words} />
+      </Fact>
       {service.shares ? (
-        <div>
-          <dt>{t("column.shares")}</dt>
-          <dd>
-            <ShareList shares={service.shares} words={words} />
-          </dd>
-        </div>
+        <Fact name={t("column.shares")}>
+          <ShareList shares={service.shares} words={words} />
+        </Fact>
       ) : null}
       {service.owner ? (
-        <div>
-          <dt>{t("column.owner")}</dt>
-          <dd>
-            {service.owner.by} {service.owner.name}
-          </dd>
-        </div>
+        <Fact name={t("column.owner")}>
+          {service.owner.by} {service.owner.name}
+        </Fact>
       ) : null}
-      <div>
-        <dt>{t("column.ports")}</dt>
-        <dd>{service.ports.join(", ")}</dd>
-      </div>
-      <div>
-        <dt>{t("column.endpoints")}</dt>
-        <dd class="number">{words.number(service.endpointsReady)}</dd>
-      </div>
-      <div>
-        <dt>externalTrafficPolicy</dt>
-        <dd>{service.externalTrafficPolicy}</dd>
-      </div>
-      <div>
-        <dt>{t("column.age")}</dt>
-        <dd class="number">
-          <Age at={service.createdAt} now={now} words={words} />
-        </dd>
-      </div>
+      <Fact name={t("column.ports")}>{service.ports.join(", ")}</Fact>
+      <Fact name={t("column.endpoints")} kind="number">
+        {words.number(service.endpointsReady)}
+      </Fact>
+      <Fact name="externalTrafficPolicy">{service.externalTrafficPolicy}</Fact>
+      <Fact name={t("column.age")} kind="number">
+        <Age at={service.createdAt} now={now} words={words} />
+      </Fact>
     </dl>
   );
 }

@@ -7,7 +7,6 @@ import type { MessageKey, Words } from "../i18n/mod.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region, regionLink } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -35,25 +34,8 @@ interface ServicesProps {
   /** The last 24 hours of each row. */
   days: readonly Availability[];
   query: ServiceQuery;
-  /** Changes are possible, and there is a playground. */
-  canAct?: boolean;
   now: Instant;
   words: Words;
-}
-
-export function ServicesPage(props: ServicesProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.services")}>
-        {props.canAct ? (
-          <a class="button" href="/playground">
-            {props.words.t("playground.title")}
-          </a>
-        ) : null}
-      </Heading>
-      <ServicesRegion {...props} />
-    </>
-  );
 }
 
 export function ServicesRegion(props: ServicesProps) {

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
-import type { Child } from "hono/jsx";
 import type { BgpMessageCounts, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { Fact } from "./parts/fact.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { Clock } from "./parts/time.tsx";
 
@@ -60,15 +60,6 @@ export function SessionDetails({ session, now, words }: Props) {
         ))}
       </ol>
     </details>
-  );
-}
-
-function Fact({ name, isWide = false, children }: { name: string; isWide?: boolean; children: Child }) {
-  return (
-    <div class={isWide ? "wide" : undefined}>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </div>
   );
 }
 

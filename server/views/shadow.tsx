@@ -5,7 +5,6 @@ import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#
 import type { WallMs } from "#core/time/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
@@ -15,15 +14,6 @@ interface ShadowProps {
   report: ShadowReport;
   now: WallMs;
   words: Words;
-}
-
-export function ShadowPage(props: ShadowProps) {
-  return (
-    <>
-      <Heading title={props.words.t("shadow.heading")} />
-      <ShadowRegion {...props} />
-    </>
-  );
 }
 
 /** Rows on the page; the JSON API has all of them. */

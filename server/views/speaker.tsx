@@ -1,6 +1,5 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
@@ -9,8 +8,8 @@ import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { Empty } from "./parts/empty.tsx";
+import { Fact } from "./parts/fact.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Age } from "./parts/time.tsx";
@@ -35,41 +34,8 @@ interface SpeakerProps {
   words: Words;
 }
 
-export function SpeakerPage(props: SpeakerProps) {
-  return (
-    <Frame node={props.speaker.node} words={props.words}>
-      <SpeakerRegion {...props} />
-    </Frame>
-  );
-}
-
-interface GoneProps {
-  node: string;
-  words: Words;
-}
-
-export function SpeakerGonePage(props: GoneProps) {
-  return (
-    <Frame {...props}>
-      <SpeakerGone {...props} />
-    </Frame>
-  );
-}
-
-function Frame({ node, words, children }: GoneProps & { children: Child }) {
-  return (
-    <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href="/speakers">{words.t("nav.speakers")}</a>
-      </nav>
-      <Heading title={node} />
-      {children}
-    </>
-  );
-}
-
 /** Shown if there is no such speaker; the page fills itself once there is one. */
-export function SpeakerGone({ node, words }: GoneProps) {
+export function SpeakerGone({ node, words }: { node: string; words: Words }) {
   return (
     <div {...region(regionId, speakerPath(node), ["speakers"])} class="stack">
       <Empty
@@ -80,14 +46,8 @@ export function SpeakerGone({ node, words }: GoneProps) {
   );
 }
 
-export function SpeakerRegion({
-  speaker,
-  canAct = false,
-  hasDiagnostics = false,
-  history,
-  now,
-  words,
-}: SpeakerProps) {
+export function SpeakerRegion(props: SpeakerProps) {
+  const { speaker, history, now, words } = props;
   const { t } = words;
   const failure = speaker.delivery?.failure;
   return (
@@ -124,7 +84,7 @@ export function SpeakerRegion({
         </section>
       )}
       <TrafficCharts series={speaker.throughput} words={words} />
-      <Maintenance speaker={speaker} canAct={canAct} hasDiagnostics={hasDiagnostics} words={words} />
+      <Maintenance {...props} />
       {history === undefined ? null : (
         <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} now={now} words={words} />
       )}
@@ -141,62 +101,38 @@ function Facts({ speaker, now, words }: SpeakerProps) {
   const { facts } = speaker;
   return (
     <dl class="facts">
-      <div>
-        <dt>{t("column.state")}</dt>
-        <dd>
-          <SpeakerState speaker={speaker} now={now} words={words} />
-        </dd>
-      </div>
-      <Fact name={t("speakers.pod")} value={speaker.pod} />
-      <Fact name={t("speakers.address")} value={speaker.address} />
-      <Fact name={t("speakers.layer2")} value={words.number(speaker.announcedLayer2)} />
-      <Fact name={t("speakers.bgp")} value={words.number(speaker.announcedBgp)} />
-      <Fact name={t("speakers.version")} value={speaker.version ?? "–"} />
+      <Fact name={t("column.state")}>
+        <SpeakerState speaker={speaker} now={now} words={words} />
+      </Fact>
+      <Fact name={t("speakers.pod")}>{speaker.pod}</Fact>
+      <Fact name={t("speakers.address")}>{speaker.address}</Fact>
+      <Fact name={t("speakers.layer2")}>{words.number(speaker.announcedLayer2)}</Fact>
+      <Fact name={t("speakers.bgp")}>{words.number(speaker.announcedBgp)}</Fact>
+      <Fact name={t("speakers.version")}>{speaker.version ?? "–"}</Fact>
       {facts === undefined ? (
-        <div class="wide">
-          <dt>{t("speaker.facts")}</dt>
-          <dd>{t("speaker.factsNone")}</dd>
-        </div>
+        <Fact name={t("speaker.facts")} isWide>
+          {t("speaker.factsNone")}
+        </Fact>
       ) : (
         <>
-          <div>
-            <dt>{t("speaker.stable")}</dt>
-            <dd class="number">
-              <Age at={facts.stableSince} now={now} words={words} />
-            </dd>
-          </div>
-          <Fact name={t("speaker.flaps")} value={t("speaker.flapsCount", { count: facts.flaps })} />
+          <Fact name={t("speaker.stable")} kind="number">
+            <Age at={facts.stableSince} now={now} words={words} />
+          </Fact>
+          <Fact name={t("speaker.flaps")}>{t("speaker.flapsCount", { count: facts.flaps })}</Fact>
           {facts.standsInFor === undefined ? null : (
-            <Fact name={t("speaker.standsInFor")} value={facts.standsInFor} />
+            <Fact name={t("speaker.standsInFor")}>{facts.standsInFor}</Fact>
           )}
-          <div>
-            <dt>{t("speaker.answering")}</dt>
-            <dd>{facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}</dd>
-          </div>
+          <Fact name={t("speaker.answering")}>
+            {facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}
+          </Fact>
         </>
       )}
     </dl>
   );
 }
 
-function Fact({ name, value }: { name: string; value: string }) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{value}</dd>
-    </div>
-  );
-}
-
-interface MaintenanceProps {
-  speaker: SpeakerDetail;
-  canAct: boolean;
-  hasDiagnostics: boolean;
-  words: Words;
-}
-
 /** Drain and resume, as a button and as a command. */
-function Maintenance(props: MaintenanceProps) {
+function Maintenance(props: SpeakerProps) {
   const { canAct, hasDiagnostics, words } = props;
   const { node, isDraining } = props.speaker;
   const change = annotate(

@@ -2,6 +2,7 @@
 
 import type { Instant, RingSummary } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { Fact } from "./parts/fact.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Age } from "./parts/time.tsx";
@@ -29,32 +30,21 @@ export function SpeakerRing({ ring, now, words }: RingProps) {
             </p>
           ) : null}
           <dl class="facts">
-            <div class="wide">
-              <dt>{t("speaker.watchers")}</dt>
-              <dd>
-                <Nodes names={ring.watchers} words={words} />
-              </dd>
-            </div>
-            <div class="wide">
-              <dt>{t("speaker.targets")}</dt>
-              <dd>
-                <Nodes names={ring.targets} words={words} />
-              </dd>
-            </div>
-            <div>
-              <dt>{t("speaker.awareness")}</dt>
-              <dd class="number">
-                {ring.awareness === 0 ? t("speaker.awarenessNone") : words.number(ring.awareness)}
-              </dd>
-            </div>
-            <div>
-              <dt>{t("speaker.accusations")}</dt>
-              <dd class="number">{words.number(ring.accusations)}</dd>
-            </div>
-            <div>
-              <dt>{t("speaker.vetoes")}</dt>
-              <dd class="number">{words.number(ring.vetoes)}</dd>
-            </div>
+            <Fact name={t("speaker.watchers")} isWide>
+              <Nodes names={ring.watchers} words={words} />
+            </Fact>
+            <Fact name={t("speaker.targets")} isWide>
+              <Nodes names={ring.targets} words={words} />
+            </Fact>
+            <Fact name={t("speaker.awareness")} kind="number">
+              {ring.awareness === 0 ? t("speaker.awarenessNone") : words.number(ring.awareness)}
+            </Fact>
+            <Fact name={t("speaker.accusations")} kind="number">
+              {words.number(ring.accusations)}
+            </Fact>
+            <Fact name={t("speaker.vetoes")} kind="number">
+              {words.number(ring.vetoes)}
+            </Fact>
           </dl>
           <h3 class="more">{t("speaker.failures")}</h3>
           <RecentFailures ring={ring} now={now} words={words} />

@@ -4,14 +4,12 @@ import type { Instant } from "#core/cluster/mod.ts";
 import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { Membership } from "./membership.tsx";
 import { Empty } from "./parts/empty.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { Mark } from "./parts/mark.tsx";
-import { Pager } from "./parts/pager.tsx";
 import { Quoted } from "./parts/quoted.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Age } from "./parts/time.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
@@ -24,36 +22,13 @@ interface SpeakersProps {
   words: Words;
 }
 
-export function SpeakersPage(props: SpeakersProps) {
-  return (
-    <>
-      <Heading title={props.words.t("nav.speakers")} />
-      <SpeakersRegion {...props} />
-    </>
-  );
-}
-
 export function SpeakersRegion({ speakers, membership, query, now, words }: SpeakersProps) {
   return (
     <div {...region("speakers", listPath("/speakers", query), ["speakers"])} class="stack">
       {membership === undefined || speakers.total === 0 ? null : (
         <Membership summary={membership} words={words} />
       )}
-      <div class="toolbar">
-        <SearchForm
-          path="/speakers"
-          regionId="speakers"
-          search={query.search}
-          placeholder={words.t("speakers.search")}
-          words={words}
-        />
-        <Pager
-          {...speakers}
-          regionId="speakers"
-          urlOf={(page) => listPath("/speakers", { ...query, page })}
-          words={words}
-        />
-      </div>
+      <ListToolbar list="speakers" search={query.search} shown={speakers} words={words} />
       {speakers.total === 0 ? (
         <NoSpeakers words={words} search={query.search} />
       ) : (

@@ -2,13 +2,14 @@
 import { Hono } from "hono";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
-import { BgpPage, type BgpProps, BgpRegion } from "../../views/bgp.tsx";
+import { NewObject } from "../../views/actions/object_list.tsx";
+import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
 import { type ListQuery, listPath, peerPath, routesPath } from "../../views/paths.ts";
-import { PeerGone, PeerGonePage, PeerPage, PeerRegion } from "../../views/peer.tsx";
+import { PeerButtons, PeerGone, PeerRegion } from "../../views/peer.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
 import { pageOf, parseListQuery, parsePast, parseRouteQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 
 /** The matrix shows at most 25 nodes by 32 peers. */
 const nodesPerPage = 25;
@@ -19,13 +20,12 @@ export function bgpPages(): Hono<ConsoleEnv> {
     const { words, port } = c.var;
     const found = matrixOf(port.sessions(), parseListQuery(c.req.query()));
     setCanonicalUrl(c, listPath("/bgp", found.query));
-    const props = { ...found, now: port.now(), words, canAct: c.var.features.canAct };
-    return show(c, {
+    const props = { ...found, now: port.now(), words };
+    return showRegion(c, <BgpRegion {...props} />, {
       title: words.t("nav.bgp"),
       section: "bgp",
       apiPath: "/api/v1/bgp",
-      page: () => <BgpPage {...props} />,
-      fragment: () => <BgpRegion {...props} />,
+      buttons: <NewObject kind="BGPPeer" words={words} />,
     });
   });
 
@@ -34,16 +34,10 @@ export function bgpPages(): Hono<ConsoleEnv> {
     const peer = c.req.param("peer");
     const { hours } = parsePast(c.req.query());
     const sessions = peerSessions(port, peer, hours);
-    const view = { title: peer, section: "bgp" } as const;
-    if (sessions.length === 0) {
-      const gone = { peer, words };
-      return show(c, {
-        ...view,
-        status: 404,
-        page: () => <PeerGonePage {...gone} />,
-        fragment: () => <PeerGone {...gone} />,
-      });
-    }
+    const crumbs = <a href="/bgp">{words.t("nav.bgp")}</a>;
+    const view = { title: peer, section: "bgp", crumbs } as const;
+    if (sessions.length === 0)
+      return showRegion(c, <PeerGone peer={peer} words={words} />, { ...view, status: 404 });
     const requested = parseRouteQuery(c.req.query());
     const routes = findRoutes(port, { ...requested, peer });
     const query = { ...requested, hours, page: routes.page };
@@ -57,11 +51,10 @@ export function bgpPages(): Hono<ConsoleEnv> {
       now: port.now(),
       words,
     };
-    return show(c, {
+    return showRegion(c, <PeerRegion {...props} />, {
       ...view,
       apiPath: `/api/v1${routesPath(peer, query)}`,
-      page: () => <PeerPage {...props} />,
-      fragment: () => <PeerRegion {...props} />,
+      buttons: <PeerButtons peer={peer} words={words} />,
     });
   });
   return app;

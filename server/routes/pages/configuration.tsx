@@ -1,10 +1,10 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
-import { ConfigurationPage, ConfigurationRegion } from "../../views/configuration.tsx";
+import { ConfigurationRegion } from "../../views/configuration.tsx";
 import { ProblemHelpPage } from "../../views/problem_help.tsx";
 import type { ConsoleEnv } from "../context.ts";
-import { show } from "../show.tsx";
+import { show, showRegion } from "../show.tsx";
 
 export function configurationPage(actions: ActionPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
@@ -16,12 +16,10 @@ export function configurationPage(actions: ActionPort | undefined): Hono<Console
       objects: actions?.objects(),
       words,
     };
-    return show(c, {
+    return showRegion(c, <ConfigurationRegion {...props} />, {
       title: words.t("configuration.heading"),
       section: "configuration",
       apiPath: "/api/v1/configuration",
-      page: () => <ConfigurationPage {...props} />,
-      fragment: () => <ConfigurationRegion {...props} />,
     });
   });
   app.get("/problems", (c) => {

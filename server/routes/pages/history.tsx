@@ -1,11 +1,11 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
-import { HistoryPage, HistoryRegion } from "../../views/history.tsx";
+import { HistoryRegion } from "../../views/history.tsx";
 import { historyPath } from "../../views/paths.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { clampPage, parseHistoryQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 
 export function historyPage(): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
@@ -22,12 +22,10 @@ export function historyPage(): Hono<ConsoleEnv> {
     setCanonicalUrl(c, url);
     const nodes = port.speakers().map(({ node }) => node);
     const props = { history, query, nodes: nodes.sort(compareNames), now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <HistoryRegion {...props} />, {
       title: words.t("nav.history"),
       section: "history",
       apiPath: `/api/v1${url}`,
-      page: () => <HistoryPage {...props} />,
-      fragment: () => <HistoryRegion {...props} />,
     });
   });
   return app;

@@ -1,10 +1,10 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
-import { Layer2Page, Layer2Region } from "../../views/layer2.tsx";
+import { Layer2Region } from "../../views/layer2.tsx";
 import { listPath, pageSizeDefault } from "../../views/paths.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { clampPage, parseListQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 import { movesOf } from "./history_of.ts";
 
 const movesOnLayer2 = 50;
@@ -21,12 +21,10 @@ export function layer2Page(): Hono<ConsoleEnv> {
       .overview()
       .problems.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
     const props = { rows, moves: movesOf(port, movesOnLayer2), alarms, query, now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <Layer2Region {...props} />, {
       title: words.t("nav.layer2"),
       section: "layer2",
       apiPath: `/api/v1${listPath("/layer2", query)}`,
-      page: () => <Layer2Page {...props} />,
-      fragment: () => <Layer2Region {...props} />,
     });
   });
   return app;

@@ -3,11 +3,11 @@
 import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
 import { CachedBanner } from "../../views/cached_banner.tsx";
-import { OverviewPage, OverviewRegion } from "../../views/overview.tsx";
+import { OverviewRegion } from "../../views/overview.tsx";
 import { Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { parseWhatIf } from "../query.ts";
-import { isFragment, show, showMessage } from "../show.tsx";
+import { isFragment, showMessage, showRegion } from "../show.tsx";
 import { announcementsOf } from "./history_of.ts";
 import { pastOf } from "./incidents.tsx";
 
@@ -32,12 +32,10 @@ export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv>
       now: port.now(),
       words,
     };
-    return show(c, {
+    return showRegion(c, <OverviewRegion {...props} />, {
       title: words.t("nav.overview"),
       section: "overview",
       apiPath: "/api/v1/overview",
-      page: () => <OverviewPage {...props} />,
-      fragment: () => <OverviewRegion {...props} />,
     });
   });
 

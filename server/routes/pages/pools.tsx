@@ -1,12 +1,13 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { NewObject } from "../../views/actions/object_list.tsx";
 import { pageSizeDefault, poolPath, poolsPath } from "../../views/paths.ts";
-import { PoolGone, PoolGonePage, PoolPage, PoolRegion } from "../../views/pool.tsx";
+import { PoolButtons, PoolGone, PoolRegion } from "../../views/pool.tsx";
 import { sortPools } from "../../views/pool_order.ts";
-import { PoolsPage, PoolsRegion } from "../../views/pools.tsx";
+import { PoolsRegion } from "../../views/pools.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { pageOf, parseListQuery, parsePoolQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 
 export function poolPages(): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
@@ -16,13 +17,12 @@ export function poolPages(): Hono<ConsoleEnv> {
     setCanonicalUrl(c, poolsPath(query));
     const all = port.pools();
     const found = { pools: sortPools(all, query), isEmpty: all.length === 0, query };
-    const props = { ...found, now: port.now(), words, canAct: c.var.features.canAct };
-    return show(c, {
+    const props = { ...found, now: port.now(), words };
+    return showRegion(c, <PoolsRegion {...props} />, {
       title: words.t("nav.pools"),
       section: "pools",
       apiPath: `/api/v1${poolsPath(query)}`,
-      page: () => <PoolsPage {...props} />,
-      fragment: () => <PoolsRegion {...props} />,
+      buttons: <NewObject kind="IPAddressPool" words={words} />,
     });
   });
 
@@ -30,24 +30,14 @@ export function poolPages(): Hono<ConsoleEnv> {
     const { words, port } = c.var;
     const name = c.req.param("name");
     const pool = port.pool(name);
-    const view = { title: name, section: "pools", apiPath: `/api/v1${poolPath(name)}` } as const;
-    if (!pool) {
-      const gone = { name, words };
-      return show(c, {
-        ...view,
-        status: 404,
-        page: () => <PoolGonePage {...gone} />,
-        fragment: () => <PoolGone {...gone} />,
-      });
-    }
+    const crumbs = <a href="/pools">{words.t("nav.pools")}</a>;
+    const view = { title: name, section: "pools", apiPath: `/api/v1${poolPath(name)}`, crumbs } as const;
+    if (!pool) return showRegion(c, <PoolGone name={name} words={words} />, { ...view, status: 404 });
     const requested = parseListQuery(c.req.query()).page;
     const { page } = pageOf(pool.holders, requested, pageSizeDefault);
-    const props = { pool, page, now: port.now(), words, canAct: c.var.features.canAct };
-    return show(c, {
-      ...view,
-      page: () => <PoolPage {...props} />,
-      fragment: () => <PoolRegion {...props} />,
-    });
+    const props = { pool, page, now: port.now(), words };
+    const buttons = c.var.features.canAct && <PoolButtons name={name} words={words} />;
+    return showRegion(c, <PoolRegion {...props} />, { ...view, buttons });
   });
   return app;
 }

@@ -4,11 +4,11 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { ActionPort } from "../../ports.ts";
 import { servicePath, servicesPath } from "../../views/paths.ts";
-import { ServiceGone, ServiceGonePage, ServicePage, ServiceRegion } from "../../views/service.tsx";
-import { ServicesPage, ServicesRegion } from "../../views/services.tsx";
+import { ServiceGone, ServiceRegion } from "../../views/service.tsx";
+import { ServicesRegion } from "../../views/services.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { clampPage, parseServiceQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 import { historyOf } from "./history_of.ts";
 import { dayMs, pastOf } from "./incidents.tsx";
 
@@ -24,13 +24,16 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
     const days = services.rows.map(({ namespace, name }) =>
       port.availability({ service: `${namespace}/${name}`, since: port.now() - dayMs }),
     );
-    const props = { services, days, query, now: port.now(), words, canAct: c.var.features.canAct };
-    return show(c, {
+    const props = { services, days, query, now: port.now(), words };
+    return showRegion(c, <ServicesRegion {...props} />, {
       title: words.t("nav.services"),
       section: "services",
       apiPath: `/api/v1${url}`,
-      page: () => <ServicesPage {...props} />,
-      fragment: () => <ServicesRegion {...props} />,
+      buttons: actions && (
+        <a class="button" href="/playground">
+          {words.t("playground.title")}
+        </a>
+      ),
     });
   });
 
@@ -40,16 +43,22 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
     await port.loadEvents?.(namespace, name);
     const service = port.service(namespace, name);
     const apiPath = `/api/v1${servicePath(namespace, name)}`;
-    const view = { title: `${namespace}/${name}`, section: "services", apiPath } as const;
-    if (!service) {
-      const gone = { namespace, name, words };
-      return show(c, {
+    const crumbs = [
+      <a href="/services">{words.t("nav.services")}</a>,
+      <a href={servicesPath({ search: `${namespace}/` })}>{namespace}</a>,
+    ];
+    const view = {
+      title: `${namespace}/${name}`,
+      section: "services",
+      apiPath,
+      crumbs,
+      heading: name,
+    } as const;
+    if (!service)
+      return showRegion(c, <ServiceGone namespace={namespace} name={name} words={words} />, {
         ...view,
         status: 404,
-        page: () => <ServiceGonePage {...gone} />,
-        fragment: () => <ServiceGone {...gone} />,
       });
-    }
     const subject = { is: "service", name: `${namespace}/${name}` } as const;
     const props = {
       service,
@@ -59,11 +68,7 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
       history: historyOf(port, subject),
       pools: actions?.poolsFor(namespace, name).sort(compareNames),
     };
-    return show(c, {
-      ...view,
-      page: () => <ServicePage {...props} />,
-      fragment: () => <ServiceRegion {...props} />,
-    });
+    return showRegion(c, <ServiceRegion {...props} />, view);
   });
   return app;
 }

@@ -1,9 +1,9 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
 import type { ShadowReport } from "#core/report/mod.ts";
-import { ShadowPage, ShadowRegion } from "../../views/shadow.tsx";
+import { ShadowRegion } from "../../views/shadow.tsx";
 import type { ConsoleEnv } from "../context.ts";
-import { show, showMessage } from "../show.tsx";
+import { showMessage, showRegion } from "../show.tsx";
 
 export function shadowPage(shadow: (() => ShadowReport) | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
@@ -15,11 +15,9 @@ export function shadowPage(shadow: (() => ShadowReport) | undefined): Hono<Conso
       return showMessage(c, { status: 404, title, sentences: [words.t("shadow.none")] });
     }
     const props = { report, now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <ShadowRegion {...props} />, {
       title: words.t("shadow.heading"),
       apiPath: "/api/v1/shadow",
-      page: () => <ShadowPage {...props} />,
-      fragment: () => <ShadowRegion {...props} />,
     });
   });
   return app;

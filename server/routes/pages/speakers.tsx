@@ -1,11 +1,11 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
 import { listPath, pageSizeDefault, speakerPath } from "../../views/paths.ts";
-import { SpeakerGone, SpeakerGonePage, SpeakerPage, SpeakerRegion } from "../../views/speaker.tsx";
-import { SpeakersPage, SpeakersRegion, silentFirst } from "../../views/speakers.tsx";
+import { SpeakerGone, SpeakerRegion } from "../../views/speaker.tsx";
+import { SpeakersRegion, silentFirst } from "../../views/speakers.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { pageOf, parseListQuery } from "../query.ts";
-import { setCanonicalUrl, show } from "../show.tsx";
+import { setCanonicalUrl, showRegion } from "../show.tsx";
 import { historyOf } from "./history_of.ts";
 
 export function speakerPages(): Hono<ConsoleEnv> {
@@ -23,12 +23,10 @@ export function speakerPages(): Hono<ConsoleEnv> {
     const query = { search, page: speakers.page };
     setCanonicalUrl(c, listPath("/speakers", query));
     const props = { speakers, membership: port.membership?.(), query, now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <SpeakersRegion {...props} />, {
       title: words.t("nav.speakers"),
       section: "speakers",
       apiPath: "/api/v1/speakers",
-      page: () => <SpeakersPage {...props} />,
-      fragment: () => <SpeakersRegion {...props} />,
     });
   });
 
@@ -36,24 +34,18 @@ export function speakerPages(): Hono<ConsoleEnv> {
     const { words, port } = c.var;
     const node = c.req.param("node");
     const speaker = port.speaker?.(node);
-    const view = { title: node, section: "speakers", apiPath: `/api/v1${speakerPath(node)}` } as const;
-    if (!speaker) {
-      const gone = { node, words };
-      return show(c, {
-        ...view,
-        status: 404,
-        page: () => <SpeakerGonePage {...gone} />,
-        fragment: () => <SpeakerGone {...gone} />,
-      });
-    }
+    const crumbs = <a href="/speakers">{words.t("nav.speakers")}</a>;
+    const view = {
+      title: node,
+      section: "speakers",
+      apiPath: `/api/v1${speakerPath(node)}`,
+      crumbs,
+    } as const;
+    if (!speaker) return showRegion(c, <SpeakerGone node={node} words={words} />, { ...view, status: 404 });
     const { canAct, hasDiagnostics } = c.var.features;
     const history = historyOf(port, { is: "node", name: node });
     const props = { speaker, now: port.now(), words, canAct, hasDiagnostics, history };
-    return show(c, {
-      ...view,
-      page: () => <SpeakerPage {...props} />,
-      fragment: () => <SpeakerRegion {...props} />,
-    });
+    return showRegion(c, <SpeakerRegion {...props} />, view);
   });
   return app;
 }

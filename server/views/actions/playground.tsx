@@ -6,6 +6,7 @@ import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
+import { Fact } from "../parts/fact.tsx";
 import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { ReasonList } from "../parts/reason_list.tsx";
@@ -90,36 +91,23 @@ function Outcome({
         )}
       </div>
       <dl class="facts">
-        <div>
-          <dt>{t("column.state")}</dt>
-          <dd>
-            <span role="status">
-              <Mark {...serviceMark(service, words)} />
-            </span>
-          </dd>
-        </div>
-        <div>
-          <dt>{t("column.address")}</dt>
-          <dd class="address">{addresses.join(", ") || "–"}</dd>
-        </div>
-        <div>
-          <dt>{t("column.pool")}</dt>
-          <dd>{pool === undefined ? "–" : <a href={poolPath(pool)}>{pool}</a>}</dd>
-        </div>
-        <div>
-          <dt>{t("column.announcer")}</dt>
-          <dd>
-            {announcers.length === 0 ? "–" : <AnnouncerList announcers={announcers} words={words} />}
-            {backups[0] === undefined ? null : (
-              <div class="muted">{t("layer2.backup", { node: backups[0] })}</div>
-            )}
-          </dd>
-        </div>
+        <Fact name={t("column.state")}>
+          <span role="status">
+            <Mark {...serviceMark(service, words)} />
+          </span>
+        </Fact>
+        <Fact name={t("column.address")} kind="address">
+          {addresses.join(", ") || "–"}
+        </Fact>
+        <Fact name={t("column.pool")}>{pool === undefined ? "–" : <a href={poolPath(pool)}>{pool}</a>}</Fact>
+        <Fact name={t("column.announcer")}>
+          <AnnouncerList announcers={announcers} words={words} />
+          {backups[0] === undefined ? null : (
+            <div class="muted">{t("layer2.backup", { node: backups[0] })}</div>
+          )}
+        </Fact>
         {sharedWith.length === 0 ? null : (
-          <div>
-            <dt>{t("playground.sharedWith")}</dt>
-            <dd>{sharedWith.slice(0, sharedShownMax).join(", ")}</dd>
-          </div>
+          <Fact name={t("playground.sharedWith")}>{sharedWith.slice(0, sharedShownMax).join(", ")}</Fact>
         )}
       </dl>
       {pending === undefined ? null : (

@@ -9,6 +9,7 @@ const namesShownMax = 2;
 
 /** The layer 2 announcer by name; BGP announcers as a number if there are many. */
 export function AnnouncerList({ announcers, words }: { announcers: Announcers; words: Words }) {
+  if (announcers.length === 0) return <>–</>;
   const layer2 = announcers.filter((one) => one.protocol === "layer2").map((one) => one.node);
   const bgp = announcers.filter((one) => one.protocol === "bgp").map((one) => one.node);
   return (

@@ -16,51 +16,26 @@ export function Pager({ total, page, pageSize, regionId, urlOf, words }: PagerPr
   const pages = Math.max(1, Math.ceil(total / pageSize));
   const first = total === 0 ? 0 : (page - 1) * pageSize + 1;
   const last = Math.min(total, page * pageSize);
+  const step = (to: number, rel: "prev" | "next", word: string) =>
+    to < 1 || to > pages ? (
+      <span class="button" aria-disabled="true">
+        {word}
+      </span>
+    ) : (
+      <a class="button" rel={rel} {...regionLink(urlOf(to), regionId)}>
+        {word}
+      </a>
+    );
   return (
     <nav class="pager" aria-label={words.t("pager.label")}>
       <span class="number">{words.t("pager.range", { first, last, total })}</span>
       {pages > 1 ? (
         <span class="pager-links">
-          <Step
-            to={page - 1}
-            exists={page > 1}
-            rel="prev"
-            word={words.t("pager.previous")}
-            {...{ regionId, urlOf }}
-          />
+          {step(page - 1, "prev", words.t("pager.previous"))}
           <span class="number">{words.t("pager.page", { page, pages })}</span>
-          <Step
-            to={page + 1}
-            exists={page < pages}
-            rel="next"
-            word={words.t("pager.next")}
-            {...{ regionId, urlOf }}
-          />
+          {step(page + 1, "next", words.t("pager.next"))}
         </span>
       ) : null}
     </nav>
-  );
-}
-
-interface StepProps {
-  to: number;
-  exists: boolean;
-  rel: "prev" | "next";
-  word: string;
-  regionId: string;
-  urlOf(page: number): string;
-}
-
-function Step({ to, exists, rel, word, regionId, urlOf }: StepProps) {
-  if (!exists)
-    return (
-      <span class="button" aria-disabled="true">
-        {word}
-      </span>
-    );
-  return (
-    <a class="button" rel={rel} {...regionLink(urlOf(to), regionId)}>
-      {word}
-    </a>
   );
 }

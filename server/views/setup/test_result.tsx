@@ -33,11 +33,13 @@ export function TestPage({ pool, test, routers, words }: TestProps) {
           {test ? <Result pool={pool} test={test} words={words} /> : <p>{t("setup.untested")}</p>}
           <div class="actions">
             <May verb="create" kind="IPAddressPool">
-              <TestButton
-                pool={pool}
-                label={t(test ? "setup.again" : "setup.test")}
-                isPrimary={test?.verdict !== "works"}
-              />
+              {/* The test may take longer than htmx waits. */}
+              <form class="inline" method="post" action="/setup/test" hx-boost="false">
+                <input type="hidden" name="pool" value={pool} />
+                <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
+                  {t(test ? "setup.again" : "setup.test")}
+                </button>
+              </form>
             </May>
             <a class="button" href={poolPath(pool)}>
               {t("setup.toPool")}
@@ -101,18 +103,6 @@ function Result({ pool, test, words }: { pool: string; test: AddressTest; words:
         </div>
       )}
     </>
-  );
-}
-
-/** Tests an address of the pool. That may take longer than htmx waits. */
-export function TestButton({ pool, label, isPrimary }: { pool: string; label: string; isPrimary?: boolean }) {
-  return (
-    <form class="inline" method="post" action="/setup/test" hx-boost="false">
-      <input type="hidden" name="pool" value={pool} />
-      <button type="submit" class={isPrimary ? "primary" : undefined}>
-        {label}
-      </button>
-    </form>
   );
 }
 
