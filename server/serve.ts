@@ -19,7 +19,7 @@ export interface Served {
 }
 
 /** Idle connections are closed after this long, except those with {@link keepOpen}. */
-const idleTimeoutSeconds = 30;
+export const idleTimeoutSeconds = 30;
 
 /** Largest request body without a login: a login form. */
 export const requestBytesMax = 64 * 1024;
@@ -58,7 +58,7 @@ export async function serve(app: Hono, options: ServeOptions): Promise<Served> {
   };
 }
 
-async function removeSocket(path: string): Promise<void> {
+export async function removeSocket(path: string): Promise<void> {
   const status = await lstat(path).catch(() => undefined);
   if (status?.isSocket()) await unlink(path);
 }

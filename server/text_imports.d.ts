@@ -7,23 +7,7 @@ declare module "*.svg" {
   const text: string;
   export default text;
 }
-declare module "*/public/app.js" {
-  const text: string;
-  export default text;
-}
-declare module "*/public/stream.js" {
-  const text: string;
-  export default text;
-}
-declare module "*/public/live.js" {
-  const text: string;
-  export default text;
-}
-declare module "*/public/worker.js" {
-  const text: string;
-  export default text;
-}
-declare module "*.min.js" {
+declare module "*.js" {
   const text: string;
   export default text;
 }

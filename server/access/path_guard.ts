@@ -1,6 +1,7 @@
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PathAccess, PathAccessPort } from "../ports/access.ts";
+import { setNewest } from "./set_newest.ts";
 import { isPlausible, tokenDigest } from "./token_check.ts";
 
 export type GuardResult =
@@ -41,7 +42,8 @@ export class PathGuard {
     this.#asking.set(key, asking);
     const result = await asking.finally(() => this.#asking.delete(key));
     if (result.code === "limited" || result.code === "away") return result;
-    this.#remember(key, { result, until: now + (result.code === "allowed" ? allowedMs : refusedMs) });
+    const until = now + (result.code === "allowed" ? allowedMs : refusedMs);
+    setNewest(this.#remembered, key, { result, until }, rememberedMax);
     return result;
   }
 
@@ -52,13 +54,5 @@ export class PathGuard {
     // An API server that is away counts as a failure too, so that a client cannot make us ask it without limit.
     if (result.code === "allowed" || result.code === "forbidden") this.#failures.refund(from);
     return result;
-  }
-
-  #remember(key: string, entry: { result: PathAccess; until: SteadyMs }): void {
-    this.#remembered.delete(key);
-    this.#remembered.set(key, entry);
-    if (this.#remembered.size <= rememberedMax) return;
-    const oldest = this.#remembered.keys().next();
-    if (!oldest.done) this.#remembered.delete(oldest.value);
   }
 }

@@ -2,6 +2,7 @@ import { RateLimit } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import type { Client } from "./client.ts";
+import { setNewest } from "./set_newest.ts";
 import { withTimeout } from "./with_timeout.ts";
 
 export type TokenResult =
@@ -61,7 +62,7 @@ export class TokenCheck {
     this.#asking.set(digest, asking);
     const result = await asking.finally(() => this.#asking.delete(digest));
     this.#accepted.delete(digest);
-    if (result.ok) this.#remember(digest, result.identity, now);
+    if (result.ok) setNewest(this.#accepted, digest, { identity: result.identity, at: now }, cacheMax);
     return result;
   }
 
@@ -76,13 +77,6 @@ export class TokenCheck {
     if (identity.isForbidden) return { ok: false, why: "forbidden", username: identity.username };
     for (const [limit, keyOf] of this.#failures) limit.refund(keyOf(from));
     return { ok: true, identity };
-  }
-
-  #remember(digest: string, identity: Identity, now: WallMs): void {
-    this.#accepted.set(digest, { identity, at: now });
-    if (this.#accepted.size <= cacheMax) return;
-    const oldest = this.#accepted.keys().next();
-    if (!oldest.done) this.#accepted.delete(oldest.value);
   }
 }
 

@@ -43,7 +43,7 @@ function wordsOf(language: Language): Words {
   const messages: Record<MessageKey, string> = language === "ko" ? messagesKo : messagesEn;
   const reasons = language === "ko" ? reasonsKo : reasonTexts;
   const sentence = (template: string, why: Reason): string => {
-    const params = shown(reason(why.code, why.params).params);
+    const params = shown(reason(why.code, why.params).params, String);
     if (language === "en") return fill(template, params);
     const protocol = protocolsKo[String(params.protocol)];
     const text = fill(template, protocol === undefined ? params : { ...params, protocol });
@@ -52,7 +52,10 @@ function wordsOf(language: Language): Words {
   return {
     language,
     t(key, ...values) {
-      return fill(messages[key], grouped(language, values[0] ?? {}));
+      return fill(
+        messages[key],
+        shown(values[0] ?? {}, (value) => formatNumber(language, value)),
+      );
     },
     reason: (why) => sentence(reasons[why.code], why),
     cause: (why) => sentence(rowOf(why)?.text[language] ?? reasons[why.code], why),
@@ -68,23 +71,11 @@ function wordsOf(language: Language): Words {
   };
 }
 
-/** Groups the numbers of a message by thousands; texts stay as they are. */
-function grouped(
-  language: Language,
-  values: Readonly<Record<string, string | number>>,
-): Record<string, string> {
-  const entries = Object.entries(values).map(([name, value]) => [
-    name,
-    typeof value === "number" ? formatNumber(language, value) : foreignText(value, valueLengthMax),
-  ]);
-  return Object.fromEntries(entries);
-}
-
 /** Texts among the values can come from outside. */
-function shown(values: Reason["params"]): Reason["params"] {
+function shown(values: Reason["params"], numberText: (value: number) => string): Reason["params"] {
   const entries = Object.entries(values).map(([name, value]) => [
     name,
-    typeof value === "number" ? value : foreignText(value, valueLengthMax),
+    typeof value === "number" ? numberText(value) : foreignText(value, valueLengthMax),
   ]);
   return Object.fromEntries(entries);
 }

@@ -2,11 +2,11 @@ import { Hono } from "hono";
 import { exampleService } from "../editor/fields.ts";
 import type { ActionPort, ConsolePort } from "../ports.ts";
 import { parsePlayground } from "./change.ts";
-import type { ConsoleEnv } from "./context.ts";
+import { type ConsoleEnv, tokenOf } from "./context.ts";
 import { showPlayground } from "./playground.tsx";
 import { notUnderstood } from "./readable_form.ts";
 import { RightsCache } from "./rights.ts";
-import { tokenOf, writeRoutes } from "./writes.tsx";
+import { writeRoutes } from "./writes.tsx";
 
 /** Everything that needs the {@link ActionPort}: writes, predictions, and the rights of the user. */
 export function actionRoutes(port: ConsolePort, actions: ActionPort): Hono<ConsoleEnv> {

@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import { parseJson } from "#core/input/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
-import { type EditorKind, type FormKind, isFormKind } from "../editor/fields.ts";
+import { type EditorKind, type FormKind, formKinds, isFormKind } from "../editor/fields.ts";
 import { type Change, writableKinds } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
@@ -36,19 +36,15 @@ export interface Draft {
   opened?: string;
 }
 
+const ifText = v.fallback(v.optional(text), undefined);
+const draft = v.object({ kind: v.picklist(formKinds), name: ifText, opened: ifText });
+
 /** Reads the editor's form: its text, with the fields written into it if those were edited last. */
 export function parseDraft(form: Record<string, unknown>): Draft | undefined {
-  const { kind, name: known, opened } = form;
-  if (typeof kind !== "string" || !isFormKind(kind)) return undefined;
-  const text = editedText(form, kind);
-  return text === undefined
-    ? undefined
-    : {
-        kind,
-        text,
-        ...(typeof known === "string" && { name: known }),
-        ...(typeof opened === "string" && { opened }),
-      };
+  const read = v.safeParse(draft, form);
+  if (!read.success) return undefined;
+  const text = editedText(form, read.output.kind);
+  return text === undefined ? undefined : { ...read.output, text };
 }
 
 function editedText(

@@ -1,3 +1,4 @@
+import type { Context } from "hono";
 import type { Session } from "../access/sessions.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
@@ -25,4 +26,12 @@ export interface ConsoleEnv {
     /** Absent: the console cannot write, or nobody is logged in. */
     rights?: Rights;
   };
+}
+
+export function tokenOf(c: Context<ConsoleEnv>): string {
+  return c.var.session?.token ?? "";
+}
+
+export function userOf(c: Context<ConsoleEnv>): string {
+  return c.var.session?.identity.username ?? "";
 }

@@ -7,7 +7,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
-import type { ConsoleEnv } from "./context.ts";
+import { type ConsoleEnv, tokenOf, userOf } from "./context.ts";
 import { show, showMessage } from "./show.tsx";
 
 const text = v.pipe(v.string(), v.trim(), v.maxLength(253));
@@ -95,12 +95,4 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     return await showMessage(c, { status, title, sentences: [sentence], section: "diagnostics" });
   }
   return app;
-}
-
-function tokenOf(c: Context<ConsoleEnv>): string {
-  return c.var.session?.token ?? "";
-}
-
-function userOf(c: Context<ConsoleEnv>): string {
-  return c.var.session?.identity.username ?? "";
 }

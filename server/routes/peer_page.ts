@@ -1,11 +1,10 @@
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
-import type { Page, PeerRoute, SessionPast } from "#core/report/mod.ts";
+import { type Page, type PeerRoute, pageOf, type SessionPast } from "#core/report/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import { sessionPasts } from "../session_past.ts";
 import type { RouteQuery } from "../views/paths.ts";
-import { pageOf } from "./query.ts";
 
 export interface RoutePage extends Page<PeerRoute> {
   /** Routes that the speakers count but do not list. */
@@ -24,7 +23,7 @@ export function findRoutes(
   const all = names.flatMap((name) => port.peerRoutes?.(name) ?? []);
   const rows = all.flatMap((each) => each.rows).filter(matching(search));
   const unlisted = all.reduce((sum, each) => sum + each.unlisted, 0);
-  return { ...pageOf(sorted(rows, order), page, pageSize), unlisted };
+  return { ...pageOf(sorted(rows, order), { page, pageSize }, (row) => row), unlisted };
 }
 
 /** Matches a part of any name, or an address within the prefix. */

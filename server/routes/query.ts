@@ -201,13 +201,3 @@ export function clampPage<Found extends Page<unknown>>(page: number, ask: (page:
   if (found.rows.length > 0 || found.total === 0) return found;
   return ask(Math.ceil(found.total / found.pageSize));
 }
-
-/** One page of rows that are all in memory. */
-export function pageOf<Row>(rows: readonly Row[], page: number, pageSize: number): Page<Row> {
-  return clampPage(page, (shown) => ({
-    rows: rows.slice((shown - 1) * pageSize, shown * pageSize),
-    total: rows.length,
-    page: shown,
-    pageSize,
-  }));
-}

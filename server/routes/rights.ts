@@ -1,4 +1,5 @@
 import type { WallMs } from "#core/time/mod.ts";
+import { setNewest } from "../access/set_newest.ts";
 import { tokenDigest } from "../access/token_check.ts";
 import type { ActionPort, Grant, RightsScope, Subject, WriteVerb } from "../ports.ts";
 
@@ -57,11 +58,8 @@ export class RightsCache {
     const earlier = this.#answers.get(key);
     if (earlier) earlier.at = this.now();
     const asking = this.actions.grants(token, scope).then((outcome) => {
-      this.#answers.delete(key);
-      this.#answers.set(key, { at: this.now(), grants: outcome.ok ? outcome.value : earlier?.grants });
-      for (const oldest of this.#answers.keys().take(Math.max(0, this.#answers.size - answersMax))) {
-        this.#answers.delete(oldest);
-      }
+      const grants = outcome.ok ? outcome.value : earlier?.grants;
+      setNewest(this.#answers, key, { at: this.now(), grants }, answersMax);
     });
     await (earlier ? Promise.race([asking, Bun.sleep(refreshMaxMs)]) : asking);
   }

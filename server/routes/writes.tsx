@@ -28,7 +28,7 @@ import {
   targetOfRequest,
 } from "./address_request.ts";
 import { changeOf, type Draft, draftOf, parseChange, parseDraft } from "./change.ts";
-import type { ConsoleEnv } from "./context.ts";
+import { type ConsoleEnv, tokenOf, userOf } from "./context.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { showPlayground } from "./playground.tsx";
 import { notUnderstood } from "./readable_form.ts";
@@ -99,9 +99,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     }
     const { kind, namespace, name } = targetOf(change);
     const key = kind === "Service" ? `${namespace}/${name}` : name;
-    const done = await actions.apply(tokenOf(c), change, () =>
-      port.recordWriter?.(kind, key, c.var.session?.identity.username ?? ""),
-    );
+    const done = await actions.apply(tokenOf(c), change, () => port.recordWriter?.(kind, key, userOf(c)));
     if (!done.ok) return await showAgain(c, actions, form, change, done.refusal);
     if (form.done === "probe") return c.redirect(`${objectPath(done.value)}?done=probe`, 303);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);
@@ -219,10 +217,6 @@ async function showRefusal(c: C, refusal: ShownRefusal, change?: Change): Promis
 function sectionOf({ kind }: ObjectName): ConsoleSection {
   if (kind === "Service") return "services";
   return kind === "Node" ? "speakers" : "configuration";
-}
-
-export function tokenOf(c: C): string {
-  return c.var.session?.token ?? "";
 }
 
 /** Where to go after the write: the object's page, or the list if the object is gone. */

@@ -1,4 +1,4 @@
-import { lstat, unlink } from "node:fs/promises";
+import { idleTimeoutSeconds, removeSocket } from "../serve.ts";
 import type { TlsPolicy } from "./tls_policy.ts";
 
 /** A certificate with its private key, both as PEM; the certificate can include its chain. */
@@ -23,9 +23,6 @@ export interface TlsListenerOptions {
   /** `server` is Bun's server object. */
   fetch(request: Request, server: unknown): Response | Promise<Response>;
 }
-
-/** Idle connections are closed after this long. */
-const idleTimeoutSeconds = 30;
 
 /**
  * An HTTPS listener whose certificate can be replaced. Bun cannot change the certificate of a listener, so a second
@@ -93,9 +90,4 @@ async function requireFree(hostname: string, port: number): Promise<void> {
     fetch: () => new Response(null, { status: 503 }),
   });
   await alone.stop(true);
-}
-
-async function removeSocket(path: string): Promise<void> {
-  const status = await lstat(path).catch(() => undefined);
-  if (status?.isSocket()) await unlink(path);
 }

@@ -17,7 +17,7 @@ export function speakerPath(node: string): string {
 
 /** The overview, whose map shows the present or what would happen to a node. */
 export function whatIfPath(whatIf: { node: string; event: NodeEvent } | undefined): string {
-  return withQuery("/", new URLSearchParams(whatIf && { node: whatIf.node, if: whatIf.event }));
+  return withQuery("/", { node: whatIf?.node, if: whatIf?.event });
 }
 
 /** The page that shows a writable object. */
@@ -42,17 +42,16 @@ export const serviceQueryDefault: ServiceQuery = {
   pageSize: pageSizeDefault,
 };
 
-/** The shortest URL for the query: default values are left out. */
-export function servicesPath(query: Partial<ServiceQuery>): string {
-  const full = { ...serviceQueryDefault, ...query };
-  const params = new URLSearchParams();
-  if (full.search !== "") params.set("search", full.search);
-  if (full.state !== serviceQueryDefault.state) params.set("state", full.state);
-  if (full.sort !== serviceQueryDefault.sort) params.set("sort", full.sort);
-  if (full.descending) params.set("order", "descending");
-  if (full.page !== 1) params.set("page", String(full.page));
-  if (full.pageSize !== pageSizeDefault) params.set("size", String(full.pageSize));
-  return withQuery("/services", params);
+export function servicesPath({
+  search,
+  state,
+  sort,
+  descending,
+  page,
+  pageSize,
+}: Partial<ServiceQuery>): string {
+  const params = { search, state, sort, order: descending && "descending", page, size: pageSize };
+  return withQuery("/services", params, { ...serviceQueryDefault, size: pageSizeDefault });
 }
 
 export const poolSorts = ["use", "name", "services"] as const;
@@ -65,11 +64,7 @@ export interface PoolQuery {
 }
 
 export function poolsPath({ search, sort, descending }: PoolQuery): string {
-  const params = new URLSearchParams();
-  if (search !== "") params.set("search", search);
-  if (sort !== "use") params.set("sort", sort);
-  if (descending) params.set("order", "descending");
-  return withQuery("/pools", params);
+  return withQuery("/pools", { search, sort, order: descending && "descending" }, { sort: "use" });
 }
 
 export const routeSorts = ["state", "prefix", "service"] as const;
@@ -85,26 +80,17 @@ export interface RouteQuery {
 }
 
 export const pastHoursDefault = 24;
+const routeDefaults = { sort: "state", page: 1, hours: pastHoursDefault };
 
 export function peerPath(peer: string, query: Partial<RouteQuery> = {}): string {
-  return withQuery(`/bgp/${encodeURIComponent(peer)}`, routeParams(query));
+  const { search, sort, descending, page, hours } = query;
+  const params = { search, sort, order: descending && "descending", page, hours };
+  return withQuery(`/bgp/${encodeURIComponent(peer)}`, params, routeDefaults);
 }
 
 /** The same routes under `/api/v1`. */
-export function routesPath(peer: string, query: Partial<RouteQuery>): string {
-  const { hours: _, ...rest } = query;
-  return withQuery("/routes", new URLSearchParams([["peer", peer], ...routeParams(rest)]));
-}
-
-function routeParams(query: Partial<RouteQuery>): URLSearchParams {
-  const { search = "", sort = "state", descending = false, page = 1, hours = pastHoursDefault } = query;
-  const params = new URLSearchParams();
-  if (search !== "") params.set("search", search);
-  if (sort !== "state") params.set("sort", sort);
-  if (descending) params.set("order", "descending");
-  if (page !== 1) params.set("page", String(page));
-  if (hours !== pastHoursDefault) params.set("hours", String(hours));
-  return params;
+export function routesPath(peer: string, { search, sort, descending, page }: Partial<RouteQuery>): string {
+  return withQuery("/routes", { peer, search, sort, order: descending && "descending", page }, routeDefaults);
 }
 
 export interface ListQuery {
@@ -112,18 +98,12 @@ export interface ListQuery {
   page: number;
 }
 
-export function listPath(path: string, query: Partial<ListQuery>): string {
-  const params = new URLSearchParams();
-  if (query.search) params.set("search", query.search);
-  if (query.page !== undefined && query.page !== 1) params.set("page", String(query.page));
-  return withQuery(path, params);
+export function listPath(path: string, { search, page }: Partial<ListQuery>): string {
+  return withQuery(path, { search, page }, { page: 1 });
 }
 
-export function incidentsPath({ service, page = 1 }: { service?: string; page?: number }): string {
-  return withQuery(
-    "/incidents",
-    new URLSearchParams({ ...(service && { service }), ...(page > 1 && { page: String(page) }) }),
-  );
+export function incidentsPath({ service, page }: { service?: string; page?: number }): string {
+  return withQuery("/incidents", { service, page }, { page: 1 });
 }
 
 export function incidentPath(id: string): string {
@@ -140,27 +120,19 @@ export interface HistoryFilter {
   page?: number;
 }
 
-export function historyPath({
-  search,
-  group = "all",
-  node,
-  hours = 0,
-  day,
-  page = 1,
-}: HistoryFilter): string {
-  const params = new URLSearchParams();
-  if (search) params.set("search", search);
-  if (group !== "all") params.set("group", group);
-  if (node) params.set("node", node);
-  if (hours !== 0) params.set("hours", String(hours));
-  if (day) params.set("until", day);
-  if (page !== 1) params.set("page", String(page));
-  return withQuery("/history", params);
+export function historyPath({ search, group, node, hours, day, page }: HistoryFilter): string {
+  return withQuery("/history", { search, group, node, hours, until: day, page }, { group: "all", page: 1 });
 }
 
-function withQuery(path: string, params: URLSearchParams): string {
-  const text = params.toString();
-  return text === "" ? path : `${path}?${text}`;
+type Params = Readonly<Record<string, unknown>>;
+
+/** The shortest URL: without parameters that are empty, 0 or false, or have their default. */
+function withQuery(path: string, params: Params, defaults: Params = {}): string {
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(params)) {
+    if (value && value !== defaults[name]) query.set(name, String(value));
+  }
+  return query.size === 0 ? path : `${path}?${query}`;
 }
 
 /** A path inside the console; anything else (`//elsewhere`, `javascript:`) becomes the start page. */

@@ -51,8 +51,8 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
   const { uid, operation } = request;
   const answer = (response: object) => ({ apiVersion, kind: envelope, response: { uid, ...response } });
   if (operation === "CONNECT") return answer({ allowed: true });
-  const missing = operation === "DELETE" ? undefined : request.object ? undefined : "request.object";
-  if (missing) throw new MalformedReview(`${missing} is missing, but the operation is ${operation}`);
+  if (operation !== "DELETE" && !request.object)
+    throw new MalformedReview(`request.object is missing, but the operation is ${operation}`);
 
   const reviewed: AdmissionRequest = {
     operation,

@@ -2,13 +2,14 @@
 import { Hono } from "hono";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
+import { pageOf } from "#core/report/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
 import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
 import { type ListQuery, listPath, peerPath, routesPath } from "../../views/paths.ts";
 import { PeerButtons, PeerGone, PeerRegion } from "../../views/peer.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
-import { pageOf, parseListQuery, parsePast, parseRouteQuery } from "../query.ts";
+import { parseListQuery, parsePast, parseRouteQuery } from "../query.ts";
 import { setCanonicalUrl, showRegion } from "../show.tsx";
 
 /** The matrix shows at most 25 nodes by 32 peers. */
@@ -69,11 +70,8 @@ function matrixOf(
   const matching = all.filter(({ node, peer, address, state }) =>
     `${node} ${peer} ${address} ${state}`.toLowerCase().includes(wanted),
   );
-  const nodes = pageOf(
-    [...new Set(matching.map((one) => one.node))].sort(compareNames),
-    query.page,
-    nodesPerPage,
-  );
+  const names = [...new Set(matching.map((one) => one.node))].sort(compareNames);
+  const nodes = pageOf(names, { page: query.page, pageSize: nodesPerPage }, (name) => name);
   const shown = new Set(nodes.rows);
   const sessions = matching.filter((one) => shown.has(one.node));
   const addresses = new Map(sessions.map((one) => [one.peer, one.address]));

@@ -1,12 +1,13 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { pageOf } from "#core/report/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
 import { pageSizeDefault, poolPath, poolsPath } from "../../views/paths.ts";
 import { PoolButtons, PoolGone, PoolRegion } from "../../views/pool.tsx";
 import { sortPools } from "../../views/pool_order.ts";
 import { PoolsRegion } from "../../views/pools.tsx";
 import type { ConsoleEnv } from "../context.ts";
-import { pageOf, parseListQuery, parsePoolQuery } from "../query.ts";
+import { parseListQuery, parsePoolQuery } from "../query.ts";
 import { setCanonicalUrl, showRegion } from "../show.tsx";
 
 export function poolPages(): Hono<ConsoleEnv> {
@@ -34,7 +35,7 @@ export function poolPages(): Hono<ConsoleEnv> {
     const view = { title: name, section: "pools", apiPath: `/api/v1${poolPath(name)}`, crumbs } as const;
     if (!pool) return showRegion(c, <PoolGone name={name} words={words} />, { ...view, status: 404 });
     const requested = parseListQuery(c.req.query()).page;
-    const { page } = pageOf(pool.holders, requested, pageSizeDefault);
+    const { page } = pageOf(pool.holders, { page: requested, pageSize: pageSizeDefault }, (row) => row);
     const props = { pool, page, now: port.now(), words };
     const buttons = c.var.features.canAct && <PoolButtons name={name} words={words} />;
     return showRegion(c, <PoolRegion {...props} />, { ...view, buttons });

@@ -10,7 +10,7 @@ import { keepOpen } from "../../serve.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
 import { RouterPage } from "../../views/setup/router.tsx";
 import { TestPage } from "../../views/setup/test_result.tsx";
-import type { ConsoleEnv } from "../context.ts";
+import { type ConsoleEnv, tokenOf, userOf } from "../context.ts";
 import { show, showMessage } from "../show.tsx";
 
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
@@ -116,12 +116,4 @@ async function refuse(
 ): Promise<Response> {
   const title = c.var.words.t("setup.title");
   return await showMessage(c, { status, title, sentences: [sentence], section: "pools" });
-}
-
-function tokenOf(c: Context<ConsoleEnv>): string {
-  return c.var.session?.token ?? "";
-}
-
-function userOf(c: Context<ConsoleEnv>): string {
-  return c.var.session?.identity.username ?? "";
 }

@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { pageOf } from "#core/report/mod.ts";
 import { listPath, pageSizeDefault, speakerPath } from "../../views/paths.ts";
 import { SpeakerGone, SpeakerRegion } from "../../views/speaker.tsx";
 import { SpeakersRegion, silentFirst } from "../../views/speakers.tsx";
 import type { ConsoleEnv } from "../context.ts";
-import { pageOf, parseListQuery } from "../query.ts";
+import { parseListQuery } from "../query.ts";
 import { setCanonicalUrl, showRegion } from "../show.tsx";
 import { historyOf } from "./history_of.ts";
 
@@ -19,7 +20,7 @@ export function speakerPages(): Hono<ConsoleEnv> {
       .filter(({ node, pod, address, zone = "" }) =>
         `${node} ${pod} ${address} ${zone}`.toLowerCase().includes(wanted),
       );
-    const speakers = pageOf(silentFirst(matching), page, pageSizeDefault);
+    const speakers = pageOf(silentFirst(matching), { page, pageSize: pageSizeDefault }, (row) => row);
     const query = { search, page: speakers.page };
     setCanonicalUrl(c, listPath("/speakers", query));
     const props = { speakers, membership: port.membership?.(), query, now: port.now(), words };
