@@ -1,5 +1,6 @@
-import { backoffMs, KubeError, resources, sleep } from "#k8s/mod.ts";
+import { backoffMs, KubeError, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
+import { readSecret, writeSecret } from "../webhooks/secret.ts";
 
 interface Options {
   /** The Secret of the webhooks' certificate, because the controller's Role allows only that one. */
@@ -42,31 +43,10 @@ export async function sharedSessionKey(
 }
 
 async function keptKey(own: Uint8Array, context: ApiContext, secretName: string): Promise<Uint8Array> {
-  const { client, namespace } = context;
-  const stored = await client.get(resources.secrets, secretName, namespace).catch(undefinedIfMissing);
+  const stored = await readSecret(context, secretName);
   const text = (stored?.data as Record<string, string> | undefined)?.[dataKey] ?? "";
   const shared = new Uint8Array(Buffer.from(text, "base64"));
   if (shared.length === keyBytes) return shared;
-  const data = { [dataKey]: Buffer.from(own).toString("base64") };
-  if (stored) {
-    // Refused with 409 if the Secret was changed meanwhile.
-    const { resourceVersion } = stored.metadata;
-    const patch = { metadata: { resourceVersion }, data };
-    await client.patch(resources.secrets, { name: secretName, namespace }, "merge", patch);
-  } else {
-    const metadata = { name: secretName, namespace };
-    await client.create(resources.secrets, {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata,
-      type: "Opaque",
-      data,
-    });
-  }
+  await writeSecret(context, secretName, stored, { [dataKey]: Buffer.from(own).toString("base64") });
   return own;
-}
-
-function undefinedIfMissing(error: unknown): undefined {
-  if (error instanceof KubeError && error.code === 404) return undefined;
-  throw error;
 }

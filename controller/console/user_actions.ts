@@ -201,7 +201,7 @@ export class UserActions implements ActionPort {
     if (change.what === "create") return this.#creation(client, change);
     const { target } = change;
     const resource = kinds[target.kind];
-    const place = { name: target.name, ...namespaced(this.#namespaceOf(target)) };
+    const place = { name: target.name, namespace: this.#namespaceOf(target) };
     const before = await this.#get(client, target);
     const { resourceVersion } = before.metadata;
     const after = editedObject(change, before, resource);
@@ -223,8 +223,8 @@ export class UserActions implements ActionPort {
     const object = readObject(text, kinds[kind]);
     const { name } = object.metadata;
     const { namespace = "default" } = kind === "Service" ? object.metadata : this.connection;
-    const target = { kind, name, ...(kind === "Service" && namespaced(namespace)) };
-    const created = { ...object, metadata: { ...object.metadata, ...namespaced(namespace) } };
+    const target = { kind, name, ...(kind === "Service" && { namespace }) };
+    const created = { ...object, metadata: { ...object.metadata, namespace } };
     const send = (dryRun: boolean) =>
       client.create(kinds[kind], created, { fieldManager, dryRun, timeoutMs: answerMaxMs });
     return { target, before: undefined, after: created, send };
@@ -259,10 +259,6 @@ export class UserActions implements ActionPort {
     }
     return prediction;
   }
-}
-
-function namespaced(namespace: string | undefined): { namespace?: string } {
-  return namespace === undefined ? {} : { namespace };
 }
 
 /** After a dry run an object has no version yet. */

@@ -1,7 +1,6 @@
 import { poolAnnotation, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import type { ShadowChoice } from "#core/report/mod.ts";
-import { mainReason } from "./main_reason.ts";
-import { type TakeoverFacts, takeover } from "./takeover.ts";
+import { comparison, type TakeoverFacts, takeover } from "./takeover.ts";
 
 /**
  * Services that just got addresses from the active controller, and would have got different ones here. Each is decided
@@ -16,18 +15,11 @@ export function otherChoices(
   const services = facts.services.map((view) => (isGiven(view) ? waiting(view) : view));
   const { book } = takeover({ ...facts, services });
   return facts.services.filter(isGiven).flatMap((view) => {
-    const { addresses = [], pool, trace = [] } = book.decision(serviceKey(view)) ?? {};
-    if (addresses.length === 0 || view.ingress.every((address) => addresses.includes(address))) return [];
-    const recorded = view.annotations[poolAnnotation];
-    return [
-      {
-        service: serviceKey(view),
-        has: { addresses: view.ingress, ...(recorded !== undefined && { pool: recorded }) },
-        wants: { addresses, ...(pool !== undefined && { pool }) },
-        ...mainReason(trace),
-        trace,
-      },
-    ];
+    const decision = book.decision(serviceKey(view));
+    if (!decision?.addresses.length) return [];
+    return view.ingress.every((address) => decision.addresses.includes(address))
+      ? []
+      : comparison(view, decision);
   });
 }
 

@@ -103,7 +103,7 @@ export class Shadow {
   }
 
   #compare(): void {
-    const { loop, clock } = this.context;
+    const { loop, clock, log } = this.context;
     const { state } = loop;
     const [layer2] = this.#statuses;
     if (!state.configuration) return;
@@ -121,7 +121,8 @@ export class Shadow {
     const changes = this.#changes.set(taken.changes, now);
     const elections = this.#elections.set(others, now);
     this.#logDifferences(changes, elections);
-    this.#logChoices(chosen);
+    for (const choice of chosen.slice(0, linesMax))
+      log.info("shadow: would have chosen another address; the one it has stays", logFields(choice));
     const choices = [
       ...chosen.map((one) => ({ ...one, since: now.wallMs })),
       ...(this.#report.choices ?? []),
@@ -149,17 +150,8 @@ export class Shadow {
     if (recorded > 0)
       log.info("shadow: would record the pool of Services that keep their address", { recorded });
     const started = changes.started.filter(({ kind }) => kind !== "records");
-    for (const { service, kind, has, wants, why } of started.slice(0, linesMax)) {
-      log.warn("shadow: would decide otherwise", {
-        service,
-        change: kind,
-        has: has.addresses,
-        wants: wants.addresses,
-        hasPool: has.pool,
-        wantsPool: wants.pool,
-        why: why && reasonText(why),
-      });
-    }
+    for (const change of started.slice(0, linesMax))
+      log.warn("shadow: would decide otherwise", logFields(change, { change: change.kind }));
     for (const { service, kind } of changes.ended.slice(0, linesMax)) {
       log.info("shadow: decides the same again", { service, change: kind });
     }
@@ -169,19 +161,18 @@ export class Shadow {
     for (const { service } of elections.ended.slice(0, linesMax))
       log.info("shadow: elects the same again", { service });
   }
+}
 
-  #logChoices(chosen: readonly Omit<Change, "kind">[]): void {
-    for (const { service, has, wants, why } of chosen.slice(0, linesMax)) {
-      this.context.log.info("shadow: would have chosen another address; the one it has stays", {
-        service,
-        has: has.addresses,
-        wants: wants.addresses,
-        hasPool: has.pool,
-        wantsPool: wants.pool,
-        why: why && reasonText(why),
-      });
-    }
-  }
+function logFields({ service, has, wants, why }: Omit<Change, "kind">, more = {}): Record<string, unknown> {
+  return {
+    service,
+    ...more,
+    has: has.addresses,
+    wants: wants.addresses,
+    hasPool: has.pool,
+    wantsPool: wants.pool,
+    why: why && reasonText(why),
+  };
 }
 
 /** MetalLB ignores objects without the labels for node and Service, too. */

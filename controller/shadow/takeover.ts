@@ -1,6 +1,6 @@
 import type { Config } from "#core/config/mod.ts";
 import { type Decision, poolAnnotation, ServiceBook, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
-import type { ShadowChange, ShadowChangeKind } from "#core/report/mod.ts";
+import type { ShadowChange, ShadowChangeKind, ShadowChoice } from "#core/report/mod.ts";
 import type { NamespaceView } from "#k8s/mod.ts";
 import { mainReason } from "./main_reason.ts";
 
@@ -51,11 +51,16 @@ function changeOf(
   decision: Decision | undefined,
 ): Omit<ShadowChange, "since"> | undefined {
   if (!decision?.needsWrite) return undefined;
+  const { service, ...sides } = comparison(view, decision);
+  return { service, kind: kindOf(view.ingress, decision.addresses), ...sides };
+}
+
+/** What the Service has, and what it would get. */
+export function comparison(view: ServiceView, decision: Decision): Omit<ShadowChoice, "since"> {
   const { service, addresses, pool, trace } = decision;
   const recorded = view.annotations[poolAnnotation];
   return {
     service,
-    kind: kindOf(view.ingress, addresses),
     has: { addresses: view.ingress, ...(recorded !== undefined && { pool: recorded }) },
     wants: { addresses, ...(pool !== undefined && { pool }) },
     ...mainReason(trace),

@@ -1,6 +1,7 @@
 import { type Chain, certificateFault, createChain, type KeyedCertificate } from "#k8s/certificates/mod.ts";
-import { KubeError, type KubeObject, resources } from "#k8s/mod.ts";
+import { KubeError, type KubeObject } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
+import { readSecret, writeSecret } from "./secret.ts";
 
 /** The certificate that the webhooks serve, and the CA that the API server should trust. */
 export interface WebhookCertificate extends KeyedCertificate {
@@ -33,7 +34,7 @@ export class CertificateSecret {
    */
   async ensure(mayMake: () => boolean = () => true): Promise<WebhookCertificate | undefined> {
     for (let attempt = 1; ; attempt++) {
-      const stored = await this.#read();
+      const stored = await readSecret(this.context, this.secretName);
       const found = stored && contents(stored);
       const fault = found ? this.#fault(found) : "there is none yet";
       if (found && fault === undefined) return { ...found.serving, caPem: found.authority.certPem };
@@ -47,30 +48,14 @@ export class CertificateSecret {
     }
   }
 
-  async #read(): Promise<KubeObject | undefined> {
-    const {
-      context: { client, namespace },
-      secretName,
-    } = this;
-    try {
-      return await client.get(resources.secrets, secretName, namespace);
-    } catch (error) {
-      if (error instanceof KubeError && error.code === 404) return undefined;
-      throw error;
-    }
-  }
-
   #fault({ authority, serving }: Chain): string | undefined {
     const until = new Date(this.context.clock.now() + renewDays * dayMs);
     return certificateFault(serving, authority, this.serverName, until);
   }
 
   async #renew(stored: KubeObject | undefined, why: string): Promise<WebhookCertificate> {
-    const {
-      context: { client, namespace, log, clock },
-      secretName,
-      serverName,
-    } = this;
+    const { context, secretName, serverName } = this;
+    const { log, clock } = context;
     const validity = { now: new Date(clock.now()), days: certificateDays };
     const { authority, serving } = await createChain({
       authority: { ...authorityName, ...validity },
@@ -82,19 +67,7 @@ export class CertificateSecret {
       [keys.cert]: encode(serving.certPem),
       [keys.key]: encode(serving.keyPem),
     };
-    if (stored) {
-      const { resourceVersion } = stored.metadata;
-      const target = { name: secretName, namespace };
-      await client.patch(resources.secrets, target, "merge", { metadata: { resourceVersion }, data });
-    } else {
-      await client.create(resources.secrets, {
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: secretName, namespace },
-        type: "Opaque",
-        data,
-      });
-    }
+    await writeSecret(context, secretName, stored, data);
     log.info("made a certificate for the webhooks", { secret: secretName, server: serverName, why });
     return { ...serving, caPem: authority.certPem };
   }

@@ -1,0 +1,30 @@
+import { KubeError, type KubeObject, resources } from "#k8s/mod.ts";
+import type { ApiContext } from "../context.ts";
+
+/** Undefined if there is none. */
+export function readSecret({ client, namespace }: ApiContext, name: string): Promise<KubeObject | undefined> {
+  return client.get(resources.secrets, name, namespace).catch((error: unknown) => {
+    if (error instanceof KubeError && error.code === 404) return undefined;
+    throw error;
+  });
+}
+
+/** Sets these keys and keeps the others. Refused with 409 if the Secret is no longer as `stored`. */
+export function writeSecret(
+  { client, namespace }: ApiContext,
+  name: string,
+  stored: KubeObject | undefined,
+  data: Record<string, string>,
+): Promise<KubeObject> {
+  const metadata = { name, namespace };
+  if (!stored)
+    return client.create(resources.secrets, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
+      type: "Opaque",
+      data,
+    });
+  const { resourceVersion } = stored.metadata;
+  return client.patch(resources.secrets, metadata, "merge", { metadata: { resourceVersion }, data });
+}
