@@ -21,11 +21,9 @@ export function checkCommand(): Command {
     .option("--namespace <name>", "namespace of MetalLB; by default the one that all objects name")
     .option("--json", "print JSON", false)
     .action(async (files: string[], { json, namespace }: { json: boolean; namespace?: string }) => {
-      const [{ checkManifests }, { findManifests }, { translatorFor }] = await Promise.all([
-        import("./check/check_manifests.ts"),
-        import("./check/find_manifests.ts"),
-        import("./check/texts.ts"),
-      ]);
+      const { checkManifests } = await import("./check/check_manifests.ts");
+      const { findManifests } = await import("./check/find_manifests.ts");
+      const { translatorFor } = await import("./check/texts.ts");
       // JSON is in English in every locale.
       const environment = json ? {} : process.env;
       const result = checkManifests(findManifests(files), { namespace, environment });

@@ -24,19 +24,11 @@ export function incidentsCommand(version: string): Command {
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
     .option("--json", "print JSON", false)
     .action(async (name: string | undefined, { kubeconfig, namespace, since, json }: Flags) => {
-      const [
-        { readIncidents },
-        { availabilityOf, incidentsOf },
-        { connectKubernetes, resources },
-        { words },
-        { incidentsText },
-      ] = await Promise.all([
-        import("#controller/mod.ts"),
-        import("#core/incidents/mod.ts"),
-        import("#k8s/mod.ts"),
-        import("#server/mod.ts"),
-        import("./inspect/incidents_text.ts"),
-      ]);
+      const { readIncidents } = await import("#controller/mod.ts");
+      const { availabilityOf, incidentsOf } = await import("#core/incidents/mod.ts");
+      const { connectKubernetes, resources } = await import("#k8s/mod.ts");
+      const { words } = await import("#server/mod.ts");
+      const { incidentsText } = await import("./inspect/incidents_text.ts");
       const connection = await connectKubernetes({ kubeconfig, namespace, userAgent: `metallb/${version}` });
       const { record, now } = await readIncidents(connection);
       const service = !name || name.includes("/") ? name : `default/${name}`;

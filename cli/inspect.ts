@@ -3,11 +3,11 @@ import type { ClusterReading } from "#controller/mod.ts";
 import { jsonText } from "./layout.ts";
 import { languageOf } from "./translate.ts";
 
-interface Flags {
+export interface Flags {
   kubeconfig?: string;
   namespace?: string;
   lbClass: string;
-  json: boolean;
+  json?: boolean;
   probe?: boolean;
 }
 
@@ -17,16 +17,15 @@ const limitMs = 30_000;
 /** `metallb status`: the whole cluster on one screen. */
 export function statusCommand(version: string): Command {
   return withConnection(new Command("status"))
+    .option("--json", "print JSON", false)
     .description(
       "show Services, pools, speakers and BGP sessions; exit code 1 if something needs attention or is not known",
     )
     .action((flags: Flags) =>
-      read(flags, version, async (reading) => {
-        const [{ statusText, statusData }, { words }, { translatorFor }] = await Promise.all([
-          import("./inspect/status_text.ts"),
-          import("#server/mod.ts"),
-          import("./inspect/texts.ts"),
-        ]);
+      printReading(flags, version, async (reading) => {
+        const { statusText, statusData } = await import("./inspect/status_text.ts");
+        const { words } = await import("#server/mod.ts");
+        const { translatorFor } = await import("./inspect/texts.ts");
         const language = languageOf(process.env);
         const { text, needsAttention } = await statusText(
           reading,
@@ -42,18 +41,16 @@ export function statusCommand(version: string): Command {
 /** `metallb explain NAMESPACE/NAME`, or an address: every decision from the pool to the node. */
 export function explainCommand(version: string): Command {
   return withConnection(new Command("explain"))
+    .option("--json", "print JSON", false)
     .description("show how a Service got its address and announcer, or why it has none")
     .option("--probe", "try it now, step by step; needs the right to patch the Service")
     .argument("<what...>", "a Service as namespace/name (or: service namespace/name), or an address")
     .action((what: string[], flags: Flags) =>
-      read(flags, version, async (reading) => {
-        const [{ explained, servicesOf }, { readAnnounceFailures }, { translatorFor }] = await Promise.all([
-          import("./inspect/explained.ts"),
-          import("./inspect/announce_failures.ts"),
-          import("./inspect/texts.ts"),
-        ]);
+      printReading(flags, version, async (reading) => {
+        const { explained, servicesOf } = await import("./inspect/explained.ts");
+        const { readAnnounceFailures } = await import("./inspect/announce_failures.ts");
+        const { translatorFor } = await import("./inspect/texts.ts");
         const subject = what.filter((word) => !/^(svc|services?|address(es)?|ip)$/.test(word)).join("/");
-        const language = languageOf(process.env);
         const translate = translatorFor(process.env);
         const { probe } = await import("./inspect/probe.ts");
         const isFresh = flags.probe && (await probe(reading, servicesOf(reading, subject), translate));
@@ -62,7 +59,7 @@ export function explainCommand(version: string): Command {
         const { text, data, isFound } = explained(
           { ...reading, failures, isFresh },
           subject,
-          language,
+          languageOf(process.env),
           translate,
         );
         if (!isFound || isFresh === false) process.exitCode = 1;
@@ -71,15 +68,15 @@ export function explainCommand(version: string): Command {
     );
 }
 
-function withConnection(command: Command): Command {
+export function withConnection(command: Command): Command {
   return command
     .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
-    .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "")
-    .option("--json", "print JSON", false);
+    .option("--lb-class <class>", "the loadBalancerClass that the controller serves", "");
 }
 
-async function read(
+/** Prints what `render` makes of the cluster, and ends the process. */
+export async function printReading(
   flags: Flags,
   version: string,
   render: (reading: ClusterReading) => Promise<string>,

@@ -19,13 +19,9 @@ export function errorText(message: string): string {
   return message.split("\n").map(printable).join("\n  ");
 }
 
-/** The width of a text in terminal columns: Chinese, Japanese and Korean letters take two. */
-function columns(text: string): number {
-  return Bun.stringWidth(text);
-}
-
+/** To a width in terminal columns: Chinese, Japanese and Korean letters take two. */
 export function pad(text: string, width: number): string {
-  return text + " ".repeat(Math.max(0, width - columns(text)));
+  return text + " ".repeat(Math.max(0, width - Bun.stringWidth(text)));
 }
 
 /** Rows under their headings, each column as wide as its widest cell. */
@@ -33,7 +29,8 @@ export function table(cells: readonly (readonly string[])[]): string {
   const rows = cells.map((row) => row.map(printable));
   const widths: number[] = [];
   for (const row of rows) {
-    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, columns(cell));
+    for (const [index, cell] of row.entries())
+      widths[index] = Math.max(widths[index] ?? 0, Bun.stringWidth(cell));
   }
   return rows
     .map((row) =>
@@ -47,6 +44,6 @@ export function table(cells: readonly (readonly string[])[]): string {
 
 /** `name   value` lines, the names aligned and indented. */
 export function listing(rows: readonly (readonly [string, string])[]): string {
-  const width = Math.max(...rows.map(([name]) => columns(name)));
+  const width = Math.max(...rows.map(([name]) => Bun.stringWidth(name)));
   return rows.map(([name, value]) => printable(`  ${pad(name, width)}   ${value}`)).join("\n");
 }

@@ -1,10 +1,10 @@
 import { type Neighbour, readNeighbours } from "./neighbours.ts";
-import { type Applet, UsageError } from "./output.ts";
+import type { Applet } from "./output.ts";
 
 /** `arp -a`: the IPv4 neighbours that the kernel knows. */
 export const arp: Applet = async (args, output) => {
   const unknown = args.find((word) => !/^-[an]+$/.test(word));
-  if (unknown !== undefined) throw new UsageError(`"${unknown}" is not understood\nUsage: arp [-an]`);
+  if (unknown !== undefined) throw new Error(`"${unknown}" is not understood\nUsage: arp [-an]`);
   await output.stdout(readNeighbours().map(line).join(""));
   return 0;
 };

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Interface } from "./interfaces.ts";
 import { readInterfaces } from "./interfaces.ts";
 import { neighboursText, readNeighbours } from "./neighbours.ts";
-import { type Applet, UsageError } from "./output.ts";
+import type { Applet } from "./output.ts";
 import { routesText } from "./routes.ts";
 
 const usage = "ip [-4|-6] address|link|route|neigh [show] [[dev] NAME]";
@@ -78,6 +78,6 @@ function parse(args: readonly string[]): Query {
   return { object: full === "neighbour" ? "neigh" : full, family, device: rest[0] };
 }
 
-function wrong(what: string): UsageError {
-  return new UsageError(`${what}\nUsage: ${usage}`);
+function wrong(what: string): Error {
+  return new Error(`${what}\nUsage: ${usage}`);
 }

@@ -6,8 +6,3 @@ export interface Output {
 
 /** Returns its exit code. */
 export type Applet = (args: readonly string[], output: Output) => Promise<number>;
-
-/** The user's command is invalid; the message is shown with the usage. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
-}

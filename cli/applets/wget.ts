@@ -1,5 +1,4 @@
 import type { Applet } from "./output.ts";
-import { UsageError } from "./output.ts";
 
 const usage = "wget [-q] [-S] [-T SECONDS] [--header 'NAME: VALUE'] [--no-check-certificate] -O - URL";
 
@@ -127,5 +126,5 @@ function urlOf(target: string): URL {
 }
 
 function wrong(what: string): never {
-  throw new UsageError(`${what}\nUsage: ${usage}`);
+  throw new Error(`${what}\nUsage: ${usage}`);
 }

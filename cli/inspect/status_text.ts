@@ -217,26 +217,18 @@ function checkLines({ state, hasMoreProofs }: ClusterReading, words: Words, tran
 
 function poolLines(pools: readonly PoolSummary[], translate: Translate): string[] {
   if (pools.length === 0) return [translate("noPools")];
-  const headings = (["pool", "addresses", "inUse", "advertisedBy"] as const).map((name) =>
-    translate(`column.${name}`),
-  );
-  const lines = pools
-    .slice(0, shownMax)
-    .map(({ name, ranges, dhcpInterface, ipv4, ipv6, l2Advertisements, bgpAdvertisements }) => [
-      `  ${name}`,
+  const rows = pools.map(
+    ({ name, ranges, dhcpInterface, ipv4, ipv6, l2Advertisements, bgpAdvertisements }) => [
+      name,
       dhcpInterface === undefined ? rangesText(ranges, translate) : `DHCP (${dhcpInterface})`,
       [ipv4, ipv6]
         .filter(({ total }) => total !== "0")
         .map(({ used, total }) => `${used}/${total}`)
         .join(", "),
       [...l2Advertisements, ...bgpAdvertisements].join(", ") || translate("nobodyAdvertises"),
-    ]);
-  const [first = "", ...others] = headings;
-  return [
-    translate("pools"),
-    table([[`  ${first}`, ...others], ...lines]),
-    ...more(pools.length - lines.length, translate),
-  ];
+    ],
+  );
+  return [translate("pools"), ...tableLines(["pool", "addresses", "inUse", "advertisedBy"], rows, translate)];
 }
 
 /** A pool may have thousands of ranges. */
@@ -257,19 +249,16 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
     };
   });
   if (speakers.length === 0) return [translate("noSpeakers")];
-  const lines = speakers
+  const rows = speakers
     .toSorted((a, b) => Number(!a.problem) - Number(!b.problem))
-    .slice(0, shownMax)
     .map(({ node, pod, problem, announcedLayer2, announcedBgp, ...row }) => [
-      `  ${node}`,
+      node,
       pod,
       problem ? `✗ ${problem}` : readyText(row, translate),
       String(announcedLayer2),
       String(announcedBgp),
     ]);
-  const headings = (["pod", "state", "layer2", "bgp"] as const).map((name) => translate(`column.${name}`));
-  const head = [`  ${translate("column.node")}`, ...headings];
-  return [translate("speakers"), table([head, ...lines]), ...more(speakers.length - lines.length, translate)];
+  return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
 }
 
 function readyText(
@@ -286,29 +275,28 @@ function sessionsHead(sessions: readonly BgpSessionRow[], translate: Translate):
 }
 
 function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate): string[] {
-  const headings = (["node", "peer", "address", "state", "bfd"] as const).map((name) =>
-    translate(`column.${name}`),
-  );
-  const [first = "", ...others] = headings;
   const downFirst = sessions.toSorted(
     (a, b) => Number(a.state === "Established") - Number(b.state === "Established"),
   );
   const isExplained = sessions.every(({ state, lastError }) => state === "Established" || lastError);
   const hint = isExplained ? [] : [`  ${translate("sessionErrors")}`];
-  const lines = downFirst
-    .slice(0, shownMax)
-    .map(({ node, peer, address, state, bfd = "-" }) => [
-      `  ${node}`,
-      peer,
-      address,
-      state === "Established" ? state : `✗ ${state}`,
-      bfd,
-    ]);
-  return [
-    table([[`  ${first}`, ...others], ...lines]),
-    ...more(sessions.length - lines.length, translate),
-    ...hint,
-  ];
+  const rows = downFirst.map(({ node, peer, address, state, bfd = "-" }) => [
+    node,
+    peer,
+    address,
+    state === "Established" ? state : `✗ ${state}`,
+    bfd,
+  ]);
+  return [...tableLines(["node", "peer", "address", "state", "bfd"], rows, translate), ...hint];
+}
+
+type ColumnOf<Key> = Key extends `column.${infer Name}` ? Name : never;
+
+/** The first rows under their headings, indented, and how many more there are. */
+function tableLines(columns: ColumnOf<TextKey>[], rows: string[][], translate: Translate): string[] {
+  const headings = columns.map((name) => translate(`column.${name}`));
+  const indented = [headings, ...rows.slice(0, shownMax)].map((row) => ["", ...row]);
+  return [table(indented), ...more(rows.length - shownMax, translate)];
 }
 
 function unwrittenLines(reading: ClusterReading, translate: Translate): string[] {

@@ -2,6 +2,7 @@ import type { Command, Option } from "commander";
 import { createLogger, type LogLevel } from "#io/mod.ts";
 import { boolean, flag } from "./flags.ts";
 
+const help = "accepted from MetalLB's manifests; no effect";
 const oneEngine = "the speaker has its own BGP engine";
 
 /** A flag of MetalLB that has no effect, but is accepted so that its manifests work. */
@@ -13,35 +14,27 @@ interface Accepted {
 
 const acceptedFlags = (): Accepted[] => [
   {
-    option: flag(
-      "--bgp-debounce-timeout <ms>",
-      "accepted from MetalLB's manifests; no effect",
-      "METALLB_BGP_DEBOUNCE_TIMEOUT",
-    ),
+    option: flag("--bgp-debounce-timeout <ms>", help, "METALLB_BGP_DEBOUNCE_TIMEOUT"),
     parts: ["speaker"],
     meaning: "without effect: changes of routes are sent at once",
   },
   {
-    option: flag(
-      "--frrk8s-namespace <name>",
-      "accepted from MetalLB's manifests; no effect",
-      "FRRK8S_NAMESPACE",
-    ),
+    option: flag("--frrk8s-namespace <name>", help, "FRRK8S_NAMESPACE"),
     parts: ["speaker"],
     meaning: `without effect: ${oneEngine}`,
   },
   {
-    option: boolean("--frrk8s-secret-passthrough", "accepted from MetalLB's manifests; no effect"),
+    option: boolean("--frrk8s-secret-passthrough", help),
     parts: ["speaker"],
     meaning: `without effect: ${oneEngine}`,
   },
   {
-    option: flag("--pprof-bind-address <address>", "accepted from MetalLB's manifests; no effect"),
+    option: flag("--pprof-bind-address <address>", help),
     parts: ["controller", "speaker"],
     meaning: "without effect: pprof is part of Go; see process_* in /metrics",
   },
   {
-    option: boolean("--webhook-http2", "accepted from MetalLB's manifests; no effect"),
+    option: boolean("--webhook-http2", help),
     parts: ["controller"],
     meaning: "without effect: webhooks use HTTP/1.1",
   },

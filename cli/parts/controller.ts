@@ -1,17 +1,7 @@
 import { type Command, Option } from "commander";
 import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
 import { electionOptions, electionSettings } from "./election.ts";
-import {
-  boolean,
-  common,
-  everyAddress,
-  flag,
-  given,
-  PartCommand,
-  port,
-  shared,
-  webAddress,
-} from "./flags.ts";
+import { boolean, common, everyAddress, flag, PartCommand, port, shared, webAddress } from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
@@ -108,16 +98,16 @@ export function controllerStart(flags: Flags, version: string) {
     ...(certificateDirectory && { consoleTls: { certificateDirectory, policy } }),
     hostname,
     consolePort: (flags.consolePort as number) || undefined,
-    ...given("consoleUrl", flags.consoleUrl),
-    ...given("consoleLogoutUrl", flags.consoleLogoutUrl),
-    ...given("podName", flags.podName),
-    ...given("deployment", flags.deployment),
-    ...given("speakerLabels", flags.mlLabels || undefined),
-    ...given("historyFile", flags.historyFile || undefined),
+    consoleUrl: flags.consoleUrl,
+    consoleLogoutUrl: flags.consoleLogoutUrl,
+    podName: flags.podName,
+    deployment: flags.deployment,
+    speakerLabels: flags.mlLabels || undefined,
+    historyFile: flags.historyFile || undefined,
     ...(flags.markDeadPods === true && { marksDeadPods: true }),
     isShadow: flags.shadow === true,
     ...(flags.mlSecretName && {
-      memberlistSecret: { secretName: flags.mlSecretName, ...given("deployment", flags.deployment) },
+      memberlistSecret: { secretName: flags.mlSecretName, deployment: flags.deployment },
     }),
     ...electionSettings(flags),
     isWebhookOnly: flags.webhookMode === "onlywebhook",
@@ -132,7 +122,7 @@ function webhookOptions(flags: Flags, hostname: string) {
     port: (flags.webhookPort as number) || undefined,
     serviceName: flags.certServiceName ?? "",
     secretName: flags.webhookSecret ?? "",
-    ...given("unixSocket", flags.webhookUnixSocket),
-    ...given("certificateDirectory", flags.disableCertRotation ? flags.certDir : undefined),
+    unixSocket: flags.webhookUnixSocket,
+    certificateDirectory: flags.disableCertRotation ? flags.certDir : undefined,
   };
 }

@@ -36,9 +36,9 @@ export function shared(
     loadBalancerClass: flags.lbClass ?? "",
     logLevel: flags.logLevel as (typeof logLevels)[number],
     version,
-    ...given("kubeconfig", flags.kubeconfig),
-    ...given("namespace", flags.namespace),
-    ...given("unixSocket", flags.unixSocket),
+    kubeconfig: flags.kubeconfig,
+    namespace: flags.namespace,
+    unixSocket: flags.unixSocket,
   };
 }
 
@@ -79,10 +79,6 @@ export function everyAddress(): string {
   } catch {
     return "0.0.0.0";
   }
-}
-
-export function given<Key extends string>(key: Key, value: string | undefined): { [K in Key]?: string } {
-  return (value === undefined ? {} : { [key]: value }) as { [K in Key]?: string };
 }
 
 /** The values of Go's `strconv.ParseBool`, which MetalLB's flags use. */

@@ -1,6 +1,6 @@
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { boolean, given, port } from "./flags.ts";
+import { boolean, port } from "./flags.ts";
 
 /** In MetalLB's manifests since 0.16 `--port=9120` is the port of metrics over HTTPS. */
 export const metallbMetricsPort = 9120;
@@ -12,18 +12,9 @@ export function secureOptions(command: Command): Command {
     .addOption(port("--secure-metrics-port <port>", "HTTPS port of /metrics; 0 for none", 0))
     .addOption(boolean("--plain-metrics", "serve /metrics over HTTP on --port", true))
     .option("--metrics-cert-dir <folder>", "folder with tls.crt and tls.key for it; default: self-signed", "")
-    .addOption(new Option("--tls-min-version <version>", "VersionTLS12 or VersionTLS13").default(""))
-    .addOption(
-      new Option("--tls-cipher-suites <names>", "TLS 1.2 suites by IANA name, separated by commas").default(
-        "",
-      ),
-    )
-    .addOption(
-      new Option(
-        "--tls-curve-preferences <numbers>",
-        "curve numbers in order of preference, such as 29,23",
-      ).default(""),
-    );
+    .option("--tls-min-version <version>", "VersionTLS12 or VersionTLS13", "")
+    .option("--tls-cipher-suites <names>", "TLS 1.2 suites by IANA name, separated by commas", "")
+    .option("--tls-curve-preferences <numbers>", "curve numbers in order of preference, such as 29,23", "");
 }
 
 type Flags = Record<string, string> & { port: unknown; secureMetricsPort: unknown; plainMetrics: unknown };
@@ -41,7 +32,7 @@ export function secureSettings(flags: Flags) {
   const settings = {
     port: securePort,
     policy,
-    ...given("certificateDirectory", flags.metricsCertDir || undefined),
+    certificateDirectory: flags.metricsCertDir || undefined,
   };
   return {
     policy,

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { parseDuration } from "#core/duration/mod.ts";
 import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
-import { boolean, common, everyAddress, flag, given, PartCommand, port, shared } from "./flags.ts";
+import { boolean, common, everyAddress, flag, PartCommand, port, shared } from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
@@ -288,9 +288,9 @@ export function speakerStart(flags: Flags, version: string) {
     gratuitousRefresh: flags.gratuitousRefresh ?? "",
     checksDelivery: flags.deliveryCheck,
     standInMs: flags.standInTime,
-    ...given("secretKeyPath", flags.mlSecretKeyPath),
-    ...given("memberlistSecretName", flags.mlSecretName),
-    ...given("excludedInterfacesFile", flags.excludel2File),
+    secretKeyPath: flags.mlSecretKeyPath,
+    memberlistSecretName: flags.mlSecretName,
+    excludedInterfacesFile: flags.excludel2File,
   };
   return { options, findings };
 }

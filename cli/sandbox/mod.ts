@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Part, SandboxError, SandboxOptions } from "#sandbox/mod.ts";
+import type { SandboxError, SandboxOptions } from "#sandbox/mod.ts";
 import { leaseMs } from "../parts/election.ts";
 import { port } from "../parts/flags.ts";
 import { standInMs } from "../parts/speaker.ts";
@@ -63,102 +63,78 @@ export function sandboxCommand(version: string): Command {
         await runSandbox(options, caller(), translate);
       }),
     );
-  for (const command of [...processVerbs(), ...linkVerbs(), ...otherVerbs(), agentCommand(version)]) {
-    sandbox.addCommand(command, { hidden: command.name() === "agent" });
+  for (const command of [...processVerbs(), ...linkVerbs(), ...otherVerbs()]) {
+    sandbox.addCommand(command.addOption(stateDirectory()));
   }
+  sandbox.addCommand(agentCommand(version), { hidden: true });
   return sandbox;
 }
 
 const translate = translatorFor(process.env);
-const verbs = () => import("./verbs.ts");
 
 function caller() {
   return { command: process.env.METALLB_COMMAND ?? "metallb", directory: process.cwd() };
 }
 
+type Verbs = typeof import("./verbs.ts");
+
+/** A command for the sandbox of `--state-dir`, which prints the answer. */
+function verb(
+  name: string,
+  run: (verbs: Verbs, directory: string, command: Command) => Promise<string>,
+): Command {
+  const command = new Command(name);
+  return command.action(() =>
+    guarded(async () => console.log(await run(await import("./verbs.ts"), directoryOf(command), command))),
+  );
+}
+
 function processVerbs(): Command[] {
-  const verb = (name: "kill" | "start", description: string) =>
-    new Command(name)
-      .description(description)
+  const ofProcess = (name: "kill" | "start") =>
+    verb(name, ({ changeProcess }, directory, { processedArgs: [part, node] }) =>
+      changeProcess(directory, { verb: name, part, ...(node && { node }) }),
+    )
       .argument("<part>", "speaker, controller or agent", oneOf("speaker", "controller", "agent"))
-      .argument("[which]", "the node of the speaker or agent; the controller's Pod, by default the leader's")
-      .addOption(stateDirectory())
-      .action((part: Part, node: string | undefined, _flags: Flags, command: Command) =>
-        guarded(async () => {
-          const { changeProcess } = await verbs();
-          const request = { verb: name, part, ...(node && { node }) };
-          console.log(await changeProcess(directoryOf(command), request, translate));
-        }),
-      );
+      .argument("[which]", "the node of the speaker or agent; the controller's Pod, by default the leader's");
   return [
-    verb("kill", "kill a process (SIGKILL)"),
-    verb("start", "start a process again that was killed or crashed"),
+    ofProcess("kill").description("kill a process (SIGKILL)"),
+    ofProcess("start").description("start a process again that was killed or crashed"),
   ];
 }
 
 function linkVerbs(): Command[] {
-  const link = (name: string, description: string) =>
-    new Command(name)
-      .description(description)
-      .argument("<station>", "a node, router, client or controller")
-      .addOption(stateDirectory());
   return [
-    link("cut", "disconnect a station from the LAN; its link stays up")
-      .option("--carrier", "pull the cable: its link goes down", false)
-      .action((station: string, { carrier }: Flags, command: Command) =>
-        guarded(async () => {
-          const { changeLink } = await verbs();
-          const cut = carrier ? "carrier" : "bridge";
-          console.log(await changeLink(directoryOf(command), { verb: "cut", station, cut }, translate));
-        }),
-      ),
-    link("heal", "connect a station to the LAN again").action(
-      (station: string, _flags: Flags, command: Command) =>
-        guarded(async () => {
-          const { changeLink } = await verbs();
-          console.log(await changeLink(directoryOf(command), { verb: "heal", station }, translate));
-        }),
-    ),
+    verb("cut", ({ cutLink }, directory, command) =>
+      cutLink(directory, command.processedArgs[0], command.opts().carrier ? "carrier" : "bridge"),
+    )
+      .description("disconnect a station from the LAN; its link stays up")
+      .argument("<station>", "a node, router, client or controller")
+      .option("--carrier", "pull the cable: its link goes down", false),
+    verb("heal", ({ healLink }, directory, { processedArgs: [station] }) => healLink(directory, station))
+      .description("connect a station to the LAN again")
+      .argument("<station>", "a node, router, client or controller"),
   ];
 }
 
 function otherVerbs(): Command[] {
   return [
-    new Command("exec")
+    verb("exec", async ({ execAt }, directory, { processedArgs: [station, argv] }) =>
+      // `--` only ends our own options and is not part of the program.
+      process.exit(await execAt(directory, station, argv[0] === "--" ? argv.slice(1) : argv)),
+    )
       .description("run a program on a station: exec client -- curl http://192.168.1.240")
       .argument("<station>", "a node, router, client or controller")
       .argument("<command...>", "the program and its arguments")
-      .addOption(stateDirectory())
-      .passThroughOptions()
-      .action((station: string, argv: string[], _flags: Flags, command: Command) =>
-        guarded(async () => {
-          const { execAt } = await verbs();
-          // `--` only ends our own options and is not part of the program.
-          const program = argv[0] === "--" ? argv.slice(1) : argv;
-          process.exit(await execAt(directoryOf(command), station, program, translate));
-        }),
-      ),
-    new Command("status")
+      .passThroughOptions(),
+    verb("status", ({ showStatus }, directory, command) => showStatus(directory, command.opts().json))
       .description("show stations, processes and announced addresses")
-      .option("--json", "print JSON", false)
-      .addOption(stateDirectory())
-      .action(({ json }: Flags, command: Command) =>
-        guarded(async () =>
-          console.log(await (await verbs()).showStatus(directoryOf(command), json === true, translate)),
-        ),
-      ),
-    new Command("login")
-      .description("print a new one-time URL of the console")
-      .addOption(stateDirectory())
-      .action((_flags: Flags, command: Command) =>
-        guarded(async () => console.log(await (await verbs()).newLogin(directoryOf(command), translate))),
-      ),
-    new Command("stop")
-      .description("stop the sandbox, or clean up after a crashed one")
-      .addOption(stateDirectory())
-      .action((_flags: Flags, command: Command) =>
-        guarded(async () => console.log(await (await verbs()).stopSandbox(directoryOf(command), translate))),
-      ),
+      .option("--json", "print JSON", false),
+    verb("login", ({ newLogin }, directory) => newLogin(directory)).description(
+      "print a new one-time URL of the console",
+    ),
+    verb("stop", ({ stopSandbox }, directory) => stopSandbox(directory)).description(
+      "stop the sandbox, or clean up after a crashed one",
+    ),
   ];
 }
 

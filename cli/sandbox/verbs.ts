@@ -16,10 +16,12 @@ import {
   type SandboxStatus,
 } from "#sandbox/mod.ts";
 import { statusText } from "./status_text.ts";
-import type { Translate } from "./texts.ts";
+import { translatorFor } from "./texts.ts";
+
+const translate = translatorFor(process.env);
 
 /** Sends a command to the directory's sandbox and returns the answer. */
-async function ask(directory: string, request: ControlRequest, translate: Translate): Promise<unknown> {
+async function ask(directory: string, request: ControlRequest): Promise<unknown> {
   const stateDirectory = existing(directory);
   const owner = stateDirectory && readLedger(stateDirectory)?.owner;
   if (owner && isAlive(owner)) return await askControl(controlSocket(stateDirectory), request);
@@ -28,43 +30,40 @@ async function ask(directory: string, request: ControlRequest, translate: Transl
   );
 }
 
-export async function showStatus(directory: string, isJson: boolean, translate: Translate): Promise<string> {
-  const status = (await ask(directory, { verb: "status" }, translate)) as SandboxStatus;
+export async function showStatus(directory: string, isJson: boolean): Promise<string> {
+  const status = (await ask(directory, { verb: "status" })) as SandboxStatus;
   return isJson ? JSON.stringify(status, undefined, 2) : statusText(status, translate);
 }
 
-export async function newLogin(directory: string, translate: Translate): Promise<string> {
-  return String(await ask(directory, { verb: "login" }, translate));
+export async function newLogin(directory: string): Promise<string> {
+  return String(await ask(directory, { verb: "login" }));
 }
 
 type ProcessVerb = Extract<ControlRequest, { verb: "kill" | "start" }>;
 
-export async function changeProcess(
-  directory: string,
-  request: ProcessVerb,
-  translate: Translate,
-): Promise<string> {
-  const { name, pid } = (await ask(directory, request, translate)) as { name: string; pid: number };
+export async function changeProcess(directory: string, request: ProcessVerb): Promise<string> {
+  const { name, pid } = (await ask(directory, request)) as { name: string; pid: number };
   return translate(request.verb === "kill" ? "killed" : "started", { name, pid });
 }
 
-type LinkVerb = Extract<ControlRequest, { verb: "cut" | "heal" }>;
-
-export async function changeLink(
+export async function cutLink(
   directory: string,
-  request: LinkVerb,
-  translate: Translate,
+  station: string,
+  cut: "carrier" | "bridge",
 ): Promise<string> {
-  await ask(directory, request, translate);
-  const { station } = request;
-  if (request.verb === "heal") return translate("healed", { station });
-  return translate(request.cut === "carrier" ? "cutCarrier" : "cutBridge", { station });
+  await ask(directory, { verb: "cut", station, cut });
+  return translate(cut === "carrier" ? "cutCarrier" : "cutBridge", { station });
+}
+
+export async function healLink(directory: string, station: string): Promise<string> {
+  await ask(directory, { verb: "heal", station });
+  return translate("healed", { station });
 }
 
 const stopLimitMs = 20_000;
 
 /** Stops the running sandbox and waits until it has ended. If none runs, it removes what an earlier one has left. */
-export async function stopSandbox(directory: string, translate: Translate): Promise<string> {
+export async function stopSandbox(directory: string): Promise<string> {
   const stateDirectory = existing(directory);
   const owner = stateDirectory && readLedger(stateDirectory)?.owner;
   if (!stateDirectory || !owner || !isAlive(owner)) {
@@ -81,12 +80,7 @@ export async function stopSandbox(directory: string, translate: Translate): Prom
 }
 
 /** Runs a program at a station in this terminal and returns its exit code. */
-export async function execAt(
-  directory: string,
-  station: string,
-  argv: readonly string[],
-  translate: Translate,
-): Promise<number> {
+export async function execAt(directory: string, station: string, argv: readonly string[]): Promise<number> {
   const stateDirectory = existing(directory);
   const id = labId(stateDirectory ?? directory);
   const names = findProgram("ip")

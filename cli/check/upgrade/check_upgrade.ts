@@ -3,7 +3,7 @@ import { checkConfiguration } from "./configuration.ts";
 import { checkDefinitions } from "./definitions.ts";
 import { readFacts, type UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
-import { checkFlags, checkInstallation, checkPorts, checkRing, ringSecretName } from "./installation.ts";
+import { checkFlags, checkInstallation, checkPorts, checkRing } from "./installation.ts";
 import { checkOtherBalancer } from "./other_balancer.ts";
 import {
   checkFinalizers,
@@ -22,10 +22,7 @@ import { installedIn } from "./workload.ts";
 
 /** Finds the changes when this program replaces MetalLB. Reads the cluster by get and list only. */
 export async function checkUpgrade(client: KubeClient, namespace: string): Promise<Finding[]> {
-  const facts = await readFacts(client, namespace, (deployments, daemonSets) =>
-    ringSecretName(installedIn({ deployments, daemonSets, namespace })),
-  );
-  return findingsOf(facts);
+  return findingsOf(await readFacts(client, namespace));
 }
 
 const order = new Map(Object.keys(findingTexts).map((code, index) => [code, index]));

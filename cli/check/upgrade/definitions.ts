@@ -1,7 +1,7 @@
 import type { V1CustomResourceDefinition } from "@kubernetes/client-node";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
-import type { ObjectOf } from "#k8s/mod.ts";
-import { configKinds, type UpgradeFacts } from "./facts.ts";
+import { configKinds, configResources, type ObjectOf } from "#k8s/mod.ts";
+import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
 
 interface Schema {
@@ -105,8 +105,8 @@ function outermost(paths: readonly string[]): string[] {
 
 /** Objects whose spec has one of the fields. The status does not matter: its owner writes it again. */
 function objectsUsing({ spec }: Definition, lost: readonly string[], facts: UpgradeFacts): string[] {
-  const entry = Object.entries(configKinds).find(([, { plural }]) => plural === spec.names.plural);
-  const objects = entry ? facts.configuration[entry[0] as keyof typeof configKinds] : [];
+  const kind = configKinds.find((each) => configResources[each].plural === spec.names.plural);
+  const objects = kind ? facts.configuration[kind] : [];
   const inSpec = lost.filter((path) => path.startsWith("spec"));
   return objects
     .filter(({ stored }) => inSpec.some((path) => hasField(stored, path.split("."))))

@@ -5,11 +5,14 @@ import type {
   V1Secret,
 } from "@kubernetes/client-node";
 import {
+  type ConfigKind,
   type ConfigObject,
   clusterRoleBindings,
   clusterRoles,
+  configKinds,
   configMaps,
   configObject,
+  configResources,
   daemonSets,
   frrConfigurations,
   type KubeClient,
@@ -26,6 +29,8 @@ import {
   serviceView,
   type VersionedService,
 } from "#k8s/mod.ts";
+import { ringSecretName } from "./installation.ts";
+import { installedIn } from "./workload.ts";
 
 /** Undefined: it could not be read, and {@link UpgradeFacts.unread} says why. */
 type Read<T> = T | undefined;
@@ -69,29 +74,12 @@ export interface UpgradeFacts {
   readonly unread: readonly { readonly what: string; readonly why: string }[];
 }
 
-export const configKinds = {
-  pools: resources.ipAddressPools,
-  l2Advertisements: resources.l2Advertisements,
-  bgpAdvertisements: resources.bgpAdvertisements,
-  peers: resources.bgpPeers,
-  bfdProfiles: resources.bfdProfiles,
-  communities: resources.communities,
-} as const;
-export type ConfigKind = keyof typeof configKinds;
-
 const otherPoolKinds = /^(ciliumloadbalancerippools\.cilium\.io|ippools\.(crd\.)?projectcalico\.org)$/;
 const ownMaps = ["config", "bgpextras", "metallb-excludel2", "metallb-memberlist-config"];
 const systemMaps = ["kube-proxy", "cilium-config", "calico-config"];
 
 /** Reads by get and list only. A refused request is noted in `unread`, and the others continue. */
-export async function readFacts(
-  client: KubeClient,
-  namespace: string,
-  ringSecretName: (
-    deployments: readonly KubeObject[] | undefined,
-    daemonSets: readonly KubeObject[] | undefined,
-  ) => string | undefined,
-): Promise<UpgradeFacts> {
+export async function readFacts(client: KubeClient, namespace: string): Promise<UpgradeFacts> {
   const unread: { what: string; why: string }[] = [];
   const attempt = async <T>(what: string, ask: () => Promise<T>, absent: T): Promise<T | undefined> => {
     try {
@@ -149,12 +137,12 @@ export async function readFacts(
     communities: [],
   };
   const unreadKinds = new Set<ConfigKind>();
-  for (const kind of Object.keys(configKinds) as ConfigKind[]) {
-    const found = await list(configKinds[kind], namespace);
+  for (const kind of configKinds) {
+    const found = await list(configResources[kind], namespace);
     if (found) configuration[kind] = found.map(installedObject);
     else unreadKinds.add(kind);
   }
-  const secretName = ringSecretName(deployments, daemons);
+  const secretName = ringSecretName(installedIn({ deployments, daemonSets: daemons, namespace }));
   const ringSecret =
     secretName === undefined
       ? null

@@ -1,7 +1,7 @@
 import { controllerCommand, speakerCommand } from "../../parts/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
-import { type Container, type Installed, mainContainer, setting, type Workload } from "./workload.ts";
+import { type Container, type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
 
 const releaseAnnotation = "meta.helm.sh/release-name";
 const sidecarNames = ["frr", "reloader", "frr-metrics"];
@@ -36,21 +36,15 @@ export function checkInstallation(facts: UpgradeFacts, installed: Installed): Fi
 
 /** The parts that are replaced already. */
 function checkOurs(installed: Installed): Finding[] {
-  const parts = (["controller", "speaker"] as const).filter((part) => isOurs(installed[part]));
+  const parts = (["controller", "speaker"] as const).filter((part) => installed[part]?.main?.isOurs);
   const [first] = parts;
-  const workload = first && installed[first];
-  const image = (workload && mainContainer(workload)?.image) ?? "";
+  const image = (first && installed[first]?.main?.image) ?? "";
   return first ? [finding("metallb.ours", { parts: parts.join(", "), image })] : [];
-}
-
-export function isOurs(workload: Workload | undefined): boolean {
-  return (workload && mainContainer(workload)?.isOurs) ?? false;
 }
 
 /** The BGP implementation: `native` unless METALLB_BGP_TYPE names another. */
 export function modeOf({ speaker }: Installed): string {
-  const container = speaker && mainContainer(speaker);
-  return container?.variables.get("METALLB_BGP_TYPE") || "native";
+  return speaker?.main?.variables.get("METALLB_BGP_TYPE") || "native";
 }
 
 export function releaseOf(workload: Workload | undefined): string | undefined {
@@ -67,7 +61,7 @@ function isMetallb(labels: Readonly<Record<string, string>>): boolean {
 }
 
 function versionOf(workload: Workload | undefined): string {
-  const image = (workload && mainContainer(workload)?.image) ?? "";
+  const image = workload?.main?.image ?? "";
   const [, tag] = image.match(/:([\w.-]+)(?:@|$)/) ?? [];
   return tag ?? (image.includes("@") ? image.slice(image.indexOf("@") + 1) : "?");
 }
@@ -108,19 +102,16 @@ const usual: Readonly<Record<string, readonly string[] | undefined>> = {
 
 /** Flags and variables that users have set, and whether our own command line has them. */
 export function checkFlags(installed: Installed): Finding[] {
-  return (["controller", "speaker"] as const).flatMap((part) => {
-    const workload = installed[part];
-    if (!workload || isOurs(workload)) return [];
+  return partsToReplace(installed).flatMap(({ part, workload }) => {
     const found = checkPart(part, workload);
     return found.length > 0 ? found : [finding("flag.ok", { part })];
   });
 }
 
 function checkPart(part: "controller" | "speaker", workload: Workload): Finding[] {
-  const container = mainContainer(workload);
-  if (!container) return [];
+  if (!workload.main) return [];
   const { options } = part === "controller" ? controllerCommand("") : speakerCommand("");
-  return settings(container).flatMap(({ name, value, given }) => {
+  return settings(workload.main).flatMap(({ name, value, given }) => {
     if (name in usual && (usual[name]?.includes(value) ?? true)) return [];
     const option = options.find(({ long, envVar }) => long === `--${name}` || envVar === name);
     if (option) return [finding(option.hidden ? "flag.without-effect" : "flag.carry", { part, given })];
@@ -152,13 +143,7 @@ const securePort = "9120";
 /** Ports that change, and ports that another workload uses. */
 export function checkPorts(installed: Installed): Finding[] {
   const { controller, speaker, all } = installed;
-  const moved = (
-    [
-      ["controller", controller],
-      ["speaker", speaker],
-    ] as const
-  ).flatMap(([part, workload]) => {
-    if (!workload || isOurs(workload)) return [];
+  const moved = partsToReplace(installed).flatMap(({ part, workload }) => {
     const old = setting(workload, "port") ?? securePort;
     return old === "7472" ? [] : [finding("port.metrics", { part, old })];
   });
@@ -188,9 +173,8 @@ const standardPort = "7946";
 /** Whether old and new speakers find each other while nodes are replaced one by one. */
 export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] {
   const { speaker } = installed;
-  const container = speaker && mainContainer(speaker);
-  if (!speaker || !container) return [];
-  const { variables, flags } = container;
+  if (!speaker?.main) return [];
+  const { variables, flags } = speaker.main;
   const labels = setting(speaker, "ml-labels", "METALLB_ML_LABELS") ?? "";
   const hasAddress = flags.has("ml-bindaddr") || variables.has("METALLB_ML_BIND_ADDR");
   const grace =

@@ -4,8 +4,8 @@ import type { KubeObject } from "#k8s/mod.ts";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
-import { isOurs, modeOf, releaseOf } from "./installation.ts";
-import type { Installed, Workload } from "./workload.ts";
+import { modeOf, releaseOf } from "./installation.ts";
+import { type Installed, partsToReplace, type Workload } from "./workload.ts";
 
 const webhookName = "metallb-webhook-configuration";
 
@@ -54,9 +54,8 @@ function subcharts({ all, speaker }: Installed): Workload[] {
 
 /** Where a ServiceMonitor's Service lacks the label that `jobLabel` names, Prometheus uses its name as `job`. */
 export function checkMonitors({ services = [], namespace }: UpgradeFacts, installed: Installed): Finding[] {
-  return (["controller", "speaker"] as const).flatMap((part) => {
-    const workload = installed[part];
-    if (!workload || isOurs(workload) || releaseOf(workload) === undefined) return [];
+  return partsToReplace(installed).flatMap(({ part, workload }) => {
+    if (releaseOf(workload) === undefined) return [];
     const job = `${workload.name}-monitor-service`;
     const service = services.find((each) => each.namespace === namespace && each.name === job);
     return service && !service.labels["app.kubernetes.io/name"]

@@ -1,6 +1,7 @@
-import { jsonText, printable } from "../../layout.ts";
+import { jsonText, pad, printable } from "../../layout.ts";
+import { languageOf, translator } from "../../translate.ts";
 import { type Finding, severityOf, valuesIn, wordsOf } from "./finding.ts";
-import { framesFor, type Severity } from "./texts.ts";
+import { frame, type Severity } from "./texts.ts";
 
 export interface UpgradeCheck {
   readonly text: string;
@@ -15,23 +16,22 @@ export function reportText(
   namespace: string,
   environment: Environment,
 ): UpgradeCheck {
-  const { language, words } = framesFor(environment);
+  const translate = translator(frame, environment);
   const width = Math.max(
-    ...(["ok", "note", "act"] as const).map((severity) => Bun.stringWidth(words[severity])),
+    ...(["ok", "note", "act"] as const).map((severity) => Bun.stringWidth(translate(severity))),
   );
   const lines = findings.flatMap((each) => {
     const severity = severityOf(each);
-    const { found, toDo } = wordsOf(each, language);
-    const word = words[severity];
-    const head = `${marks[severity]} ${word}${" ".repeat(width - Bun.stringWidth(word))}  ${areaOf(each)}: ${found}`;
+    const { found, toDo } = wordsOf(each, languageOf(environment));
+    const head = `${marks[severity]} ${pad(translate(severity), width)}  ${areaOf(each)}: ${found}`;
     return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${toDo}`];
   });
   const counts = countOf(findings);
-  const summary = words.summary.replaceAll(/\{(\w+)\}/g, (_, name: Severity) => String(counts[name]));
+  const summary = translate("summary", counts);
   const manifests = findings.flatMap(({ values: { manifest } }) =>
     manifest ? ["", ...String(manifest).trimEnd().split("\n")] : [],
   );
-  const text = [words.head.replace("{namespace}", namespace), "", ...lines, "", summary, ...manifests]
+  const text = [translate("head", { namespace }), "", ...lines, "", summary, ...manifests]
     .map(printable)
     .join("\n");
   return { text, mustAct: counts.act > 0 };

@@ -1,6 +1,5 @@
 import { type Finding, finding } from "./finding.ts";
-import { isOurs } from "./installation.ts";
-import { type Installed, mainContainer } from "./workload.ts";
+import { type Installed, partsToReplace } from "./workload.ts";
 
 /** What our manifests request. */
 const requests = { cpu: "50m", memory: "128Mi" } as const;
@@ -9,10 +8,8 @@ const leastMemory = "64Mi";
 
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */
 export function checkLimits(installed: Installed): Finding[] {
-  return (["controller", "speaker"] as const).flatMap((part) => {
-    const workload = installed[part];
-    if (!workload || isOurs(workload)) return [];
-    const limits = mainContainer(workload)?.limits ?? {};
+  return partsToReplace(installed).flatMap(({ part, workload }) => {
+    const limits = workload.main?.limits ?? {};
     return Object.entries(requests).flatMap(([resource, request]) => {
       const limit = limits[resource];
       if (limit === undefined) return [];

@@ -1,5 +1,3 @@
-import { languageOf } from "../../translate.ts";
-
 export type Severity = "ok" | "note" | "act";
 
 interface Row {
@@ -719,12 +717,11 @@ export const findingTexts = {
 
 export type FindingCode = keyof typeof findingTexts;
 
-const frame = {
+export const frame = {
   en: {
     ok: "OK",
     note: "note",
     act: "must act",
-    toDo: "to do",
     summary: "{act} to do, {note} to know, {ok} OK",
     head: "Replacing MetalLB in namespace {namespace}",
   },
@@ -732,13 +729,7 @@ const frame = {
     ok: "정상",
     note: "참고",
     act: "조치 필요",
-    toDo: "할 일",
     summary: "조치 필요 {act}건, 참고 {note}건, 정상 {ok}건",
     head: "{namespace} 네임스페이스의 MetalLB 교체",
   },
 } as const;
-
-export function framesFor(environment: Readonly<Record<string, string | undefined>>) {
-  const language = languageOf(environment);
-  return { language, words: frame[language] };
-}

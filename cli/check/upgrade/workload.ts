@@ -25,7 +25,8 @@ export interface Workload {
   readonly podLabels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly containers: readonly Container[];
-  readonly isHostNetwork: boolean;
+  /** MetalLB's own container, not a sidecar. */
+  readonly main: Container | undefined;
   readonly serviceAccount: string;
   readonly graceSeconds: number | undefined;
 }
@@ -34,6 +35,19 @@ export function workloadOf(object: KubeObject): Workload {
   const { metadata } = object;
   const template = (object as ObjectOf<V1Deployment | V1DaemonSet>).spec?.template ?? {};
   const { spec = { containers: [] } } = template;
+  const containers = (spec.containers ?? []).map(
+    ({ name = "", image = "", args = [], command = [], ...more }) => ({
+      name,
+      image,
+      flags: flagsOf([...command, ...args]),
+      isOurs: [...command, ...args].some((word) => word === "controller" || word === "speaker"),
+      variables: new Map((more.env ?? []).map(({ name: variable, value }) => [variable, value])),
+      limits: more.resources?.limits ?? {},
+      hostPorts: (more.ports ?? []).flatMap(({ containerPort, hostPort }) =>
+        hostPort !== undefined ? [hostPort] : spec.hostNetwork && containerPort ? [containerPort] : [],
+      ),
+    }),
+  );
   return {
     kind: String(object.kind),
     namespace: metadata.namespace ?? "",
@@ -41,22 +55,10 @@ export function workloadOf(object: KubeObject): Workload {
     labels: metadata.labels ?? {},
     annotations: metadata.annotations ?? {},
     podLabels: template.metadata?.labels ?? {},
-    isHostNetwork: spec.hostNetwork === true,
     serviceAccount: spec.serviceAccountName ?? "default",
     graceSeconds: spec.terminationGracePeriodSeconds,
-    containers: (spec.containers ?? []).map(
-      ({ name = "", image = "", args = [], command = [], ...more }) => ({
-        name,
-        image,
-        flags: flagsOf([...command, ...args]),
-        isOurs: [...command, ...args].some((word) => word === "controller" || word === "speaker"),
-        variables: new Map((more.env ?? []).map(({ name: variable, value }) => [variable, value])),
-        limits: more.resources?.limits ?? {},
-        hostPorts: (more.ports ?? []).flatMap(({ containerPort, hostPort }) =>
-          hostPort !== undefined ? [hostPort] : spec.hostNetwork && containerPort ? [containerPort] : [],
-        ),
-      }),
-    ),
+    containers,
+    main: containers.find(({ name }) => name === "controller" || name === "speaker") ?? containers[0],
   };
 }
 
@@ -97,16 +99,20 @@ export function installedIn({
   return { all, controller, speaker };
 }
 
-/** MetalLB's own container, not a sidecar. */
-export function mainContainer(workload: Workload): Container | undefined {
-  const { containers } = workload;
-  return containers.find(({ name }) => name === "controller" || name === "speaker") ?? containers[0];
-}
-
 /** The value of a flag, or else of a variable. */
 export function setting(workload: Workload | undefined, flag: string, variable?: string): string | undefined {
-  const container = workload && mainContainer(workload);
+  const container = workload?.main;
   return (
     container?.flags.get(flag) ?? (variable === undefined ? undefined : container?.variables.get(variable))
   );
+}
+
+/** The parts that MetalLB still runs. */
+export function partsToReplace(
+  installed: Installed,
+): { part: "controller" | "speaker"; workload: Workload }[] {
+  return (["controller", "speaker"] as const).flatMap((part) => {
+    const workload = installed[part];
+    return workload && !workload.main?.isOurs ? { part, workload } : [];
+  });
 }
