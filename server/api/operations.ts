@@ -46,8 +46,6 @@ export interface Operation {
   summary: string;
   query?: Query;
   answer: v.GenericSchema;
-  /** Fetches what `read` needs and the port does not keep. */
-  load?(port: ConsolePort, params: ApiRequest["params"]): Promise<void> | undefined;
   /** Undefined means 404, with the text of `missing`. */
   read(request: ApiRequest): unknown;
   missing?(params: ApiRequest["params"]): string;
@@ -59,7 +57,7 @@ export type Query = v.ObjectSchema<v.ObjectEntries, undefined>;
 function operation<Answer extends v.GenericSchema>(
   one: Omit<Operation, "answer" | "read"> & {
     answer: Answer;
-    read(request: ApiRequest): v.InferOutput<Answer> | Promise<v.InferOutput<Answer>> | undefined;
+    read(request: ApiRequest): v.InferOutput<Answer> | Promise<v.InferOutput<Answer> | undefined> | undefined;
   },
 ): Operation {
   return one;
@@ -110,8 +108,10 @@ export const operations: readonly Operation[] = [
     path: "/services/{namespace}/{name}",
     summary: "A Service with its events and every step of the decision",
     answer: shapes.serviceDetailSchema,
-    load: (port, { namespace = "", name = "" }) => port.loadEvents?.(namespace, name),
-    read: ({ port, params: { namespace = "", name = "" } }) => port.service(namespace, name),
+    read: async ({ port, params: { namespace = "", name = "" } }) => {
+      await port.loadEvents?.(namespace, name);
+      return port.service(namespace, name);
+    },
     missing: noService,
   }),
   operation({

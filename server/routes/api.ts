@@ -38,7 +38,6 @@ export function apiRoutes(
   for (const one of operations) {
     app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();
-      await one.load?.(c.var.port, params);
       const found = await one.read({ port: c.var.port, shadow, actions, params, query: c.req.query() });
       if (found === undefined) return c.json({ error: one.missing?.(params) ?? "there is none" }, 404);
       return c.json(shaped(one.answer, found) as object);

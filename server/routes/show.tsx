@@ -48,17 +48,15 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
     <Layout
       words={words}
       theme={theme}
-      version={features.version}
+      features={features}
       now={port.now()}
       title={view.title}
       section={view.section}
       apiPath={view.apiPath}
       hasInput={view.hasInput || c.req.method === "POST"}
       user={session?.identity.username}
-      strip={session === undefined || status === 500 ? undefined : { overview: port.overview(), words }}
+      overview={session === undefined || status === 500 ? undefined : port.overview()}
       done={doneIn(c.req.query("done"))}
-      isShadow={features.isShadow}
-      hasDiagnostics={features.hasDiagnostics}
       isNamespaced={session?.identity.namespaces !== undefined}
     >
       {view.page()}

@@ -3,7 +3,6 @@
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
-import { Empty } from "./parts/empty.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { NoSessions } from "./parts/no_sessions.tsx";
@@ -28,7 +27,7 @@ export function BgpRegion(props: BgpProps) {
     <div {...region("bgp", listPath("/bgp", query), ["bgp"])} class="stack">
       <ListToolbar list="bgp" search={query.search} shown={nodes} words={words} />
       {sessions.length === 0 ? (
-        <NoResults query={query} words={words} />
+        <NoSessions search={query.search} words={words} />
       ) : (
         <>
           {props.peers.length > 1 ? <Matrix {...props} /> : null}
@@ -37,11 +36,6 @@ export function BgpRegion(props: BgpProps) {
       )}
     </div>
   );
-}
-
-function NoResults({ query, words }: { query: ListQuery; words: Words }) {
-  if (query.search !== "") return <Empty title={words.t("search.nothing", { search: query.search })} />;
-  return <NoSessions words={words} />;
 }
 
 /** One row per node, one column per peer; an empty cell means that the node has no session with the peer. */

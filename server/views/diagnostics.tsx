@@ -96,13 +96,8 @@ function ProbeAnswer(props: ProbeAnswerProps) {
       <ul class="calm verdicts">
         {explain(props).map(({ tone, word, quoted }) => (
           <li>
-            <Mark tone={tone} word={`${wordOf(tone, words)}:`} /> {word}
-            {quoted === undefined ? null : (
-              <>
-                {" "}
-                <Quoted text={quoted} />
-              </>
-            )}
+            <Mark tone={tone} word={`${wordOf(tone, words)}:`} /> {word}{" "}
+            {quoted === undefined ? null : <Quoted text={quoted} />}
           </li>
         ))}
       </ul>
@@ -111,7 +106,7 @@ function ProbeAnswer(props: ProbeAnswerProps) {
 }
 
 /** Explains the answer in sentences. */
-export function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding[] {
+function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding[] {
   const { node = "", address = "", port = 0 } = question;
   if (!outcome.ok) {
     const word = t(`probe.${outcome.why}`, { node, address });

@@ -7,10 +7,10 @@ import type { LayoutProps } from "./layout.tsx";
 import { Strip } from "./strip.tsx";
 
 export function Header(props: LayoutProps) {
-  const { words, theme, user, strip, section, isShadow, isNamespaced, hasDiagnostics, apiPath } = props;
+  const { words, theme, user, overview, section, features, isNamespaced, apiPath } = props;
   const shown = isNamespaced
     ? (["services", "incidents", "history"] as const)
-    : sections.filter((one) => one !== "diagnostics" || hasDiagnostics);
+    : sections.filter((one) => one !== "diagnostics" || features.hasDiagnostics);
   return (
     <header>
       <a class="brand" href="/">
@@ -25,14 +25,14 @@ export function Header(props: LayoutProps) {
                 {words.t(`nav.${one}`)}
               </a>
             ))}
-            {isShadow && !isNamespaced ? (
+            {features.isShadow && !isNamespaced ? (
               <a href="/shadow" aria-current={apiPath === "/api/v1/shadow" ? "page" : undefined}>
                 {words.t("nav.shadow")}
               </a>
             ) : null}
           </nav>
           <Finder words={words} />
-          {strip === undefined ? null : <Strip {...strip} />}
+          {overview && <Strip overview={overview} words={words} />}
         </>
       )}
       {user === undefined ? (

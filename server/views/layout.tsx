@@ -1,34 +1,28 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
+import type { Overview } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { asset } from "../assets.ts";
 import type { Words } from "../i18n/mod.ts";
+import type { Features } from "../routes/context.ts";
 import { CachedBanner } from "./cached_banner.tsx";
 import type { ConsoleSection, Theme } from "./frame.ts";
 import { Header } from "./header.tsx";
 import { Mark } from "./parts/mark.tsx";
-import type { StripProps } from "./strip.tsx";
-
-interface FrameProps {
-  words: Words;
-  theme: Theme;
-  version: string;
-  now: WallMs;
-  /** Absent on the login page. */
-  user?: string;
-  strip?: StripProps;
-  /** With `--shadow`: there is a page for its report. */
-  isShadow?: boolean;
-  /** There is a diagnostics page. */
-  hasDiagnostics?: boolean;
-  /** The user may see the Services of some namespaces, and nothing of the whole cluster. */
-  isNamespaced?: boolean;
-}
 
 export type Done = "create" | "replace" | "delete" | "probe";
 
-export interface LayoutProps extends FrameProps {
+export interface LayoutProps {
+  words: Words;
+  theme: Theme;
+  features: Features;
+  now: WallMs;
+  /** Absent on the login page. */
+  user?: string;
+  overview?: Overview;
+  /** The user may see the Services of some namespaces, and nothing of the whole cluster. */
+  isNamespaced?: boolean;
   title: string;
   /** The write that redirected here. */
   done?: Done;
@@ -49,7 +43,7 @@ const htmxConfig = JSON.stringify({
 
 /** The whole document. Without script the page reloads itself periodically. */
 export function Layout(props: LayoutProps) {
-  const { words, theme, title, user, version } = props;
+  const { words, theme, title, user, features, overview } = props;
   return (
     <html lang={words.language} data-theme={theme}>
       <head>
@@ -73,9 +67,7 @@ export function Layout(props: LayoutProps) {
           {words.t("skip")}
         </a>
         <Header {...props} />
-        {props.strip === undefined ? null : (
-          <CachedBanner contact={props.strip.overview} now={props.now} words={words} />
-        )}
+        {overview && <CachedBanner contact={overview} now={props.now} words={words} />}
         <p
           id="notice"
           role="alert"
@@ -92,7 +84,7 @@ export function Layout(props: LayoutProps) {
           {props.children}
         </main>
         <footer>
-          <span>{`metallb-ts ${version}`}</span>
+          <span>{`metallb-ts ${features.version}`}</span>
           {props.apiPath === undefined || user === undefined ? null : (
             <>
               <a href={props.apiPath} hx-boost="false">

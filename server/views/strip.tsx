@@ -7,13 +7,8 @@ import { region } from "./hx.ts";
 import { LeadershipMark } from "./leadership.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 
-export interface StripProps {
-  overview: Overview;
-  words: Words;
-}
-
 /** The same on every page: what needs attention, how many Services are down, and whether the page is live. */
-export function Strip({ overview, words }: StripProps) {
+export function Strip({ overview, words }: { overview: Overview; words: Words }) {
   const { services, problems, leadership } = overview;
   const alarms = problems.filter((item) => item.severity !== "info");
   const tone: Tone = alarms.length === 0 ? "good" : alarms.some(isCritical) ? "critical" : "warning";

@@ -6,7 +6,7 @@ import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#
 import type { Words } from "../../i18n/mod.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { column, ListTable } from "../parts/list_table.tsx";
-import { Mark, type Tone } from "../parts/mark.tsx";
+import { Mark, MarkedNotes, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { ShareList } from "../parts/shares.tsx";
 
@@ -85,28 +85,14 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
           )}
         </ul>
       )}
-      {connections.length === 0 ? null : (
-        <ul class="calm">
-          {connections.map(({ areKept, why }) => (
-            <li>
-              <Mark
-                tone={areKept ? "good" : "warning"}
-                word={`${t(areKept ? "effects.kept" : "effects.cut")}:`}
-              />{" "}
-              {words.reason(why)}
-            </li>
-          ))}
-        </ul>
-      )}
-      {replies.length === 0 ? null : (
-        <ul class="calm">
-          {replies.map((why) => (
-            <li>
-              <Mark tone="idle" word={`${t("effects.replies")}:`} /> {words.reason(why)}
-            </li>
-          ))}
-        </ul>
-      )}
+      <MarkedNotes
+        notes={connections.map(({ areKept, why }) => [
+          areKept ? "good" : "warning",
+          `${t(areKept ? "effects.kept" : "effects.cut")}:`,
+          words.reason(why),
+        ])}
+      />
+      <MarkedNotes notes={replies.map((why) => ["idle", `${t("effects.replies")}:`, words.reason(why)])} />
       <EffectTable
         title={t("effects.sessions")}
         subject="BGPPeer"

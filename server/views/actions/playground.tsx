@@ -8,7 +8,7 @@ import { Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { Fact } from "../parts/fact.tsx";
 import { column, ListTable } from "../parts/list_table.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { Mark, MarkedNotes } from "../parts/mark.tsx";
 import { ReasonList } from "../parts/reason_list.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { PathView } from "../path_view.tsx";
@@ -115,15 +115,7 @@ function Outcome({
           <ReasonList why={pending} refusals={refusals} words={words} />
         </div>
       )}
-      {warnings.length === 0 ? null : (
-        <ul class="calm">
-          {warnings.map((why) => (
-            <li>
-              <Mark tone="warning" word={t("severity.warning")} /> {words.reason(why)}
-            </li>
-          ))}
-        </ul>
-      )}
+      <MarkedNotes notes={warnings.map((why) => ["warning", t("severity.warning"), words.reason(why)])} />
       {routes.length === 0 ? null : <Routes routes={routes} words={words} />}
       <details class="calm">
         <summary>{t("playground.why")}</summary>

@@ -3,7 +3,7 @@
 import type { Words } from "../../i18n/mod.ts";
 import type { Preview } from "../../ports.ts";
 import { Heading } from "../layout.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { Mark, MarkedNotes } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { objectPath } from "../paths.ts";
 import { HiddenFields } from "./change_button.tsx";
@@ -26,6 +26,8 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
   const { target, owner, warnings, lines, text, effects, outcome, change } = preview;
   const { kind, name } = target;
   const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
+  const textOf = (warning: Preview["warnings"][number]) =>
+    typeof warning === "string" ? <Quoted text={warning} /> : <NoteText note={warning} words={words} />;
   return (
     <>
       <nav class="crumbs" aria-label={t("crumbs.label")}>
@@ -49,18 +51,7 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
         {warnings.length === 0 ? null : (
           <section aria-labelledby="warnings-title">
             <h2 id="warnings-title">{t("preview.warnings")}</h2>
-            <ul class="calm">
-              {warnings.map((warning) => (
-                <li>
-                  <Mark tone="warning" word={t("severity.warning")} />{" "}
-                  {typeof warning === "string" ? (
-                    <Quoted text={warning} />
-                  ) : (
-                    <NoteText note={warning} words={words} />
-                  )}
-                </li>
-              ))}
-            </ul>
+            <MarkedNotes notes={warnings.map((one) => ["warning", t("severity.warning"), textOf(one)])} />
           </section>
         )}
         <section aria-labelledby="diff-title">

@@ -13,3 +13,17 @@ export function Mark({ tone, word }: { tone: Tone; word: Child }) {
     </span>
   );
 }
+
+/** A line for each note: its mark, and then its text. Nothing if there are none. */
+export function MarkedNotes({ notes }: { notes: readonly [tone: Tone, word: string, text: Child][] }) {
+  if (notes.length === 0) return null;
+  return (
+    <ul class="calm">
+      {notes.map(([tone, word, text]) => (
+        <li>
+          <Mark tone={tone} word={word} /> {text}
+        </li>
+      ))}
+    </ul>
+  );
+}

@@ -2,7 +2,8 @@
 import type { Words } from "../../i18n/mod.ts";
 import { Empty } from "./empty.tsx";
 
-export function NoSessions({ words }: { words: Words }) {
+export function NoSessions({ search, words }: { search: string; words: Words }) {
+  if (search !== "") return <Empty title={words.t("search.nothing", { search })} />;
   return (
     <Empty title={words.t("bgp.none")} command={peerCommand}>
       <p>{words.t("bgp.noneHint")}</p>

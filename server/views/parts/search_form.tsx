@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
 import type { Words } from "../../i18n/mod.ts";
+import { HiddenFields } from "../actions/change_button.tsx";
 import { regionForm } from "../hx.ts";
 
 interface SearchFormProps {
@@ -30,9 +31,7 @@ export function SearchForm(props: SearchFormProps) {
         maxlength={200}
         autocomplete="off"
       />
-      {Object.entries(keep).map(([name, value]) => (
-        <input type="hidden" name={name} value={value} />
-      ))}
+      <HiddenFields fields={keep} />
       {children}
       <noscript>
         <button type="submit">{words.t("search.submit")}</button>
