@@ -131,3 +131,12 @@ export function Heading({ title, children }: { title: string; children?: Child }
     </div>
   );
 }
+
+/** The link to the page above this one. */
+export function Crumb({ href, label, words }: { href: string; label: Child; words: Words }) {
+  return (
+    <nav class="crumbs" aria-label={words.t("crumbs.label")}>
+      <a href={href}>{label}</a>
+    </nav>
+  );
+}

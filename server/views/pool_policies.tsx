@@ -29,32 +29,23 @@ export function Policies({ policies, now, words }: PoliciesProps) {
   } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
+  const ranges = excluded.map((range) => <span class="address">{range}</span>);
+  const list = (term: string, annotation: string, items: Child[]) =>
+    items.length > 0 && (
+      <Policy term={term} annotation={annotation}>
+        <Listed items={items} words={words} />
+      </Policy>
+    );
   return (
     <section aria-labelledby="policies-title">
       <h2 id="policies-title">{t("policies.title")}</h2>
       <dl class="facts policies">
         <Prefix policies={policies} now={now} words={words} />
         <Leases policies={policies} now={now} words={words} />
-        {byPool.length === 0 ? null : (
-          <Policy term={t("policies.reservations")} annotation="reservations">
-            <Listed items={byPool.map(reservationLine)} words={words} />
-          </Policy>
-        )}
-        {byService.length === 0 ? null : (
-          <Policy term={t("policies.byService")} annotation="reserved-by-services">
-            <Listed items={byService.map(reservationLine)} words={words} />
-          </Policy>
-        )}
-        {excluded.length === 0 ? null : (
-          <Policy term={t("policies.excluded")} annotation="exclude-addresses">
-            <Listed items={excluded.map((range) => <span class="address">{range}</span>)} words={words} />
-          </Policy>
-        )}
-        {quota === undefined ? null : (
-          <Policy term={t("policies.quota")} annotation="quota-per-namespace">
-            <Listed items={quotaLines(quota, words)} words={words} />
-          </Policy>
-        )}
+        {list(t("policies.reservations"), "reservations", byPool.map(reservationLine))}
+        {list(t("policies.byService"), "reserved-by-services", byService.map(reservationLine))}
+        {list(t("policies.excluded"), "exclude-addresses", ranges)}
+        {quota && list(t("policies.quota"), "quota-per-namespace", quotaLines(quota, words))}
         {reuseAfterMs === undefined ? null : (
           <Policy term={t("policies.reuseAfter")} annotation="reuse-after">
             {t("policies.reuseAfterText", { duration: words.duration(reuseAfterMs) })}

@@ -3,7 +3,7 @@ import type { Words } from "../../i18n/mod.ts";
 import type { FieldNote } from "../../ports.ts";
 import { type AddressRequest, type ServiceRequest, targetOfRequest } from "../../routes/address_request.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Heading } from "../layout.tsx";
+import { Crumb, Heading } from "../layout.tsx";
 import { objectPath } from "../paths.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { FieldError, RefusalNote } from "./refusal.tsx";
@@ -60,11 +60,7 @@ export function AddressFormPage({
   const { faults } = refusal ?? {};
   return (
     <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href={objectPath(target)}>
-          <bdi>{target.name}</bdi>
-        </a>
-      </nav>
+      <Crumb href={objectPath(target)} label={<bdi>{target.name}</bdi>} words={words} />
       <Heading title={words.t("editor.change", { kind: target.kind, name: target.name })} />
       <div class="stack">
         {refusal && !faults ? (

@@ -5,7 +5,7 @@ import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../e
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName, Owner } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Heading } from "../layout.tsx";
+import { Crumb, Heading } from "../layout.tsx";
 import { objectPath } from "../paths.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
@@ -42,9 +42,7 @@ export function EditorPage(props: EditorProps) {
         : `${kind} ${name}`;
   return (
     <>
-      <nav class="crumbs" aria-label={t("crumbs.label")}>
-        <a href="/configuration">{t("configuration.heading")}</a>
-      </nav>
+      <Crumb href="/configuration" label={t("configuration.heading")} words={words} />
       <Heading title={title} />
       {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
       {mayWrite || refusal ? (

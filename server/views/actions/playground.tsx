@@ -4,7 +4,7 @@ import type { TriedRoute, TriedService } from "#core/report/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
-import { Heading } from "../layout.tsx";
+import { Crumb, Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { Fact } from "../parts/fact.tsx";
 import { column, ListTable } from "../parts/list_table.tsx";
@@ -31,9 +31,7 @@ export function PlaygroundPage(props: PlaygroundProps) {
   const { t } = props.words;
   return (
     <>
-      <nav class="crumbs" aria-label={t("crumbs.label")}>
-        <a href="/services">{t("nav.services")}</a>
-      </nav>
+      <Crumb href="/services" label={t("nav.services")} words={props.words} />
       <Heading title={t("playground.title")} />
       <p class="lead">{t("playground.hint")}</p>
       <Playground {...props} />

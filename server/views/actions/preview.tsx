@@ -2,7 +2,7 @@
 
 import type { Words } from "../../i18n/mod.ts";
 import type { Preview } from "../../ports.ts";
-import { Heading } from "../layout.tsx";
+import { Crumb, Heading } from "../layout.tsx";
 import { Mark, MarkedNotes } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { objectPath } from "../paths.ts";
@@ -25,20 +25,14 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
   const { t } = words;
   const { target, owner, warnings, lines, text, effects, outcome, change } = preview;
   const { kind, name } = target;
+  const isNew = change.what === "create";
+  const back = isNew ? "/configuration" : objectPath(target);
   const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
   const textOf = (warning: Preview["warnings"][number]) =>
     typeof warning === "string" ? <Quoted text={warning} /> : <NoteText note={warning} words={words} />;
   return (
     <>
-      <nav class="crumbs" aria-label={t("crumbs.label")}>
-        {change.what === "create" ? (
-          <a href="/configuration">{t("configuration.heading")}</a>
-        ) : (
-          <a href={objectPath(target)}>
-            <bdi>{name}</bdi>
-          </a>
-        )}
-      </nav>
+      <Crumb href={back} label={isNew ? t("configuration.heading") : <bdi>{name}</bdi>} words={words} />
       <Heading title={t(`preview.${change.what === "patch" ? "replace" : change.what}`, { kind, name })} />
       <div class="stack">
         {isOutdated ? (
@@ -74,7 +68,7 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
             </button>
           ) : null}
           {input === undefined ? (
-            <a class="button" href={change.what === "create" ? "/configuration" : objectPath(target)}>
+            <a class="button" href={back}>
               {t("preview.cancel")}
             </a>
           ) : (

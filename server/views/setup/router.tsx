@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import type { RouterSide } from "#core/setup/mod.ts";
 import type { Words } from "../../i18n/mod.ts";
-import { Heading } from "../layout.tsx";
+import { Crumb, Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { peerPath } from "../paths.ts";
 
@@ -20,9 +20,7 @@ interface RouterProps {
 export function RouterPage({ side, words }: RouterProps) {
   return (
     <>
-      <nav class="crumbs" aria-label={words.t("crumbs.label")}>
-        <a href={peerPath(side.peer)}>{side.peer}</a>
-      </nav>
+      <Crumb href={peerPath(side.peer)} label={side.peer} words={words} />
       <Heading title={words.t("router.title", { peer: side.peer })} />
       <RouterTexts side={side} words={words} />
     </>
