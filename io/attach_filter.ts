@@ -1,9 +1,8 @@
 import { assemble, bpfInstructionBytes } from "./bpf.ts";
 import { wholePacket } from "./bpf_parts.ts";
+import { check, libc, SOL_SOCKET } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
-import { setPointerOption } from "./socket.ts";
 
-const SOL_SOCKET = 1;
 const SO_ATTACH_FILTER = 26;
 
 /**
@@ -18,7 +17,14 @@ export function attachFilter(fd: number, filter: Uint8Array): void {
   const descriptor = block.carve(16);
   descriptor.view.setUint16(0, filter.length / bpfInstructionBytes, true);
   descriptor.view.setBigUint64(8, BigInt(program.pointer), true);
-  setPointerOption(fd, SOL_SOCKET, SO_ATTACH_FILTER, descriptor, "attach a socket filter");
+  const result = libc().setsockopt(
+    fd,
+    SOL_SOCKET,
+    SO_ATTACH_FILTER,
+    descriptor.pointer,
+    descriptor.bytes.length,
+  );
+  check(result, "attach a socket filter", "setsockopt");
 }
 
 /** While a socket is muted, the kernel drops all that arrives for it. */

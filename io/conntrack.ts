@@ -1,12 +1,11 @@
 /** `conntrack --delete` walks the whole table for each flow. The kernel finds a flow by its tuple at once. */
 import type { Flow } from "#core/kernel/mod.ts";
 import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
-import { AF_INET, AF_INET6, AF_NETLINK, check, libc, SOCK_RAW, SystemError } from "./libc.ts";
+import { AF_INET, AF_INET6, AF_NETLINK, check, ENOENT, libc, SOCK_RAW, SystemError } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
 import { openSocket } from "./socket.ts";
 
 const NETLINK_NETFILTER = 12;
-const ENOENT = 2;
 const messageBytesMax = 256;
 const protocols = { tcp: 6, udp: 17 } as const;
 /** CTA_* of linux/netfilter/nfnetlink_conntrack.h. A destination's number follows that of the source. */

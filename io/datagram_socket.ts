@@ -1,10 +1,18 @@
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import { attachFilter } from "./attach_filter.ts";
 import { type Datagram, ReceivedMessage } from "./datagram_message.ts";
-import { AF_INET, AF_INET6, EADDRINUSE, libc, SOCK_DGRAM, SystemError } from "./libc.ts";
+import { EADDRINUSE, IPV6_V6ONLY, libc, SO_RCVBUF, SOCK_DGRAM, SOL_SOCKET, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { type Endpoint, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
-import { bindSocket, localEndpoint, openSocket, setBytesOption, setIntOption } from "./socket.ts";
+import {
+  bindSocket,
+  bindToDevice,
+  ipOptions,
+  localEndpoint,
+  networkControl,
+  openSocket,
+  setIntOption,
+} from "./socket.ts";
 import { udpFilter } from "./udp_filter.ts";
 
 export interface DatagramOptions {
@@ -25,17 +33,8 @@ export interface DatagramOptions {
   readonly minimumTtl?: number;
 }
 
-const SOL_SOCKET = 1;
-const SO_RCVBUF = 8;
-const SO_BINDTODEVICE = 25;
-const IPV6_V6ONLY = 26;
-/** Level, TTL to send, traffic class, and the options that make the kernel report TTL and interface. */
-const familyOptions = {
-  ipv4: { family: AF_INET, level: 0, ttl: 2, trafficClass: 1, reportTtl: 12, reportInterface: 8 },
-  ipv6: { family: AF_INET6, level: 41, ttl: 16, trafficClass: 67, reportTtl: 51, reportInterface: 49 },
-};
-/** DSCP CS6, "network control" (RFC 4594 §3.1): routers keep it when a link is full. */
-const networkControl = 48 << 2;
+/** The options that make the kernel report TTL and interface. */
+const reportOptions = { ipv4: [12, 8], ipv6: [51, 49] };
 /** Enough for the datagrams of 256 peers that arrive while the thread is busy. */
 const receiveBufferBytes = 1 << 20;
 const portAttempts = 64;
@@ -54,28 +53,21 @@ export class DatagramSocket {
 
   /** Throws a SystemError, such as EADDRINUSE if another program uses the port. */
   constructor(options: DatagramOptions) {
-    const { family, level, ttl, trafficClass, reportTtl, reportInterface } = familyOptions[options.family];
+    const { domain, level, ttl, trafficClass } = ipOptions[options.family];
     const what = describe(options);
-    this.fd = openSocket(family, SOCK_DGRAM, 0, what);
-    try {
-      if (options.family === "ipv6") setIntOption(this.fd, level, IPV6_V6ONLY, 1, what);
-      setIntOption(this.fd, level, ttl, options.ttl, what);
-      setIntOption(this.fd, level, trafficClass, networkControl, what);
-      setIntOption(this.fd, SOL_SOCKET, SO_RCVBUF, options.isReceiver ? receiveBufferBytes : 0, what);
-      if (options.isReceiver) {
-        setIntOption(this.fd, level, reportTtl, 1, what);
-        setIntOption(this.fd, level, reportInterface, 1, what);
-        this.#message = new ReceivedMessage(options.family);
-      }
-      if (options.device !== undefined)
-        setBytesOption(this.fd, SOL_SOCKET, SO_BINDTODEVICE, new TextEncoder().encode(options.device), what);
+    if (options.isReceiver) this.#message = new ReceivedMessage(options.family);
+    this.fd = openSocket(domain, SOCK_DGRAM, 0, what, (fd) => {
+      if (options.family === "ipv6") setIntOption(fd, level, IPV6_V6ONLY, 1, what);
+      setIntOption(fd, level, ttl, options.ttl, what);
+      setIntOption(fd, level, trafficClass, networkControl, what);
+      setIntOption(fd, SOL_SOCKET, SO_RCVBUF, options.isReceiver ? receiveBufferBytes : 0, what);
+      if (options.isReceiver)
+        for (const option of reportOptions[options.family]) setIntOption(fd, level, option, 1, what);
+      if (options.device !== undefined) bindToDevice(fd, options.device, what);
       if (options.minimumTtl !== undefined)
-        this.attach(udpFilter({ ttl: { family: options.family, minimum: options.minimumTtl } }));
-      this.#bind(options);
-    } catch (error) {
-      this.close();
-      throw error;
-    }
+        attachFilter(fd, udpFilter({ ttl: { family: options.family, minimum: options.minimumTtl } }));
+      this.#bind(fd, options);
+    });
   }
 
   /** The next datagram, valid until the next call; undefined if there is none. */
@@ -112,16 +104,15 @@ export class DatagramSocket {
     this.#libc.close(this.fd);
   }
 
-  #bind({ family, address, scopeId, port }: DatagramOptions): void {
+  #bind(fd: number, { family, address, scopeId, port }: DatagramOptions): void {
     const any: IpAddress = { family, value: 0n };
-    const scope = scopeId === undefined ? {} : { scopeId };
     const { first, last, random } = typeof port === "number" ? { first: port, last: port, random: 0 } : port;
     const count = last - first + 1;
     const start = Math.floor(random * count);
     for (let attempt = 0; ; attempt++) {
       try {
         const tried = first + ((start + attempt) % count);
-        bindSocket(this.fd, { address: address ?? any, port: tried, ...scope });
+        bindSocket(fd, { address: address ?? any, port: tried, scopeId });
         return;
       } catch (error) {
         const isTaken = error instanceof SystemError && error.errno === EADDRINUSE;

@@ -1,9 +1,8 @@
 import { ipv6Bytes } from "#core/l2/mod.ts";
 import { readKernelFile } from "./kernel_file.ts";
-import { AF_INET6, ENOBUFS, ENOMEM, libc, SOCK_DGRAM, SystemError } from "./libc.ts";
+import { AF_INET6, ENOBUFS, ENOMEM, IPPROTO_IPV6, libc, SOCK_DGRAM, SystemError } from "./libc.ts";
 import { openSocket, setBytesOption } from "./socket.ts";
 
-const IPPROTO_IPV6 = 41;
 const IPV6_JOIN_GROUP = 20;
 const IPV6_LEAVE_GROUP = 21;
 

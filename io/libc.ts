@@ -106,15 +106,9 @@ export function errnoName(errno: number): string {
   return errnoNames.get(errno) ?? `errno ${errno}`;
 }
 
+export const { EINTR, EAGAIN, ENOENT, ENOMEM, EADDRINUSE, ENETDOWN, ENOBUFS, ETIMEDOUT, EINPROGRESS } =
+  constants.errno;
 /** Values for Linux on x86-64 and arm64, with the names of the C headers. */
-export const EINTR = 4;
-export const EAGAIN = 11;
-export const ENOMEM = 12;
-export const EADDRINUSE = 98;
-export const ENETDOWN = 100;
-export const ENOBUFS = 105;
-export const ETIMEDOUT = 110;
-export const EINPROGRESS = 115;
 export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;
 export const SOCK_RAW = 3;
@@ -124,3 +118,8 @@ export const AF_INET = 2;
 export const AF_INET6 = 10;
 export const AF_NETLINK = 16;
 export const AF_PACKET = 17;
+export const SOL_SOCKET = 1;
+export const SO_RCVBUF = 8;
+export const IPPROTO_TCP = 6;
+export const IPPROTO_IPV6 = 41;
+export const IPV6_V6ONLY = 26;

@@ -32,21 +32,19 @@ export {
   logLevels,
 } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";
-export { ndpFilter } from "./ndp_filter.ts";
+export { ndpFilter, routerFilter } from "./ndp_filter.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.ts";
 export { everyEtherType, loopbackIndex, PacketSocket } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { outputOf } from "./programs.ts";
-export { routerFilter } from "./router_filter.ts";
 export { defaultInterfaces, ipv4Setting, strictInterfaces } from "./rp_filter.ts";
 export { preferShortSlices } from "./scheduling.ts";
 export type { Endpoint } from "./sockaddr.ts";
-export { interfaceIndex } from "./socket.ts";
+export { interfaceIndex, tcpEnds, tcpUnacknowledged } from "./socket.ts";
 export { type DialedTcp, type DialOptions, dialTcp, mayAnswerTcp } from "./tcp.ts";
-export { tcpUnacknowledged } from "./tcp_info.ts";
-export { type ListenOptions, listenTcp, requireTtl, tcpEnds } from "./tcp_listen.ts";
+export { type ListenOptions, listenTcp, requireTtl } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";
 export { sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
 export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";

@@ -3,6 +3,7 @@ import { assemble, type BpfStep } from "./bpf.ts";
 import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
 import { memberSteps } from "./bpf_set.ts";
 
+const routerType = { solicitation: 133, advertisement: 134 };
 const endingStepsMax = 3_900;
 /**
  * Addresses come from pools, so they share few upper parts. With more than this, only the last 32 bits are compared.
@@ -16,7 +17,17 @@ const prefixesMax = 16;
  * such frame.
  */
 export function ndpFilter(interfaceIndex: number, addresses: readonly Uint8Array[] | "all"): Uint8Array {
-  return assemble([
+  const rest = addresses === "all" ? [{ keep: wholePacket }] : byTarget(addresses);
+  return assemble([...ofTypes(interfaceIndex, ndpType), ...rest]);
+}
+
+/** Passes Router Solicitations and Advertisements of exactly this interface, from this link (RFC 4861 §6.1). */
+export function routerFilter(interfaceIndex: number): Uint8Array {
+  return assemble([...ofTypes(interfaceIndex, routerType), { keep: wholePacket }]);
+}
+
+function ofTypes(interfaceIndex: number, types: typeof routerType): BpfStep[] {
+  return [
     ...ofThisInterface(interfaceIndex, "drop early"),
     { load: 2, at: ndpOffsets.etherType },
     { ifEqual: etherTypeIpv6, otherwise: "drop early" },
@@ -25,13 +36,12 @@ export function ndpFilter(interfaceIndex: number, addresses: readonly Uint8Array
     { load: 1, at: ndpOffsets.hopLimit },
     { ifEqual: ndpHopLimit, otherwise: "drop early" },
     { load: 1, at: ndpOffsets.type },
-    { ifEqual: ndpType.solicitation, matched: "NDP" },
-    { ifEqual: ndpType.advertisement, matched: "NDP" },
+    { ifEqual: types.solicitation, matched: "NDP" },
+    { ifEqual: types.advertisement, matched: "NDP" },
     { label: "drop early" },
     { keep: 0 },
     { label: "NDP" },
-    ...(addresses === "all" ? [{ keep: wholePacket }] : byTarget(addresses)),
-  ]);
+  ];
 }
 
 function byTarget(addresses: readonly Uint8Array[]): BpfStep[] {

@@ -2,11 +2,11 @@ import type { LinkEvent } from "#core/l2/mod.ts";
 import { AF_NETLINK, check, EAGAIN, EINTR, ENOBUFS, libc, SOCK_RAW, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { decodeNetlink, encodeDumpRequest, netlink } from "./netlink_codec.ts";
-import { isReadable, openSocket } from "./socket.ts";
+import { bindNetlink, isReadable, openSocket } from "./socket.ts";
 
 const NETLINK_ROUTE = 0;
-/** RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR */
-const groups = 0x1 | 0x10 | 0x100;
+/** RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR */
+const groups = [1, 5, 9];
 /** The kernel uses at most 32 KiB at once. */
 const datagramBytesMax = 65_536;
 const attemptsMax = 5;
@@ -26,10 +26,7 @@ export class LinkMonitor {
 
   private constructor() {
     this.fd = openSocket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE, "watch interfaces");
-    // sockaddr_nl (12): family u16 | pad u16 | port u32 | groups u32
-    this.#request.view.setUint16(0, AF_NETLINK, true);
-    this.#request.view.setUint32(8, groups, true);
-    check(this.#libc.bind(this.fd, this.#request.pointer, 12), "watch interfaces", "bind");
+    bindNetlink(this.fd, groups, "watch interfaces");
   }
 
   /** Subscribes before listing, so that no change is missed in between. */

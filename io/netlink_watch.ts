@@ -1,6 +1,6 @@
-import { AF_NETLINK, check, EAGAIN, libc, SOCK_RAW } from "./libc.ts";
+import { AF_NETLINK, EAGAIN, libc, SOCK_RAW, SOL_SOCKET } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
-import { openSocket } from "./socket.ts";
+import { bindNetlink, openSocket } from "./socket.ts";
 
 const subjects = {
   /** NETLINK_NETFILTER, NFNLGRP_NFTABLES. Needs CAP_NET_ADMIN. */
@@ -8,7 +8,7 @@ const subjects = {
   /** NETLINK_ROUTE: links, then the addresses, routes and rules of both families, and IPv4's sysctls. */
   network: { protocol: 0, groups: [1, 5, 7, 8, 9, 11, 19, 24] },
 } as const;
-const [SOL_SOCKET, SO_RCVBUFFORCE] = [1, 33];
+const SO_RCVBUFFORCE = 33;
 /** Room for a transaction with some 50,000 elements. Only what waits takes memory. */
 const bufferBytes = 8 * 2 ** 20;
 const datagram = new MemoryBlock(65_536).carve(65_536);
@@ -25,24 +25,13 @@ export function watchNetlink(
   received: (bytes: Uint8Array | undefined) => void,
 ): NetlinkWatch {
   const { protocol, groups } = subjects[subject];
-  const fd = openSocket(AF_NETLINK, SOCK_RAW, protocol, `watch ${subject}`);
   const { view, pointer } = datagram;
-  // Without CAP_NET_ADMIN this fails, and the usual size stays.
-  view.setInt32(0, bufferBytes, true);
-  libc().setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, pointer, 4);
-  // sockaddr_nl (12): family u16 | pad u16 | port u32 | groups u32
-  view.setBigUint64(0, BigInt(AF_NETLINK), true);
-  view.setUint32(
-    8,
-    groups.reduce((mask: number, group) => mask | (1 << (group - 1)), 0),
-    true,
-  );
-  try {
-    check(libc().bind(fd, pointer, 12), `watch ${subject}`, "bind");
-  } catch (error) {
-    libc().close(fd);
-    throw error;
-  }
+  const fd = openSocket(AF_NETLINK, SOCK_RAW, protocol, `watch ${subject}`, (fd) => {
+    // Without CAP_NET_ADMIN this fails, and the usual size stays.
+    view.setInt32(0, bufferBytes, true);
+    libc().setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, pointer, 4);
+    bindNetlink(fd, groups, `watch ${subject}`);
+  });
   let isOpen = true;
   const data = (_: unknown, bytes: Uint8Array | undefined): void => {
     if (isOpen) received(bytes);

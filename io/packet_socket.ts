@@ -1,11 +1,9 @@
 import { attachFilter } from "./attach_filter.ts";
-import { AF_PACKET, check, EAGAIN, EINTR, ENETDOWN, libc, SOCK_RAW } from "./libc.ts";
+import { AF_PACKET, check, EAGAIN, EINTR, ENETDOWN, libc, SO_RCVBUF, SOCK_RAW, SOL_SOCKET } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { writeLinkSockaddr } from "./sockaddr.ts";
 import { openSocket, setIntOption } from "./socket.ts";
 
-const SOL_SOCKET = 1;
-const SO_RCVBUF = 8;
 /**
  * A node that takes over thousands of addresses is busy announcing them, and must not lose requests meanwhile. The
  * kernel may grant less.
@@ -39,18 +37,14 @@ export class PacketSocket {
    */
   constructor(interfaceName: string, interfaceIndex: number, etherType: number, filter: Uint8Array) {
     const what = `open a packet socket on ${interfaceName}`;
-    this.fd = openSocket(AF_PACKET, SOCK_RAW, 0, what);
-    try {
-      setIntOption(this.fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
-      if (etherType === everyEtherType) setIntOption(this.fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
-      this.attach(filter);
+    this.fd = openSocket(AF_PACKET, SOCK_RAW, 0, what, (fd) => {
+      setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
+      if (etherType === everyEtherType) setIntOption(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
+      attachFilter(fd, filter);
       const address = new MemoryBlock(0).carve(20);
       const length = writeLinkSockaddr(address.bytes, interfaceIndex, etherType);
-      check(this.#libc.bind(this.fd, address.pointer, length), what, "bind");
-    } catch (error) {
-      this.close();
-      throw error;
-    }
+      check(this.#libc.bind(fd, address.pointer, length), what, "bind");
+    });
   }
 
   /** Replaces the filter, an assembled program, at once and without a gap. */

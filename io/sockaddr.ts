@@ -1,4 +1,4 @@
-import { addressFromBytes, addressToBytes, formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { addressFromBytes, addressToBytes, formatAddress, hostPort, type IpAddress } from "#core/net/mod.ts";
 import { AF_INET, AF_INET6, AF_PACKET } from "./libc.ts";
 
 /** Size of `sockaddr_storage`, which the kernel may fill; we write at most a `sockaddr_in6`. */
@@ -52,6 +52,5 @@ export function writeLinkSockaddr(bytes: Uint8Array, interfaceIndex: number, eth
 
 /** `192.0.2.1:179`, `[2001:db8::1]:179`. */
 export function formatEndpoint(endpoint: Endpoint): string {
-  const text = formatAddress(endpoint.address);
-  return endpoint.address.family === "ipv4" ? `${text}:${endpoint.port}` : `[${text}]:${endpoint.port}`;
+  return hostPort(formatAddress(endpoint.address), endpoint.port);
 }

@@ -1,5 +1,17 @@
-import { check, EINTR, libc, SOCK_CLOEXEC, SOCK_NONBLOCK, SystemError } from "./libc.ts";
-import { MemoryBlock, type Region } from "./memory.ts";
+import {
+  AF_INET,
+  AF_INET6,
+  AF_NETLINK,
+  check,
+  EINTR,
+  IPPROTO_TCP,
+  libc,
+  SOCK_CLOEXEC,
+  SOCK_NONBLOCK,
+  SOL_SOCKET,
+  SystemError,
+} from "./libc.ts";
+import { MemoryBlock } from "./memory.ts";
 import { type Endpoint, formatEndpoint, readSockaddr, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
 
 /** A thread makes one call at a time, so all calls share this memory. */
@@ -8,9 +20,40 @@ const value = block.carve(256);
 const length = block.carve(4);
 const address = block.carve(sockaddrBytesMax);
 
-/** A non-blocking socket that child processes do not inherit. */
-export function openSocket(family: number, type: number, protocol: number, what: string): number {
-  return check(libc().socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol), what, "socket");
+/** The domain of each family, the level of its options, and their numbers. `errors` is the queue of ICMP errors. */
+export const ipOptions = {
+  ipv4: { domain: AF_INET, level: 0, ttl: 2, minTtl: 21, errors: 11, freeBind: 15, trafficClass: 1 },
+  ipv6: { domain: AF_INET6, level: 41, ttl: 16, minTtl: 73, errors: 25, freeBind: 78, trafficClass: 67 },
+};
+/** DSCP CS6, "network control" (RFC 4594 §3.1): routers keep it when a link is full. */
+export const networkControl = 48 << 2;
+const SO_BINDTODEVICE = 25;
+const TCP_INFO = 11;
+
+/** A non-blocking socket that child processes do not inherit. It is closed if `prepare` throws. */
+export function openSocket(
+  family: number,
+  type: number,
+  protocol: number,
+  what: string,
+  prepare?: (fd: number) => void,
+): number {
+  const fd = check(libc().socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol), what, "socket");
+  try {
+    prepare?.(fd);
+    return fd;
+  } catch (error) {
+    libc().close(fd);
+    throw error;
+  }
+}
+
+/** `groups` are numbers from 1 to 32. sockaddr_nl (12): family u16 | pad u16 | port u32 | groups u32 */
+export function bindNetlink(fd: number, groups: readonly number[], what: string): void {
+  const mask = groups.reduce((bits, group) => bits | (1 << (group - 1)), 0);
+  address.view.setBigUint64(0, BigInt(AF_NETLINK), true);
+  address.view.setUint32(8, mask, true);
+  check(libc().bind(fd, address.pointer, 12), what, "bind");
 }
 
 export function setIntOption(fd: number, level: number, option: number, number: number, what: string): void {
@@ -31,21 +74,21 @@ export function setBytesOption(
   check(result, what, "setsockopt");
 }
 
-/** For an option whose value contains pointers: the caller keeps the memory behind them alive. */
-export function setPointerOption(
-  fd: number,
-  level: number,
-  option: number,
-  region: Region,
-  what: string,
-): void {
-  check(libc().setsockopt(fd, level, option, region.pointer, region.bytes.length), what, "setsockopt");
+export function bindToDevice(fd: number, device: string, what = `bind to device "${device}"`): void {
+  setBytesOption(fd, SOL_SOCKET, SO_BINDTODEVICE, new TextEncoder().encode(device), what);
 }
 
-export function getIntOption(fd: number, level: number, option: number, what: string): number {
-  length.view.setUint32(0, 4, true);
+/** `at` is the number's offset, if the option is a struct. */
+export function getIntOption(fd: number, level: number, option: number, what: string, at = 0): number {
+  length.view.setUint32(0, at + 4, true);
   check(libc().getsockopt(fd, level, option, value.pointer, length.pointer), what, "getsockopt");
-  return value.view.getInt32(0, true);
+  return value.view.getInt32(at, true);
+}
+
+/** Segments sent and not acknowledged yet. */
+export function tcpUnacknowledged(fd: number): number {
+  // struct tcp_info: eight octets, then rto, ato, snd_mss, rcv_mss, unacked, each in 32 bits.
+  return getIntOption(fd, IPPROTO_TCP, TCP_INFO, "read a connection's state", 24);
 }
 
 export function bindSocket(fd: number, endpoint: Endpoint): void {
@@ -67,6 +110,15 @@ export function localEndpoint(fd: number): Endpoint | undefined {
     "getsockname",
   );
   return readSockaddr(address.bytes);
+}
+
+/** Both ends of a connection; undefined if it is closed already. */
+export function tcpEnds(fd: number): { local: Endpoint; peer: Endpoint } | undefined {
+  length.view.setUint32(0, sockaddrBytesMax, true);
+  if (libc().getpeername(fd, address.pointer, length.pointer) === -1) return undefined;
+  const peer = readSockaddr(address.bytes);
+  const local = localEndpoint(fd);
+  return peer && local && { local, peer };
 }
 
 const POLLIN = 0x1;

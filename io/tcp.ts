@@ -1,16 +1,17 @@
 import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { ReceivedMessage } from "./datagram_message.ts";
-import { AF_INET, AF_INET6, EINPROGRESS, ETIMEDOUT, libc, SOCK_STREAM, SystemError } from "./libc.ts";
+import { EINPROGRESS, ETIMEDOUT, IPPROTO_TCP, libc, SOCK_STREAM, SOL_SOCKET, SystemError } from "./libc.ts";
 import { type Endpoint, formatEndpoint } from "./sockaddr.ts";
 import {
   bindSocket,
+  bindToDevice,
   connectSocket,
   getIntOption,
   interfaceIndex,
+  ipOptions,
   isWritable,
   localEndpoint,
   openSocket,
-  setBytesOption,
   setIntOption,
 } from "./socket.ts";
 import { setTcpMd5 } from "./tcp_md5.ts";
@@ -99,8 +100,7 @@ async function answers(peer: Endpoint, options: DialOptions): Promise<boolean> {
 }
 
 function socketFor(peer: Endpoint): number {
-  const domain = peer.address.family === "ipv4" ? AF_INET : AF_INET6;
-  return openSocket(domain, SOCK_STREAM, 0, `dial ${formatEndpoint(peer)}`);
+  return openSocket(ipOptions[peer.address.family].domain, SOCK_STREAM, 0, `dial ${formatEndpoint(peer)}`);
 }
 
 function parsePeer(options: DialOptions): Endpoint {
@@ -110,16 +110,8 @@ function parsePeer(options: DialOptions): Endpoint {
   return { address, port: options.port, ...(zone ? { scopeId: interfaceIndex(zone) } : {}) };
 }
 
-const IPPROTO_TCP = 6;
 const TCP_NODELAY = 1;
-const SOL_SOCKET = 1;
 const SO_ERROR = 4;
-const SO_BINDTODEVICE = 25;
-/** The level, and the options for the TTL to send, the minimum TTL accepted, and the queue of ICMP errors. */
-const ipOptions = {
-  ipv4: { level: 0, ttl: 2, minTtl: 21, errors: 11 },
-  ipv6: { level: 41, ttl: 16, minTtl: 73, errors: 25 },
-};
 
 function prepare(fd: number, peer: IpAddress, options: DialOptions): void {
   const { level, ttl, minTtl } = ipOptions[peer.family];
@@ -127,10 +119,7 @@ function prepare(fd: number, peer: IpAddress, options: DialOptions): void {
   if (options.ttl !== undefined) setIntOption(fd, level, ttl, options.ttl, `set TTL ${options.ttl}`);
   if (options.minTtl !== undefined)
     setIntOption(fd, level, minTtl, options.minTtl, `set minimum TTL ${options.minTtl}`);
-  if (options.device !== undefined) {
-    const name = new TextEncoder().encode(options.device);
-    setBytesOption(fd, SOL_SOCKET, SO_BINDTODEVICE, name, `bind to device "${options.device}"`);
-  }
+  if (options.device !== undefined) bindToDevice(fd, options.device);
   if (options.md5Key) setTcpMd5(fd, peer, options.md5Key);
   if (options.sourceAddress !== undefined) {
     const source = parseAddress(options.sourceAddress);

@@ -1,8 +1,8 @@
 import type { IpAddress } from "#core/net/mod.ts";
+import { IPPROTO_TCP } from "./libc.ts";
 import { writeSockaddr } from "./sockaddr.ts";
 import { setBytesOption } from "./socket.ts";
 
-const IPPROTO_TCP = 6;
 const TCP_MD5SIG = 14;
 const keyBytesMax = 80;
 

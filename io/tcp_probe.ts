@@ -4,10 +4,10 @@ import { etherTypeIpv4, etherTypeIpv6 } from "#core/l2/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import { assemble, type BpfStep } from "./bpf.ts";
 import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
-import { AF_INET, AF_INET6, libc, SOCK_RAW } from "./libc.ts";
+import { libc, SOCK_RAW } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
-import { openSocket } from "./socket.ts";
+import { ipOptions, openSocket } from "./socket.ts";
 import { listenTcp, requireTtl } from "./tcp_listen.ts";
 
 /** The caller writes the IP header (raw(7)). */
@@ -31,8 +31,7 @@ export class TcpProbePorts {
   /** Throws a SystemError. */
   constructor(family: Family, count: number) {
     try {
-      const domain = family === "ipv4" ? AF_INET : AF_INET6;
-      this.#fds.push(openSocket(domain, SOCK_RAW, IPPROTO_RAW, "open a raw socket"));
+      this.#fds.push(openSocket(ipOptions[family].domain, SOCK_RAW, IPPROTO_RAW, "open a raw socket"));
       while (this.ports.length < count) {
         const { fd, port } = listenTcp({ address: { family, value: 0n }, port: 0 });
         this.#fds.push(fd);

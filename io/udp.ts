@@ -1,9 +1,9 @@
 import { parseAddress } from "#core/net/mod.ts";
 import { attachFilter } from "./attach_filter.ts";
-import { AF_INET, AF_INET6, libc, SOCK_DGRAM } from "./libc.ts";
+import { libc, SO_RCVBUF, SOCK_DGRAM, SOL_SOCKET } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
-import { bindSocket, localEndpoint, openSocket, setIntOption } from "./socket.ts";
+import { bindSocket, ipOptions, localEndpoint, networkControl, openSocket, setIntOption } from "./socket.ts";
 
 /** A destination of datagrams, in the kernel's format. */
 export interface UdpDestination {
@@ -11,15 +11,6 @@ export interface UdpDestination {
   readonly length: number;
 }
 
-/** Level, option to bind an address before it is configured, option for the traffic class. */
-const familyOptions = {
-  ipv4: { family: AF_INET, level: 0, freeBind: 15, trafficClass: 1 },
-  ipv6: { family: AF_INET6, level: 41, freeBind: 78, trafficClass: 67 },
-};
-/** DSCP CS6, "network control" (RFC 4594 §3.1): routers keep it when a link is full. */
-const networkControl = 48 << 2;
-const SOL_SOCKET = 1;
-const SO_RCVBUF = 8;
 /** Holds the start of a flood, until its filter is attached. The kernel may grant less. */
 const receiveBufferBytes = 1 << 20;
 
@@ -38,19 +29,15 @@ export class UdpSocket {
   constructor(address: string, port: number) {
     const parsed = parseAddress(address);
     if (!parsed) throw new TypeError(`Cannot open UDP on "${address}": it is not an IP address`);
-    const { family, level, freeBind, trafficClass } = familyOptions[parsed.family];
+    const { domain, level, freeBind, trafficClass } = ipOptions[parsed.family];
     const what = `open UDP port ${port} on ${address}`;
-    this.fd = openSocket(family, SOCK_DGRAM, 0, what);
-    try {
-      setIntOption(this.fd, level, freeBind, 1, what);
-      setIntOption(this.fd, level, trafficClass, networkControl, what);
-      setIntOption(this.fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
-      bindSocket(this.fd, { address: parsed, port });
-      this.port = localEndpoint(this.fd)?.port ?? port;
-    } catch (error) {
-      this.close();
-      throw error;
-    }
+    this.fd = openSocket(domain, SOCK_DGRAM, 0, what, (fd) => {
+      setIntOption(fd, level, freeBind, 1, what);
+      setIntOption(fd, level, trafficClass, networkControl, what);
+      setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
+      bindSocket(fd, { address: parsed, port });
+    });
+    this.port = localEndpoint(this.fd)?.port ?? port;
   }
 
   /**
