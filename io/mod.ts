@@ -36,7 +36,7 @@ export { ndpFilter, routerFilter } from "./ndp_filter.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.ts";
-export { everyEtherType, loopbackIndex, PacketSocket } from "./packet_socket.ts";
+export { everyEtherType, loopbackIndex, PacketSocket, sendFrame, waitingFrames } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { outputOf } from "./programs.ts";
 export { defaultInterfaces, ipv4Setting, strictInterfaces } from "./rp_filter.ts";

@@ -22,8 +22,11 @@ export const loopbackIndex = 1;
 const SOL_PACKET = 263;
 const PACKET_IGNORE_OUTGOING = 23;
 
-/** For look(); a thread makes one call at a time. */
-const block = new MemoryBlock(64);
+const frameBytesMax = 2_048;
+/** A thread makes one call at a time, so all sockets share this memory. */
+const block = new MemoryBlock(2 * frameBytesMax + 64);
+const sent = block.carve(frameBytesMax);
+const received = block.carve(frameBytesMax);
 const looked = { address: block.carve(32), length: block.carve(4) };
 
 /** Whole Ethernet frames of one EtherType on one interface (packet(7)). Needs CAP_NET_RAW. */
@@ -90,5 +93,20 @@ export class PacketSocket {
 
   close(): void {
     this.#libc.close(this.fd);
+  }
+}
+
+/** Sends a copy of the frame. Returns 0, or the errno. */
+export function sendFrame(socket: PacketSocket, frame: Uint8Array): number {
+  sent.bytes.set(frame);
+  return socket.send(sent, frame.length);
+}
+
+/** The frames that wait in the socket. Each is overwritten by the next one, also by that of another socket. */
+export function* waitingFrames(socket: PacketSocket, framesMax: number): Generator<Uint8Array> {
+  for (let count = 0; count < framesMax; count++) {
+    const length = socket.receive(received);
+    if (length <= 0) return;
+    yield received.bytes.subarray(0, length);
   }
 }

@@ -71,7 +71,7 @@ export {
   type Owned,
   OwnedTable,
 } from "./owned.ts";
-export { arpProbe, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
+export { arpProbe, arpRequest, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
 export { defaultProbeTiming, type ProbesDue, type ProbeTiming, Probing } from "./probing.ts";
 export { type ArpLink, type DropReason, dropReasons, respond } from "./responder.ts";
 export { SpareInterfaces } from "./spare_interfaces.ts";

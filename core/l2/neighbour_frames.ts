@@ -1,17 +1,10 @@
 /** Asking for an address as a client does, and reading the answers. */
-import {
-  addressToBytes,
-  broadcastMac,
-  type IpAddress,
-  type Mac,
-  macFromBytes,
-  macToBytes,
-} from "#core/net/mod.ts";
-import { arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
+import { addressToBytes, type IpAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
+import { arpOffsets, arpOperation, decodeArp } from "./arp.ts";
 import { etherTypeArp, readU16, sameMacBytes } from "./ethernet.ts";
 import { decodeNdp } from "./ndp.ts";
 import { ndpOffsets, ndpOptionType, ndpType } from "./ndp_frame.ts";
-import { ndpSolicitation } from "./probe_frames.ts";
+import { arpRequest, ndpSolicitation } from "./probe_frames.ts";
 
 /** In fields that receivers ignore: ARP's target MAC, from the range for documentation (RFC 7042 §2.1.2), and IPv6's flow label. */
 const marks = { mac: "00:00:5e:00:53:4d", flow: 77, flowAt: ndpOffsets.version + 2 };
@@ -21,16 +14,7 @@ const markBytes = macToBytes(marks.mac);
 export function checkRequest(mac: Mac, from: IpAddress, address: IpAddress): Uint8Array {
   if (address.family === "ipv6")
     return ndpSolicitation(mac, from, addressToBytes(address)).with(marks.flowAt + 1, marks.flow);
-  return encodeArp({
-    destination: broadcastMac,
-    source: mac,
-    operation: arpOperation.request,
-    senderMac: mac,
-    senderAddress: Number(from.value),
-    targetMac: marks.mac,
-    targetAddress: Number(address.value),
-    trailer: new Uint8Array(0),
-  });
+  return arpRequest(mac, Number(from.value), Number(address.value), marks.mac);
 }
 
 /** For a valid request. Allocates nothing. */

@@ -13,13 +13,22 @@ import { ndpOptionType, ndpType } from "./ndp_frame.ts";
 
 /** An ARP probe: the sender address is 0.0.0.0, so that no cache changes (RFC 5227 §2.1.1). */
 export function arpProbe(mac: Mac, address: Ipv4Number): Uint8Array {
+  return arpRequest(mac, 0, address);
+}
+
+export function arpRequest(
+  mac: Mac,
+  from: Ipv4Number,
+  address: Ipv4Number,
+  targetMac: Mac = "00:00:00:00:00:00",
+): Uint8Array {
   return encodeArp({
     destination: broadcastMac,
     source: mac,
     operation: arpOperation.request,
     senderMac: mac,
-    senderAddress: 0,
-    targetMac: "00:00:00:00:00:00",
+    senderAddress: from,
+    targetMac,
     targetAddress: address,
     trailer: new Uint8Array(0),
   });

@@ -112,6 +112,11 @@ export function sameAddress(a: IpAddress, b: IpAddress): boolean {
   return a.family === b.family && a.value === b.value;
 }
 
+/** fe80::/10 (RFC 4291 §2.4) */
+export function isLinkLocal({ family, value }: IpAddress): boolean {
+  return family === "ipv6" && value >> 118n === 0xfe80n >> 6n;
+}
+
 /** Network byte order: 4 or 16 bytes. */
 export function addressToBytes(address: IpAddress): Uint8Array {
   const bytes = new Uint8Array(familyBits(address.family) / 8);

@@ -1,4 +1,4 @@
-import { familyBits, formatAddress, type IpAddress, parseAddress } from "./address.ts";
+import { familyBits, formatAddress, type IpAddress, isLinkLocal, parseAddress } from "./address.ts";
 
 /** A CIDR prefix; the host bits of `address` are zero. */
 export interface Prefix {
@@ -39,7 +39,7 @@ export function prefixContains(prefix: Prefix, address: IpAddress): boolean {
 
 /** fe80::/10 (RFC 4291 §2.4) is on every interface, so it does not show which networks are connected. */
 export function isLinkLocalPrefix({ address }: Prefix): boolean {
-  return address.family === "ipv6" && address.value >> 118n === 0xfe80n >> 6n;
+  return isLinkLocal(address);
 }
 
 /** An address as a prefix of full length. */

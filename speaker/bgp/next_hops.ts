@@ -6,6 +6,7 @@ import {
   type Family,
   formatAddress,
   type IpAddress,
+  isLinkLocal,
   parseAddress,
   sameAddress,
 } from "#core/net/mod.ts";
@@ -94,10 +95,6 @@ export function missingNextHops(
   });
   if (missing.length === 0) return undefined;
   return `${missing.join(" and ")} routes are not announced to this peer: the interface of ${formatAddress(local.address)} has no ${missing.join(" or ")} address for the next hop`;
-}
-
-export function isLinkLocal({ family, value }: IpAddress): boolean {
-  return family === "ipv6" && value >> 118n === 0xfe80n >> 6n;
 }
 
 function isGlobal(address: IpAddress): boolean {

@@ -13,7 +13,7 @@ import {
   newSession,
   type Session,
 } from "#core/bgp/mod.ts";
-import { type IpAddress, type Prefix, sameAddress } from "#core/net/mod.ts";
+import { type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
 import type { Dial } from "./dial.ts";
@@ -21,7 +21,6 @@ import type { FsmDriver, RouteAction } from "./fsm_driver.ts";
 import { FsmPair, type PairPeer } from "./fsm_pair.ts";
 import {
   type InterfaceAddress,
-  isLinkLocal,
   type LocalEnd,
   laterEnd,
   missingNextHops,

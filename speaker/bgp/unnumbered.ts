@@ -7,10 +7,10 @@ import {
   routerAdvertisement,
   routerSolicitation,
 } from "#core/bgp/mod.ts";
-import { type IpAddress, macToBytes, sameAddress } from "#core/net/mod.ts";
+import { type IpAddress, isLinkLocal, macToBytes, sameAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { interfaceIndex, MemoryBlock, PacketSocket, routerFilter } from "#io/mod.ts";
-import { interfaceAddresses, isLinkLocal } from "./next_hops.ts";
+import { interfaceIndex, MemoryBlock, PacketSocket, routerFilter, sendFrame } from "#io/mod.ts";
+import { interfaceAddresses } from "./next_hops.ts";
 
 /** A check costs a microsecond; a router is found within this time after its advertisement. */
 const lookEveryMs = 50;
@@ -120,8 +120,7 @@ export const openRouterLink: OpenRouterLink = (device) => {
   if (!address) throw new Error(`interface ${device} has no IPv6 link-local address`);
   const mac = macToBytes(readFileSync(`/sys/class/net/${device}/address`, "utf8").trim());
   const socket = new PacketSocket(device, index, ETHERTYPE_IPV6, routerFilter(index));
-  const block = new MemoryBlock(2 * frameBytesMax);
-  const [incoming, outgoing] = [block.carve(frameBytesMax), block.carve(frameBytesMax)];
+  const incoming = new MemoryBlock(frameBytesMax).carve(frameBytesMax);
   return {
     end: { mac, address },
     receive() {
@@ -129,11 +128,8 @@ export const openRouterLink: OpenRouterLink = (device) => {
       if (length < 0) throw new Error(`interface ${device} is gone`);
       return length === 0 ? undefined : incoming.bytes.slice(0, Math.min(length, frameBytesMax));
     },
-    send(frame) {
-      outgoing.bytes.set(frame);
-      // A link that is down fails to send; the next advertisement follows within seconds.
-      socket.send(outgoing, frame.length);
-    },
+    // A link that is down fails to send; the next advertisement follows within seconds.
+    send: (frame) => void sendFrame(socket, frame),
     close: () => socket.close(),
   };
 };

@@ -11,10 +11,16 @@ import {
   type SendState,
 } from "#core/bgp/mod.ts";
 import type { BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
-import { type Family, formatAddress, formatPrefix, type IpAddress, type Prefix } from "#core/net/mod.ts";
+import {
+  type Family,
+  formatAddress,
+  formatPrefix,
+  type IpAddress,
+  isLinkLocal,
+  type Prefix,
+} from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { isLinkLocal } from "./next_hops.ts";
 import type { PeerSession } from "./peer_session.ts";
 import type { MessageCounters, PeerMetrics, PeerSettings, RouteProgress } from "./types.ts";
 

@@ -1,20 +1,18 @@
 import {
   announcedMac,
-  encodeNdp,
   etherTypeIpv6,
   foreignAdvertisement,
   foreignDetection,
   ndpFaults,
   ndpFrameBytes,
-  ndpOptionType,
   ndpProbe,
-  ndpType,
+  ndpSolicitation,
   nonceBytes,
   respondNdp,
   solicitedNodeGroup,
   unsolicitedAdvertisement,
 } from "#core/l2/mod.ts";
-import { addressFromBytes, type IpAddress, macToBytes } from "#core/net/mod.ts";
+import { addressFromBytes, type IpAddress } from "#core/net/mod.ts";
 import { ndpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
@@ -43,16 +41,5 @@ export const ndp: PortProtocol = {
   ],
   probe: (link, { bytes }) => ndpProbe(link.macText, bytes, ownNonce),
   question: (link, { bytes }) =>
-    encodeNdp({
-      destination: "33:33:ff:00:00:00",
-      source: askerMac,
-      trafficClassAndFlow: 0,
-      sourceAddress: addressFromBytes(link.linkLocal) as IpAddress,
-      destinationAddress: addressFromBytes(solicitedNodeGroup(bytes)) as IpAddress,
-      type: ndpType.solicitation,
-      flags: 0,
-      target: addressFromBytes(bytes) as IpAddress,
-      options: [{ type: ndpOptionType.sourceLinkLayer, value: macToBytes(askerMac) }],
-      trailer: new Uint8Array(0),
-    }),
+    ndpSolicitation(askerMac, addressFromBytes(link.linkLocal) as IpAddress, bytes),
 };

@@ -6,7 +6,7 @@ import {
   encodeDhcpRequest,
 } from "#core/dhcp/mod.ts";
 import type { Mac } from "#core/net/mod.ts";
-import { MemoryBlock, PacketSocket, SystemError, udpPortFilter } from "#io/mod.ts";
+import { PacketSocket, SystemError, sendFrame, udpPortFilter, waitingFrames } from "#io/mod.ts";
 
 export interface DhcpInterface {
   readonly name: string;
@@ -16,7 +16,6 @@ export interface DhcpInterface {
 }
 
 const etherTypeIpv4 = 0x0800;
-const frameBytesMax = 2_048;
 /** In one turn, so that a flood does not block the thread. */
 const framesMax = 512;
 
@@ -24,8 +23,6 @@ const framesMax = 512;
 export class DhcpLink {
   readonly on: DhcpInterface;
   readonly #socket: PacketSocket;
-  readonly #block = new MemoryBlock(frameBytesMax);
-  readonly #frame = this.#block.carve(frameBytesMax);
 
   /** Throws a SystemError, as does `send`. */
   constructor(on: DhcpInterface) {
@@ -39,18 +36,14 @@ export class DhcpLink {
   }
 
   send(request: DhcpRequest): void {
-    const frame = encodeDhcpRequest(request, this.on.mac);
-    this.#frame.bytes.set(frame);
-    const errno = this.#socket.send(this.#frame, frame.length);
+    const errno = sendFrame(this.#socket, encodeDhcpRequest(request, this.on.mac));
     if (errno !== 0) throw new SystemError(`send on ${this.on.name}`, "send", errno);
   }
 
   /** The replies since the last call, to any client. */
   *replies(): Generator<DhcpReply> {
-    for (let count = 0; count < framesMax; count++) {
-      const length = this.#socket.receive(this.#frame);
-      if (length <= 0) return;
-      const reply = decodeDhcpReply(this.#frame.bytes.subarray(0, length));
+    for (const frame of waitingFrames(this.#socket, framesMax)) {
+      const reply = decodeDhcpReply(frame);
       if (typeof reply !== "string") yield reply;
     }
   }

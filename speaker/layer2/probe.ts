@@ -4,6 +4,7 @@ import { arpProbe, etherTypeArp, etherTypeIpv6, ndpSolicitation, readNeighbourFr
 import {
   type AddressRange,
   addressToBytes,
+  familyNames,
   formatAddress,
   type IpAddress,
   type Mac,
@@ -13,7 +14,7 @@ import {
   rangeContains,
 } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
-import { arpFilter, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
+import { arpFilter, ndpFilter, PacketSocket, SystemError, sendFrame, waitingFrames } from "#io/mod.ts";
 
 const requestsMax = 3;
 const requestEveryMs = 400;
@@ -22,7 +23,6 @@ const othersMs = 200;
 const limitMs = 2_000;
 const scannedMax = 64;
 const lookEveryMs = 5;
-const frameBytesMax = 2_048;
 
 const requestSchema = v.variant("kind", [
   v.object({ kind: v.picklist(["arp", "ndp"]), address: v.string(), interface: v.exactOptional(v.string()) }),
@@ -57,7 +57,6 @@ interface Answered {
 }
 
 const requestForm = `{"kind": "arp" or "ndp", "address": "192.0.2.1", "interface": "eth0" (optional)}, {"kind": "tcp", "address": "192.0.2.1", "port": 80} or {"kind": "scan", "addresses": [1 to ${scannedMax} addresses]}`;
-const familyNames = { ipv4: "IPv4", ipv6: "IPv6" } as const;
 const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
 
 /**
@@ -205,45 +204,37 @@ async function scan(
 class NeighbourQuery {
   readonly name: string;
   readonly #own: Mac;
-  readonly #isIpv4: boolean;
   readonly #socket: PacketSocket;
   /** The request for each address. */
   readonly #frames = new Map<string, Uint8Array>();
-  readonly #block = new MemoryBlock(2 * frameBytesMax);
-  readonly #received = this.#block.carve(frameBytesMax);
-  readonly #sent = this.#block.carve(frameBytesMax);
 
   /** Throws a SystemError if the socket cannot be opened. */
   constructor(wanted: readonly IpAddress[], { name, index, mac, addresses }: InterfaceState) {
     this.name = name;
     this.#own = mac;
-    this.#isIpv4 = wanted[0]?.family === "ipv4";
+    const isIpv4 = wanted[0]?.family === "ipv4";
     const own = addresses.map((text) => parseAddress(text)).find((each) => each?.family === "ipv6");
     for (const address of wanted) {
-      const frame = this.#isIpv4
+      const frame = isIpv4
         ? arpProbe(mac, Number(address.value))
         : ndpSolicitation(mac, own ?? { family: "ipv6", value: 0n }, addressToBytes(address));
       this.#frames.set(formatAddress(address), frame);
     }
     const keys = wanted.map(({ value }) => Number(value));
-    this.#socket = this.#isIpv4
+    this.#socket = isIpv4
       ? new PacketSocket(name, index, etherTypeArp, arpFilter(index, keys))
       : new PacketSocket(name, index, etherTypeIpv6, ndpFilter(index, wanted.map(addressToBytes)));
   }
 
   send(except?: ReadonlySet<string>): void {
-    for (const [address, frame] of this.#frames) {
-      if (except?.has(address)) continue;
-      this.#sent.bytes.set(frame);
-      this.#socket.send(this.#sent, frame.length);
-    }
+    for (const [address, frame] of this.#frames) if (!except?.has(address)) sendFrame(this.#socket, frame);
   }
 
   /** Returns what other hosts answered since the last call. */
   takeAnswers(): { address: string; mac: Mac }[] {
     const answers: { address: string; mac: Mac }[] = [];
-    for (let length = this.#next(); length > 0; length = this.#next()) {
-      const answer = readNeighbourFrame(this.#received.bytes.subarray(0, length));
+    for (const frame of waitingFrames(this.#socket, Infinity)) {
+      const answer = readNeighbourFrame(frame);
       if (!answer?.isAnswer || answer.mac === this.#own) continue;
       const address = formatAddress(answer.address);
       if (this.#frames.has(address)) answers.push({ address, mac: answer.mac });
@@ -253,10 +244,6 @@ class NeighbourQuery {
 
   close(): void {
     this.#socket.close();
-  }
-
-  #next(): number {
-    return this.#socket.receive(this.#received);
   }
 }
 

@@ -11,9 +11,9 @@ import {
   formatAddress,
   formatPrefix,
   type IpAddress,
+  isLinkLocal,
   maskAddress,
   type Prefix,
-  parsePrefix,
   prefixContains,
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -48,7 +48,6 @@ export interface RoutePlan {
   readonly results: ReadonlyMap<string, readonly { route: ReceivedRoute; why?: Reason }[]>;
 }
 
-const linkLocal = parsePrefix("fe80::/10") as Prefix;
 /** The Service network is only known by its addresses. It is taken to be at least this large. */
 const serviceLengths = { ipv4: 24, ipv6: 112 } as const;
 
@@ -112,9 +111,7 @@ function hopOf(
     address && links.around({ address, length: 128 });
   for (const address of nextHops) {
     const [text, link] = [formatAddress(address), linkOf(address)];
-    const device = prefixContains(linkLocal, address)
-      ? (offer.interface ?? linkOf(offer.address)?.device)
-      : link?.device;
+    const device = isLinkLocal(address) ? (offer.interface ?? linkOf(offer.address)?.device) : link?.device;
     if (device !== undefined && link?.source !== text) return { address: text, interface: device };
   }
   return undefined;

@@ -1,5 +1,5 @@
 import { addToChecksum, foldChecksum, Reader, Writer } from "#core/bytes/mod.ts";
-import { addressFromBytes, addressToBytes, type IpAddress } from "#core/net/mod.ts";
+import { addressFromBytes, addressToBytes, type IpAddress, isLinkLocal } from "#core/net/mod.ts";
 
 const ETHERTYPE_IPV6 = 0x86dd;
 const NEXT_HEADER_ICMPV6 = 58;
@@ -85,7 +85,7 @@ export function readRouterMessage(bytes: Uint8Array): RouterMessage | undefined 
   if (checksumOf(bytes, length) !== 0xffff) return undefined;
   if (!areOptionsWhole(bytes.subarray(ethernetBytes + ipv6Bytes + lengthsMin[type], end))) return undefined;
   // An advertisement comes from a link-local address; a solicitation may come from a host without one.
-  if (type === "advertisement" && source.value >> 118n !== 0xfe80n >> 6n) return undefined;
+  if (type === "advertisement" && !isLinkLocal(source)) return undefined;
   return { type, source };
 }
 

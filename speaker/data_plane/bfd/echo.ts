@@ -18,6 +18,7 @@ import {
   MemoryBlock,
   PacketSocket,
   SystemError,
+  sendFrame,
 } from "#io/mod.ts";
 import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
@@ -109,7 +110,6 @@ export class Echo {
 const turnBudget = 256;
 /** Sent with 255 and forwarded once (RFC 5881 §5). */
 const leastTtl = 254;
-const frameBytesMax = 256;
 
 /** A session whose Echo packets use a link: the addresses of both ends, and the peer's MAC once it is known. */
 interface EchoUser {
@@ -128,9 +128,7 @@ export class EchoLink implements Source {
   readonly #socket: PacketSocket;
   readonly #users = new Map<DrivenSession, EchoUser>();
   readonly #gone: (link: EchoLink, now: SteadyMs) => void;
-  readonly #block = new MemoryBlock(4_096);
-  readonly #received = this.#block.carve(2_048);
-  readonly #sent = this.#block.carve(frameBytesMax);
+  readonly #received = new MemoryBlock(2_048).carve(2_048);
   #mac: Uint8Array;
 
   /** Throws a SystemError. */
@@ -182,8 +180,7 @@ export class EchoLink implements Source {
     const payload = encodeEchoPacket({ localDiscr, secret, sequence });
     const { ownAddress, peerMac } = user;
     const frame = echoFrame({ ownMac: this.#mac, peerMac, ownAddress }, payload);
-    this.#sent.bytes.set(frame);
-    return this.#socket.send(this.#sent, frame.length) === 0;
+    return sendFrame(this.#socket, frame) === 0;
   }
 
   serve(now: SteadyMs): void {

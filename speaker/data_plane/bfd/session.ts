@@ -17,7 +17,7 @@ import {
   toMs,
   transition,
 } from "#core/bfd/mod.ts";
-import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressToBytes, type IpAddress, isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import type { BfdCounters, BfdSessionSettings } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { isForwarding } from "#io/mod.ts";
@@ -171,9 +171,4 @@ export function sendsEcho(settings: BfdSessionSettings, address: IpAddress): boo
 /** Not over several hops (RFC 5883 §3), nor with link-local addresses, which are not forwarded (RFC 4291 §2.5.6). */
 function allowsEcho({ isMultihop }: BfdSessionSettings, address: IpAddress): boolean {
   return !isMultihop && !isLinkLocal(address);
-}
-
-/** fe80::/10 */
-export function isLinkLocal({ family, value }: IpAddress): boolean {
-  return family === "ipv6" && value >> 118n === 0x3fan;
 }

@@ -9,13 +9,20 @@ import {
 } from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { arpFilter, Ipv6Groups, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
+import {
+  arpFilter,
+  Ipv6Groups,
+  ndpFilter,
+  PacketSocket,
+  SystemError,
+  sendFrame,
+  waitingFrames,
+} from "#io/mod.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
 import { sourceOn } from "./sockets.ts";
 
-const frameBytesMax = 128;
 /** Questions at a time, and frames that are read in one turn. */
 const openMax = 64;
 /** The request is repeated twice, because the other node may not have listened yet. */
@@ -42,7 +49,6 @@ interface Question {
 export class Questions {
   listeners: readonly Listener[] = [];
   readonly #open = new Set<Question>();
-  readonly #buffer = new MemoryBlock(frameBytesMax).carve(frameBytesMax);
   #links: readonly UsableLink[] = [];
 
   constructor(
@@ -103,17 +109,13 @@ export class Questions {
         continue;
       }
       if (++tally.sent === 2) this.#changeGroup(question, "add", now);
-      this.#buffer.bytes.set(frame);
-      listener.socket.send(this.#buffer, frame.length);
+      sendFrame(listener.socket, frame);
       question.nextAt = now + replyWithinMs / requests;
     }
   }
 
   #serve(listener: Listener, now: SteadyMs): void {
-    for (let count = 0; count < openMax; count++) {
-      const length = listener.socket.receive(this.#buffer);
-      if (length <= 0) return;
-      const frame = this.#buffer.bytes.subarray(0, length);
+    for (const frame of waitingFrames(listener.socket, openMax)) {
       const { address, mac = "", isAnswer } = readNeighbourFrame(frame) ?? {};
       // A gratuitous answer does not show that a request arrives.
       const isGratuitous = ((frame[0] ?? 0) & 1) === 1;

@@ -2,12 +2,11 @@ import type { TestAnswer } from "#core/delivery/mod.ts";
 import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { MemoryBlock, SystemError } from "#io/mod.ts";
+import { SystemError, sendFrame } from "#io/mod.ts";
 import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
 import type { Problems } from "../problems.ts";
 
-const frameBytesMax = 128;
 const listenMs = 500;
 /** Bounds what other speakers can make this one wait for. */
 const awaitedMax = 64;
@@ -20,7 +19,6 @@ interface Awaited {
 
 /** Sends a stand-in's test answers, and listens for those of other speakers, on the responder's sockets. */
 export class TestAnswers {
-  readonly #sent = new MemoryBlock(frameBytesMax).carve(frameBytesMax);
   #awaited: Awaited[] = [];
 
   constructor(
@@ -36,9 +34,7 @@ export class TestAnswers {
   /** A frame that cannot be sent counts as lost. */
   send(answer: TestAnswer): void {
     const { port, frame } = this.#prepare(answer) ?? {};
-    if (!port || !frame) return;
-    this.#sent.bytes.set(frame);
-    port.socket.send(this.#sent, frame.length);
+    if (port && frame) sendFrame(port.socket, frame);
   }
 
   /** Calls back if the frame arrives soon, and unchanged. False if this node cannot receive it. */

@@ -1,39 +1,30 @@
 import {
-  arpOperation,
+  arpRequest,
   decodeArp,
   decodeNdp,
-  encodeArp,
-  encodeNdp,
   etherTypeArp,
   etherTypeIpv6,
-  ndpOptionType,
+  ndpSolicitation,
   ndpType,
-  solicitedNodeGroup,
 } from "#core/l2/mod.ts";
 import type { WitnessAnswer } from "#core/membership/ring/mod.ts";
-import {
-  addressFromBytes,
-  addressToBytes,
-  broadcastMac,
-  type IpAddress,
-  macFromBytes,
-  macToBytes,
-  parseAddress,
-  sameAddress,
-} from "#core/net/mod.ts";
+import { addressToBytes, type IpAddress, isLinkLocal, parseAddress, sameAddress } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { arpFilter, errnoName, MemoryBlock, ndpFilter, PacketSocket, SystemError } from "#io/mod.ts";
+import {
+  arpFilter,
+  errnoName,
+  ndpFilter,
+  PacketSocket,
+  SystemError,
+  sendFrame,
+  waitingFrames,
+} from "#io/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 
 /** An interface on which the gateway can be asked. */
-export interface OwnLink {
-  readonly name: string;
-  readonly index: number;
-  readonly mac: string;
-  readonly addresses: readonly string[];
-}
+export type OwnLink = Pick<InterfaceState, "name" | "index" | "mac" | "addresses">;
 
 /**
  * The interfaces to the ring, and whether one of them has a carrier. These are the interfaces with the ring's address,
@@ -79,20 +70,10 @@ export function questionFor(gateway: string, link: OwnLink): Question | undefine
 /** RFC 826: a request for the gateway's MAC. */
 function askArp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Question {
   const targetAddress = Number(target.value);
-  const frame = encodeArp({
-    destination: broadcastMac,
-    source: mac,
-    operation: arpOperation.request,
-    senderMac: mac,
-    senderAddress: Number(own.value),
-    targetMac: "00:00:00:00:00:00",
-    targetAddress,
-    trailer: new Uint8Array(0),
-  });
   return {
     etherType: etherTypeArp,
     filter: arpFilter(index, [targetAddress]),
-    frame,
+    frame: arpRequest(mac, Number(own.value), targetAddress),
     isAnswer(bytes) {
       const answer = decodeArp(bytes);
       return typeof answer !== "string" && answer.senderAddress === targetAddress && answer.senderMac !== mac;
@@ -103,23 +84,10 @@ function askArp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Que
 /** RFC 4861 §7.2.2: a solicitation to the gateway's solicited-node group. */
 function askNdp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Question {
   const bytes = addressToBytes(target);
-  const group = solicitedNodeGroup(bytes);
-  const frame = encodeNdp({
-    destination: macFromBytes(Uint8Array.from([0x33, 0x33, ...group.subarray(12)])),
-    source: mac,
-    trafficClassAndFlow: 0,
-    sourceAddress: own,
-    destinationAddress: addressFromBytes(group) as IpAddress,
-    type: ndpType.solicitation,
-    flags: 0,
-    target,
-    options: [{ type: ndpOptionType.sourceLinkLayer, value: macToBytes(mac) }],
-    trailer: new Uint8Array(0),
-  });
   return {
     etherType: etherTypeIpv6,
     filter: ndpFilter(index, [bytes]),
-    frame,
+    frame: ndpSolicitation(mac, own, bytes),
     isAnswer(received) {
       const answer = decodeNdp(received);
       return (
@@ -132,18 +100,12 @@ function askNdp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Que
   };
 }
 
-function isLinkLocal(address: IpAddress): boolean {
-  const [first = 0, second = 0] = addressToBytes(address);
-  return first === 0xfe && (second & 0xc0) === 0x80;
-}
-
 /** The gateway must answer within this time. */
 const limitMs = 300;
 /** Requests are repeated, because one may be lost. */
 const repeatMs = 100;
 /** How often the sockets are read while a request is open, so that no descriptor has to join the loop. */
 const lookMs = 5;
-const frameBytesMax = 2_048;
 const framesPerLook = 64;
 
 interface Open {
@@ -159,9 +121,6 @@ export class GatewayWitness implements Timed {
   readonly #problems: Problems;
   readonly #answer: (answer: WitnessAnswer, now: SteadyMs) => void;
   readonly #gateways: () => readonly string[];
-  readonly #block = new MemoryBlock(2 * frameBytesMax);
-  readonly #received = this.#block.carve(frameBytesMax);
-  readonly #sent = this.#block.carve(frameBytesMax);
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
   #endsAt: SteadyMs = Infinity;
@@ -204,7 +163,9 @@ export class GatewayWitness implements Timed {
   }
 
   tick(now: SteadyMs): void {
-    if (this.#open.some(({ question, socket }) => this.#isAnswered(question, socket)))
+    if (
+      this.#open.some(({ question, socket }) => waitingFrames(socket, framesPerLook).some(question.isAnswer))
+    )
       this.#end("confirms", now);
     else if (now >= this.#endsAt) this.#end("silent", now);
     else if (now >= this.#repeatAt) this.#repeat(now);
@@ -232,19 +193,9 @@ export class GatewayWitness implements Timed {
     this.#repeatAt = now + repeatMs;
     this.#lookAt = now + lookMs;
     for (const { question, socket } of this.#open) {
-      this.#sent.bytes.set(question.frame);
-      const errno = socket.send(this.#sent, question.frame.length);
+      const errno = sendFrame(socket, question.frame);
       if (errno !== 0) this.#problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
     }
-  }
-
-  #isAnswered(question: Question, socket: PacketSocket): boolean {
-    for (let count = 0; count < framesPerLook; count++) {
-      const length = socket.receive(this.#received);
-      if (length <= 0) return false;
-      if (question.isAnswer(this.#received.bytes.subarray(0, length))) return true;
-    }
-    return false;
   }
 
   #end(answer: WitnessAnswer, now: SteadyMs): void {
