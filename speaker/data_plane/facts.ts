@@ -1,14 +1,8 @@
 import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
-import { isLinkLocalPrefix, type Mac, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isLinkLocalPrefix, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-
-export interface UsableInterface {
-  readonly name: string;
-  readonly mac: Mac;
-  readonly connected: readonly Prefix[];
-  readonly addresses: readonly string[];
-}
+import type { UsableLink } from "./port_protocol.ts";
 
 /**
  * This node's description of itself for all other speakers. Each change is sent at once, so that a node whose cable is
@@ -30,7 +24,7 @@ export class Facts {
   }
 
   /** A bond in mode balance-alb or balance-tlb also sends with the MACs of its members, which are among `all`. */
-  setInterfaces(interfaces: readonly UsableInterface[], all: readonly Link[], now: SteadyMs): void {
+  setInterfaces(interfaces: readonly UsableLink[], all: readonly Link[], now: SteadyMs): void {
     const useful = interfaces.map(({ name, connected }) => ({
       name,
       connected: connected.filter((prefix) => !isLinkLocalPrefix(prefix)),

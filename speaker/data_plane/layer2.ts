@@ -54,17 +54,13 @@ export interface Layer2Options {
  * addresses are probed first; others are taken over from a node, or handed over to one.
  */
 export class Layer2 implements Timed {
-  readonly #problems: Problems;
-  readonly #random: () => number;
-  readonly #mayCountAsFailed: (now: SteadyMs) => boolean;
   readonly #reports: Layer2Reports;
   readonly #frames: Frames;
-  readonly #owned = new OwnedTable();
-  readonly owned: OwnedTable = this.#owned;
+  readonly owned = new OwnedTable();
   readonly #probing = new Probing<Owned>();
   readonly #disputes = new Disputes<Port>();
   readonly #handover: Handover;
-  readonly #ports: Ports;
+  readonly ports: Ports;
   readonly #backup = new Map<string, BackupAddress>();
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
@@ -74,30 +70,19 @@ export class Layer2 implements Timed {
   #doubtUntil: SteadyMs = -Infinity;
   #isLeaving = false;
 
-  constructor({
-    clock,
-    report,
-    problems,
-    timing,
-    messenger,
-    mayCountAsFailed,
-    portsChanged,
-    random,
-  }: Layer2Options) {
-    this.#mayCountAsFailed = (now) => now < this.#doubtUntil || mayCountAsFailed(now);
-    this.#problems = problems;
-    this.#random = random;
+  constructor(private readonly options: Layer2Options) {
+    const { clock, report, problems, timing, messenger, portsChanged } = options;
     this.#reports = new Layer2Reports(clock, report);
-    this.#frames = new Frames(clock, this.#owned, this.#reports, problems, {
+    this.#frames = new Frames(clock, this.owned, this.#reports, problems, {
       conflict: (rival, port, now) => this.#conflict(rival, port, now),
-      broken: (port) => this.#ports.close(port),
+      broken: (port) => this.ports.close(port),
     });
-    this.#handover = new Handover(messenger, this.#owned, {
+    this.#handover = new Handover(messenger, this.owned, {
       isHeld: (entry) => entry.isAnswered && this.#reports.isAnnounced(entry),
       offered: (entry, from, now) => this.#offered(entry, from, now),
       release: (entry, to, why) => this.#release(entry, to, why),
     });
-    this.#ports = new Ports(this.#owned, problems, timing, {
+    this.ports = new Ports(this.owned, problems, timing, {
       serve: (port, now) => this.#serve(port, turnBudget, now),
       opened: (port, now) => this.#opened(port, now),
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
@@ -105,13 +90,9 @@ export class Layer2 implements Timed {
     });
   }
 
-  get ports(): Ports {
-    return this.#ports;
-  }
-
   /** True if no address is answered. */
   get isSilent(): boolean {
-    return !Array.from(this.#owned.values()).some(({ isAnswered }) => isAnswered);
+    return !Array.from(this.owned.values()).some(({ isAnswered }) => isAnswered);
   }
 
   /**
@@ -120,16 +101,16 @@ export class Layer2 implements Timed {
    * losses stay, because the main thread did not know of these losses yet.
    */
   answer({ wanted, unwanted, isLast, losses }: AnswerPiece, now: SteadyMs): void {
-    for (const address of unwanted) this.#drop(this.#owned.find(address));
+    for (const address of unwanted) this.#drop(this.owned.find(address));
     for (const each of wanted) this.#want(each, now);
     if (isLast) for (const [entry, loss] of this.#taken) if (loss <= losses) this.#drop(entry);
-    this.#ports.listen(now);
+    this.ports.listen(now);
   }
 
   /** Repeats the gratuitous burst of these addresses. */
   announceAgain(addresses: readonly string[], now: SteadyMs): void {
     for (const address of addresses) {
-      const entry = this.#owned.find(address);
+      const entry = this.owned.find(address);
       if (entry?.isAnswered) this.#announce(entry, now);
     }
   }
@@ -153,15 +134,15 @@ export class Layer2 implements Timed {
     if (hasStandIn) return;
     for (const { address, interfaces, behind, isProbed } of this.#backup.values()) {
       if (behind !== node) continue;
-      const found = this.#owned.set(address, interfaces);
+      const found = this.owned.set(address, interfaces);
       if (found?.what !== "new") continue;
       this.#taken.set(found.entry, this.#losses);
-      this.#ports.include(found.entry);
+      this.ports.include(found.entry);
       if (isProbed) this.#probeFirst(found.entry, now);
       else this.#takeOver(found.entry, now);
       this.#reports.taken(found.entry, node, this.#losses);
     }
-    this.#ports.listen(now);
+    this.ports.listen(now);
   }
 
   /**
@@ -171,9 +152,9 @@ export class Layer2 implements Timed {
    */
   resume(now: SteadyMs): void {
     this.#doubtUntil = now + catchUpMs;
-    for (const entry of this.#owned.values()) {
+    for (const entry of this.owned.values()) {
       if (!this.#isDisputed(entry)) continue;
-      for (const port of this.#ports.all) port.schedule.stop(entry);
+      for (const port of this.ports.all) port.schedule.stop(entry);
       this.#probing.start(entry, now);
     }
     const claimed = new Set<Owned>();
@@ -182,35 +163,35 @@ export class Layer2 implements Timed {
       this.#probeAgain(rival.entry, now);
       claimed.add(rival.entry);
     };
-    for (const port of [...this.#ports.all])
-      this.#frames.catchUp(port, this.#ports.ownMacs, (rival) => silence(rival, port), now);
+    for (const port of [...this.ports.all])
+      this.#frames.catchUp(port, this.ports.ownMacs, (rival) => silence(rival, port), now);
     // Those claims may be old, so the next probe does not wait as after a conflict.
     for (const entry of claimed) this.#probing.start(entry, now);
   }
 
   /** Handles a handover message. Requests that arrived before it are answered first. */
   receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
-    for (const port of this.#ports.all) port.serve(now);
+    for (const port of this.ports.all) port.serve(now);
     this.#handover.receive(from, kind, payload, now);
   }
 
   /** Keeps answering until other nodes do, and takes over nothing. */
   leave(now: SteadyMs): void {
     this.#isLeaving = true;
-    for (const port of this.#ports.all) for (const entry of this.#owned.values()) port.schedule.stop(entry);
-    for (const entry of this.#owned.values()) this.#probing.stop(entry);
+    for (const port of this.ports.all) for (const entry of this.owned.values()) port.schedule.stop(entry);
+    for (const entry of this.owned.values()) this.#probing.stop(entry);
     this.#handover.leave(now);
   }
 
   /** Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. */
   setLinks(usable: readonly UsableLink[], all: readonly Link[], now: SteadyMs): void {
-    for (const entry of this.#ports.setLinks(usable, all, now)) this.#move(entry, now);
-    this.#ports.listen(now);
+    for (const entry of this.ports.setLinks(usable, all, now)) this.#move(entry, now);
+    this.ports.listen(now);
   }
 
   nextDeadline(): SteadyMs {
     return Math.min(
-      this.#ports.nextDeadline(),
+      this.ports.nextDeadline(),
       this.#probing.nextDeadline(),
       this.#handover.nextDeadline(),
       this.#disputes.nextDeadline(),
@@ -219,18 +200,22 @@ export class Layer2 implements Timed {
   }
 
   tick(now: SteadyMs): void {
-    this.#ports.tick(now);
-    for (const port of this.#ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
+    this.ports.tick(now);
+    for (const port of this.ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
     for (const entry of passed) this.#begin(entry, now);
     this.#handover.tick(now);
     this.#settleDisputes(now);
-    this.#reports.tick(this.#owned, now);
+    this.#reports.tick(this.owned, now);
   }
 
   close(): void {
-    this.#ports.closeAll();
+    this.ports.closeAll();
+  }
+
+  #mayCountAsFailed(now: SteadyMs): boolean {
+    return now < this.#doubtUntil || this.options.mayCountAsFailed(now);
   }
 
   /** Looks for a request after each address: that costs a fraction of sending its frames. */
@@ -239,24 +224,24 @@ export class Layer2 implements Timed {
       const singleFrames = port.schedule.singleFramesOf(entry);
       if (this.#frames.announce(port, entry, now, singleFrames)) this.#handover.announced(entry, now);
       this.#serve(port, 1, now);
-      if (!this.#ports.has(port)) return;
+      if (!this.ports.has(port)) return;
     }
   }
 
   #serve(port: Port, framesMax: number, now: SteadyMs): void {
-    this.#frames.serve(port, framesMax, this.#ports.ownMacs, this.#probing.size > 0, now);
+    this.#frames.serve(port, framesMax, this.ports.ownMacs, this.#probing.size > 0, now);
   }
 
   #want(wanted: OwnedAddress, now: SteadyMs): void {
-    const found = this.#owned.set(wanted.address, wanted.interfaces, wanted.macs);
+    const found = this.owned.set(wanted.address, wanted.interfaces, wanted.macs);
     if (!found) {
-      this.#problems.report(`Cannot announce "${wanted.address}": it is not an IP address`, now);
+      this.options.problems.report(`Cannot announce "${wanted.address}": it is not an IP address`, now);
       return;
     }
     const { entry, what } = found;
     this.#taken.delete(entry);
     if (what === "new") {
-      this.#ports.include(entry);
+      this.ports.include(entry);
       if (wanted.yieldingTo !== undefined) this.#release(entry, wanted.yieldingTo, "limit");
       else if (wanted.isProbed) this.#probeFirst(entry, now);
       else if (this.#mayCountAsFailed(now)) this.#startProbing(entry, now);
@@ -273,19 +258,19 @@ export class Layer2 implements Timed {
 
   #drop(entry: Owned | undefined): void {
     if (!entry) return;
-    this.#owned.remove(entry.address);
+    this.owned.remove(entry.address);
     this.#taken.delete(entry);
     this.#unused.delete(entry);
     this.#probing.stop(entry);
     this.#handover.forget(entry);
     this.#reports.forget(entry);
-    this.#ports.exclude(entry);
+    this.ports.exclude(entry);
   }
 
   /** The address moves to other interfaces. */
   #move(entry: Owned, now: SteadyMs): void {
-    this.#ports.exclude(entry);
-    this.#ports.include(entry);
+    this.ports.exclude(entry);
+    this.ports.include(entry);
     this.#reports.forget(entry);
     if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
     if (entry.isAnswered && !this.#handover.isShared(entry)) this.#announce(entry, now);
@@ -298,7 +283,7 @@ export class Layer2 implements Timed {
       return;
     }
     this.#probing.stop(entry);
-    for (const port of this.#ports.all) port.schedule.stop(entry);
+    for (const port of this.ports.all) port.schedule.stop(entry);
     this.#handover.yieldTo(entry, to, now);
   }
 
@@ -312,7 +297,7 @@ export class Layer2 implements Timed {
     // Neighbours may have cached the MAC of the node that gives the address up: after a short partition, or because that
     // node learned of the move late and announced once more.
     const wasClaimed = this.#disputes.has(entry);
-    for (const port of this.#ports.all)
+    for (const port of this.ports.all)
       if (entry.isAnswered && port.carries(entry) && (wasClaimed || !port.schedule.isInBurst(entry)))
         port.schedule.start(entry, now);
   }
@@ -320,14 +305,14 @@ export class Layer2 implements Timed {
   /** Without an interface that carries it, the address waits for one. */
   #probe(entry: Owned, now: SteadyMs): void {
     let isCarried = false;
-    for (const port of this.#ports.all) {
+    for (const port of this.ports.all) {
       if (!port.carries(entry)) continue;
       isCarried = true;
       this.#frames.send(port, port.protocol.probe(port, entry), "probe for an address", now);
     }
     if (!isCarried) this.#probing.hold(entry);
     else if (this.#unused.has(entry) && this.#mayCountAsFailed(now))
-      this.#probing.unheard(entry, now, this.#random());
+      this.#probing.unheard(entry, now, this.options.random());
   }
 
   #begin(entry: Owned, now: SteadyMs): void {
@@ -347,7 +332,7 @@ export class Layer2 implements Timed {
 
   #probeAgain(entry: Owned, now: SteadyMs): void {
     if (!entry.isAnswered || this.#handover.isShared(entry)) return;
-    for (const port of this.#ports.all) port.schedule.stop(entry);
+    for (const port of this.ports.all) port.schedule.stop(entry);
     this.#reports.silenced(entry);
     this.#startProbing(entry, now);
   }
@@ -359,20 +344,20 @@ export class Layer2 implements Timed {
   }
 
   #announce(entry: Owned, now: SteadyMs, isUnused = false): void {
-    for (const port of this.#ports.all) if (port.carries(entry)) port.schedule.start(entry, now, isUnused);
+    for (const port of this.ports.all) if (port.carries(entry)) port.schedule.start(entry, now, isUnused);
   }
 
   #release(entry: Owned, to: string, why: "claimed" | "limit"): void {
     entry.isAnswered = false;
     this.#probing.stop(entry);
-    for (const port of this.#ports.all) port.schedule.stop(entry);
+    for (const port of this.ports.all) port.schedule.stop(entry);
     this.#reports.forget(entry);
     this.#reports.released(entry, to, why);
   }
 
   #opened(port: Port, now: SteadyMs): void {
     const mayBeTaken = this.#mayCountAsFailed(now);
-    for (const entry of this.#owned.values()) {
+    for (const entry of this.owned.values()) {
       if (!port.carries(entry)) continue;
       if (mayBeTaken) this.#probeAgain(entry, now);
       if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
@@ -385,7 +370,7 @@ export class Layer2 implements Timed {
     if (isAbsentNode(rival, port)) return;
     if (this.#probing.has(entry)) {
       if (entry.isAnswered) this.#probeAgain(entry, now);
-      const conflicts = this.#probing.conflict(entry, now, this.#random());
+      const conflicts = this.#probing.conflict(entry, now, this.options.random());
       // The host may be another speaker whose MACs are not known yet.
       if (conflicts > unknownConflictsMax || !this.#mayCountAsFailed(now))
         this.#reports.conflict(entry, mac, port, "probe", now);
@@ -394,15 +379,13 @@ export class Layer2 implements Timed {
 
   /** Whether another host may be using the address. */
   #isDisputed(entry: Owned): boolean {
-    return (
-      this.#owned.findBytes(entry.bytes) === entry && entry.isAnswered && !this.#handover.isShared(entry)
-    );
+    return this.owned.findBytes(entry.bytes) === entry && entry.isAnswered && !this.#handover.isShared(entry);
   }
 
   #settleDisputes(now: SteadyMs): void {
     for (const { rival, port } of this.#disputes.takeDue(now)) {
       const { entry, mac } = rival;
-      if (!this.#isDisputed(entry) || !this.#ports.has(port)) continue;
+      if (!this.#isDisputed(entry) || !this.ports.has(port)) continue;
       this.#reports.conflict(entry, mac, port, "owned", now);
       this.#frames.defend(port, entry, now);
     }

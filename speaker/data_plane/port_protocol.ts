@@ -22,6 +22,13 @@ export interface PortLink {
 /** Sender of the self-check's requests: a MAC from the range for documentation (RFC 7042 §2.1.2). */
 export const askerMac: Mac = "00:00:5e:00:53:01";
 
+type FindRival = (
+  frame: Uint8Array,
+  link: PortLink,
+  owned: OwnedTable,
+  ownMacs: readonly Uint8Array[],
+) => Rival | undefined;
+
 /** What differs between ARP and NDP. */
 export interface PortProtocol {
   readonly family: Family;
@@ -44,19 +51,9 @@ export interface PortProtocol {
     reply: Uint8Array,
   ): Owned | "unanswered" | "invalid";
   /** Returns the owned address that another host uses in a valid frame. */
-  claim(
-    frame: Uint8Array,
-    link: PortLink,
-    owned: OwnedTable,
-    ownMacs: readonly Uint8Array[],
-  ): Rival | undefined;
+  readonly claim: FindRival;
   /** Returns the owned address that another host probes for in a valid frame. */
-  rivalProbe(
-    frame: Uint8Array,
-    link: PortLink,
-    owned: OwnedTable,
-    ownMacs: readonly Uint8Array[],
-  ): Rival | undefined;
+  readonly rivalProbe: FindRival;
   /** Each function writes one frame of an announcement. */
   readonly announcement: readonly ((link: PortLink, owned: Owned, into: Uint8Array) => void)[];
   /** A probe for the address. */

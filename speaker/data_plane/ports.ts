@@ -7,7 +7,6 @@ import {
 } from "#core/l2/mod.ts";
 import { macToBytes } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { SystemError } from "#io/mod.ts";
 import { arp } from "./arp.ts";
 import { ndp } from "./ndp.ts";
 import { Port } from "./port.ts";
@@ -122,8 +121,8 @@ export class Ports {
   /** Joins groups, and renews filters that are due. */
   tick(now: SteadyMs): void {
     for (const port of this.#all) {
-      this.#attempt(now, () => port.refilter(this.#owned, now));
-      if (port.groups.isPending) this.#attempt(now, () => port.groups.advance(groupsAtOnce));
+      this.#problems.attempt(now, () => port.refilter(this.#owned, now));
+      if (port.groups.isPending) this.#problems.attempt(now, () => port.groups.advance(groupsAtOnce));
     }
   }
 
@@ -163,8 +162,9 @@ export class Ports {
     return false;
   }
 
+  /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
   #open(link: UsableLink, protocol: PortProtocol, now: SteadyMs): void {
-    this.#attempt(now, () => {
+    this.#problems.attempt(now, () => {
       const port = new Port(protocol, link, this.#timing, (each, at) => this.#user.serve(each, at));
       this.#all = [...this.#all, port];
       this.#user.changed();
@@ -175,19 +175,9 @@ export class Ports {
   }
 
   #listen(port: Port, now: SteadyMs): void {
-    this.#attempt(now, () => {
+    this.#problems.attempt(now, () => {
       port.refilter(this.#owned, now);
       port.groups.advance(groupsAtOnce);
     });
-  }
-
-  /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
-  #attempt(now: SteadyMs, act: () => void): void {
-    try {
-      act();
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.#problems.report(error.message, now);
-    }
   }
 }

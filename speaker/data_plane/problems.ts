@@ -1,6 +1,7 @@
 import { RateLimit } from "#core/rate/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { SystemError } from "#io/mod.ts";
 
 /** Reports system problems, each message at most once in ten seconds: a link that is down can fail a thousand sends. */
 export class Problems {
@@ -13,5 +14,16 @@ export class Problems {
 
   report(message: string, now: SteadyMs): void {
     if (this.#limit.admit(now, message)) this.#send({ type: "problem", message });
+  }
+
+  /** Reports a failed system call with its effect, and then returns undefined. */
+  attempt<Result>(now: SteadyMs, work: () => Result, effect?: string): Result | undefined {
+    try {
+      return work();
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      this.report(effect ? `${effect}: ${error.message}` : error.message, now);
+      return undefined;
+    }
   }
 }

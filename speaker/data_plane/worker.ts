@@ -40,21 +40,21 @@ const layer2 = new Layer2({
   problems,
   timing: { ...defaultGratuitousTiming, refreshIntervalMs: options.gratuitousRefreshMs },
   messenger: ring,
-  mayCountAsFailed: (now) => ring.mayCountAsFailed(now),
+  mayCountAsFailed: (now) => ring.core.mayCountAsFailed(now),
   portsChanged: watch,
   random: Math.random,
 });
 // Addresses are taken over in the same turn as the ring's verdict.
-ring.onVerdict((node, why, now) => layer2.lost(node, why, now, { hasStandIn: standIns.hasStandIn(node) }));
-ring.onMessage((node, topic, payload, now) => {
+ring.onVerdict = (node, why, now) => layer2.lost(node, why, now, { hasStandIn: standIns.hasStandIn(node) });
+ring.onMessage = (node, topic, payload, now) => {
   if (topic !== deliveryTopic) return layer2.receive(node, topic, payload, now);
   const message = decodeDelivery(payload);
   if (message) for (const driver of [delivery, standIns]) driver.receive(node, message, now);
-});
+};
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
 const { hasNetAdmin } = options;
 facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin }, 0);
-ring.onFlaps((count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now));
+ring.onFlaps = (count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now);
 const delivery = new DeliveryDriver({
   messenger: ring,
   problems,
@@ -67,7 +67,7 @@ const standIns = new StandInDriver(options, {
   facts,
   sender: delivery.sender,
   ports: layer2.ports,
-  heardAt: (node) => ring.heardAt(node),
+  heardAt: (node) => ring.core.heardAt(node),
   problems,
 });
 const selfCheck = new SelfCheck(
@@ -118,7 +118,7 @@ const loop = new Loop(
   clock,
   [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, delivery.questions, garbage, outbox, ending],
   (now) => {
-    if (ring.isOverdue(now)) layer2.resume(now);
+    if (ring.core.isOverdue(now)) layer2.resume(now);
   },
 );
 
@@ -134,7 +134,7 @@ const handlers: {
   },
   "set-ring": ({ peers }, now) => ring.setPeers(peers, now),
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
-  answered: ({ node }, now) => ring.answered(node, now),
+  answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
   "send-tries": ({ requests }, now) => delivery.send(requests, now),
   "ask-in-advance": ({ standIn }, now) => standIns.askInAdvance(standIn, now),

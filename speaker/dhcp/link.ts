@@ -5,15 +5,8 @@ import {
   dhcpClientPort,
   encodeDhcpRequest,
 } from "#core/dhcp/mod.ts";
-import type { Mac } from "#core/net/mod.ts";
+import type { InterfaceState } from "#core/speaker/mod.ts";
 import { PacketSocket, SystemError, sendFrame, udpPortFilter, waitingFrames } from "#io/mod.ts";
-
-export interface DhcpInterface {
-  readonly name: string;
-  readonly index: number;
-  readonly mac: Mac;
-  readonly isUsable: boolean;
-}
 
 const etherTypeIpv4 = 0x0800;
 /** In one turn, so that a flood does not block the thread. */
@@ -21,11 +14,11 @@ const framesMax = 512;
 
 /** DHCP on one interface. It is a packet socket, because the node's own DHCP client may have port 68. */
 export class DhcpLink {
-  readonly on: DhcpInterface;
+  readonly on: InterfaceState;
   readonly #socket: PacketSocket;
 
   /** Throws a SystemError, as does `send`. */
-  constructor(on: DhcpInterface) {
+  constructor(on: InterfaceState) {
     this.on = on;
     this.#socket = new PacketSocket(
       on.name,

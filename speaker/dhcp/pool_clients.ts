@@ -4,15 +4,16 @@ import { type ClientLease, DhcpClient, type DhcpRequest } from "#core/dhcp/mod.t
 import { type DhcpReport, hostNameOf } from "#core/ipam/mod.ts";
 import { type Mac, matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Logger, SystemError } from "#io/mod.ts";
-import { type DhcpInterface, DhcpLink } from "./link.ts";
+import { DhcpLink } from "./link.ts";
 
 export interface DhcpOptions {
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
-  interfaces(): readonly DhcpInterface[];
+  interfaces(): readonly InterfaceState[];
   /** The reports changed. */
   changed(): void;
 }

@@ -11,15 +11,7 @@ import {
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, type Family, type Mac, macToBytes } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import {
-  type Datagram,
-  DatagramSocket,
-  echoFilter,
-  MemoryBlock,
-  PacketSocket,
-  SystemError,
-  sendFrame,
-} from "#io/mod.ts";
+import { type Datagram, DatagramSocket, echoFilter, MemoryBlock, PacketSocket, sendFrame } from "#io/mod.ts";
 import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { DrivenSession } from "./session.ts";
@@ -84,16 +76,12 @@ export class Echo {
     const open = this.#open.get(key);
     const link = this.#links.get(index);
     if (open || !link || link.mac === "") return open;
-    try {
-      const made = new EchoLink(link, family, (gone, at) => this.#close(gone, at));
-      this.#open.set(key, made);
-      this.#changed();
-      return made;
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.#problems.report(`No BFD echo on ${link.name}: ${error.message}`, now);
-      return undefined;
-    }
+    const make = () => new EchoLink(link, family, (gone, at) => this.#close(gone, at));
+    const made = this.#problems.attempt(now, make, `No BFD echo on ${link.name}`);
+    if (!made) return undefined;
+    this.#open.set(key, made);
+    this.#changed();
+    return made;
   }
 
   #close(link: EchoLink, now: SteadyMs): void {
@@ -240,24 +228,10 @@ export class EchoMirror implements Source {
   readonly #isPeer: (datagram: Datagram) => boolean;
   readonly #sent = new MemoryBlock(4_096).carve(2_048);
 
-  private constructor(isPeer: (datagram: Datagram) => boolean) {
+  constructor(isPeer: (datagram: Datagram) => boolean) {
     this.#isPeer = isPeer;
     const ttl = singleHopTtl - 1;
     this.#socket = new DatagramSocket({ family: "ipv6", port: bfdPorts.echo, ttl, isReceiver: true });
-  }
-
-  static open(
-    isPeer: (datagram: Datagram) => boolean,
-    problems: Problems,
-    now: SteadyMs,
-  ): EchoMirror | undefined {
-    try {
-      return new EchoMirror(isPeer);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      problems.report(`BFD echoes of IPv6 peers are not sent back: ${error.message}`, now);
-      return undefined;
-    }
   }
 
   get fd(): number {

@@ -77,12 +77,10 @@ export class BfdSessions implements Timed {
         continue;
       }
       const known = this.#book.byKey(settings.key);
-      if (known && isSameWay(known.settings, settings)) {
-        before.delete(known);
-        this.#adapt(known, settings, address, now);
-      } else {
+      if (known) before.delete(known);
+      if (known && isSameWay(known.settings, settings)) this.#adapt(known, settings, address, now);
+      else {
         if (known) this.#remove(known, now);
-        if (known) before.delete(known);
         this.#add(settings, address, now);
       }
     }
@@ -184,8 +182,9 @@ export class BfdSessions implements Timed {
     );
     if (isMirrored === (this.#mirror !== undefined)) return;
     this.#mirror?.close();
+    const open = () => new EchoMirror((datagram) => this.#isEchoPeer(datagram));
     this.#mirror = isMirrored
-      ? EchoMirror.open((datagram) => this.#isEchoPeer(datagram), this.#problems, now)
+      ? this.#problems.attempt(now, open, "BFD echoes of IPv6 peers are not sent back")
       : undefined;
     this.#changed();
   }

@@ -9,15 +9,7 @@ import {
 } from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import {
-  arpFilter,
-  Ipv6Groups,
-  ndpFilter,
-  PacketSocket,
-  SystemError,
-  sendFrame,
-  waitingFrames,
-} from "#io/mod.ts";
+import { arpFilter, Ipv6Groups, ndpFilter, PacketSocket, sendFrame, waitingFrames } from "#io/mod.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
@@ -179,11 +171,6 @@ export class Questions {
   }
 
   #guarded(now: SteadyMs, work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.problems.report(`Cannot check other nodes: ${error.message}`, now);
-    }
+    this.problems.attempt(now, work, "Cannot check other nodes");
   }
 }

@@ -11,15 +11,7 @@ import type { WitnessAnswer } from "#core/membership/ring/mod.ts";
 import { addressToBytes, type IpAddress, isLinkLocal, parseAddress, sameAddress } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import {
-  arpFilter,
-  errnoName,
-  ndpFilter,
-  PacketSocket,
-  SystemError,
-  sendFrame,
-  waitingFrames,
-} from "#io/mod.ts";
+import { arpFilter, errnoName, ndpFilter, PacketSocket, sendFrame, waitingFrames } from "#io/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 
@@ -179,14 +171,9 @@ export class GatewayWitness implements Timed {
 
   #start(link: OwnLink, question: Question | undefined, now: SteadyMs): Open[] {
     if (!question) return [];
-    try {
-      const socket = new PacketSocket(link.name, link.index, question.etherType, question.filter);
-      return [{ question, socket }];
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.#problems.report(`Cannot ask the gateway on ${link.name}: ${error.message}`, now);
-      return [];
-    }
+    const open = () => new PacketSocket(link.name, link.index, question.etherType, question.filter);
+    const socket = this.#problems.attempt(now, open, `Cannot ask the gateway on ${link.name}`);
+    return socket ? [{ question, socket }] : [];
   }
 
   #repeat(now: SteadyMs): void {

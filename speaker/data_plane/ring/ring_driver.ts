@@ -26,18 +26,18 @@ import { RingReports } from "./ring_reports.ts";
 /** Datagrams read per turn, so that other sources are not delayed. */
 const turnBudget = 256;
 
-export type MessageHandler = (node: string, kind: number, payload: Uint8Array, now: SteadyMs) => void;
-export type VerdictHandler = (node: string, why: "dead" | "left", now: SteadyMs) => void;
-export type FlapsHandler = (count: number, now: SteadyMs) => void;
-
 /**
  * Connects {@link Ring} to the worker's loop, its socket, its key and the gateway. Heartbeats prove that the loop runs,
  * and so that this worker answers; they say nothing about the main thread.
  *
- * After a death, the handlers of {@link onVerdict} run first, then the report is sent, then the news to the other
+ * After a death, {@link onVerdict} runs first, then the report is sent, then the news to the other
  * speakers. If this node found the death itself, it has informed the dead node's backups before all of that.
  */
 export class RingDriver implements Source, Timed {
+  onMessage?: (node: string, kind: number, payload: Uint8Array, now: SteadyMs) => void;
+  /** Called when a node died or left, before this is reported. */
+  onVerdict?: (node: string, why: "dead" | "left", now: SteadyMs) => void;
+  onFlaps?: (count: number, now: SteadyMs) => void;
   readonly #node: string;
   readonly #clock: TimeSource;
   readonly #report: (report: DataPlaneEvent) => void;
@@ -50,9 +50,6 @@ export class RingDriver implements Source, Timed {
   readonly #witness: GatewayWitness;
   readonly #guard: FloodGuard;
   readonly #reports: RingReports;
-  readonly #messageHandlers: MessageHandler[] = [];
-  readonly #verdictHandlers: VerdictHandler[] = [];
-  readonly #flapsHandlers: FlapsHandler[] = [];
   readonly #block = new MemoryBlock(2 * (datagramBytesMax + 8) + 1);
   readonly #sent = this.#block.carve(datagramBytesMax);
   /** One byte more than allowed, so that a longer datagram fails its check instead of being cut. */
@@ -105,24 +102,9 @@ export class RingDriver implements Source, Timed {
     return this.#socket.port;
   }
 
-  /** How often the other speakers lost this node within the last ten minutes. */
-  get flaps(): number {
-    return this.#ring.flaps;
-  }
-
-  /** Whether this node got no CPU for so long that others may have declared it dead. */
-  isOverdue(now: SteadyMs): boolean {
-    return this.#ring.isOverdue(now);
-  }
-
-  /** Other nodes may consider this node failed and announce its addresses. */
-  mayCountAsFailed(now: SteadyMs): boolean {
-    return this.#ring.mayCountAsFailed(now);
-  }
-
-  /** The last sign of life of a speaker that this node watches; Infinity for any other. */
-  heardAt(node: string): SteadyMs {
-    return this.#ring.heardAt(node);
+  /** The calls that return no actions, and so need no driver. */
+  get core(): Pick<Ring, "flaps" | "isOverdue" | "mayCountAsFailed" | "heardAt" | "answered"> {
+    return this.#ring;
   }
 
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
@@ -152,11 +134,6 @@ export class RingDriver implements Source, Timed {
     this.#carryOut(this.#ring.setGone(nodes, now), now);
   }
 
-  /** The speaker has answered on memberlist's port. */
-  answered(node: string, now: SteadyMs): void {
-    this.#ring.answered(node, now);
-  }
-
   /** Sets this node's own facts, at most 1,000 bytes. Unchanged facts have no effect. */
   setFacts(facts: Uint8Array, now: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
@@ -175,19 +152,6 @@ export class RingDriver implements Source, Timed {
   /** Sends a message of at most 1,000 bytes to one node. It may be lost, and arrives at most once. */
   send(node: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     this.#carryOutRoutine(this.#ring.send(node, kind, payload, now), now);
-  }
-
-  onMessage(handler: MessageHandler): void {
-    this.#messageHandlers.push(handler);
-  }
-
-  /** Calls back when a node died or left, before this is reported. */
-  onVerdict(handler: VerdictHandler): void {
-    this.#verdictHandlers.push(handler);
-  }
-
-  onFlaps(handler: FlapsHandler): void {
-    this.#flapsHandlers.push(handler);
   }
 
   serve(now: SteadyMs): void {
@@ -269,16 +233,14 @@ export class RingDriver implements Source, Timed {
     if (action.type === "send") this.#send(action.to, action.datagram, now);
     else if (action.type === "member") {
       const { node, state, isAnswering } = action;
-      if (state !== "alive" && !isAnswering)
-        for (const handler of this.#verdictHandlers) handler(node, state, now);
+      if (state !== "alive" && !isAnswering) this.onVerdict?.(node, state, now);
       const at = this.#clock.now();
       const lastHeardAt = Math.round(at - (now - action.lastHeardAt));
       this.#report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
     } else if (action.type === "facts")
       this.#report({ type: "facts", node: action.node, facts: action.facts });
-    else if (action.type === "data")
-      for (const handler of this.#messageHandlers) handler(action.node, action.topic, action.payload, now);
-    else if (action.type === "flaps") for (const handler of this.#flapsHandlers) handler(action.count, now);
+    else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
+    else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-witness") this.#witness.ask(now);
     else if (action.type === "ask-member") this.#report(action);
     else this.#report({ type: "settled", at: this.#clock.now() });

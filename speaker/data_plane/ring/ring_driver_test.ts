@@ -145,7 +145,7 @@ describe("RingDriver", () => {
   test("a death calls the handlers first and is reported after, with its last sign of life", () => {
     const [one, two] = pair();
     const order: string[] = [];
-    one.driver.onVerdict((node, why) => order.push(`${node} ${why}, ${states(one).length} reports`));
+    one.driver.onVerdict = (node, why) => order.push(`${node} ${why}, ${states(one).length} reports`);
     two.driver.close();
     lan.speakers.delete("node2");
     lan.run(2_000);
@@ -167,9 +167,8 @@ describe("RingDriver", () => {
   test("facts and messages arrive; own facts are reported, and unchanged facts are not reported again", () => {
     const [one, two] = pair();
     const received: string[] = [];
-    two.driver.onMessage((node, kind, payload) =>
-      received.push(`${node} ${kind} ${new TextDecoder().decode(payload)}`),
-    );
+    two.driver.onMessage = (node, kind, payload) =>
+      received.push(`${node} ${kind} ${new TextDecoder().decode(payload)}`);
     const facts = Uint8Array.of(1, 2, 3);
     one.driver.setFacts(facts, lan.now);
     one.driver.setFacts(facts.slice(), lan.now);
@@ -188,7 +187,7 @@ describe("RingDriver", () => {
     lan.introduce({ node: "node3", port });
     lan.run(500);
     const received: number[] = [];
-    two.driver.onMessage((_, kind) => received.push(kind));
+    two.driver.onMessage = (_, kind) => received.push(kind);
     for (let kind = 0; kind < 100; kind++) {
       // node3 sends a greeting first: its run is still unknown, so no message can be sent to it.
       inject(
@@ -242,7 +241,7 @@ describe("RingDriver", () => {
     );
     lan.run(20);
     expect(of(one, "problem")).toEqual([]);
-    expect(one.driver.flaps).toBe(0);
+    expect(one.driver.core.flaps).toBe(0);
   });
 
   test("a speaker that returns on another port must prove itself again", () => {
