@@ -16,6 +16,6 @@ export function active(session: Session, event: Event, context: Context): Step {
     case "TcpConnectionFails":
       return failByTcp(session, event.reason, context);
     default:
-      return failByTcp(session, `${event.type} in state Active`, context);
+      return failByTcp(session, `${event.type} in state ${session.state}`, context);
   }
 }

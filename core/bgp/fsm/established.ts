@@ -1,20 +1,12 @@
-import { bgpError, ceaseNotification } from "../codec/mod.ts";
+import { bgpError } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
-import { failByPeer, failUnexpected, failWith, failWithCease, holdTimerExpired, stop } from "./failures.ts";
+import { failWith, whileConnected } from "./failures.ts";
 import type { Context, Session, Step } from "./session.ts";
 import { restartHold, restartKeepalive, restartSendHold, sendKeepalive, stay } from "./steps.ts";
 
 /** RFC 4271 §8.2.2, Established: routes are exchanged. */
 export function established(session: Session, event: Event, context: Context): Step {
   switch (event.type) {
-    case "ManualStop":
-      return stop(session, event, context);
-    case "AutomaticStop":
-      return failWithCease(session, ceaseNotification(event.cease, event.text), context);
-    case "OpenCollisionDump":
-      return failWithCease(session, ceaseNotification("Connection Collision Resolution"), context);
-    case "HoldTimer_Expires":
-      return holdTimerExpired(session, context);
     case "SendHoldTimer_Expires":
       return failWith(
         session,
@@ -35,19 +27,7 @@ export function established(session: Session, event: Event, context: Context): S
       const isFramed = session.negotiated?.enhancedRouteRefresh === true;
       return stay(session, { type: "refresh", family: event.message, isFramed });
     }
-    // §8.2.2 allows an FSM error for event 21; the code of §6.1 is more precise.
-    case "BGPHeaderErr":
-    case "BGPOpenMsgErr":
-    case "UpdateMsgErr":
-      return failWith(session, event.error, context);
-    case "TcpConnectionFails":
-    case "NotifMsg":
-    case "NotifMsgVerErr":
-      return failByPeer(session, event, context);
-    case "Tcp_CR_Acked":
-    case "TcpConnectionConfirmed":
-      return stay(session);
     default:
-      return failUnexpected(session, event, context);
+      return whileConnected(session, event, context);
   }
 }

@@ -9,39 +9,7 @@ import type {
 } from "../codec/mod.ts";
 import type { TimerName } from "./timers.ts";
 
-/**
- * The events of RFC 4271 §8.1, and SendHoldTimer_Expires of RFC 9687. We do not support the optional session attributes
- * DelayOpen and TrackTcpState, so events 12, 14, 15 and 20 cannot occur.
- */
-export const eventNumbers = {
-  ManualStart: 1,
-  ManualStop: 2,
-  AutomaticStart: 3,
-  ManualStart_with_PassiveTcpEstablishment: 4,
-  AutomaticStart_with_PassiveTcpEstablishment: 5,
-  AutomaticStart_with_DampPeerOscillations: 6,
-  AutomaticStart_with_DampPeerOscillations_and_PassiveTcpEstablishment: 7,
-  AutomaticStop: 8,
-  ConnectRetryTimer_Expires: 9,
-  HoldTimer_Expires: 10,
-  KeepaliveTimer_Expires: 11,
-  IdleHoldTimer_Expires: 13,
-  Tcp_CR_Acked: 16,
-  TcpConnectionConfirmed: 17,
-  TcpConnectionFails: 18,
-  BGPOpen: 19,
-  BGPHeaderErr: 21,
-  BGPOpenMsgErr: 22,
-  OpenCollisionDump: 23,
-  NotifMsgVerErr: 24,
-  NotifMsg: 25,
-  KeepAliveMsg: 26,
-  UpdateMsg: 27,
-  UpdateMsgErr: 28,
-  SendHoldTimer_Expires: 29,
-} as const;
-
-export type EventName = keyof typeof eventNumbers | "RouteRefreshMsg" | "MessageSent";
+export type EventName = Event["type"];
 
 /** Start events. They all do the same here: whether we connect or listen is a parameter of the session. */
 const startNames = [
@@ -77,6 +45,10 @@ export type PeerEndEvent =
     }
   | { readonly type: "NotifMsgVerErr" | "NotifMsg"; readonly message: NotificationMessage };
 
+/**
+ * The events of RFC 4271 §8.1, and SendHoldTimer_Expires of RFC 9687. We do not support the optional session attributes
+ * DelayOpen and TrackTcpState, so events 12, 14, 15 and 20 cannot occur.
+ */
 export type Event =
   | { readonly type: StartName }
   | StopEvent

@@ -11,9 +11,38 @@ import {
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
 import { refusedAsOf } from "./open_check.ts";
 import type { Context, FsmAction, Restart, Session, StateName, Step } from "./session.ts";
-import { enter, openHoldTimeMs } from "./steps.ts";
+import { enter, openHoldTimeMs, stay } from "./steps.ts";
 import { withJitter } from "./timers.ts";
 import { withheldAfter } from "./withheld.ts";
+
+/** RFC 4271 §8.2.2: the events that OpenSent, OpenConfirm and Established handle alike. Nearly all end the session. */
+export function whileConnected(session: Session, event: Event, context: Context): Step {
+  switch (event.type) {
+    case "ManualStop":
+      return stop(session, event, context);
+    case "AutomaticStop":
+      return failWithCease(session, ceaseNotification(event.cease, event.text), context);
+    case "OpenCollisionDump":
+      return failWithCease(session, ceaseNotification("Connection Collision Resolution"), context);
+    case "HoldTimer_Expires":
+      return holdTimerExpired(session, context);
+    // §8.2.2 allows an FSM error for event 21 in Established; the code of §6.1 is more precise.
+    case "BGPHeaderErr":
+    case "BGPOpenMsgErr":
+    case "UpdateMsgErr":
+      return failWith(session, event.error, context);
+    case "TcpConnectionFails":
+    case "NotifMsg":
+    case "NotifMsgVerErr":
+      return failByPeer(session, event, context);
+    case "Tcp_CR_Acked":
+    case "TcpConnectionConfirmed":
+      // §6.8: a second connection has its own session until collision detection ends one of them.
+      return stay(session);
+    default:
+      return failUnexpected(session, event, context);
+  }
+}
 
 /** A manual stop: the session stays in Idle until it is started. */
 export function stop(session: Session, event: StopEvent, context: Context): Step {
@@ -109,7 +138,7 @@ export function failWith(session: Session, error: BgpError, context: Context): S
 }
 
 /** The peer, or TCP, ended the session. RFC 4271 §6.4: a NOTIFICATION is never answered with one. */
-export function failByPeer(session: Session, event: PeerEndEvent, context: Context): Step {
+function failByPeer(session: Session, event: PeerEndEvent, context: Context): Step {
   if (event.type === "TcpConnectionFails") return failByTcp(session, event.reason, context);
   const words = `NOTIFICATION received: ${describeNotification(event.message)}`;
   const withheld = withheldAfter(session, event.message);
@@ -123,7 +152,7 @@ export function failByPeer(session: Session, event: PeerEndEvent, context: Conte
 }
 
 /** AutomaticStop, OpenCollisionDump: we end the session, and connect again after a pause. */
-export function failWithCease(session: Session, notification: NotificationMessage, context: Context): Step {
+function failWithCease(session: Session, notification: NotificationMessage, context: Context): Step {
   return failByNotification(
     session,
     `NOTIFICATION sent: ${describeNotification(notification)}`,
@@ -146,7 +175,7 @@ const messageCodes: Readonly<Record<string, number>> = {
 };
 
 /** Any other event in a state with a connection: Finite State Machine Error, with RFC 6608's subcode and data. */
-export function failUnexpected(session: Session, event: Event, context: Context): Step {
+function failUnexpected(session: Session, event: Event, context: Context): Step {
   const code = messageCodes[event.type];
   const subcode = (code !== undefined && unexpectedSubcodes[session.state]) || "Unspecified Error";
   const data = code === undefined ? new Uint8Array(0) : Uint8Array.of(code);
@@ -154,7 +183,7 @@ export function failUnexpected(session: Session, event: Event, context: Context)
   return failWith(session, bgpError("Finite State Machine Error", subcode, detail, data), context);
 }
 
-export function holdTimerExpired(session: Session, context: Context): Step {
+function holdTimerExpired(session: Session, context: Context): Step {
   const waitedMs =
     session.state === "OpenSent" ? openHoldTimeMs(session) : (session.negotiated?.holdTimeMs ?? 0);
   const what = session.state === "OpenSent" ? "no OPEN" : "neither KEEPALIVE nor UPDATE";

@@ -22,13 +22,13 @@ export class Journal {
 
   /** KEEPALIVEs are only counted, otherwise they would displace everything important. */
   record(at: SteadyMs, direction: Direction, message: BgpMessage): void {
-    this.#count(direction, message.type);
+    this.#counts[direction][message.type]++;
     if (message.type !== "KEEPALIVE") this.#append({ at, direction, text: describeMessage(message) });
   }
 
   /** Records a message that was sent as encoded bytes, with its text. */
   recordSent(at: SteadyMs, type: BgpMessageType, text: string): void {
-    this.#count("sent", type);
+    this.#counts.sent[type]++;
     this.#append({ at, direction: "sent", text });
   }
 
@@ -39,10 +39,6 @@ export class Journal {
   /** Oldest first. */
   entries(): JournalEntry[] {
     return [...this.#entries.slice(this.#next), ...this.#entries.slice(0, this.#next)];
-  }
-
-  #count(direction: Direction, type: BgpMessageType): void {
-    this.#counts[direction][type]++;
   }
 
   #append(entry: JournalEntry): void {

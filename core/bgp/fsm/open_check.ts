@@ -1,3 +1,4 @@
+import { Writer } from "#core/bytes/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import {
   type AddressFamily,
@@ -150,12 +151,11 @@ function checkPeerAS({ localAS, peerAS: wanted }: SessionParameters, peerAS: num
     typeof wanted === "number"
       ? `${wanted} is expected`
       : `${wanted === "internal" ? "" : "any AS but "}${localAS}, this node's, is expected`;
-  const octets = [24, 16, 8, 0].map((shift) => (peerAS >>> shift) & 0xff);
   throw bgpError(
     "OPEN Message Error",
     "Bad Peer AS",
     `the peer says it is AS ${peerAS}; ${allowed}`,
-    Uint8Array.from(octets),
+    new Writer(4).u32(peerAS).finish(),
   );
 }
 

@@ -1,16 +1,6 @@
-import { BgpError, ceaseNotification, type OpenMessage } from "../codec/mod.ts";
+import { BgpError, type OpenMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
-import {
-  failByPeer,
-  failByTcp,
-  failUnexpected,
-  failWith,
-  failWithCease,
-  holdTimerExpired,
-  retryPauseMs,
-  stop,
-  tcpErrorText,
-} from "./failures.ts";
+import { failByTcp, failWith, retryPauseMs, tcpErrorText, whileConnected } from "./failures.ts";
 import { negotiate } from "./open_check.ts";
 import type { Context, Session, Step } from "./session.ts";
 import { enter, restartHold, restartKeepalive, stay } from "./steps.ts";
@@ -23,33 +13,14 @@ const slowRetries = { attempts: 20, pauseMs: 400 };
 /** RFC 4271 §8.2.2, OpenSent: our OPEN is sent; waits for the peer's. */
 export function openSent(session: Session, event: Event, context: Context): Step {
   switch (event.type) {
-    case "ManualStop":
-      return stop(session, event, context);
-    case "AutomaticStop":
-      return failWithCease(session, ceaseNotification(event.cease, event.text), context);
-    case "OpenCollisionDump":
-      return failWithCease(session, ceaseNotification("Connection Collision Resolution"), context);
-    case "HoldTimer_Expires":
-      return holdTimerExpired(session, context);
     case "BGPOpen":
       return receiveOpen(session, event.message, context);
-    case "BGPHeaderErr":
-    case "BGPOpenMsgErr":
-    case "UpdateMsgErr":
-      return failWith(session, event.error, context);
-    case "NotifMsg":
-    case "NotifMsgVerErr":
-      return failByPeer(session, event, context);
     case "TcpConnectionFails":
       return event.isGivenUp
         ? failByTcp(session, event.reason, context)
         : closed(session, event.reason, context);
-    case "Tcp_CR_Acked":
-    case "TcpConnectionConfirmed":
-      // §6.8: a second connection has its own session until collision detection ends one of them.
-      return stay(session);
     default:
-      return failUnexpected(session, event, context);
+      return whileConnected(session, event, context);
   }
 }
 
