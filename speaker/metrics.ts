@@ -1,10 +1,16 @@
-import type { AddressChange, AddressTraffic, BfdSessionRow, NetAdminState } from "#core/cluster/mod.ts";
+import type {
+  AddressChange,
+  AddressTraffic,
+  BfdSessionRow,
+  BgpMessageCounts,
+  NetAdminState,
+} from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
-import type { BgpSpeaker, MessageCounters } from "./bgp/mod.ts";
+import type { BgpSpeaker } from "./bgp/mod.ts";
 
 /** A speaker's metrics. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -235,24 +241,18 @@ export class SpeakerMetrics extends ComponentMetrics {
   #bgp(bgp: BgpSpeaker): void {
     const labels = ["peer", "vrf"];
     const label = () => peerLabels(bgp);
-    this.live("metallb_bgp_session_up", "1 while the session is Established", labels, (gauge) => {
-      for (const { labels, peer } of label()) gauge.set(labels, peer.isUp ? 1 : 0);
-    });
-    this.live("metallb_bgp_announced_prefixes_total", "Prefixes announced to the peer", labels, (gauge) => {
-      for (const { labels, peer } of label()) gauge.set(labels, peer.prefixesAnnounced);
-    });
-    this.live(
-      "metallb_bgp_pending_prefixes_total",
-      "Prefixes that are still to be sent to the peer",
-      labels,
-      (gauge) => {
-        for (const { labels, peer } of label()) gauge.set(labels, peer.prefixesPending);
-      },
-    );
-    this.live("metallb_bgp_received_prefixes_total", "Prefixes the peer announces to us", labels, (gauge) => {
-      for (const { labels, peer } of label()) gauge.set(labels, peer.prefixesReceived);
-    });
-    const counted: [string, string, (sent: MessageCounters, received: MessageCounters) => number][] = [
+    const gauges = [
+      ["session_up", "1 while the session is Established", "isUp"],
+      ["announced_prefixes_total", "Prefixes announced to the peer", "prefixesAnnounced"],
+      ["pending_prefixes_total", "Prefixes that are still to be sent to the peer", "prefixesPending"],
+      ["received_prefixes_total", "Prefixes the peer announces to us", "prefixesReceived"],
+    ] as const;
+    for (const [name, help, field] of gauges) {
+      this.live(`metallb_bgp_${name}`, help, labels, (gauge) => {
+        for (const { labels, peer } of label()) gauge.set(labels, Number(peer[field]));
+      });
+    }
+    const counted: [string, string, (sent: BgpMessageCounts, received: BgpMessageCounts) => number][] = [
       ["updates_total", "UPDATE messages sent", (sent) => sent.updates],
       ["updates_total_received", "UPDATE messages received", (_, received) => received.updates],
       ["opens_sent", "OPEN messages sent", (sent) => sent.opens],
@@ -325,6 +325,6 @@ function peerLabels(bgp: BgpSpeaker) {
   }));
 }
 
-function total(messages: MessageCounters): number {
+function total(messages: BgpMessageCounts): number {
   return Object.values(messages).reduce((sum: number, count: number) => sum + count, 0);
 }

@@ -10,4 +10,4 @@ export { assert } from "./assert.ts";
 export { addToChecksum, foldChecksum } from "./internet_checksum.ts";
 export { Reader, ShortReadError } from "./reader.ts";
 export { sha256 } from "./sha256.ts";
-export { Writer } from "./writer.ts";
+export { concat, Writer, withRoom } from "./writer.ts";

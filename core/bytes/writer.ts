@@ -62,3 +62,15 @@ export class Writer {
     return at;
   }
 }
+
+export function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
+  return new Writer(a.length + b.length).bytes(a).bytes(b).finish();
+}
+
+/** The buffer if it has that length, or else a copy that is at least twice as long. */
+export function withRoom(bytes: Uint8Array<ArrayBuffer>, length: number): Uint8Array<ArrayBuffer> {
+  if (length <= bytes.length) return bytes;
+  const grown = new Uint8Array(Math.max(length, bytes.length * 2));
+  grown.set(bytes);
+  return grown;
+}

@@ -10,6 +10,7 @@ import {
   expiredTimers,
   extendedMessageLengthMax,
   type FsmAction,
+  type Journal,
   nextDeadline,
   type Session,
   type SessionParameters,
@@ -23,17 +24,19 @@ import type { PeerTarget } from "./types.ts";
 
 /** What a state machine needs from its peer. */
 export interface FsmPeer {
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly dial: Dial;
+  readonly dependencies: { readonly clock: Clock; readonly random: () => number; readonly dial: Dial };
   readonly traffic: Traffic;
+  readonly journal: Journal;
   /** The peer to connect to. */
   target(): PeerTarget | undefined;
   identifierAt(local: LocalEnd): number;
-  connected(driver: FsmDriver, warning: string | undefined): void;
+  connected(warning: string | undefined): void;
+}
+
+/** The events whose effect depends on which of a peer's state machines has them. */
+export interface FsmOwner {
   /** The peer does not answer; the message has the likely cause. */
   silent(driver: FsmDriver, message: string): void;
-  recorded(direction: "sent" | "received", message: BgpMessage): void;
   /** Performs the actions that concern routes, in order. */
   perform(driver: FsmDriver, action: RouteAction): void;
   /** The kernel accepts more data. */
@@ -60,19 +63,23 @@ export class FsmDriver {
   #closed: Promise<void> = Promise.resolve();
   #isBusy = false;
 
-  constructor(session: Session, peer: FsmPeer) {
+  constructor(
+    session: Session,
+    peer: FsmPeer,
+    private readonly owner: FsmOwner,
+  ) {
     this.#session = session;
     this.#peer = peer;
-    this.#timer = new Deadline(peer.clock, undefined, () => this.#wake());
-    this.transport = new Transport(peer.dial, peer.traffic, {
+    this.#timer = new Deadline(peer.dependencies.clock, undefined, () => this.#wake());
+    this.transport = new Transport(peer.dependencies.dial, peer.traffic, {
       connected: (local, warning) => this.#connected("Tcp_CR_Acked", local, warning),
-      silent: (message) => peer.silent(this, message),
+      silent: (message) => owner.silent(this, message),
       failed: (reason) => this.dispatch({ type: "TcpConnectionFails", reason }),
       message: (bytes) => this.#receive(bytes),
       malformed: (error) => this.dispatch(eventOfError(error)),
       drained: () => {
         this.dispatch({ type: "MessageSent" });
-        peer.drained(this);
+        owner.drained(this);
       },
     });
   }
@@ -126,7 +133,7 @@ export class FsmDriver {
   }
 
   send(message: Exclude<BgpMessage, { type: "UPDATE" }>): void {
-    this.#peer.recorded("sent", message);
+    this.#peer.journal.record(this.#peer.dependencies.clock.steady(), "sent", message);
     this.write(encodeMessage(message, initialContext));
   }
 
@@ -136,7 +143,7 @@ export class FsmDriver {
     if (this.#isBusy) return;
     this.#isBusy = true;
     const before = this.#session;
-    const { clock, random } = this.#peer;
+    const { clock, random } = this.#peer.dependencies;
     for (let next = this.#events.shift(); next; next = this.#events.shift()) {
       const [session, actions] = transition(this.#session, next, { now: clock.steady(), random });
       this.#session = session;
@@ -144,18 +151,18 @@ export class FsmDriver {
     }
     this.#isBusy = false;
     this.#timer.set(nextDeadline(this.#session));
-    this.#peer.moved(this, before);
+    this.owner.moved(this, before);
   }
 
   #connected(type: "Tcp_CR_Acked" | "TcpConnectionConfirmed", local: LocalEnd, warning?: string): void {
     this.#local = local;
-    this.#peer.connected(this, warning);
+    this.#peer.connected(warning);
     this.dispatch({ type, bgpIdentifier: this.#peer.identifierAt(local) });
   }
 
   #receive(bytes: Uint8Array): void {
     const message = decodeMessage(bytes, this.#session.negotiated ?? initialContext);
-    this.#peer.recorded("received", message);
+    this.#peer.journal.record(this.#peer.dependencies.clock.steady(), "received", message);
     this.dispatch(eventOfMessage(message));
     // The same chunk may contain more messages.
     if (message.type === "OPEN" && this.#session.negotiated?.extendedMessage)
@@ -163,7 +170,7 @@ export class FsmDriver {
   }
 
   #wake(): void {
-    const [due] = expiredTimers(this.#session, this.#peer.clock.steady());
+    const [due] = expiredTimers(this.#session, this.#peer.dependencies.clock.steady());
     if (due) this.dispatch(due);
     this.#timer.set(nextDeadline(this.#session));
   }
@@ -182,7 +189,7 @@ export class FsmDriver {
         this.#closed = this.transport.close();
         break;
       default:
-        this.#peer.perform(this, action);
+        this.owner.perform(this, action);
     }
   }
 }

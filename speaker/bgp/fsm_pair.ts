@@ -6,14 +6,12 @@ import {
   type SessionParameters,
 } from "#core/bgp/mod.ts";
 import type { Connection } from "./connection.ts";
-import { FsmDriver, type FsmPeer, type RouteAction } from "./fsm_driver.ts";
+import { FsmDriver, type FsmOwner, type FsmPeer, type RouteAction } from "./fsm_driver.ts";
 import type { LocalEnd } from "./next_hops.ts";
 
 /** What a peer's state machines need from the peer. */
-export interface PairPeer extends Pick<FsmPeer, "traffic" | "target" | "identifierAt" | "recorded"> {
-  readonly dependencies: Pick<FsmPeer, "clock" | "random" | "dial">;
-  connected(warning: string | undefined): void;
-  silent(message: string): void;
+export interface PairPeer extends FsmPeer {
+  reportProblem(message: string): void;
   perform(action: RouteAction): void;
   drained(): void;
   /** The main session changed its state or its connection. */
@@ -26,25 +24,16 @@ export interface PairPeer extends Pick<FsmPeer, "traffic" | "target" | "identifi
  */
 export class FsmPair {
   readonly #peer: PairPeer;
-  readonly #events: FsmPeer;
+  readonly #events: FsmOwner;
   #main: FsmDriver;
   #second: FsmDriver | undefined;
 
   constructor(session: Session, peer: PairPeer) {
     this.#peer = peer;
-    const { clock, random, dial } = peer.dependencies;
     this.#events = {
-      clock,
-      random,
-      dial,
-      traffic: peer.traffic,
-      target: () => peer.target(),
-      identifierAt: (local) => peer.identifierAt(local),
-      recorded: (direction, message) => peer.recorded(direction, message),
-      connected: (_, warning) => peer.connected(warning),
       // The session may have stopped or come up in the meantime.
       silent: (driver, message) => {
-        if (driver === this.#main && driver.isWaiting) peer.silent(message);
+        if (driver === this.#main && driver.isWaiting) peer.reportProblem(message);
       },
       perform: (driver, action) => this.#perform(driver, action),
       drained: (driver) => {
@@ -52,7 +41,7 @@ export class FsmPair {
       },
       moved: (driver, before) => this.#moved(driver, before),
     };
-    this.#main = new FsmDriver(session, this.#events);
+    this.#main = new FsmDriver(session, peer, this.#events);
   }
 
   /** The driver whose session counts. */
@@ -74,6 +63,7 @@ export class FsmPair {
     if (!this.#main.isTalking || this.#second) return false;
     this.#second = new FsmDriver(
       acceptedSession(this.#main.state, this.#peer.dependencies.clock.steady()),
+      this.#peer,
       this.#events,
     );
     this.#second.accept(connection, local);

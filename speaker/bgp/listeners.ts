@@ -1,5 +1,5 @@
 import { ceaseNotification, encodeMessage } from "#core/bgp/mod.ts";
-import { type Family, formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { type Family, formatAddress, hostPort, type IpAddress } from "#core/net/mod.ts";
 import { interfaceIndex, listenTcp, requireTtl, SystemError, setTcpMd5, tcpEnds } from "#io/mod.ts";
 import { type Connection, TcpConnection } from "./connection.ts";
 import { type LocalEnd, localEnd } from "./next_hops.ts";
@@ -36,6 +36,8 @@ export type Listen = (at: ListenAt, accepted: (one: Accepted) => void) => Listen
 
 /** RFC 5082 §3, as for connections that we dial. */
 const ttl = 255;
+/** RFC 4271 §8: the port for incoming connections. */
+const bgpPort = 179;
 const retryMs = 3_000;
 
 export const listenForPeers: Listen = (at, accepted) => {
@@ -72,14 +74,12 @@ interface Open {
  */
 export class Listeners {
   readonly #listen: Listen;
-  readonly #port: number;
   readonly #open = new Map<string, Open>();
   #wanted = new Map<string, Wanted>();
   #retry: Timer | undefined;
 
-  constructor(listen: Listen, port: number) {
+  constructor(listen: Listen) {
     this.#listen = listen;
-    this.#port = port;
   }
 
   /** Call it when a peer changes, and when the router of an unnumbered peer is found. */
@@ -129,7 +129,7 @@ export class Listeners {
         const family: Family = session.address?.family ?? "ipv6";
         const address = (isAny ? undefined : sourceAddress) ?? { family, value: 0n };
         const key = `${group} ${formatAddress(address)}`;
-        const at = { address, port: this.#port, device: vrf };
+        const at = { address, port: bgpPort, device: vrf };
         const entry = wanted.get(key) ?? { at, sessions: [] };
         entry.sessions.push(session);
         wanted.set(key, entry);
@@ -191,8 +191,7 @@ const causes: Readonly<Record<string, string>> = {
 };
 
 function failureText(error: unknown, { address, port, device }: ListenAt): string {
-  const host = address.family === "ipv6" ? `[${formatAddress(address)}]` : formatAddress(address);
-  const where = `${host}:${port}${device === undefined ? "" : ` in VRF ${device}`}`;
+  const where = `${hostPort(formatAddress(address), port)}${device === undefined ? "" : ` in VRF ${device}`}`;
   const code = error instanceof SystemError ? error.code : String(error);
   const cause = causes[code];
   return `the router cannot connect: cannot listen on ${where}: ${code}${cause ? ` (${cause})` : ""}`;

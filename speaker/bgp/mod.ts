@@ -15,8 +15,6 @@ export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
 export { BgpStatuses, openBgpStatuses } from "./statuses.ts";
 export type {
   BgpSpeakerOptions,
-  MessageCounters,
   PeerMetrics,
   PeerSettings,
-  RouteProgress,
 } from "./types.ts";

@@ -114,7 +114,7 @@ export interface InterfaceAddress {
 
 /** All addresses of this network namespace; for each interface the best next hops first. */
 export function interfaceAddresses(): InterfaceAddress[] {
-  return [...ipv4Addresses(), ...ipv6Addresses(readIfInet6())];
+  return [...ipv4Addresses(), ...ipv6Addresses(readKernelFile("/proc/self/net/if_inet6"))];
 }
 
 /** In the kernel's order: primary before secondary. */
@@ -125,11 +125,6 @@ function ipv4Addresses(): InterfaceAddress[] {
       return address?.family === "ipv4" ? [{ device, address }] : [];
     }),
   );
-}
-
-/** The file is missing on a kernel without IPv6. */
-function readIfInet6(): string {
-  return readKernelFile("/proc/self/net/if_inet6");
 }
 
 /** IFA_F_* of linux/if_addr.h. */

@@ -3,7 +3,6 @@ import { ReceivedRoutes } from "#core/bgp/accepted/mod.ts";
 import {
   AdjRibIn,
   AdjRibOut,
-  type BgpMessage,
   type CeaseReason,
   familyOf,
   Journal,
@@ -47,7 +46,7 @@ export class PeerSession implements PairPeer {
   readonly ribIn = new AdjRibIn();
   readonly received: ReceivedRoutes;
   readonly ribOut: AdjRibOut;
-  readonly traffic = { sent: 0, received: 0 };
+  readonly traffic = { sent: 0 };
   readonly #problems: PeerProblems;
   #settings: PeerSettings;
   readonly #fsm: FsmPair;
@@ -81,7 +80,7 @@ export class PeerSession implements PairPeer {
     const { downSince = fresh.since } = replaced?.state ?? {};
     this.#fsm = new FsmPair({ ...fresh, downSince }, this);
     const isSameLink = replaced?.settings.interface === settings.interface;
-    if (!settings.address && isSameLink) this.#neighbour = replaced?.neighbour;
+    if (!settings.address && replaced && isSameLink) this.#neighbour = replaced.#neighbour;
   }
 
   get settings(): PeerSettings {
@@ -92,11 +91,6 @@ export class PeerSession implements PairPeer {
     return this.#main.state;
   }
 
-  /** A problem that does not end the session. */
-  get problem(): Problem | undefined {
-    return this.#problems.problem;
-  }
-
   /** The last BFD state; undefined without a BFDProfile. */
   get bfd(): BfdState | undefined {
     return this.#bfd;
@@ -105,11 +99,6 @@ export class PeerSession implements PairPeer {
   /** Undefined while the router of an unnumbered peer is unknown. */
   get address(): IpAddress | undefined {
     return this.#settings.address ?? this.#neighbour;
-  }
-
-  /** The router of an unnumbered peer, once it is known. */
-  get neighbour(): IpAddress | undefined {
-    return this.#neighbour;
   }
 
   start(): void {
@@ -246,7 +235,7 @@ export class PeerSession implements PairPeer {
   /** Why the session last failed, or another problem. */
   get lastError(): Problem | undefined {
     const { lastError } = this.state;
-    const { problem } = this;
+    const { problem } = this.#problems;
     if (!lastError || !problem) return lastError ?? problem;
     return { at: Math.max(lastError.at, problem.at), text: `${lastError.text}; ${problem.text}` };
   }
@@ -298,14 +287,6 @@ export class PeerSession implements PairPeer {
     if (!connection?.unacknowledged()) return;
     // The kernel would also drop the router's FIN.
     this.#main.dispatch({ type: "TcpConnectionFails", reason: lowTtlText, isGivenUp: true });
-  }
-
-  silent(message: string): void {
-    this.reportProblem(message);
-  }
-
-  recorded(direction: "sent" | "received", message: BgpMessage): void {
-    this.journal.record(this.dependencies.clock.steady(), direction, message);
   }
 
   perform(action: RouteAction): void {

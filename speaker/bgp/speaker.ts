@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
+import type { PeerProgress } from "#core/bgp/routes/mod.ts";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
@@ -13,7 +14,7 @@ import type { AcceptsPassword } from "./password_rotation.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
 import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
 import { acceptsPassword } from "./silence.ts";
-import type { BgpSpeakerOptions, PeerMetrics, PeerSettings, RouteProgress } from "./types.ts";
+import type { BgpSpeakerOptions, PeerMetrics, PeerSettings } from "./types.ts";
 import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
 
@@ -33,9 +34,6 @@ const addressesEveryMs = 1_000;
 
 /** For each peer: one that connects by itself can flap a hundred times a second. */
 const logLinesPerMinute = 60;
-
-/** RFC 4271 §8: the port for incoming connections. */
-const bgpPort = 179;
 
 /** All BGP sessions of this node. */
 export class BgpSpeaker {
@@ -68,7 +66,7 @@ export class BgpSpeaker {
       interfaceAddresses,
       ...dependencies,
     };
-    this.#listeners = new Listeners(this.#dependencies.listen, options.listenPort ?? bgpPort);
+    this.#listeners = new Listeners(this.#dependencies.listen);
     this.#startedAt = this.#dependencies.clock.steady();
   }
 
@@ -115,7 +113,7 @@ export class BgpSpeaker {
   }
 
   /** The progress of a route to a peer; undefined if it is not meant for the peer. */
-  progress(peerName: string, prefix: Prefix): RouteProgress | undefined {
+  progress(peerName: string, prefix: Prefix): PeerProgress | undefined {
     return routeProgress(this.#session(peerName), prefix);
   }
 

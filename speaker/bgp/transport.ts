@@ -19,10 +19,9 @@ export interface TransportEvents {
   drained(): void;
 }
 
-/** Octets from and to a peer, over all its connections. */
+/** Octets to a peer, over all its connections. */
 export interface Traffic {
   sent: number;
-  received: number;
 }
 
 /** The connection of one session, from dialling to its end; at most one at a time. */
@@ -126,7 +125,6 @@ export class Transport {
     const isCurrent = () => this.#connection === connection;
     connection.start({
       data: (chunk) => {
-        this.#traffic.received += chunk.length;
         if (isCurrent()) this.#read(framer, chunk, isCurrent);
       },
       drained: () => {

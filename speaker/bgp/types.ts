@@ -1,7 +1,6 @@
-import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { BgpMessageCounts, BgpSessionRow } from "#core/cluster/mod.ts";
 import type { RouteImport } from "#core/config/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
 
 /** One BGP peer of this node. A change affects only that session. */
 export interface PeerSettings {
@@ -54,27 +53,6 @@ export interface PeerSettings {
 /** A peer whose address is known. */
 export type PeerTarget = PeerSettings & { readonly address: IpAddress };
 
-/** The progress of a route to one of its peers. */
-export interface RouteProgress {
-  /** BGPPeer name. */
-  readonly peer: string;
-  /**
-   * `sent` over the current session; `queued` for it; `withheld`, because the session cannot carry it; `down`: there is
-   * no session.
-   */
-  readonly state: "sent" | "queued" | "withheld" | "down";
-  /** Absent for `sent`. */
-  readonly why?: Reason;
-}
-
-export interface MessageCounters {
-  readonly opens: number;
-  readonly updates: number;
-  readonly notifications: number;
-  readonly keepalives: number;
-  readonly routeRefreshes: number;
-}
-
 /** Figures for the metrics of one peer. A change of the peer's settings resets the counters. */
 export interface PeerMetrics {
   readonly name: string;
@@ -84,10 +62,9 @@ export interface PeerMetrics {
   /** "" is the default VRF. */
   readonly vrf: string;
   readonly isUp: boolean;
-  readonly sent: MessageCounters;
-  readonly received: MessageCounters;
+  readonly sent: BgpMessageCounts;
+  readonly received: BgpMessageCounts;
   readonly bytesSent: number;
-  readonly bytesReceived: number;
   /** Prefixes that were announced in this session and not withdrawn. */
   readonly prefixesAnnounced: number;
   /** Prefixes whose announcement or withdrawal has not been sent yet. */
@@ -98,8 +75,6 @@ export interface PeerMetrics {
 }
 
 export interface BgpSpeakerOptions {
-  /** Port for incoming connections; default 179. */
-  readonly listenPort?: number;
   /** The router ID of IPv6 sessions without a configured one is derived from it. */
   readonly nodeName: string;
   /** A session, a prefix counter or an error changed; called at most once per turn of the event loop. */

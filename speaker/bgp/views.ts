@@ -10,7 +10,8 @@ import {
   type Obstacle,
   type SendState,
 } from "#core/bgp/mod.ts";
-import type { BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
+import type { PeerProgress } from "#core/bgp/routes/mod.ts";
+import type { BgpMessageCounts, BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import {
   type Family,
   formatAddress,
@@ -22,7 +23,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PeerSession } from "./peer_session.ts";
-import type { MessageCounters, PeerMetrics, PeerSettings, RouteProgress } from "./types.ts";
+import type { PeerMetrics, PeerSettings } from "./types.ts";
 
 /** Sessions use a monotonic clock; users read wall-clock time. */
 function toInstant(clock: TimeSource, at: SteadyMs): Instant {
@@ -127,7 +128,7 @@ function addressText({ interface: device = "" }: PeerSettings, address: IpAddres
 }
 
 /** Undefined if the prefix is not meant for the peer. */
-export function routeProgress(session: PeerSession, prefix: Prefix): RouteProgress | undefined {
+export function routeProgress(session: PeerSession, prefix: Prefix): PeerProgress | undefined {
   const state = session.ribOut.stateOf(prefix);
   return state && { peer: session.settings.name, ...progress(session, state, prefix.address.family) };
 }
@@ -145,7 +146,7 @@ export function routeGroups(session: PeerSession): BgpRouteGroup[] {
   }));
 }
 
-function progress(session: PeerSession, state: SendState, of: Family): Omit<RouteProgress, "peer"> {
+function progress(session: PeerSession, state: SendState, of: Family): Omit<PeerProgress, "peer"> {
   const { name: peer } = session.settings;
   if (state === "sent") return { state };
   if (state === "queued") return { state, why: reason("bgp.queued", { peer }) };
@@ -178,7 +179,6 @@ export function peerMetrics({ settings, state, journal, traffic, ribIn, ribOut }
     sent: counters(journal.counts("sent")),
     received: counters(journal.counts("received")),
     bytesSent: traffic.sent,
-    bytesReceived: traffic.received,
     prefixesAnnounced: ribOut.announced,
     prefixesPending: ribOut.pending,
     prefixesReceived: ribIn.count,
@@ -190,7 +190,7 @@ export function peerMetrics({ settings, state, journal, traffic, ribIn, ribOut }
   };
 }
 
-function counters(counts: MessageCounts): MessageCounters {
+function counters(counts: MessageCounts): BgpMessageCounts {
   return {
     opens: counts.OPEN,
     updates: counts.UPDATE,

@@ -6,6 +6,7 @@ import {
   endOfRibFamily,
   familyOf,
   type PathAttributes,
+  pathLength,
   type UpdateMessage,
   withdrawnPrefixes,
 } from "../codec/mod.ts";
@@ -51,10 +52,6 @@ export class ReceivedRoutes {
   /** The families whose End-of-RIB is still to come; undefined before the first session. */
   #awaited: Set<Family> | undefined;
   #refreshedAtMs: SteadyMs = Number.NEGATIVE_INFINITY;
-
-  get import(): RouteImport | undefined {
-    return this.#import;
-  }
 
   /** The router has sent all its routes, or has ended the session for good. */
   get isComplete(): boolean {
@@ -135,10 +132,7 @@ export class ReceivedRoutes {
     if (!this.#session) return;
     const { localAS, negotiated } = this.#session;
     const { AS_PATH = [], LOCAL_PREF = 100, ORIGIN = "INCOMPLETE", MULTI_EXIT_DISC: med = 0 } = attributes;
-    const lengths = AS_PATH.map(({ type, asns }) =>
-      type === "AS_SEQUENCE" ? asns.length : Number(type === "AS_SET"),
-    );
-    const rank = [-LOCAL_PREF, lengths.reduce((sum, length) => sum + length, 0), origins[ORIGIN]];
+    const rank = [-LOCAL_PREF, pathLength(AS_PATH), origins[ORIGIN]];
     const path = { nextHops, rank, med, neighbourAs: AS_PATH[0]?.asns[0], isExternal: negotiated.isExternal };
     const isLoop = AS_PATH.some(({ asns }) => asns.includes(localAS));
     for (const prefix of prefixes) {

@@ -1,3 +1,4 @@
+import { withRoom } from "#core/bytes/mod.ts";
 import { bgpError } from "./error.ts";
 import { headerLength, messageLengthMax, messageTypes } from "./header.ts";
 
@@ -46,11 +47,7 @@ export class MessageFramer {
 
   #hold(bytes: Uint8Array): void {
     const needed = this.#held + bytes.length;
-    if (needed > this.#partial.length) {
-      const grown = new Uint8Array(Math.max(needed, this.#partial.length * 2));
-      grown.set(this.#partial.subarray(0, this.#held));
-      this.#partial = grown;
-    }
+    this.#partial = withRoom(this.#partial, needed);
     this.#partial.set(bytes, this.#held);
     this.#held = needed;
   }

@@ -1,6 +1,6 @@
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import type { CodecContext } from "./attribute_table.ts";
-import { BgpError, bgpError } from "./error.ts";
+import { type BgpError, bgpError } from "./error.ts";
 import {
   type BgpMessageType,
   finishMessage,
@@ -31,7 +31,6 @@ export function decodeMessage(message: Uint8Array, context: CodecContext): BgpMe
   try {
     return decodeBody(type, new Reader(message, headerLength), message, context);
   } catch (error) {
-    if (error instanceof BgpError) throw error;
     if (error instanceof ShortReadError) throw truncated(type, error);
     throw error;
   }

@@ -89,7 +89,7 @@ function nextHopsLength(nextHops: readonly IpAddress[]): number {
   return nextHops.reduce((sum, { family }) => sum + (family === "ipv4" ? 4 : 16), 0);
 }
 
-function prefixesLength(prefixes: readonly Prefix[]): number {
+export function prefixesLength(prefixes: readonly Prefix[]): number {
   return prefixes.reduce((sum, prefix) => sum + prefixFieldLength(prefix), 0);
 }
 

@@ -1,4 +1,4 @@
-import { assert, Reader, Writer } from "#core/bytes/mod.ts";
+import { assert, concat, Reader, Writer } from "#core/bytes/mod.ts";
 import type { IpAddress, Prefix } from "#core/net/mod.ts";
 import { AS_TRANS, as4PathFor, mergeAs4Path } from "./as_path.ts";
 import {
@@ -12,8 +12,14 @@ import { type BgpError, bgpError } from "./error.ts";
 import { type AddressFamily, ipv4Unicast } from "./family.ts";
 import { extendedMessageLengthMax, finishMessage, headerLength, writeHeader } from "./header.ts";
 import type { UpdateMessage } from "./messages.ts";
-import { type MpReach, type MpUnreach, mpReachLength, mpUnreachLength } from "./multiprotocol.ts";
-import { prefixFieldLength, readPrefixes, writePrefix } from "./prefix_field.ts";
+import {
+  type MpReach,
+  type MpUnreach,
+  mpReachLength,
+  mpUnreachLength,
+  prefixesLength,
+} from "./multiprotocol.ts";
+import { readPrefixes, writePrefix } from "./prefix_field.ts";
 
 /**
  * Reads the body of an UPDATE (RFC 4271 §4.3) and applies RFC 7606: errors that keep the session are listed in `problems`
@@ -135,8 +141,8 @@ export function assembleUpdate(
   attributes: Uint8Array,
   nlri: readonly Prefix[],
 ): Uint8Array {
-  const withdrawnLength = lengthOf(withdrawn);
-  const length = updateLengthMin + withdrawnLength + attributes.length + lengthOf(nlri);
+  const withdrawnLength = prefixesLength(withdrawn);
+  const length = updateLengthMin + withdrawnLength + attributes.length + prefixesLength(nlri);
   assert(length <= extendedMessageLengthMax, "an UPDATE fits into a message");
   const writer = writeHeader(new Writer(length), "UPDATE").u16(withdrawnLength);
   for (const prefix of withdrawn) writePrefix(writer, prefix);
@@ -147,11 +153,7 @@ export function assembleUpdate(
 
 /** An UPDATE that announces by MP_REACH_NLRI, with other attributes already encoded. */
 export function assembleReach(reach: MpReach, attributes: Uint8Array): Uint8Array {
-  return assembleUpdate(
-    [],
-    concatenate(encodeAttributes({ MP_REACH_NLRI: reach }, anyContext), attributes),
-    [],
-  );
+  return assembleUpdate([], concat(encodeAttributes({ MP_REACH_NLRI: reach }, anyContext), attributes), []);
 }
 
 /** An UPDATE that withdraws by MP_UNREACH_NLRI; an empty one is the family's End-of-RIB. */
@@ -167,19 +169,11 @@ export function reachLengthMin(nextHops: readonly IpAddress[]): number {
 /** Attributes with routes are encoded the same way in every session. */
 const anyContext: CodecContext = { fourOctetAs: true, isExternal: true };
 
-function concatenate(a: Uint8Array, b: Uint8Array): Uint8Array {
-  return new Writer(a.length + b.length).bytes(a).bytes(b).finish();
-}
-
 /** Octets of an empty UPDATE. */
 export const updateLengthMin = headerLength + 4;
 
 /** Octets without prefixes of an UPDATE that withdraws by MP_UNREACH_NLRI. */
 export const unreachLengthMin = updateLengthMin + attributeHeaderLengthMax + mpUnreachLength;
-
-function lengthOf(prefixes: readonly Prefix[]): number {
-  return prefixes.reduce((sum, prefix) => sum + prefixFieldLength(prefix), 0);
-}
 
 /**
  * The family for which the UPDATE is the End-of-RIB (RFC 4724 §2): IPv4 unicast for an empty UPDATE, otherwise the

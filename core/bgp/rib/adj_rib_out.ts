@@ -8,7 +8,7 @@ import {
   unicastOf,
 } from "../codec/mod.ts";
 import { type AttributeSet, AttributeSets } from "./attribute_set.ts";
-import { type ExportContext, type NextHops, nextHopsOf } from "./export_policy.ts";
+import type { ExportContext, NextHops } from "./export_policy.ts";
 import { type Entry, newEntry, RouteOutbox } from "./outbox.ts";
 import {
   announcement,
@@ -137,7 +137,7 @@ export class AdjRibOut {
       ...(steering && {
         steering: this.#context?.isExternal === false ? { ...steering, asPathPrepend: undefined } : steering,
       }),
-      nextHops: (this.#context && nextHopsOf(set.policy, this.#context)) ?? [],
+      nextHops: this.#context?.nextHops[family] ?? [],
     };
   }
 
@@ -331,8 +331,7 @@ export class AdjRibOut {
   #isSameOnWire(wanted: AttributeSet, sent: AttributeSet): boolean {
     if (wanted === sent || sent === this.#sets.outdated || !this.#context) return wanted === sent;
     const [a, b] = [wanted.bytes(this.#context), sent.bytes(this.#context)];
-    const hops = [wanted, sent].map(({ policy }) => this.#context && nextHopsOf(policy, this.#context));
-    return sameHops(hops[0], hops[1]) && a.length === b.length && a.every((byte, at) => byte === b[at]);
+    return a.length === b.length && a.every((byte, at) => byte === b[at]);
   }
 
   /** The desired attributes, if the session can carry them. */

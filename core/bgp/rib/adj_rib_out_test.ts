@@ -252,7 +252,6 @@ describe("AdjRibOut", () => {
     ["an internal peer", { isExternal: false }, {}, "empty", 100, "10.99.0.8"],
     ["an internal peer, LOCAL_PREF", { isExternal: false }, { localPref: 0 }, "empty", 0, "10.99.0.8"],
     ["a peer of two octets", { fourOctetAs: false }, {}, "4200000001", undefined, "10.99.0.8"],
-    ["another next hop", {}, { nextHop: address("192.0.2.1") }, "4200000001", undefined, "192.0.2.1"],
   ])("tells %s its path, preference and next hop", (_, session, route, path, localPref, nextHop) => {
     const given = { ...external, ...session };
     const rib = new AdjRibOut();
@@ -284,19 +283,15 @@ describe("AdjRibOut", () => {
     expect(drain(rib)).toEqual([]);
   });
 
-  test("announces no prefix whose next hop would be of the other family", () => {
+  test("announces a prefix only while its family has a next hop", () => {
     const rib = new AdjRibOut();
-    rib.replace([
-      { prefix: prefix(1), communities: [] },
-      { prefix: prefix(2), communities: [], nextHop: address("192.0.2.1") },
-    ]);
+    rib.replace([{ prefix: prefix(2), communities: [] }]);
     rib.open({ ...external, nextHops: {} });
-    expect(rib.pending).toBe(1);
-    expect(drain(rib)[0]?.text).toContain("announces 10.0.0.2/32");
-    rib.change([{ prefix: prefix(2), communities: [] }], []);
-    expect(drain(rib).map(({ text }) => text)).toEqual(["UPDATE withdraws 10.0.0.2/32"]);
-    rib.change([{ prefix: prefix(2), communities: [], nextHop: address("2001:db8::8") }], []);
     expect(rib.pending).toBe(0);
+    rib.setNextHops(external.nextHops);
+    expect(drain(rib)[0]?.text).toContain("announces 10.0.0.2/32");
+    rib.setNextHops({});
+    expect(drain(rib).map(({ text }) => text)).toEqual(["UPDATE withdraws 10.0.0.2/32"]);
   });
 
   test("packs IPv6 prefixes in MP_REACH_NLRI and MP_UNREACH_NLRI, apart from IPv4 ones", () => {

@@ -82,7 +82,6 @@ export class AttributeSets {
 function isSamePolicy(a: Route, b: Route): boolean {
   return (
     (a.communities === b.communities || a.communities.length + b.communities.length === 0) &&
-    a.nextHop === b.nextHop &&
     a.localPref === b.localPref &&
     a.steering === b.steering &&
     a.prefix.address.family === b.prefix.address.family

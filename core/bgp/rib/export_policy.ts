@@ -1,4 +1,4 @@
-import { type Family, formatAddress, type IpAddress } from "#core/net/mod.ts";
+import type { Family, IpAddress } from "#core/net/mod.ts";
 import {
   type AddressFamily,
   AS_TRANS,
@@ -13,7 +13,7 @@ import type { Route, Steering } from "./route.ts";
 export interface ExportContext extends CodecContext {
   readonly localAS: number;
   /**
-   * Our next hops, for routes without one (next hop self). For IPv6 routes: the global address, followed by the
+   * Our next hops (next hop self). For IPv6 routes: the global address, followed by the
    * link-local one if the peer is on our link (RFC 2545 §3). For IPv4 routes: IPv6 addresses if both sides agreed on
    * RFC 8950. Routes of a family without a next hop are not announced.
    */
@@ -39,7 +39,6 @@ export interface Policy {
   readonly key: string;
   /** Family of the prefixes: an UPDATE never mixes families. */
   readonly family: Family;
-  readonly nextHop?: IpAddress;
   readonly localPref?: number;
   readonly steering?: Steering;
   /** Ascending, without repetition. */
@@ -47,17 +46,16 @@ export interface Policy {
   readonly largeCommunities: readonly LargeCommunity[];
 }
 
-export function policyKey({ prefix, nextHop, localPref, steering, communities }: Route): string {
+export function policyKey({ prefix, localPref, steering, communities }: Route): string {
   const { family } = prefix.address;
-  if (communities.length === 0 && nextHop === undefined && localPref === undefined && !steering)
-    return family;
+  if (communities.length === 0 && localPref === undefined && !steering) return family;
   const steered = [steering?.asPathPrepend, steering?.med, steering?.weight].join();
   const names = [...new Set(communities.map(formatCommunity))].sort();
-  return [family, nextHop ? formatAddress(nextHop) : "", localPref ?? "", steered, ...names].join(" ");
+  return [family, localPref ?? "", steered, ...names].join(" ");
 }
 
 export function policyOf(route: Route, key: string): Policy {
-  const { nextHop, localPref, steering, communities, prefix } = route;
+  const { localPref, steering, communities, prefix } = route;
   const standard = new Set<number>();
   const large = new Map<string, LargeCommunity>();
   for (const community of communities) {
@@ -67,7 +65,6 @@ export function policyOf(route: Route, key: string): Policy {
   return {
     key,
     family: prefix.address.family,
-    ...(nextHop && { nextHop }),
     ...(localPref !== undefined && { localPref }),
     steering,
     communities: [...standard].sort((a, b) => a - b),
@@ -81,13 +78,6 @@ function compareLarge(a: LargeCommunity, b: LargeCommunity): number {
     a.localData1 - b.localData1 ||
     a.localData2 - b.localData2
   );
-}
-
-/** The next hops of the routes in this session; undefined if it has none of an allowed family. */
-export function nextHopsOf({ family, nextHop }: Policy, { nextHops }: ExportContext) {
-  const own = nextHops[family];
-  if (!nextHop) return own;
-  return nextHop.family === family || nextHop.family === own?.[0]?.family ? [nextHop] : undefined;
 }
 
 /** RFC 4760 for IPv6; RFC 8950 for IPv4 with a next hop of IPv6; otherwise as in RFC 4271. */
@@ -106,7 +96,7 @@ export function exportAttributes(policy: Policy, context: ExportContext): PathAt
     : policy.communities;
   // RFC 8326 §4.2: in our own AS this alone makes routers prefer other paths.
   const localPref = gracefulShutdown ? 0 : (policy.localPref ?? defaultLocalPref);
-  const hops = nextHopsOf(policy, context);
+  const hops = context.nextHops[policy.family];
   const NEXT_HOP = isMultiprotocol(policy.family, hops) ? undefined : hops?.[0];
   const { asPathPrepend = 0, med, weight } = policy.steering ?? {};
   return {

@@ -16,7 +16,7 @@ import {
   updateLengthMin,
 } from "../codec/mod.ts";
 import type { AttributeSet, Room } from "./attribute_set.ts";
-import { type ExportContext, isMultiprotocol, nextHopsOf } from "./export_policy.ts";
+import { type ExportContext, isMultiprotocol } from "./export_policy.ts";
 
 /** One UPDATE to send, or a ROUTE-REFRESH that marks a begin or an end. */
 export interface EncodedUpdate {
@@ -40,7 +40,7 @@ const nothing = { nlri: [], withdrawn: [], attributes: {}, problems: [] };
 export function announcement(set: AttributeSet, context: ExportContext): Packing {
   const { family } = set.policy;
   const [attributes, bytes] = [set.attributes(context), set.bytes(context)];
-  const nextHops = nextHopsOf(set.policy, context) ?? [];
+  const nextHops = context.nextHops[family] ?? [];
   if (!isMultiprotocol(family, nextHops)) {
     return {
       free: context.messageLengthMax - updateLengthMin - bytes.length,
@@ -66,7 +66,7 @@ export function announcement(set: AttributeSet, context: ExportContext): Packing
 export function roomOf(set: AttributeSet, context: ExportContext): Room {
   const family = unicastOf(set.policy.family);
   if (!context.families.some((carried) => sameFamily(carried, family))) return "family";
-  return nextHopsOf(set.policy, context) ? announcement(set, context).free : "nextHop";
+  return context.nextHops[set.policy.family] ? announcement(set, context).free : "nextHop";
 }
 
 /** Withdraws in the way that the session announces the family (RFC 4271 §4.3, RFC 4760 §4). */

@@ -1,4 +1,4 @@
-import type { IpAddress, Prefix } from "#core/net/mod.ts";
+import type { Prefix } from "#core/net/mod.ts";
 import type { Community } from "../codec/mod.ts";
 
 /** Attributes that make routers prefer a path, or share traffic unequally. */
@@ -13,8 +13,6 @@ export interface Steering {
 /** A route that this speaker originates, as it is announced to a peer. */
 export interface Route {
   readonly prefix: Prefix;
-  /** Default: the local address of the session's TCP connection (next hop self). */
-  readonly nextHop?: IpAddress;
   /** Sent to internal peers only (RFC 4271 §5.1.5); default 100. */
   readonly localPref?: number;
   readonly steering?: Steering;

@@ -6,7 +6,7 @@ import type { Moment } from "#core/time/mod.ts";
 /** The progress of a route to one of its peers. */
 export interface PeerProgress {
   readonly peer: string;
-  /** "withheld": the session is up but cannot carry it. */
+  /** "withheld": the session is up but cannot carry it. "down": there is no session. */
   readonly state: "sent" | "queued" | "withheld" | "down";
   /** Why it was not sent. */
   readonly why?: Reason;
