@@ -52,6 +52,10 @@ export class Reader {
     );
   }
 
+  u48(): number {
+    return this.u16() * 2 ** 32 + this.u32();
+  }
+
   /** A view of the next `length` bytes; it shares memory with the message. */
   bytes(length: number): Uint8Array {
     const at = this.#take(length);

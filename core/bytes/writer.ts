@@ -36,6 +36,10 @@ export class Writer {
     return this;
   }
 
+  u48(value: number): this {
+    return this.u16(Math.floor(value / 2 ** 32)).u32(value % 2 ** 32);
+  }
+
   bytes(value: Uint8Array): this {
     this.#bytes.set(value, this.#claim(value.length));
     return this;

@@ -1,18 +1,9 @@
-import type { SteadyMs } from "#core/time/mod.ts";
 import type { WireFault } from "./fault.ts";
-import type { Endpoint, NodeState, Versions } from "./messages.ts";
+import type { Endpoint, NodeState } from "./messages.ts";
+import type { Node } from "./node_table.ts";
 
 /** A member as callers see it. */
-export interface MemberView {
-  readonly name: string;
-  readonly addr: string;
-  readonly port: number;
-  readonly meta: Uint8Array;
-  readonly vsn: Versions;
-  readonly incarnation: number;
-  readonly state: NodeState;
-  readonly since: SteadyMs;
-  readonly rttMs?: number;
+export interface MemberView extends Readonly<Node> {
   /** The members that suspect it, while it is suspected. */
   readonly accusers?: readonly string[];
 }

@@ -1,21 +1,19 @@
 /** Faults of received bytes; each has its own counter and text. */
-export const faultCodes = [
-  "short",
-  "bad-msgpack",
-  "bad-field",
-  "unknown-type",
-  "too-large",
-  "too-deep",
-  "bad-label",
-  "wrong-label",
-  "not-encrypted",
-  "cannot-decrypt",
-  "unexpected-encryption",
-  "unsupported-encryption",
-  "bad-checksum",
-  "bad-compression",
-] as const;
-export type FaultCode = (typeof faultCodes)[number];
+export type FaultCode =
+  | "short"
+  | "bad-msgpack"
+  | "bad-field"
+  | "unknown-type"
+  | "too-large"
+  | "too-deep"
+  | "bad-label"
+  | "wrong-label"
+  | "not-encrypted"
+  | "cannot-decrypt"
+  | "unexpected-encryption"
+  | "unsupported-encryption"
+  | "bad-checksum"
+  | "bad-compression";
 
 /** The peer's bytes violate the protocol. Outside the codec this is always a value, never an exception. */
 export class WireFault {

@@ -1,3 +1,4 @@
+import { withRoom } from "#core/bytes/mod.ts";
 import { WireError } from "./fault.ts";
 
 const clearCode = 256;
@@ -155,11 +156,7 @@ class Output {
     this.#length += length;
     if (this.#length > this.#max)
       throw new WireError("too-large", `LZW data of more than ${this.#max} bytes`);
-    if (this.#length > this.bytes.length) {
-      const grown = new Uint8Array(Math.max(this.#length, this.bytes.length * 2));
-      grown.set(this.bytes);
-      this.bytes = grown;
-    }
+    this.bytes = withRoom(this.bytes, this.#length);
     return start;
   }
 

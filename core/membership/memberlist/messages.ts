@@ -21,16 +21,11 @@ export interface Ping {
 }
 
 /** Asks the receiver to ping another member; with `nack` it also reports when it got no answer. */
-export interface IndirectPing {
+export interface IndirectPing extends Omit<Ping, "type"> {
   readonly type: "indirect-ping";
-  readonly seqNo: number;
   readonly target: string;
   readonly port: number;
-  readonly node: string;
   readonly nack: boolean;
-  readonly sourceAddr: string;
-  readonly sourcePort: number;
-  readonly sourceNode: string;
 }
 
 export interface Ack {

@@ -13,7 +13,7 @@
  */
 export type { MemberlistAction, MemberView, StreamPurpose } from "./actions.ts";
 export type { Cipher, EncryptionVersion } from "./encryption.ts";
-export { type FaultCode, faultCodes, WireFault } from "./fault.ts";
+export { type FaultCode, WireFault } from "./fault.ts";
 export {
   confirmationsWanted,
   pushPullIntervalMs,

@@ -1,3 +1,5 @@
+import { withRoom } from "#core/bytes/mod.ts";
+
 /**
  * Writes the old MessagePack dialect as go-msgpack does: shortest form, strings and bytes alike as "raw", a Go `int`
  * above 127 in the signed types, an absent byte array as nil. Grows as needed; what is written is our own and small.
@@ -66,12 +68,7 @@ export class MsgpackWriter {
   }
 
   #room(more: number): Uint8Array {
-    const wanted = this.#length + more;
-    if (wanted > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(wanted, this.#bytes.length * 2));
-      grown.set(this.#bytes.subarray(0, this.#length));
-      this.#bytes = grown;
-    }
+    this.#bytes = withRoom(this.#bytes, this.#length + more);
     return this.#bytes;
   }
 }

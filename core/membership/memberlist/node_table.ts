@@ -1,5 +1,5 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Endpoint, NodeState, PushNodeState, Versions } from "./messages.ts";
+import type { Endpoint, NodeState, Versions } from "./messages.ts";
 
 /** A member. Only the owner of the {@link NodeTable} changes it. */
 export interface Node {
@@ -28,10 +28,6 @@ export function canDo(node: Node, feature: keyof typeof understands): boolean {
 
 export function endpointOf(node: Node): Endpoint {
   return { address: node.addr, port: node.port };
-}
-
-export function pushStateOf({ name, addr, port, meta, incarnation, state, vsn }: Node): PushNodeState {
-  return { name, addr, port, meta, incarnation, state, vsn };
 }
 
 /** All members in random order, which is the order of probing: each is probed once in a round. */

@@ -4,15 +4,9 @@ import { Broadcasts } from "./broadcasts.ts";
 import { compoundHeaderBytes, compoundOverheadBytes, compoundPartsMax, encodeCompound } from "./compound.ts";
 import { encodeMessage, encodePushPull, encodeUserMessage } from "./message.ts";
 import type { Endpoint, PacketMessage } from "./messages.ts";
-import { canDo, endpointOf, type Node, type NodeTable, pushStateOf } from "./node_table.ts";
-import type { MemberlistSettings } from "./settings.ts";
-import { checksumBytes, type Wire } from "./wire.ts";
-
-interface OutboxOptions {
-  readonly name: string;
-  readonly settings: MemberlistSettings;
-  readonly wire: Wire;
-}
+import { canDo, endpointOf, type Node, type NodeTable } from "./node_table.ts";
+import type { MemberlistOptions } from "./options.ts";
+import { checksumBytes } from "./wire.ts";
 
 interface OpenStream {
   readonly purpose: StreamPurpose;
@@ -24,14 +18,14 @@ interface OpenStream {
  * answer.
  */
 export class MemberlistOutbox {
-  readonly #options: OutboxOptions;
+  readonly #options: MemberlistOptions;
   readonly #nodes: NodeTable;
   readonly #emit: (action: MemberlistAction) => void;
   readonly #broadcasts: Broadcasts;
   readonly #streams = new Map<number, OpenStream>();
   #nextStream = 1;
 
-  constructor(options: OutboxOptions, nodes: NodeTable, emit: (action: MemberlistAction) => void) {
+  constructor(options: MemberlistOptions, nodes: NodeTable, emit: (action: MemberlistAction) => void) {
     this.#options = options;
     this.#nodes = nodes;
     this.#emit = emit;
@@ -98,7 +92,7 @@ export class MemberlistOutbox {
 
   /** Everything this node knows, for a full exchange. */
   state(isJoin: boolean): Uint8Array {
-    const nodes = Array.from(this.#nodes, pushStateOf);
+    const nodes = [...this.#nodes];
     return encodePushPull({ type: "push-pull", isJoin, nodes, userState: new Uint8Array(0) });
   }
 

@@ -1,4 +1,4 @@
-import { Reader, ShortReadError } from "#core/bytes/mod.ts";
+import { Reader, ShortReadError, withRoom } from "#core/bytes/mod.ts";
 import { type Budget, readCompressed } from "./compress.ts";
 import { decrypt } from "./encryption.ts";
 import { WireError, WireFault } from "./fault.ts";
@@ -44,11 +44,7 @@ export class StreamDecoder {
     const length = this.#length + chunk.length;
     if (length > streamBytesMax)
       return new WireFault("too-large", `a stream of more than ${streamBytesMax} bytes`);
-    if (length > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(length, this.#bytes.length * 2));
-      grown.set(this.#bytes.subarray(0, this.#length));
-      this.#bytes = grown;
-    }
+    this.#bytes = withRoom(this.#bytes, length);
     this.#bytes.set(chunk, this.#length);
     this.#length = length;
     if (length < this.#wanted) return undefined;

@@ -1,10 +1,4 @@
-import type { PushNodeState, Versions } from "./messages.ts";
-
-interface Speaks {
-  readonly name: string;
-  readonly state: string;
-  readonly vsn: Versions;
-}
+import type { PushNodeState } from "./messages.ts";
 
 /**
  * memberlist's check of a list before merging it: the current version of each member must lie between the largest
@@ -13,9 +7,9 @@ interface Speaks {
  */
 export function incompatible(
   remote: readonly PushNodeState[],
-  local: Iterable<Speaks>,
+  local: Iterable<PushNodeState>,
 ): { node: string; reason: string } | undefined {
-  const all: Speaks[] = [...remote, ...local];
+  const all: PushNodeState[] = [...remote, ...local];
   const living = all.filter(({ state, vsn }) => state === "alive" && vsn.length > 0);
   for (const [what, from] of [
     ["protocol", 0],

@@ -288,9 +288,8 @@ export class Roster {
   /** Replaces the standing and updates the counts and digests. */
   setStanding(member: Member, standing: Standing): void {
     assert(this.isListed(member), "a member that is forgotten gets no standing, and is in no digest");
-    this.#count(member, -1);
+    if (!member.standing) this.#unknown--;
     setStanding(member, standing);
-    this.#count(member, 1);
     this.version++;
     this.rehash(member.id, standing, member.facts?.version ?? 0);
   }
@@ -382,7 +381,7 @@ export class Roster {
   }
 
   #forget(member: Member): void {
-    this.#count(member, -1);
+    if (!member.standing) this.#unknown--;
     this.rehash(member.id, undefined, 0);
     this.#hashes.delete(member.id);
     this.#byNode.delete(member.node);
@@ -394,10 +393,6 @@ export class Roster {
       if (this.#snapshots.size <= snapshotsMax) break;
       this.#snapshots.delete(oldest);
     }
-  }
-
-  #count(member: Member, by: 1 | -1): void {
-    if (!member.standing) this.#unknown += by;
   }
 }
 

@@ -4,9 +4,9 @@ import { type RingPeer, Roster, Self } from "./members.ts";
 import { News, Sync } from "./news.ts";
 import { Receiver } from "./receiver.ts";
 import { Losses, Standings, Verdicts } from "./standings.ts";
-import { type RingState, ringState, VerdictLog } from "./state.ts";
+import { type RingState, VerdictLog } from "./state.ts";
 import { silentIntervals, timingOf } from "./timing.ts";
-import { Awareness, Watch, Witness, type WitnessAnswer } from "./watch.ts";
+import { Awareness, Watch, Witness, type WitnessAnswer, watchersOf } from "./watch.ts";
 import { type Boot, type Datagram, Post, payloadBytesMax, type RingAction } from "./wire.ts";
 
 export interface RingOptions {
@@ -35,7 +35,7 @@ function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, rand
   const log = new VerdictLog();
   const standings = new Standings(roster, self, post, news, log, timing);
   const sync = new Sync(roster, self, post, news, timing);
-  const watch = new Watch({ roster, self, post, probes }, witness, awareness, timing);
+  const watch = new Watch(roster, self, post, probes, witness, awareness, timing);
   return {
     timing,
     random,
@@ -267,21 +267,29 @@ export class Ring {
 
   state(now: SteadyMs): RingState {
     const { roster, self, watch, awareness, standings, post, log } = this.#context;
-    return ringState({
-      roster,
-      targets: watch.targets(),
-      zone: self.zone,
+    const isSettled = this.#settlesAt === Infinity;
+    const members = roster.members();
+    return {
       incarnation: self.incarnation,
       awareness: awareness.level,
       hasCarrier: watch.hasCarrier,
       hasSilentTarget: watch.silentTargets(now).length > 0,
-      isSettled: this.#settlesAt === Infinity,
-      flapsOf: (member) => standings.flaps(member, now),
+      isSettled,
       flaps: this.flaps,
-      verdicts: log.last,
+      verdicts: [...log.last],
       sent: post.sentCount,
       received: this.#receiver.count,
-    });
+      watchers: watchersOf(roster, undefined, self.zone).flatMap((each) => each?.node ?? []),
+      targets: watch.targets().map(({ node }) => node),
+      members: members.map((member) => ({
+        node: member.node,
+        state: member.standing?.state ?? "unknown",
+        ...member.stats,
+        roundTripMs: member.stats.roundTripMs && Math.round(member.stats.roundTripMs * 100) / 100,
+        flaps: standings.flaps(member, now),
+      })),
+      neverHeard: isSettled ? members.filter((each) => !each.standing).map(({ node }) => node) : [],
+    };
   }
 
   #sayGoodbye(): void {

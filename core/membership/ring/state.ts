@@ -1,6 +1,4 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Member, Roster } from "./members.ts";
-import { watchersOf } from "./watch.ts";
 import type { MemberState } from "./wire.ts";
 
 const verdictsMax = 32;
@@ -68,46 +66,4 @@ export interface RingState<Time = SteadyMs> {
   readonly verdicts: readonly Verdict<Time>[];
   readonly sent: number;
   readonly received: number;
-}
-
-export function ringState(
-  source: Pick<
-    RingState,
-    | "isSettled"
-    | "hasCarrier"
-    | "hasSilentTarget"
-    | "incarnation"
-    | "awareness"
-    | "flaps"
-    | "verdicts"
-    | "sent"
-    | "received"
-  > & {
-    roster: Roster;
-    targets: readonly Member[];
-    zone: string | undefined;
-    flapsOf(member: Member): number;
-  },
-): RingState {
-  const { roster, targets, zone, flapsOf, ...rest } = source;
-  const members = roster.members();
-  return {
-    ...rest,
-    verdicts: [...rest.verdicts],
-    watchers: watchersOf(roster, undefined, zone).flatMap((each) => each?.node ?? []),
-    targets: targets.map(({ node }) => node),
-    members: members.map((member) => ({
-      node: member.node,
-      state: member.standing?.state ?? "unknown",
-      ...(member.stats.roundTripMs === undefined
-        ? {}
-        : { roundTripMs: Math.round(member.stats.roundTripMs * 100) / 100 }),
-      awareness: member.stats.awareness,
-      lateMs: member.stats.lateMs,
-      accusations: member.stats.accusations,
-      vetoes: member.stats.vetoes,
-      flaps: flapsOf(member),
-    })),
-    neverHeard: rest.isSettled ? members.filter((each) => !each.standing).map(({ node }) => node) : [],
-  };
 }

@@ -182,15 +182,18 @@ export class Watch {
   isCutOff = false;
 
   constructor(
-    parts: { roster: Roster; self: Self; post: Post; probes: Probes },
+    roster: Roster,
+    self: Self,
+    post: Post,
+    probes: Probes,
     witness: Witness,
     awareness: Awareness,
     timing: Timing,
   ) {
-    this.#roster = parts.roster;
-    this.#self = parts.self;
-    this.#post = parts.post;
-    this.#probes = parts.probes;
+    this.#roster = roster;
+    this.#self = self;
+    this.#post = post;
+    this.#probes = probes;
     this.#witness = witness;
     this.#awareness = awareness;
     this.#timing = timing;

@@ -121,34 +121,26 @@ export type MessageOf<Kind extends MessageKind> = Extract<RingMessage, { kind: K
 /** A field has a value that this version does not know; the datagram is ignored. */
 class BadFieldError extends Error {}
 
-function writeU48(writer: Writer, value: number): void {
-  writer.u16(Math.floor(value / 2 ** 32)).u32(value % 2 ** 32);
-}
-
-function readU48(reader: Reader): number {
-  return reader.u16() * 2 ** 32 + reader.u32();
-}
-
 /** The two ends, 6 bytes each; `from` above `to` means no arc. */
 function writeArc(writer: Writer, arc: Arc | undefined): void {
-  writeU48(writer, arc?.from ?? 1);
-  writeU48(writer, arc?.to ?? 0);
+  writer.u48(arc?.from ?? 1);
+  writer.u48(arc?.to ?? 0);
 }
 
 function readArc(reader: Reader): Arc | undefined {
-  const from = readU48(reader);
-  const to = readU48(reader);
+  const from = reader.u48();
+  const to = reader.u48();
   return from > to ? undefined : { from, to };
 }
 
 /** Count u16, and 6 bytes each. */
 function writeIds(writer: Writer, ids: readonly NodeId[]): void {
   writer.u16(ids.length);
-  for (const id of ids) writeU48(writer, id);
+  for (const id of ids) writer.u48(id);
 }
 
 function readIds(reader: Reader): NodeId[] {
-  return readList(reader, 6, readU48);
+  return readList(reader, 6, () => reader.u48());
 }
 
 const standingBytes = 27;
@@ -160,26 +152,21 @@ const standingBytes = 27;
 function writeStandings(writer: Writer, standings: readonly StandingReport[]): void {
   writer.u16(standings.length);
   for (const each of standings) {
-    for (const value of [each.id, each.boot, each.incarnation, each.factsVersion]) writeU48(writer, value);
+    for (const value of [each.id, each.boot, each.incarnation, each.factsVersion]) writer.u48(value);
     writer.u8(stateOrder.indexOf(each.state)).u16(clamp(each.silentMs));
   }
   const answering = standings.reduce((bits, { isAnswering }, at) => bits + (isAnswering ? 2 ** at : 0), 0);
-  if (answering > 0) writeU48(writer, answering);
+  if (answering > 0) writer.u48(answering);
 }
 
 function readStandings(reader: Reader): StandingReport[] {
   const standings = readList(reader, standingBytes, (): StandingReport => {
-    const [id, boot, incarnation, factsVersion] = [
-      readU48(reader),
-      readU48(reader),
-      readU48(reader),
-      readU48(reader),
-    ];
+    const [id, boot, incarnation, factsVersion] = [reader.u48(), reader.u48(), reader.u48(), reader.u48()];
     const state = stateOrder[reader.u8()];
     if (!state) throw new BadFieldError();
     return { id, boot, incarnation, factsVersion, state, silentMs: reader.u16() };
   });
-  const answering = reader.remaining >= 6 ? readU48(reader) : 0;
+  const answering = reader.remaining >= 6 ? reader.u48() : 0;
   return standings.map((each, at) =>
     Math.floor(answering / 2 ** at) % 2 === 1 ? { ...each, isAnswering: true } : each,
   );
@@ -212,14 +199,11 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   beat: {
     code: 1,
     bodyBytes: 17,
-    write(writer, { number, incarnation, lateMs, awareness, digest }) {
-      writer.u32(number);
-      writeU48(writer, incarnation);
-      writer.u16(clamp(lateMs)).u8(awareness).u32(digest);
-    },
+    write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
+      void writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
     read: (reader) => ({
       number: reader.u32(),
-      incarnation: readU48(reader),
+      incarnation: reader.u48(),
       lateMs: reader.u16(),
       awareness: reader.u8(),
       digest: reader.u32(),
@@ -229,30 +213,22 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   leave: {
     code: 2,
     write(writer, { incarnation, arc }) {
-      writeU48(writer, incarnation);
+      writer.u48(incarnation);
       writeArc(writer, arc);
     },
-    read: (reader) => ({ incarnation: readU48(reader), arc: readArc(reader) }),
+    read: (reader) => ({ incarnation: reader.u48(), arc: readArc(reader) }),
   },
   // target 6 | its boot 6 | silent for, ms u16
   accuse: {
     code: 3,
-    write(writer, { target, boot, silentMs }) {
-      writeU48(writer, target);
-      writeU48(writer, boot);
-      writer.u16(clamp(silentMs));
-    },
-    read: (reader) => ({ target: readU48(reader), boot: readU48(reader), silentMs: reader.u16() }),
+    write: (writer, { target, boot, silentMs }) => void writer.u48(target).u48(boot).u16(clamp(silentMs)),
+    read: (reader) => ({ target: reader.u48(), boot: reader.u48(), silentMs: reader.u16() }),
   },
   // target 6 | its boot 6 | last received, ms ago u16
   veto: {
     code: 4,
-    write(writer, { target, boot, ageMs }) {
-      writeU48(writer, target);
-      writeU48(writer, boot);
-      writer.u16(clamp(ageMs));
-    },
-    read: (reader) => ({ target: readU48(reader), boot: readU48(reader), ageMs: reader.u16() }),
+    write: (writer, { target, boot, ageMs }) => void writer.u48(target).u48(boot).u16(clamp(ageMs)),
+    read: (reader) => ({ target: reader.u48(), boot: reader.u48(), ageMs: reader.u16() }),
   },
   // token u32 | digest u32
   probe: {
@@ -264,27 +240,19 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
   // token u32 | target 6 | its boot 6
   "probe-for": {
     code: 6,
-    write(writer, { token, target, boot }) {
-      writer.u32(token);
-      writeU48(writer, target);
-      writeU48(writer, boot);
-    },
-    read: (reader) => ({ token: reader.u32(), target: readU48(reader), boot: readU48(reader) }),
+    write: (writer, { token, target, boot }) => void writer.u32(token).u48(target).u48(boot),
+    read: (reader) => ({ token: reader.u32(), target: reader.u48(), boot: reader.u48() }),
   },
   // token u32 | living member 6 | its boot 6 | digest u32
   ack: {
     code: 7,
     bodyBytes: 20,
-    write(writer, { token, target, boot, digest }) {
-      writer.u32(token);
-      writeU48(writer, target);
-      writeU48(writer, boot);
-      writer.u32(digest);
-    },
+    write: (writer, { token, target, boot, digest }) =>
+      void writer.u32(token).u48(target).u48(boot).u32(digest),
     read: (reader) => ({
       token: reader.u32(),
-      target: readU48(reader),
-      boot: readU48(reader),
+      target: reader.u48(),
+      boot: reader.u48(),
       digest: reader.u32(),
     }),
   },
@@ -302,16 +270,13 @@ const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
     code: 9,
     write(writer, { arc, member, boot, version, facts }) {
       writeArc(writer, arc);
-      writeU48(writer, member);
-      writeU48(writer, boot);
-      writeU48(writer, version);
-      writer.u16(facts.length).bytes(facts);
+      writer.u48(member).u48(boot).u48(version).u16(facts.length).bytes(facts);
     },
     read: (reader) => ({
       arc: readArc(reader),
-      member: readU48(reader),
-      boot: readU48(reader),
-      version: readU48(reader),
+      member: reader.u48(),
+      boot: reader.u48(),
+      version: reader.u48(),
       facts: reader.bytes(reader.u16()).slice(),
     }),
   },
@@ -436,8 +401,8 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
     .u16(magic)
     .u8(version)
     .u8(row.code);
-  writeU48(writer, boot);
-  writeU48(writer, receiverBoot);
+  writer.u48(boot);
+  writer.u48(receiverBoot);
   writer.u32(sequence).u8(name.length).bytes(name).u16(0);
   const bodyAt = writer.length;
   row.write(writer, message);
@@ -461,8 +426,8 @@ function decode(reader: Reader): Datagram | DatagramFault {
   if (reader.u8() !== version) return "other-version";
   const kind = kindByCode.get(reader.u8());
   if (kind === undefined) return "unknown-kind";
-  const boot = readU48(reader);
-  const receiverBoot = readU48(reader);
+  const boot = reader.u48();
+  const receiverBoot = reader.u48();
   const sequence = reader.u32();
   const node = nameDecoder.decode(reader.bytes(reader.u8()));
   if (node === "" || node.includes("\ufffd")) return "bad-name";
