@@ -26,10 +26,6 @@ export interface LogOptions {
   clock?: Pick<TimeSource, "now">;
 }
 
-export function isLogLevel(text: string): text is LogLevel {
-  return (logLevels as readonly string[]).includes(text);
-}
-
 /**
  * Writes one JSON object per line, with MetalLB's keys: `ts` (RFC 3339), `level`, `caller`, `msg`, then the fields. A
  * field that is an Error is written as its message and causes, a bigint as decimal text.

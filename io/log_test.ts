@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { createLogger, isLogLevel, type LogLevel } from "./log.ts";
+import { createLogger, type LogLevel } from "./log.ts";
 
 function capture(level: LogLevel) {
   const lines: string[] = [];
@@ -48,11 +48,6 @@ test("an Error field is written as its message and causes, a bigint as decimal t
     error: "cannot dial: refused",
     size: "18446744073709551616",
   });
-});
-
-test("isLogLevel() knows the six levels and nothing else", () => {
-  expect(["all", "debug", "info", "warn", "error", "none"].every(isLogLevel)).toBeTrue();
-  expect(isLogLevel("trace")).toBeFalse();
 });
 
 test.each([

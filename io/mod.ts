@@ -24,7 +24,6 @@ export { errnoName, SystemError } from "./libc.ts";
 export { hostRouteInterfaces, linkRoutes } from "./link_routes.ts";
 export {
   createLogger,
-  isLogLevel,
   type LogFields,
   type Logger,
   type LogLevel,

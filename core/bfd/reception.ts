@@ -52,7 +52,6 @@ export type DiscardReason = (typeof receptionTable)[number]["reason"] | "too sho
 
 interface ReceptionRule {
   readonly reason: string;
-  readonly section: string;
   readonly discards: (reception: SelectedPacket) => boolean;
 }
 
@@ -64,64 +63,52 @@ interface ReceptionRule {
 export const receptionTable = [
   {
     reason: "sent from too far away",
-    section: "RFC 5881 §5",
     discards: ({ ttl, portMinimumTtl }) => ttl < portMinimumTtl,
   },
   {
     reason: "version is not 1",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) => packet.version !== bfdVersion,
   },
   {
     reason: "length below the minimum",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) =>
       packet.length < (packet.authenticationPresent ? controlPacketBytes + 2 : controlPacketBytes),
   },
   {
     reason: "length above what arrived",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet, payloadBytes }) => packet.length > payloadBytes,
   },
   {
     reason: "Detect Mult is zero",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) => packet.detectMult === 0,
   },
   {
     reason: "Multipoint bit is set",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) => packet.multipoint,
   },
   {
     reason: "My Discriminator is zero",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) => packet.myDiscriminator === 0,
   },
   {
     reason: "Your Discriminator is of no session",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet, session }) => packet.yourDiscriminator !== 0 && session === undefined,
   },
   {
     reason: "Your Discriminator is zero in state Init or Up",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) =>
       packet.yourDiscriminator === 0 && packet.state !== "Down" && packet.state !== "AdminDown",
   },
   {
     reason: "no session with the sender",
-    section: "RFC 5880 §6.8.6",
     discards: ({ session }) => session === undefined,
   },
   {
     reason: "authenticated, and authentication is not in use",
-    section: "RFC 5880 §6.8.6",
     discards: ({ packet }) => packet.authenticationPresent,
   },
   {
     reason: "below the minimum TTL of the session",
-    section: "RFC 5883 §5",
     discards: ({ ttl, session }) => session !== undefined && ttl < session.minimumTtl,
   },
 ] as const satisfies readonly ReceptionRule[];

@@ -32,7 +32,6 @@ export interface SessionVariables {
   readonly DemandMode: false;
   readonly RemoteDemandMode: boolean;
   readonly DetectMult: number;
-  readonly AuthType: 0;
 }
 
 /** Values of the peer's last packet that are not among RFC 5880's variables. Intervals are in microseconds. */

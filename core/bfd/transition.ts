@@ -31,7 +31,6 @@ export function newSession(parameters: BfdParameters, LocalDiscr: number, contex
       DemandMode: false,
       RemoteDemandMode: false,
       DetectMult: parameters.detectMult,
-      AuthType: 0,
     },
     since: context.now,
     poll: "none",

@@ -1,3 +1,4 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { formatPrefix, type Mac, type Prefix, parsePrefix } from "#core/net/mod.ts";
 import { advertisedPrefixes, type InterfaceAddress } from "./advertised_prefixes.ts";
 
@@ -61,7 +62,7 @@ export class LinkTable {
     switch (event.type) {
       case "link": {
         const known = this.#links.get(event.link.index);
-        if (known && sameLink(known, event.link)) return false;
+        if (isEqual(known, event.link)) return false;
         this.#links.set(event.link.index, event.link);
         return true;
       }
@@ -84,17 +85,4 @@ export class LinkTable {
         return this.#addresses.get(event.index)?.delete(event.address) ?? false;
     }
   }
-}
-
-function sameLink(a: Link, b: Link): boolean {
-  return (
-    a.name === b.name &&
-    a.mac === b.mac &&
-    a.isUp === b.isUp &&
-    a.hasCarrier === b.hasCarrier &&
-    a.canBroadcast === b.canBroadcast &&
-    a.isArpOff === b.isArpOff &&
-    a.masterIndex === b.masterIndex &&
-    a.masterKind === b.masterKind
-  );
 }

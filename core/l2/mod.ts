@@ -7,7 +7,7 @@
  * const owned = new OwnedTable();
  * owned.set("192.0.2.1", []);
  * const outcome = respond(frame, frame.length, { name: "eth0", mac }, owned, reply);
- * if (typeof outcome === "string") console.log(dropReasons[outcome]); // else: send `reply`
+ * if (typeof outcome === "string") console.log(outcome); // else: send `reply`
  * ```
  */
 export {
@@ -59,7 +59,6 @@ export {
 export {
   type NdpDropReason,
   type NdpLink,
-  ndpDropReasons,
   ndpFrameBytes,
   respondNdp,
   unsolicitedAdvertisement,
@@ -72,8 +71,8 @@ export {
   OwnedTable,
 } from "./owned.ts";
 export { arpProbe, arpRequest, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
-export { defaultProbeTiming, type ProbesDue, type ProbeTiming, Probing } from "./probing.ts";
-export { type ArpLink, type DropReason, dropReasons, respond } from "./responder.ts";
+export { Probing } from "./probing.ts";
+export { type ArpLink, type DropReason, respond } from "./responder.ts";
 export { SpareInterfaces } from "./spare_interfaces.ts";
 export {
   compileExclusions,

@@ -3,8 +3,8 @@ import { allNodes, allNodesMac, ipv6Bytes, isUnspecified } from "./ipv6_groups.t
 import {
   findOption,
   messageBytesMin,
+  type NdpFault,
   ndpFault,
-  ndpFaults,
   ndpFlag,
   ndpHopLimit,
   ndpOffsets,
@@ -20,14 +20,12 @@ import { announcedMac, isOnInterface, type Owned, type OwnedTable } from "./owne
 export const ndpFrameBytes = ndpOffsets.options + optionUnitBytes;
 
 /** Why a frame is not answered. */
-export const ndpDropReasons = {
-  ...ndpFaults,
-  "not-a-solicitation": "the message is an advertisement",
-  "other-destination": "the Ethernet destination is neither a group nor the interface",
-  "not-announced": "the target address is not announced by this node, or not yet, or no longer",
-  "other-interface": "the target address is not announced on this interface",
-} as const;
-export type NdpDropReason = keyof typeof ndpDropReasons;
+export type NdpDropReason =
+  | NdpFault
+  | "not-a-solicitation"
+  | "other-destination"
+  | "not-announced"
+  | "other-interface";
 
 /** The interface on which a solicitation arrived. */
 export interface NdpLink {
@@ -64,7 +62,8 @@ export function respondNdp(
   if (!entry?.isAnswered) return "not-announced";
   if (!isOnInterface(entry, link.name)) return "other-interface";
   const announced = announcedMac(entry, link);
-  if (isUnspecified(frame, ndpOffsets.sourceAddress)) writeToAll(link, announced, entry.bytes, reply);
+  if (isUnspecified(frame, ndpOffsets.sourceAddress))
+    unsolicitedAdvertisement(link, entry.bytes, reply, announced);
   else {
     const option = findOption(frame, ndpOptionType.sourceLinkLayer);
     // Without the option, answer to the source MAC of the frame.
@@ -94,13 +93,9 @@ export function unsolicitedAdvertisement(
   frame: Uint8Array = new Uint8Array(ndpFrameBytes),
   announced: Uint8Array = link.mac,
 ): Uint8Array {
-  writeToAll(link, announced, target, frame);
-  return frame;
-}
-
-function writeToAll(link: NdpLink, announced: Uint8Array, target: Uint8Array, into: Uint8Array): void {
   const { mac, linkLocal } = link;
-  writeAdvertisement(mac, announced, linkLocal, target, ndpFlag.override, allNodesMac, 0, allNodes, 0, into);
+  writeAdvertisement(mac, announced, linkLocal, target, ndpFlag.override, allNodesMac, 0, allNodes, 0, frame);
+  return frame;
 }
 
 /** Writes every byte, as `into` may hold an earlier frame. */

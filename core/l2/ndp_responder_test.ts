@@ -5,7 +5,6 @@ import {
   encodeNdp,
   foreignAdvertisement,
   type NdpFrame,
-  ndpDropReasons,
   ndpFrameBytes,
   OwnedTable,
   respondNdp,
@@ -103,7 +102,7 @@ describe("respondNdp()", () => {
       });
   });
 
-  test.each<[string, Uint8Array, keyof typeof ndpDropReasons]>([
+  test.each<[string, Uint8Array, string]>([
     ["an advertisement", solicitation({ type: 136 }), "not-a-solicitation"],
     ["a frame for another host", solicitation({ destination: "02:00:00:00:00:77" }), "other-destination"],
     ["an address of nobody", solicitation({ target: ip("fd00:1::249") }), "not-announced"],
@@ -113,7 +112,6 @@ describe("respondNdp()", () => {
     ["a wrong checksum", solicitation().with(56, 0).with(57, 0), "checksum"],
   ])("drops %s", (_, frame, reason) => {
     expect<unknown>(outcomeOf(frame)).toBe(reason);
-    expect(ndpDropReasons[reason]).toBeString();
   });
 
   test("looks only at the bytes that were received", () => {

@@ -1,36 +1,24 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 
-/** How an address is probed for before it is used (docs/decisions/007). */
-export interface ProbeTiming {
-  /** RFC 5227's PROBE_NUM, and RFC 4862's DupAddrDetectTransmits. */
-  probes: number;
-  /** The same after `promptRetries` conflicts: some lost frames must not look as if the other host were gone. */
-  probesContested: number;
-  /** Time between two probes, and from the last one to the announcement. */
-  intervalMs: number;
-  /**
-   * Wait after each of the first conflicts, randomly shortened by up to a half. At a cold start, speakers that do not
-   * know each other yet probe for the same address: the elected one announces soon after the others gave up.
-   */
-  retryMinMs: number;
-  /** After this many conflicts, each further one doubles the wait. */
-  promptRetries: number;
-  /** RFC 5227's MAX_CONFLICTS: from then on the wait is `retryMaxMs`. */
-  conflictsMax: number;
-  /** RFC 5227's RATE_LIMIT_INTERVAL. */
-  retryMaxMs: number;
-}
+/* How an address is probed for before it is used (docs/decisions/007): 300 ms from the first probe to the announcement. */
 
-/** 300 ms from the first probe to the announcement. */
-export const defaultProbeTiming: ProbeTiming = {
-  probes: 3,
-  probesContested: 10,
-  intervalMs: 100,
-  retryMinMs: 600,
-  promptRetries: 7,
-  conflictsMax: 10,
-  retryMaxMs: 60_000,
-};
+/** RFC 5227's PROBE_NUM, and RFC 4862's DupAddrDetectTransmits. */
+const probes = 3;
+/** The same after `promptRetries` conflicts: some lost frames must not look as if the other host were gone. */
+const probesContested = 10;
+/** Time between two probes, and from the last one to the announcement. */
+const intervalMs = 100;
+/**
+ * Wait after each of the first conflicts, randomly shortened by up to a half. At a cold start, speakers that do not
+ * know each other yet probe for the same address: the elected one announces soon after the others gave up.
+ */
+const retryMinMs = 600;
+/** After this many conflicts, each further one doubles the wait. */
+const promptRetries = 7;
+/** RFC 5227's MAX_CONFLICTS: from then on the wait is `retryMaxMs`. */
+const conflictsMax = 10;
+/** RFC 5227's RATE_LIMIT_INTERVAL. */
+const retryMaxMs = 60_000;
 
 interface Entry {
   sent: number;
@@ -53,16 +41,11 @@ export interface ProbesDue<Address> {
  * differ, and are few.
  */
 export class Probing<Address> {
-  readonly #timing: ProbeTiming;
   readonly #fresh = new Map<Address, Entry>();
   readonly #waiting = new Map<Address, Entry>();
   readonly #conflicted = new Map<Address, Entry>();
   readonly #held = new Set<Address>();
   #nextDeadline: SteadyMs = Infinity;
-
-  constructor(timing: ProbeTiming = defaultProbeTiming) {
-    this.#timing = timing;
-  }
 
   get size(): number {
     return this.#fresh.size + this.#waiting.size + this.#conflicted.size + this.#held.size;
@@ -141,7 +124,7 @@ export class Probing<Address> {
           this.#waiting.set(address, {
             ...entry,
             sent: entry.sent + 1,
-            dueAt: now + this.#timing.intervalMs,
+            dueAt: now + intervalMs,
           });
         }
       }
@@ -151,12 +134,10 @@ export class Probing<Address> {
   }
 
   #probesFor({ conflicts }: Entry): number {
-    const { probes, probesContested, promptRetries } = this.#timing;
     return conflicts > promptRetries ? probesContested : probes;
   }
 
   #waitMs(conflicts: number): number {
-    const { retryMinMs, retryMaxMs, promptRetries, conflictsMax } = this.#timing;
     if (conflicts > conflictsMax) return retryMaxMs;
     return Math.min(retryMinMs * 2 ** Math.max(0, conflicts - promptRetries), retryMaxMs);
   }

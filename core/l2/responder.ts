@@ -3,14 +3,12 @@ import { etherTypeArp, isBroadcast, macBytes, readU16, readU32, sameMacBytes } f
 import { announcedMac, isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
 
 /** Why a frame is not answered. */
-export const dropReasons = {
-  malformed: "the frame is not ARP for IPv4 over Ethernet, or is short",
-  "not-a-request": "the operation is not request (1)",
-  "other-destination": "the Ethernet destination is neither broadcast nor the interface",
-  "not-announced": "the target address is not announced by this node, or not yet, or no longer",
-  "other-interface": "the target address is not announced on this interface",
-} as const;
-export type DropReason = keyof typeof dropReasons;
+export type DropReason =
+  | "malformed"
+  | "not-a-request"
+  | "other-destination"
+  | "not-announced"
+  | "other-interface";
 
 /** The interface on which a request arrived. */
 export interface ArpLink {
