@@ -1,4 +1,5 @@
-import { type Clock, Deadline, momentOf, systemClock } from "#clock/mod.ts";
+import { Deadline, momentOf, systemClock } from "#clock/mod.ts";
+import type { MemberlistState } from "#core/cluster/mod.ts";
 import {
   capabilityVersion,
   type Endpoint,
@@ -12,13 +13,13 @@ import type { GossipMember } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { canonicalAddress } from "./address.ts";
 import { AesGcm } from "./aes_gcm.ts";
-import { type Complaint, Complaints } from "./complaints.ts";
+import { Complaints } from "./complaints.ts";
 import { Datagrams } from "./datagrams.ts";
 import { gossipKey } from "./key.ts";
 import { gossipMember } from "./member.ts";
 import { Seeds } from "./seeds.ts";
 import { StreamFaultError, Streams } from "./streams.ts";
-import type { GossipChange, GossipOptions, GossipState } from "./types.ts";
+import type { GossipChange, GossipOptions } from "./types.ts";
 
 const rebindAfterMs = 5000;
 /** MetalLB also takes a second for its goodbye. */
@@ -33,7 +34,6 @@ const unreadMax = 256;
 export class Gossip {
   readonly #options: GossipOptions;
   readonly #address: string;
-  readonly #clock: Clock;
   readonly #machine: Memberlist;
   readonly #wire: Wire;
   readonly #streams: Streams;
@@ -54,12 +54,11 @@ export class Gossip {
 
   constructor(options: GossipOptions) {
     this.#options = options;
-    const { node, port, settings, secret, fastPort, log, random = Math.random } = options;
+    const { node, port, settings, secret, fastPort, log } = options;
     const address = canonicalAddress(options.address);
     if (address === undefined)
       throw new TypeError(`Cannot gossip as "${options.address}": the bind address must be an IP address`);
     this.#address = address;
-    this.#clock = options.clock ?? systemClock;
     const isEncrypted = secret !== undefined && secret.length > 0;
     if (!isEncrypted)
       log.warn("memberlist traffic is not encrypted: no secret key was given (--ml-secret-key-path)");
@@ -76,7 +75,7 @@ export class Gossip {
       settings,
       wire: this.#wire,
       metadata: encodeMetadata({ capability: capabilityVersion, fastPort }),
-      random,
+      random: Math.random,
     });
     this.#streams = new Streams({
       wire: this.#wire,
@@ -87,13 +86,13 @@ export class Gossip {
         this.#do(actions);
         return answer;
       },
-      fault: (fault, from) => this.#complaints.fault(fault, from, momentOf(this.#clock)),
+      fault: (fault, from) => this.#complaints.fault(fault, from, momentOf(systemClock)),
     });
-    this.#seeds = new Seeds(random);
+    this.#seeds = new Seeds(Math.random);
     this.#complaints = new Complaints(({ peer, code, text }) =>
       log.warn("memberlist", { peer, code, problem: text }),
     );
-    this.#wake = new Deadline(this.#clock, undefined, () => this.#tick());
+    this.#wake = new Deadline(systemClock, undefined, () => this.#tick());
   }
 
   /** Resolves when it listens, or when that fails: then it tries again every five seconds. */
@@ -158,7 +157,7 @@ export class Gossip {
     return () => this.#listeners.delete(listener);
   }
 
-  state(): GossipState {
+  state(): MemberlistState {
     return {
       isListening: this.#phase === "listening",
       address: this.#address,
@@ -199,7 +198,7 @@ export class Gossip {
       this.#datagrams?.close();
       this.#datagrams = undefined;
       const text = `cannot listen on port ${port}, UDP and TCP; trying again every 5 s: ${messageOf(error)}`;
-      this.#complaints.add(address, "cannot-listen", text, momentOf(this.#clock));
+      this.#complaints.add(address, "cannot-listen", text, momentOf(systemClock));
       if (this.#phase === "binding") this.#rebind = setTimeout(() => void this.#bind(), rebindAfterMs);
       return;
     }
@@ -270,7 +269,7 @@ export class Gossip {
   }
 
   #carryOut(action: MemberlistAction): void {
-    const at = momentOf(this.#clock);
+    const at = momentOf(systemClock);
     switch (action.type) {
       case "datagram": {
         const problem = this.#datagrams?.send(action.bytes, action.to);
@@ -319,7 +318,7 @@ export class Gossip {
       this.#do(actions);
     } catch (error) {
       this.#machine.streamFailed(id);
-      const at = momentOf(this.#clock);
+      const at = momentOf(systemClock);
       if (error instanceof StreamFaultError) this.#complaints.fault(error.fault, to, at);
       else if (purpose === "join" && this.#phase === "listening")
         this.#complaints.add(
@@ -345,11 +344,11 @@ export class Gossip {
   }
 
   #viewOf(view: MemberView): GossipMember {
-    return gossipMember(view, this.#clock.now() - this.#now());
+    return gossipMember(view, systemClock.now() - this.#now());
   }
 
   #now(): SteadyMs {
-    return this.#clock.steady();
+    return systemClock.steady();
   }
 }
 

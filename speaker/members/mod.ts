@@ -18,4 +18,4 @@ export { openMemberlist } from "./open.ts";
 export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";
 export { gossipSettings, settingsFile } from "./settings.ts";
-export type { GossipChange, GossipOptions, GossipState } from "./types.ts";
+export type { GossipChange, GossipOptions } from "./types.ts";

@@ -67,8 +67,8 @@ fuzz("memberlist streams", {
     const message = choose.oneIn(4) ? choose.draw(packetMessage) : choose.draw(pushPull);
     const body = encode(withKnown(choose, message, knownMembers));
     const stream = choose.oneIn(2)
-      ? wire.sealStream(damageBytes(choose, body), true)
-      : damageBytes(choose, wire.sealStream(body, true));
+      ? wire.sealStream(damageBytes(choose, body))
+      : damageBytes(choose, wire.sealStream(body));
     return { wire, stream, chunks: inChunks(choose, stream) };
   },
   check({ wire, stream, chunks }) {

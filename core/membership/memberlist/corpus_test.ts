@@ -35,7 +35,6 @@ function wireOf(scenario: Scenario): Wire {
   const isPlain = scenario === "plain" || scenario === "compressed";
   return new Wire({
     ...(isPlain ? {} : { cipher: new RepeatingCipher() }),
-    ...(scenario === "labelled" ? { label: "blue" } : {}),
     isCompressing: scenario !== "plain" && scenario !== "padded",
     verifiesIncoming: true,
     verifiesOutgoing: true,
@@ -51,7 +50,20 @@ function encode(message: MemberlistMessage, medium: "datagram" | "stream"): Uint
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 const rows = corpus.messages.map((row) => ({ ...row, bytes: Uint8Array.from(Buffer.from(row.hex, "hex")) }));
 
-describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own bytes, %s", (scenario) => {
+test("datagrams and requests of a ring with a label are refused", () => {
+  const wire = wireOf("labelled");
+  const faults = rows
+    .filter(({ scenario, kind }) => scenario === "labelled" && kind !== "response")
+    .map(({ kind, bytes }) =>
+      kind === "datagram" ? wire.openPacket(bytes).faults[0] : wire.streamDecoder(true).push(bytes),
+    );
+  expect(faults.length).toBeGreaterThan(0);
+  for (const fault of faults) expect(fault).toMatchObject({ code: "wrong-label" });
+});
+
+const unlabelled = (Object.keys(corpus.scenarios) as Scenario[]).filter((name) => name !== "labelled");
+
+describe.each(unlabelled)("memberlist's own bytes, %s", (scenario) => {
   const of = (kind: string) => rows.filter((row) => row.scenario === scenario && row.kind === kind);
 
   test("datagrams are read, and reproduced byte for byte", () => {
@@ -81,7 +93,7 @@ describe.each(Object.keys(corpus.scenarios) as Scenario[])("memberlist's own byt
           }
           if (!message || message instanceof WireFault)
             throw new Error(`not read: ${JSON.stringify(message)}`);
-          expect(hex(wire.sealStream(encode(message, "stream"), isOpener))).toBe(hex(bytes));
+          expect(hex(wire.sealStream(encode(message, "stream")))).toBe(hex(bytes));
         }
       }
     },

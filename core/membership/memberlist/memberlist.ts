@@ -152,10 +152,10 @@ export class Memberlist {
     const { name, wire } = this.#options;
     let answer: Uint8Array | undefined;
     if (message.type === "ping" && (message.node === "" || message.node === name)) {
-      answer = wire.sealStream(encodeMessage(ackOf(message.seqNo)), false);
+      answer = wire.sealStream(encodeMessage(ackOf(message.seqNo)));
     } else if (message.type === "push-pull") {
       // Built before the merge: the other side gets what this side knew by itself.
-      answer = wire.sealStream(this.#outbox.state(message.isJoin), false);
+      answer = wire.sealStream(this.#outbox.state(message.isJoin));
       this.#merge(message.nodes, now);
     }
     return { actions: this.#drain(), ...(answer ? { answer } : {}) };

@@ -79,7 +79,7 @@ export class MemberlistOutbox {
   open(purpose: StreamPurpose, to: Endpoint, message: Uint8Array, timeoutMs: number): void {
     const id = this.#nextStream++;
     this.#streams.set(id, { purpose, to });
-    const bytes = this.#options.wire.sealStream(message, true);
+    const bytes = this.#options.wire.sealStream(message);
     this.#emit({ type: "stream", id, purpose, to, bytes, timeoutMs });
   }
 

@@ -4,7 +4,7 @@ import { decrypt } from "./encryption.ts";
 import { WireError, WireFault } from "./fault.ts";
 import { readFields } from "./fields.ts";
 import { guarded } from "./guard.ts";
-import { readTypeAfterLabel } from "./label.ts";
+import { readUnlabelledType } from "./label.ts";
 import { messageFrom, messageTypeOf, readNodeState } from "./message.ts";
 import { messageTable, pushPullHeader, userHeader, wrapperCodes } from "./message_table.ts";
 import type { PushNodeState, StreamMessage } from "./messages.ts";
@@ -23,8 +23,7 @@ export const streamNodesMax = 8192;
  */
 export class StreamDecoder {
   readonly #options: WireOptions;
-  readonly #label: Uint8Array;
-  readonly #isLabelled: boolean;
+  readonly #mayHaveLabel: boolean;
   #bytes = new Uint8Array(2048);
   #length = 0;
   #offset = 0;
@@ -33,10 +32,9 @@ export class StreamDecoder {
   #type: number | undefined;
   #states: PushPullReader | undefined;
 
-  constructor(wire: { options: WireOptions; label: Uint8Array }, isLabelled: boolean) {
-    this.#options = wire.options;
-    this.#label = wire.label;
-    this.#isLabelled = isLabelled;
+  constructor(options: WireOptions, mayHaveLabel: boolean) {
+    this.#options = options;
+    this.#mayHaveLabel = mayHaveLabel;
   }
 
   /** The message once it is complete, or a fault; undefined while more bytes are needed. */
@@ -66,7 +64,7 @@ export class StreamDecoder {
 
   #read(reader: Reader): StreamMessage {
     if (this.#type === undefined) {
-      this.#type = this.#isLabelled ? readTypeAfterLabel(reader, this.#label) : reader.u8();
+      this.#type = this.#mayHaveLabel ? readUnlabelledType(reader) : reader.u8();
       this.#offset = reader.offset;
     }
     const { cipher, verifiesIncoming } = this.#options;
@@ -93,8 +91,7 @@ export class StreamDecoder {
     if (length > streamBytesMax) throw new WireError("too-large", `an encrypted message of ${length} bytes`);
     const sealed = reader.sub(length);
     const head = this.#bytes.subarray(this.#offset - 1, this.#offset + 4);
-    const associated = Uint8Array.from([...head, ...this.#label]);
-    return whole(() => readWhole(new Reader(decrypt(cipher, sealed, associated)), { bytes: streamBytesMax }));
+    return whole(() => readWhole(new Reader(decrypt(cipher, sealed, head)), { bytes: streamBytesMax }));
   }
 }
 

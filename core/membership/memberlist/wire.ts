@@ -1,4 +1,4 @@
-import { Reader } from "#core/bytes/mod.ts";
+import { concat, Reader } from "#core/bytes/mod.ts";
 import { readCompound } from "./compound.ts";
 import { type Budget, compress, readCompressed } from "./compress.ts";
 import { crc32 } from "./crc32.ts";
@@ -12,7 +12,7 @@ import {
 } from "./encryption.ts";
 import { WireError, WireFault } from "./fault.ts";
 import { guarded } from "./guard.ts";
-import { labelBytesMax, labelHeader, readTypeAfterLabel } from "./label.ts";
+import { readUnlabelledType } from "./label.ts";
 import { encodeMessage, readPacketMessage } from "./message.ts";
 import { wrapperCodes } from "./message_table.ts";
 import type { PacketMessage } from "./messages.ts";
@@ -22,8 +22,6 @@ import { StreamDecoder } from "./stream.ts";
 export interface WireOptions {
   /** If absent, nothing is encrypted, and encrypted messages are refused. */
   cipher?: Cipher;
-  /** Distinguishes rings on one network; MetalLB uses none. */
-  label?: string;
   /** EnableCompression: datagrams if it shortens them, streams always. Received data is decompressed in any case. */
   isCompressing: boolean;
   /** GossipVerifyIncoming: unencrypted messages are refused. */
@@ -45,34 +43,26 @@ export const checksumBytes = 5;
 const unfoldedBytesMax = 256 * 1024;
 /** compound in compressed in compound: memberlist itself nests two. */
 const nestingMax = 4;
+/** A datagram's associated data is the ring's label. */
+const noLabel = new Uint8Array(0);
 
 /**
- * Converts messages to datagrams and streams of one ring, and back: label, encryption, checksum, compression,
+ * Converts messages to datagrams and streams of one ring, and back: encryption, checksum, compression,
  * compounds.
  */
 export class Wire {
-  readonly options: WireOptions;
-  readonly label: Uint8Array;
-  readonly #header: Uint8Array;
-
-  constructor(options: WireOptions) {
-    this.options = options;
-    this.label = new TextEncoder().encode(options.label ?? "");
-    if (this.label.length > labelBytesMax)
-      throw new RangeError(`A label has at most ${labelBytesMax} bytes, not ${this.label.length}`);
-    this.#header = labelHeader(this.label);
-  }
+  constructor(readonly options: WireOptions) {}
 
   /** Bytes that a datagram adds to its messages. */
   get overheadBytes(): number {
-    return this.#header.length + (this.#isEncrypting ? encryptionOverheadBytes : 0);
+    return this.#isEncrypting ? encryptionOverheadBytes : 0;
   }
 
   get #isEncrypting(): boolean {
     return this.options.cipher !== undefined && this.options.verifiesOutgoing;
   }
 
-  /** [label] [encryption] [checksum] [compression] message; a checksum goes to peers of protocol version 5. */
+  /** [encryption] [checksum] [compression] message; a checksum goes to peers of protocol version 5. */
   sealPacket(message: Uint8Array, hasChecksum: boolean): Uint8Array {
     const { cipher, isCompressing, encryptionVersion } = this.options;
     let bytes = message;
@@ -82,8 +72,8 @@ export class Wire {
     }
     if (hasChecksum)
       bytes = new MsgpackWriter().byte(wrapperCodes.checksum).u32(crc32(bytes)).append(bytes).finish();
-    if (cipher && this.#isEncrypting) bytes = encrypt(cipher, bytes, this.label, encryptionVersion);
-    return concat(this.#header, bytes);
+    if (cipher && this.#isEncrypting) bytes = encrypt(cipher, bytes, noLabel, encryptionVersion);
+    return bytes;
   }
 
   openPacket(datagram: Uint8Array): OpenedPacket {
@@ -94,40 +84,38 @@ export class Wire {
     else readMessages(body, messages, faults, { bytes: unfoldedBytesMax }, 0);
     const { cipher } = this.options;
     const [fault] = faults;
-    if (fault && cipher === undefined && isLikeEncrypted(datagram.subarray(this.#header.length)))
+    if (fault && cipher === undefined && isLikeEncrypted(datagram))
       return { messages, faults: [new WireFault("unexpected-encryption", fault.detail)] };
     return { messages, faults };
   }
 
-  /** [label, where this side opened the stream] [type 10, length u32, encryption] [compression] message. */
-  sealStream(message: Uint8Array, isOpener: boolean): Uint8Array {
+  /** [type 10, length u32, encryption] [compression] message. */
+  sealStream(message: Uint8Array): Uint8Array {
     const { cipher, isCompressing, encryptionVersion } = this.options;
     let bytes = isCompressing ? compress(message) : message;
     if (cipher && this.#isEncrypting) {
       const length = encryptedBytes(bytes.length, encryptionVersion);
       const head = new MsgpackWriter().byte(wrapperCodes.encrypted).u32(length).finish();
-      bytes = concat(head, encrypt(cipher, bytes, concat(head, this.label), encryptionVersion));
+      bytes = concat(head, encrypt(cipher, bytes, head, encryptionVersion));
     }
-    return isOpener ? concat(this.#header, bytes) : bytes;
+    return bytes;
   }
 
   /** An encoded error message that refuses the other side's stream. */
   refusal(error: string): Uint8Array {
-    return this.sealStream(encodeMessage({ type: "error", error }), false);
+    return this.sealStream(encodeMessage({ type: "error", error }));
   }
 
-  /** Decodes the other side of a stream; if that side opened it, a label comes first. */
+  /** Decodes the other side of a stream; if that side opened it, it may begin with a label. */
   streamDecoder(otherOpened: boolean): StreamDecoder {
-    return new StreamDecoder(this, otherOpened);
+    return new StreamDecoder(this.options, otherOpened);
   }
 
-  #unwrap(datagram: Uint8Array): Uint8Array {
-    const reader = new Reader(datagram);
-    readTypeAfterLabel(reader, this.label);
-    const body = datagram.subarray(reader.offset - 1);
+  #unwrap(body: Uint8Array): Uint8Array {
+    readUnlabelledType(new Reader(body));
     const { cipher, verifiesIncoming } = this.options;
     if (!cipher) return withoutChecksum(body);
-    const plain = guarded(() => decrypt(cipher, new Reader(body), this.label));
+    const plain = guarded(() => decrypt(cipher, new Reader(body), noLabel));
     if (!(plain instanceof WireFault)) return withoutChecksum(plain);
     if (!verifiesIncoming) return withoutChecksum(body);
     throw isPlain(body)
@@ -180,12 +168,4 @@ function isPlain(bytes: Uint8Array): boolean {
 function isLikeEncrypted(bytes: Uint8Array): boolean {
   const [version = 2, next = 0x80] = bytes;
   return bytes.length > encryptionOverheadBytes && version <= 1 && next >> 4 !== 8;
-}
-
-function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
-  if (a.length === 0) return b;
-  const both = new Uint8Array(a.length + b.length);
-  both.set(a);
-  both.set(b, a.length);
-  return both;
 }

@@ -39,9 +39,7 @@ describe("every message is read back as it was written", () => {
         fc.boolean(),
         fc.integer({ min: 1, max: 3000 }),
         (wire, message, isOpener, piece) => {
-          expect(readStream(wire, wire.sealStream(encode(message), isOpener), piece, isOpener)).toEqual(
-            message,
-          );
+          expect(readStream(wire, wire.sealStream(encode(message)), piece, isOpener)).toEqual(message);
         },
       ),
       { numRuns: 60 },
@@ -129,8 +127,7 @@ describe("known malicious messages", () => {
   test("a compressed message inside a compressed one is read in a datagram, and refused on a stream", () => {
     const folded = new Wire({ ...plain.options, isCompressing: true });
     const twice = folded.sealStream(
-      folded.sealStream(encode({ type: "ack", seqNo: 1, payload: new Uint8Array(0) }), false),
-      false,
+      folded.sealStream(encode({ type: "ack", seqNo: 1, payload: new Uint8Array(0) })),
     );
     expect((readStream(plain, twice, 9999, false) as WireFault).code).toBe("too-deep");
     expect(plain.openPacket(twice).messages).toHaveLength(1);
@@ -138,7 +135,7 @@ describe("known malicious messages", () => {
 
   test("compressed parts of one datagram expand to 256 KiB together at most, however many there are", () => {
     const folded = new Wire({ ...plain.options, isCompressing: true });
-    const bomb = folded.sealStream(new Uint8Array(200_000).fill(8), false);
+    const bomb = folded.sealStream(new Uint8Array(200_000).fill(8));
     expect(bomb.length).toBeLessThan(2000);
     const { faults } = plain.openPacket(encodeCompound([bomb, bomb]));
     expect(faults.map(({ code }) => code)).toEqual(["too-large"]);

@@ -71,7 +71,6 @@ export const pushPull = fc.record({
 export const wires = fc
   .record({
     isEncrypted: fc.boolean(),
-    label: fc.constantFrom("", "blue"),
     isCompressing: fc.boolean(),
     encryptionVersion: fc.constantFrom(0 as const, 1 as const),
   })
