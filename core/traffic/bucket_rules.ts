@@ -16,15 +16,14 @@ import {
   nftSet,
   nftTable,
   noTable,
-  type TableName,
 } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type BucketNode, bucketCount, bucketHomes, searchOrder } from "./buckets.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
-  families,
   familyOf,
+  familyTables,
   isIcmpError,
   passOnRules,
   returnedTtl,
@@ -80,15 +79,11 @@ const quoted = {
 
 /** The maps of `previous` are used again, because each has hundreds of elements. */
 export function bucketTables(rules: BucketRules, previous?: KernelState): KernelState {
-  const tables = families.map((family): [TableName, NftTable] => {
-    const name: TableName = `${words[family].ip} metallb_buckets`;
+  return familyTables("metallb_buckets", (family) => {
+    const before = previous?.tables?.get(`${words[family].ip} metallb_buckets`);
     const ports = rules.ports.filter(({ address }) => familyOf(address) === family);
-    return [
-      name,
-      ports.length > 0 ? tableOf(family, { ...rules, ports }, previous?.tables?.get(name)) : noTable,
-    ];
+    return ports.length > 0 ? tableOf(family, { ...rules, ports }, before) : noTable;
   });
-  return { tables: new Map(tables) };
 }
 
 function tableOf(family: Family, { node, ports }: BucketRules, previous = noTable): NftTable {

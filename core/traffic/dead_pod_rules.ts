@@ -13,11 +13,10 @@ import {
   nftTable,
   noTable,
   ruleMark,
-  type TableName,
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { families, familyOf, unlessUnknown, words } from "./pass_on.ts";
+import { familyOf, familyTables, unlessUnknown, words } from "./pass_on.ts";
 import { interval } from "./return_rules.ts";
 
 /** One port of one address, with Pods on both living and dead nodes. Addresses are in their canonical form. */
@@ -49,14 +48,10 @@ const hasPorts = "meta l4proto { tcp, udp, sctp }";
 
 /** `mayReturn`: the dead Pods keep the connections that they have. */
 export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false): KernelState {
-  const tables = families.map((family): [TableName, NftTable] => {
+  return familyTables("metallb_dead_pods", (family) => {
     const ours = ports.filter(({ address }) => familyOf(address) === family);
-    return [
-      `${words[family].ip} metallb_dead_pods`,
-      ours.length > 0 ? tableOf(family, ours, mayReturn) : noTable,
-    ];
+    return ours.length > 0 ? tableOf(family, ours, mayReturn) : noTable;
   });
-  return { tables: new Map(tables) };
 }
 
 function tableOf(family: Family, ports: readonly SteeredPort[], mayReturn: boolean): NftTable {

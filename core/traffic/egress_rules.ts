@@ -8,18 +8,16 @@ import {
   type KernelState,
   leaseSet,
   type NftChain,
-  type NftTable,
   nftSet,
   nftTable,
   noTable,
   ruleMark,
-  type TableName,
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
-  families,
   familyOf,
+  familyTables,
   isIcmpError,
   passOnRules,
   returnedTtl,
@@ -68,7 +66,7 @@ const quotedPort = { ipv4: "@th,224,16", ipv6: "@th,384,16" } as const;
 const hasPorts = "meta l4proto { tcp, udp }";
 
 export function egressTables({ sources, replies, inside }: EgressRules): KernelState {
-  const tables = families.map((family): [TableName, NftTable] => {
+  return familyTables("metallb_egress", (family) => {
     const isOurs = ({ address }: { address: string }): boolean => familyOf(address) === family;
     const parts = [
       ...ofReplies(family, replies.filter(isOurs)),
@@ -76,9 +74,8 @@ export function egressTables({ sources, replies, inside }: EgressRules): KernelS
     ];
     const sets = Object.assign({ ...clientSets, lease: leaseSet }, ...parts.map(({ sets }) => sets));
     const chains = Object.assign({}, ...parts.map(({ chains }) => chains));
-    return [`${words[family].ip} metallb_egress`, parts.length > 0 ? nftTable(sets, chains) : noTable];
+    return parts.length > 0 ? nftTable(sets, chains) : noTable;
   });
-  return { tables: new Map(tables) };
 }
 
 interface TablePart {

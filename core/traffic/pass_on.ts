@@ -8,7 +8,7 @@
  *
  * The TTL says where on this way a packet is. Each hop takes one; docs/kernel.md has the picture.
  */
-import { type NftChain, type NftSet, nftSet } from "#core/kernel/mod.ts";
+import { type KernelState, type NftChain, type NftSet, type NftTable, nftSet } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 
 /** A client's packet has more, unless the client is 40 hops away. */
@@ -36,6 +36,11 @@ export const words = {
 
 export function familyOf(address: string): Family {
   return address.includes(":") ? "ipv6" : "ipv4";
+}
+
+/** A table of that name for each family. */
+export function familyTables(name: string, tableOf: (family: Family) => NftTable): KernelState {
+  return { tables: new Map(families.map((family) => [`${words[family].ip} ${name}`, tableOf(family)])) };
 }
 
 /** No other table may take such a packet for a client's: it would begin its round again. */

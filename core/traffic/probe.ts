@@ -12,9 +12,9 @@
  */
 import { Writer } from "#core/bytes/mod.ts";
 import { encodeSegment, ethernetBytes, noMac, tcpFlag } from "#core/delivery/mod.ts";
-import { type KernelState, type NftTable, nftTable, noTable, type TableName } from "#core/kernel/mod.ts";
+import { type KernelState, type NftTable, nftTable, noTable } from "#core/kernel/mod.ts";
 import { addressToBytes, type Family, parseAddress } from "#core/net/mod.ts";
-import { families, familyOf, passedTtl, pastIpvsChains, words } from "./pass_on.ts";
+import { familyOf, familyTables, passedTtl, pastIpvsChains, words } from "./pass_on.ts";
 
 export interface Probe {
   readonly gateway: string;
@@ -68,11 +68,7 @@ export function isReturned(probe: Probe, frame: Uint8Array): boolean {
 }
 
 export function probeTables(wanted: readonly Family[]): KernelState {
-  const tables = families.map((family): [TableName, NftTable] => [
-    `${words[family].ip} metallb_paths`,
-    wanted.includes(family) ? tableOf(family) : noTable,
-  ]);
-  return { tables: new Map(tables) };
+  return familyTables("metallb_paths", (family) => (wanted.includes(family) ? tableOf(family) : noTable));
 }
 
 function tableOf(family: Family): NftTable {

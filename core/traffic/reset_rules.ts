@@ -19,12 +19,11 @@ import {
   nftSet,
   nftTable,
   noTable,
-  type TableName,
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, formatPrefix, type Prefix } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { families, familyOf, isOnRound, roundEndTtl, unlessUnknown, words } from "./pass_on.ts";
+import { familyOf, familyTables, isOnRound, roundEndTtl, unlessUnknown, words } from "./pass_on.ts";
 import { interval } from "./return_rules.ts";
 
 export interface ResetRules {
@@ -50,11 +49,7 @@ const priorities = { prerouting: -119, postrouting: 119 } as const;
 const isSettling = "meta mark & 0 @settling";
 
 export function resetTables(rules: ResetRules): KernelState {
-  const tables = families.map((family): [TableName, NftTable] => [
-    `${words[family].ip} metallb_resets`,
-    tableOf(family, rules),
-  ]);
-  return { tables: new Map(tables) };
+  return familyTables("metallb_resets", (family) => tableOf(family, rules));
 }
 
 function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules): NftTable {

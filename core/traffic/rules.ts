@@ -23,8 +23,8 @@ import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { clientSets, ownAddresses, unlessFromClient } from "./clients.ts";
 import {
-  families,
   familyOf,
+  familyTables,
   passedTtl,
   passOnRules,
   returnedTtl,
@@ -60,19 +60,13 @@ export interface AddressRule {
 
 export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
-export const trafficTableNames: readonly TableName[] = families.map(tableOf);
+export const trafficTableNames: readonly TableName[] = ["ip metallb", "ip6 metallb"];
 
 /** docs/kernel.md says why. */
 const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120 } as const;
 
-function tableOf(family: Family): TableName {
-  return `${words[family].ip} metallb`;
-}
-
 export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
-  return {
-    tables: new Map(families.map((family) => [tableOf(family), trafficTable(family, rules, answersPing)])),
-  };
+  return familyTables("metallb", (family) => trafficTable(family, rules, answersPing));
 }
 
 function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean): NftTable {
