@@ -129,9 +129,7 @@ export class Handover {
   }
 
   #claim(from: string, entry: Owned): void {
-    const claims = this.#claims.get(from);
-    if (claims) claims.push(entry);
-    else this.#claims.set(from, [entry]);
+    this.#claims.getOrInsert(from, []).push(entry);
   }
 
   /** Only the target of the handover can claim the address; if this node leaves, any node can. */

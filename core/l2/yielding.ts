@@ -80,16 +80,11 @@ export class Yielding<Address> {
     if (this.#offerAt > now) return due;
     const { offerIntervalMs, offersMax } = this.#timing;
     if (this.#entries.size > 0) this.#offerAt = now + offerIntervalMs;
-    const turn: Address[] = [];
-    for (const address of this.#turns) if (turn.push(address) === offersMax) break;
-    for (const address of turn) {
+    for (const address of this.#turns.values().take(offersMax).toArray()) {
       this.#turns.delete(address);
       this.#turns.add(address);
       const to = this.target(address);
-      if (to === undefined) continue;
-      const offered = due.offers.get(to);
-      if (offered) offered.push(address);
-      else due.offers.set(to, [address]);
+      if (to !== undefined) due.offers.getOrInsert(to, []).push(address);
     }
     return due;
   }

@@ -57,9 +57,8 @@ export function returnPaths(
           const fits = family === "ipv4" || candidate.address.family === "ipv6";
           const name = fits ? interfaceTo(candidate, facts.interfaces) : undefined;
           const reported = { address: formatGateway(candidate), interface: name, peer: candidate.peer };
-          const known = gateways.get(JSON.stringify(reported)) ?? { ...reported, pools: [] };
+          const known = gateways.getOrInsert(JSON.stringify(reported), { ...reported, pools: [] });
           if (known.pools.at(-1) !== pool.name) known.pools.push(pool.name);
-          gateways.set(JSON.stringify(reported), known);
           return name === undefined ? [] : [{ address: formatAddress(candidate.address), interface: name }];
         });
         if (nextHops.length > 0) paths.push({ family, ranges, nextHops });
@@ -99,8 +98,7 @@ function partsOf(config: Config, pool: Pool, family: Family, facts: ReturnFacts)
 
   const labelsOf = new Map<string, Labels[]>();
   for (const { labels, ingress, externalIPs = [] } of facts.services())
-    for (const text of [...ingress, ...externalIPs])
-      labelsOf.set(text, [...(labelsOf.get(text) ?? []), labels]);
+    for (const text of [...ingress, ...externalIPs]) labelsOf.getOrInsert(text, []).push(labels);
   const selected = [...labelsOf].flatMap(([text, sharing]) => {
     const address = parseAddress(text);
     if (!address || !ranges.some((range) => rangeContains(range, address))) return [];

@@ -101,14 +101,10 @@ export class Listeners {
     clearTimeout(this.#retry);
     for (const [key, wanted] of this.#wanted) {
       try {
-        let open = this.#open.get(key);
-        if (!open) {
-          const socket = this.#listen(wanted.at, (one) =>
-            dispatch(one, this.#wanted.get(key)?.sessions ?? []),
-          );
-          open = { socket, keys: new Map() };
-          this.#open.set(key, open);
-        }
+        const open = this.#open.getOrInsertComputed(key, () => ({
+          socket: this.#listen(wanted.at, (one) => dispatch(one, this.#wanted.get(key)?.sessions ?? [])),
+          keys: new Map(),
+        }));
         setKeys(open, wanted.sessions);
       } catch (error) {
         for (const session of wanted.sessions) session.reportProblem(failureText(error, wanted.at));
@@ -130,9 +126,7 @@ export class Listeners {
         const address = (isAny ? undefined : sourceAddress) ?? { family, value: 0n };
         const key = `${group} ${formatAddress(address)}`;
         const at = { address, port: bgpPort, device: vrf };
-        const entry = wanted.get(key) ?? { at, sessions: [] };
-        entry.sessions.push(session);
-        wanted.set(key, entry);
+        wanted.getOrInsert(key, { at, sessions: [] }).sessions.push(session);
       }
     }
     return wanted;

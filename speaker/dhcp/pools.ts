@@ -16,8 +16,7 @@ export class DhcpPools {
     const ended = new Map(this.#pools);
     for (const pool of own) {
       if (!pool.dhcp) continue;
-      const clients = this.#pools.get(pool.name) ?? new PoolClients(this.#options);
-      this.#pools.set(pool.name, clients);
+      const clients = this.#pools.getOrInsertComputed(pool.name, () => new PoolClients(this.#options));
       ended.delete(pool.name);
       clients.set(pool.dhcp.interface, pool.dhcp.clients);
     }

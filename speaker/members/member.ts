@@ -7,8 +7,7 @@ const decoded = new WeakMap<Uint8Array, ReturnType<typeof decodeMetadata>>();
 /** Converts a member for users and other threads; `wallOffsetMs` is the wall clock minus the monotonic one. */
 export function gossipMember(view: MemberView, wallOffsetMs: number): GossipMember {
   const { name, addr, port, meta, vsn, incarnation, state, since, rttMs, accusers } = view;
-  if (!decoded.has(meta)) decoded.set(meta, decodeMetadata(meta));
-  const described = decoded.get(meta);
+  const described = decoded.getOrInsertComputed(meta, decodeMetadata);
   return {
     node: name,
     address: addr,

@@ -54,11 +54,7 @@ export class AttributeSets {
   of(route: Route): AttributeSet {
     if (this.#last && isSamePolicy(this.#last.route, route)) return this.#last.set;
     const key = policyKey(route);
-    let set = this.#sets.get(key);
-    if (!set) {
-      set = new AttributeSet(policyOf(route, key));
-      this.#sets.set(key, set);
-    }
+    const set = this.#sets.getOrInsertComputed(key, () => new AttributeSet(policyOf(route, key)));
     this.#last = { route, set };
     return set;
   }

@@ -28,14 +28,11 @@ export class RouteTable {
     }
     for (const route of change.after) {
       const key = formatPrefix(route.prefix);
-      const entry = this.#byPrefix.get(key) ?? {
+      const { routes } = this.#byPrefix.getOrInsertComputed(key, () => ({
         prefix: route.prefix,
-        routes: new Map<string, BgpRoute[]>(),
-      };
-      const own = entry.routes.get(change.service) ?? [];
-      own.push(route);
-      entry.routes.set(change.service, own);
-      this.#byPrefix.set(key, entry);
+        routes: new Map(),
+      }));
+      routes.getOrInsert(change.service, []).push(route);
       touched.add(key);
     }
     for (const key of touched) if (this.#byPrefix.get(key)?.routes.size === 0) this.#byPrefix.delete(key);

@@ -109,11 +109,7 @@ export class News {
     this.#relayFreeAt = now + relayGapMs;
     const perMember = new Map<Member, StandingReport[]>();
     for (const { arc, standings, from } of queue)
-      for (const member of this.#audience(arc, from)) {
-        const present = perMember.get(member);
-        if (present) present.push(...standings);
-        else perMember.set(member, [...standings]);
-      }
+      for (const member of this.#audience(arc, from)) perMember.getOrInsert(member, []).push(...standings);
     for (const [member, standings] of perMember)
       for (const part of chunks(standings, standingsMax))
         this.#post.send(member, { kind: "verdict", arc: undefined, standings: part });
@@ -235,9 +231,7 @@ export class Sync {
     for (const [id, { from }] of this.#wanted) {
       if (this.#asked.size === factsPerQuestion) break;
       this.#asked.add(id);
-      const ids = perMember.get(from);
-      if (ids) ids.push(id);
-      else perMember.set(from, [id]);
+      perMember.getOrInsert(from, []).push(id);
       // Requested only once: if the answer is lost, the next digest mismatch brings it up again.
       this.#wanted.delete(id);
     }
