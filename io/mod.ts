@@ -9,11 +9,11 @@
 export { arpFilter, widenedArpFilter } from "./arp_filter.ts";
 export { muteSocket } from "./attach_filter.ts";
 export { bpfInstructionBytes } from "./bpf.ts";
-export { type BpfAncillary, runBpf } from "./bpf_machine.ts";
+export { runBpf } from "./bpf_machine.ts";
 export { deleteFlows } from "./conntrack.ts";
 export type { Datagram } from "./datagram_message.ts";
 export { type DatagramOptions, DatagramSocket } from "./datagram_socket.ts";
-export { type EchoEndpoints, echoFilter } from "./echo_filter.ts";
+export { echoFilter } from "./echo_filter.ts";
 export { EventFd } from "./eventfd.ts";
 export { isForwarding } from "./forwarding.ts";
 export { defaultGateways } from "./gateways.ts";
@@ -22,14 +22,7 @@ export { compileOnlyWhileBusy } from "./jit.ts";
 export { readKernelFile } from "./kernel_file.ts";
 export { errnoName, SystemError } from "./libc.ts";
 export { hostRouteInterfaces, linkRoutes } from "./link_routes.ts";
-export {
-  createLogger,
-  type LogFields,
-  type Logger,
-  type LogLevel,
-  type LogOptions,
-  logLevels,
-} from "./log.ts";
+export { createLogger, type Logger, type LogLevel } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";
 export { ndpFilter, routerFilter } from "./ndp_filter.ts";
 export { neighbourMacs } from "./neighbours.ts";
@@ -42,8 +35,8 @@ export { defaultInterfaces, ipv4Setting, strictInterfaces } from "./rp_filter.ts
 export { preferShortSlices } from "./scheduling.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { interfaceIndex, tcpEnds, tcpUnacknowledged } from "./socket.ts";
-export { type DialedTcp, type DialOptions, dialTcp, mayAnswerTcp } from "./tcp.ts";
-export { type ListenOptions, listenTcp, requireTtl } from "./tcp_listen.ts";
+export { dialTcp, mayAnswerTcp } from "./tcp.ts";
+export { listenTcp, requireTtl } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";
 export { sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
 export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";

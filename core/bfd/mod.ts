@@ -14,7 +14,6 @@
 export {
   decodeEchoPacket,
   type EchoEnds,
-  type EchoPacket,
   echoFrame,
   encodeEchoPacket,
   readEchoFrame,
@@ -23,7 +22,6 @@ export {
 export {
   bfdPorts,
   type ControlPacket,
-  decodeControlPacket,
   diagnosticName,
   echoEtherTypes,
   encodeControlPacket,
@@ -32,14 +30,7 @@ export {
   sourcePorts,
   yourDiscriminatorAt,
 } from "./packet.ts";
-export {
-  type BfdArrival,
-  type DiscardReason,
-  type Received,
-  receiveControlPacket,
-  receptionTable,
-  type SessionIndex,
-} from "./reception.ts";
+export { type DiscardReason, receiveControlPacket } from "./reception.ts";
 export type {
   BfdContext,
   BfdParameters,
@@ -47,7 +38,6 @@ export type {
   BfdStep,
   SessionAction,
   SessionEvent,
-  SessionVariables,
 } from "./session.ts";
 export {
   detectionTime,

@@ -9,9 +9,8 @@
  * if (typeof reply !== "string") client.receive(reply, now); // then see client.lease and client.failure
  * ```
  */
-export { type ClientLease, DhcpClient, type DhcpFailure } from "./client.ts";
+export { type ClientLease, DhcpClient } from "./client.ts";
 export {
-  type DhcpFault,
   type DhcpReply,
   type DhcpRequest,
   decodeDhcpReply,

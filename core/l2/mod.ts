@@ -10,16 +10,7 @@
  * if (typeof outcome === "string") console.log(outcome); // else: send `reply`
  * ```
  */
-export {
-  type ArpFault,
-  type ArpFrame,
-  arpFrameBytes,
-  arpOffsets,
-  arpOperation,
-  decodeArp,
-  encodeArp,
-  type Ipv4Number,
-} from "./arp.ts";
+export { type ArpFrame, arpFrameBytes, arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
 export {
   conflictIntervalMs,
   defendIntervalMs,
@@ -36,18 +27,16 @@ export {
   gratuitousOperations,
   writeGratuitous,
 } from "./gratuitous.ts";
-export { Handover, type HandoverUser, handoverLimitMs, type Messenger } from "./handover.ts";
+export { Handover, handoverLimitMs, type Messenger } from "./handover.ts";
 export { decodeHandover, encodeHandover, handoverBytesMax, handoverKind } from "./handover_messages.ts";
-export { allNodes, ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
+export { ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
 export { answeredByKernel } from "./kernel_answers.ts";
 export { type Link, type LinkEvent, LinkTable } from "./links.ts";
-export { decodeNdp, encodeNdp, type NdpFrame, type NdpOption } from "./ndp.ts";
+export { decodeNdp, encodeNdp, type NdpFrame } from "./ndp.ts";
 export { foreignAdvertisement, foreignDetection } from "./ndp_conflict.ts";
 export {
   type NdpFault,
-  ndpFault,
   ndpFaults,
-  ndpFlag,
   ndpHopLimit,
   ndpOffsets,
   ndpOptionType,
@@ -56,13 +45,7 @@ export {
   nonceBytes,
   writeNdpChecksum,
 } from "./ndp_frame.ts";
-export {
-  type NdpDropReason,
-  type NdpLink,
-  ndpFrameBytes,
-  respondNdp,
-  unsolicitedAdvertisement,
-} from "./ndp_responder.ts";
+export { ndpFrameBytes, respondNdp, unsolicitedAdvertisement } from "./ndp_responder.ts";
 export { checkRequest, isCheckRequest, readNeighbourFrame } from "./neighbour_frames.ts";
 export {
   announcedMac,
@@ -72,11 +55,11 @@ export {
 } from "./owned.ts";
 export { arpProbe, arpRequest, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
 export { Probing } from "./probing.ts";
-export { type ArpLink, type DropReason, respond } from "./responder.ts";
+export { respond } from "./responder.ts";
 export { SpareInterfaces } from "./spare_interfaces.ts";
 export {
   compileExclusions,
   type UnusableReason,
   unusableReason,
 } from "./usability.ts";
-export { Yielding, type YieldsDue, type YieldTiming } from "./yielding.ts";
+export { Yielding } from "./yielding.ts";

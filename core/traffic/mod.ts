@@ -10,9 +10,9 @@
  * ```
  */
 
-export { type Advertisements, bucketNodesOf, keepersOf, proxyDelayMs } from "./bucket_nodes.ts";
+export { bucketNodesOf, keepersOf, proxyDelayMs } from "./bucket_nodes.ts";
 export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } from "./bucket_rules.ts";
-export { type BucketNode, bucketHomes, searchOrder, shareOf } from "./buckets.ts";
+export { bucketHomes, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { deadPodTables, type PodPort, type SteeredPort } from "./dead_pod_rules.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
@@ -20,9 +20,9 @@ export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from 
 export { familyOf, roundNodesMax } from "./pass_on.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
 export { encodeProbe, isReturned, type Probe, probePort, probeTables } from "./probe.ts";
-export { type EarlierAnnouncer, RecentAnnouncers } from "./recent_announcers.ts";
+export { RecentAnnouncers } from "./recent_announcers.ts";
 export { type ResetRules, resetTables, type StrayRound } from "./reset_rules.ts";
-export { type ReturnFacts, type ReturnPath, returnPaths } from "./return_paths.ts";
+export { type ReturnFacts, returnPaths } from "./return_paths.ts";
 export { markOf, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export {
   type AddressRule,

@@ -11,4 +11,3 @@
  */
 export { DataPlane } from "./data_plane.ts";
 export { openDataPlane } from "./open.ts";
-export type { WorkerOptions } from "./protocol.ts";

@@ -2,7 +2,7 @@
  * A member of the memberlist ring, which may contain both MetalLB's speakers and ours. Runs on the main thread.
  *
  * ```ts
- * const gossip = new Gossip({ node, address, port: 7946, settings: await gossipSettings(settingsFile, false), … });
+ * const gossip = new Gossip({ node, address, port: 7946, settings: lanSettings, … });
  * gossip.onChange(({ member }) => console.log(member.node, member.state));
  * await gossip.start();
  * gossip.setSeeds(["192.168.1.12", "192.168.1.13"]);
@@ -11,11 +11,8 @@
  */
 export { AesGcm } from "./aes_gcm.ts";
 export { nodeAsker } from "./ask_node.ts";
-export type { Complaint, ComplaintCode } from "./complaints.ts";
 export { Gossip } from "./gossip.ts";
 export { gossipKey } from "./key.ts";
 export { openMemberlist } from "./open.ts";
 export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";
-export { gossipSettings, settingsFile } from "./settings.ts";
-export type { GossipChange, GossipOptions } from "./types.ts";

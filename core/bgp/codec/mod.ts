@@ -12,14 +12,7 @@
  * For any input, decoding returns a message or throws a {@link BgpError}, which is the NOTIFICATION to send.
  */
 export * from "./as_path.ts";
-export type {
-  Aggregator,
-  AttributeName,
-  CodecContext,
-  Origin,
-  PathAttributes,
-  UnknownAttribute,
-} from "./attribute_table.ts";
+export type { AttributeName, CodecContext, PathAttributes } from "./attribute_table.ts";
 export { attributeTable } from "./attribute_table.ts";
 export {
   capabilityCode,
@@ -30,21 +23,15 @@ export {
 } from "./capabilities.ts";
 export { type Capability, type CapabilityName, capabilityTable } from "./capability_table.ts";
 export * from "./community.ts";
-export { BgpError, bgpError, type Handling } from "./error.ts";
+export { BgpError, bgpError } from "./error.ts";
 export * from "./family.ts";
 export { MessageFramer } from "./framer.ts";
 export { type BgpMessageType, extendedMessageLengthMax, messageLengthMax } from "./header.ts";
 export { decodeMessage, encodeMessage } from "./message.ts";
 export * from "./message_text.ts";
 export type * from "./messages.ts";
-export type { MpReach, MpUnreach } from "./multiprotocol.ts";
 export { ceaseNotification, notificationOf } from "./notification.ts";
-export {
-  type CeaseReason,
-  notificationName,
-  notificationTable,
-  type SubcodeName,
-} from "./notification_table.ts";
+export { type CeaseReason, notificationName, type SubcodeName } from "./notification_table.ts";
 export { describeNotification } from "./notification_text.ts";
 export { prefixFieldLength } from "./prefix_field.ts";
 export { encodeRouteRefresh } from "./route_refresh.ts";

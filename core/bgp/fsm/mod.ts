@@ -11,10 +11,9 @@
  */
 export { losesCollision } from "./collision.ts";
 export { type Event, type EventName, eventOfError, eventOfMessage } from "./event.ts";
-export { type Direction, Journal, type JournalEntry, type MessageCounts } from "./journal.ts";
+export { Journal, type JournalEntry, type MessageCounts } from "./journal.ts";
 export {
   acceptedSession,
-  type Context,
   expiredTimers,
   type FsmAction,
   type Negotiated,
@@ -24,7 +23,5 @@ export {
   type Session,
   type SessionParameters,
   type StateName,
-  type Step,
 } from "./session.ts";
-export type { TimerName, Timers } from "./timers.ts";
 export { transition } from "./transition.ts";

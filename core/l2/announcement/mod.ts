@@ -5,7 +5,6 @@ export {
   type Layer2Address,
   type Layer2Event,
   type NodeInterface,
-  type NodeSituation,
   nextDeadline,
   transition,
 } from "./address_state.ts";

@@ -11,8 +11,8 @@
  * member.tick(member.nextDeadline()); // probes, suspicions, gossip
  * ```
  */
-export type { MemberlistAction, MemberView, StreamPurpose } from "./actions.ts";
-export type { Cipher, EncryptionVersion } from "./encryption.ts";
+export type { MemberlistAction, MemberView } from "./actions.ts";
+export type { Cipher } from "./encryption.ts";
 export { type FaultCode, WireFault } from "./fault.ts";
 export {
   confirmationsWanted,
@@ -23,15 +23,7 @@ export {
 } from "./formulas.ts";
 export { Memberlist } from "./memberlist.ts";
 export * from "./messages.ts";
-export {
-  capabilityVersion,
-  decodeMetadata,
-  encodeMetadata,
-  metadataBytesMax,
-  type SpeakerMetadata,
-} from "./metadata.ts";
-export type { MemberlistOptions } from "./options.ts";
+export { capabilityVersion, decodeMetadata, encodeMetadata } from "./metadata.ts";
 export { lanSettings, type MemberlistSettings, wanSettings } from "./settings.ts";
-export { type ReadSettings, readSettings, type SettingsIssue } from "./settings_file.ts";
-export { StreamDecoder, streamBytesMax, streamNodesMax } from "./stream.ts";
-export { type OpenedPacket, Wire, type WireOptions } from "./wire.ts";
+export { readSettings } from "./settings_file.ts";
+export { Wire } from "./wire.ts";

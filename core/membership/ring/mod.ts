@@ -15,23 +15,18 @@
  */
 
 export type { RingPeer } from "./members.ts";
-export { Ring, type RingOptions } from "./ring.ts";
-export type { RingMemberState, RingState, Verdict } from "./state.ts";
-export { beatsToBelieve, silentIntervals, type Timing, timingOf, watchersPerNode } from "./timing.ts";
+export { Ring } from "./ring.ts";
+export type { RingMemberState, RingState } from "./state.ts";
+export { timingOf } from "./timing.ts";
 export type { WitnessAnswer } from "./watch.ts";
 export {
   type Boot,
   type Datagram,
-  type DatagramFault,
   datagramBytesMax,
   decodeDatagram,
   encodeDatagram,
-  type MemberState,
-  type MessageKind,
   type MessageOf,
-  type NodeId,
   nodeId,
-  payloadBytesMax,
   proofBytes,
   type RingAction,
   type RingMessage,
