@@ -15,8 +15,6 @@ const IPV6_LEAVE_GROUP = 21;
  * one is full, the next is opened. Closing a socket leaves its groups.
  */
 export class Ipv6Groups {
-  readonly #interfaceName: string;
-  readonly #interfaceIndex: number;
   /** Socket by group, as hexadecimal text. */
   readonly #joined = new Map<string, number>();
   /** Number of addresses that need each group. */
@@ -25,10 +23,10 @@ export class Ipv6Groups {
   readonly #failed = new Set<string>();
   readonly #sockets: number[] = [];
 
-  constructor(interfaceName: string, interfaceIndex: number) {
-    this.#interfaceName = interfaceName;
-    this.#interfaceIndex = interfaceIndex;
-  }
+  constructor(
+    private readonly interfaceName: string,
+    private readonly interfaceIndex: number,
+  ) {}
 
   /** Adds an address to the group: {@link advance} joins it. */
   add(group: Uint8Array): void {
@@ -127,12 +125,12 @@ export class Ipv6Groups {
   #set(fd: number, option: number, group: Uint8Array, verb: "join" | "leave"): void {
     const request = new Uint8Array(ipv6Bytes + 4);
     request.set(group);
-    new DataView(request.buffer).setUint32(ipv6Bytes, this.#interfaceIndex, true);
+    new DataView(request.buffer).setUint32(ipv6Bytes, this.interfaceIndex, true);
     setBytesOption(fd, IPPROTO_IPV6, option, request, this.#what(verb));
   }
 
   #what(verb: "join" | "leave"): string {
-    return `${verb} an IPv6 group on ${this.#interfaceName}`;
+    return `${verb} an IPv6 group on ${this.interfaceName}`;
   }
 }
 

@@ -76,7 +76,6 @@ interface Entry<Address> extends Queued<Entry<Address>> {
  * in insertion order are also ordered by time, and every operation has constant cost.
  */
 export class GratuitousSchedule<Address> {
-  readonly #timing: GratuitousTiming;
   readonly #entries = new Map<Address, Entry<Address>>();
   readonly #fresh = new Queue<Entry<Address>>();
   readonly #burst = new Queue<Entry<Address>>();
@@ -87,14 +86,12 @@ export class GratuitousSchedule<Address> {
   /** The last round of refreshes: when it began, and the latest due time that it covers. */
   #round = { at: -Infinity, until: -Infinity };
 
-  constructor(timing: GratuitousTiming = defaultGratuitousTiming) {
-    this.#timing = timing;
-  }
+  constructor(private readonly timing: GratuitousTiming = defaultGratuitousTiming) {}
 
   /** Starts a burst, or restarts the current one. `isUnused`: the address had no announcer before. */
   start(address: Address, now: SteadyMs, isUnused = false): void {
     this.#remove(address);
-    const burstEndsAt = now + this.#timing.burstMs;
+    const burstEndsAt = now + this.timing.burstMs;
     const entry = {
       address,
       dueAt: now,
@@ -143,7 +140,7 @@ export class GratuitousSchedule<Address> {
     take(this.#fresh, max);
     const pauseAt = due.length + repeatsAtOnce;
     if (firstDue(this.#refresh) <= now)
-      this.#round = { at: now, until: now + this.#timing.refreshIntervalMs * refreshEarlyShare };
+      this.#round = { at: now, until: now + this.timing.refreshIntervalMs * refreshEarlyShare };
     if (now >= this.#pausedUntil) {
       take(this.#burst, Math.min(max, pauseAt));
       take(this.#refresh, Math.min(max, pauseAt), this.#round.until);
@@ -154,7 +151,7 @@ export class GratuitousSchedule<Address> {
   }
 
   #again(entry: Entry<Address>, now: SteadyMs): void {
-    const { burstIntervalMs, refreshIntervalMs } = this.#timing;
+    const { burstIntervalMs, refreshIntervalMs } = this.timing;
     const isCrowded = entry.isUnused && entry.queue === this.#burst && this.#burst.size > fullBurstsMax;
     if (isCrowded || entry.singleFrames > 0 || entry.queue === this.#refresh) entry.singleFrames++;
     // Time that it waited for other addresses does not shorten its burst.

@@ -25,9 +25,6 @@ export interface HandoverUser {
 
 /** Hands addresses to other speakers and takes over theirs, so that one of them always answers. */
 export class Handover {
-  readonly #messenger: Messenger;
-  readonly #owned: OwnedTable;
-  readonly #user: HandoverUser;
   readonly #yielding = new Yielding<Owned>(timing);
   /** The nodes that offer addresses which this node has not announced yet. */
   readonly #offered = new Map<Owned, string>();
@@ -36,11 +33,11 @@ export class Handover {
   #backups: readonly string[] = [];
   #isLeaving = false;
 
-  constructor(messenger: Messenger, owned: OwnedTable, user: HandoverUser) {
-    this.#messenger = messenger;
-    this.#owned = owned;
-    this.#user = user;
-  }
+  constructor(
+    private readonly messenger: Messenger,
+    private readonly owned: OwnedTable,
+    private readonly user: HandoverUser,
+  ) {}
 
   /** The nodes that take this node's addresses when it leaves. */
   setBackups(nodes: readonly string[]): void {
@@ -72,7 +69,7 @@ export class Handover {
     // Every backup gets an offer for every address; the first one represents all.
     const [backup] = this.#backups;
     if (backup === undefined) return;
-    for (const entry of this.#owned.values())
+    for (const entry of this.owned.values())
       if (entry.isAnswered) this.#yielding.start(entry, this.#yielding.target(entry) ?? backup, now);
   }
 
@@ -100,15 +97,15 @@ export class Handover {
   receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     if (kind !== handoverKind.offer && kind !== handoverKind.claim) return;
     for (const bytes of decodeHandover(payload) ?? []) {
-      const entry = this.#owned.findBytes(bytes);
+      const entry = this.owned.findBytes(bytes);
       if (!entry) continue;
       if (kind === handoverKind.claim) this.#claimed(entry, from);
       // If two nodes handed an address to each other, both would stop answering.
       else if (this.isShared(entry)) continue;
       else {
-        if (this.#user.isHeld(entry)) this.#claim(from, entry);
+        if (this.user.isHeld(entry)) this.#claim(from, entry);
         else this.#offered.set(entry, from);
-        this.#user.offered(entry, from, now);
+        this.user.offered(entry, from, now);
       }
     }
   }
@@ -121,7 +118,7 @@ export class Handover {
     for (const [node, entries] of this.#claims) this.#send(node, handoverKind.claim, entries, now);
     this.#claims.clear();
     const { offers, overdue } = this.#yielding.takeDue(now);
-    for (const { address, to } of overdue) this.#user.release(address, to, "limit");
+    for (const { address, to } of overdue) this.user.release(address, to, "limit");
     for (const [node, entries] of offers) {
       const nodes = this.#isLeaving ? new Set([node, ...this.#backups]) : [node];
       for (const each of nodes) this.#send(each, handoverKind.offer, entries, now);
@@ -136,11 +133,11 @@ export class Handover {
   #claimed(entry: Owned, by: string): void {
     if (!entry.isAnswered || !(this.#isLeaving || this.#yielding.target(entry) === by)) return;
     this.#yielding.stop(entry);
-    this.#user.release(entry, by, "claimed");
+    this.user.release(entry, by, "claimed");
   }
 
   #send(node: string, kind: number, entries: readonly Owned[], now: SteadyMs): void {
     for (const message of encodeHandover(entries.map(({ bytes }) => bytes)))
-      this.#messenger.send(node, kind, message, now);
+      this.messenger.send(node, kind, message, now);
   }
 }

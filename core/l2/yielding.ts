@@ -21,15 +21,12 @@ export interface YieldsDue<Address> {
  * long, so insertion order is also the order in which they end.
  */
 export class Yielding<Address> {
-  readonly #timing: YieldTiming;
   readonly #entries = new Map<Address, { to: string; endsAt: SteadyMs }>();
   /** The least recently offered address comes first. */
   readonly #turns = new Set<Address>();
   #offerAt: SteadyMs = Infinity;
 
-  constructor(timing: YieldTiming) {
-    this.#timing = timing;
-  }
+  constructor(private readonly timing: YieldTiming) {}
 
   get size(): number {
     return this.#entries.size;
@@ -44,7 +41,7 @@ export class Yielding<Address> {
   start(address: Address, to: string, now: SteadyMs): void {
     if (this.target(address) === to) return;
     this.stop(address);
-    this.#entries.set(address, { to, endsAt: now + this.#timing.limitMs });
+    this.#entries.set(address, { to, endsAt: now + this.timing.limitMs });
     this.#turns.add(address);
     this.#offerAt = Math.min(this.#offerAt, now);
   }
@@ -78,7 +75,7 @@ export class Yielding<Address> {
     }
     for (const { address } of due.overdue) this.stop(address);
     if (this.#offerAt > now) return due;
-    const { offerIntervalMs, offersMax } = this.#timing;
+    const { offerIntervalMs, offersMax } = this.timing;
     if (this.#entries.size > 0) this.#offerAt = now + offerIntervalMs;
     for (const address of this.#turns.values().take(offersMax).toArray()) {
       this.#turns.delete(address);

@@ -55,7 +55,6 @@ const initialContext: CodecContext = { fourOctetAs: true, isExternal: true };
  */
 export class FsmDriver {
   readonly transport: Transport;
-  readonly #peer: FsmPeer;
   readonly #timer: Deadline;
   readonly #events: Event[] = [];
   #session: Session;
@@ -65,11 +64,10 @@ export class FsmDriver {
 
   constructor(
     session: Session,
-    peer: FsmPeer,
+    private readonly peer: FsmPeer,
     private readonly owner: FsmOwner,
   ) {
     this.#session = session;
-    this.#peer = peer;
     this.#timer = new Deadline(peer.dependencies.clock, undefined, () => this.#wake());
     this.transport = new Transport(peer.dependencies.dial, peer.traffic, {
       connected: (local, warning) => this.#connected("Tcp_CR_Acked", local, warning),
@@ -133,7 +131,7 @@ export class FsmDriver {
   }
 
   send(message: Exclude<BgpMessage, { type: "UPDATE" }>): void {
-    this.#peer.journal.record(this.#peer.dependencies.clock.steady(), "sent", message);
+    this.peer.journal.record(this.peer.dependencies.clock.steady(), "sent", message);
     this.write(encodeMessage(message, initialContext));
   }
 
@@ -143,7 +141,7 @@ export class FsmDriver {
     if (this.#isBusy) return;
     this.#isBusy = true;
     const before = this.#session;
-    const { clock, random } = this.#peer.dependencies;
+    const { clock, random } = this.peer.dependencies;
     for (let next = this.#events.shift(); next; next = this.#events.shift()) {
       const [session, actions] = transition(this.#session, next, { now: clock.steady(), random });
       this.#session = session;
@@ -156,13 +154,13 @@ export class FsmDriver {
 
   #connected(type: "Tcp_CR_Acked" | "TcpConnectionConfirmed", local: LocalEnd, warning?: string): void {
     this.#local = local;
-    this.#peer.connected(warning);
-    this.dispatch({ type, bgpIdentifier: this.#peer.identifierAt(local) });
+    this.peer.connected(warning);
+    this.dispatch({ type, bgpIdentifier: this.peer.identifierAt(local) });
   }
 
   #receive(bytes: Uint8Array): void {
     const message = decodeMessage(bytes, this.#session.negotiated ?? initialContext);
-    this.#peer.journal.record(this.#peer.dependencies.clock.steady(), "received", message);
+    this.peer.journal.record(this.peer.dependencies.clock.steady(), "received", message);
     this.dispatch(eventOfMessage(message));
     // The same chunk may contain more messages.
     if (message.type === "OPEN" && this.#session.negotiated?.extendedMessage)
@@ -170,7 +168,7 @@ export class FsmDriver {
   }
 
   #wake(): void {
-    const [due] = expiredTimers(this.#session, this.#peer.dependencies.clock.steady());
+    const [due] = expiredTimers(this.#session, this.peer.dependencies.clock.steady());
     if (due) this.dispatch(due);
     this.#timer.set(nextDeadline(this.#session));
   }
@@ -178,7 +176,7 @@ export class FsmDriver {
   #perform(action: FsmAction): void {
     switch (action.type) {
       case "connect": {
-        const target = this.#peer.target();
+        const target = this.peer.target();
         if (target) this.transport.connect(target);
         break;
       }

@@ -73,14 +73,11 @@ interface Open {
  * Without a passive peer there is no socket, because another BGP daemon on the node may use the port.
  */
 export class Listeners {
-  readonly #listen: Listen;
   readonly #open = new Map<string, Open>();
   #wanted = new Map<string, Wanted>();
   #retry: Timer | undefined;
 
-  constructor(listen: Listen) {
-    this.#listen = listen;
-  }
+  constructor(private readonly listen: Listen) {}
 
   /** Call it when a peer changes, and when the router of an unnumbered peer is found. */
   setSessions(sessions: readonly PeerSession[]): void {
@@ -102,7 +99,7 @@ export class Listeners {
     for (const [key, wanted] of this.#wanted) {
       try {
         const open = this.#open.getOrInsertComputed(key, () => ({
-          socket: this.#listen(wanted.at, (one) => dispatch(one, this.#wanted.get(key)?.sessions ?? [])),
+          socket: this.listen(wanted.at, (one) => dispatch(one, this.#wanted.get(key)?.sessions ?? [])),
           keys: new Map(),
         }));
         setKeys(open, wanted.sessions);

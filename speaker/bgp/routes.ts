@@ -11,25 +11,24 @@ type Progress = ReadonlyMap<string, readonly ServiceRoute[]>;
 /** The routes of this node's Services: passes each change to the BGP sessions, and knows the state of each route. */
 export class Routes {
   readonly #table = new RouteTable();
-  readonly #bgp: BgpSpeaker;
   /** Prefixes of each Service. */
   readonly #prefixes = new Map<string, readonly string[]>();
   /** Undefined until setPeers(): a speaker that only records has no sessions. */
   #peers: readonly string[] | undefined;
-  readonly #onProgress: (services: Progress) => void;
 
   /** Calls back with the Services whose routes were sent, withdrawn, withheld, or lost with their session. */
-  constructor(bgp: BgpSpeaker, onProgress: (services: Progress) => void) {
-    this.#bgp = bgp;
-    this.#onProgress = onProgress;
+  constructor(
+    private readonly bgp: BgpSpeaker,
+    private readonly onProgress: (services: Progress) => void,
+  ) {
     bgp.onProgress((changed) => this.#progressed(changed));
   }
 
   setPeers(peers: readonly PeerSettings[]): void {
     const before = new Set(this.#peers);
-    this.#bgp.setPeers(peers);
+    this.bgp.setPeers(peers);
     this.#peers = peers.map((peer) => peer.name);
-    for (const peer of this.#peers) if (!before.has(peer)) this.#bgp.setRoutes(peer, this.#allFor(peer));
+    for (const peer of this.#peers) if (!before.has(peer)) this.bgp.setRoutes(peer, this.#allFor(peer));
   }
 
   /** The progress of a Service's routes. */
@@ -37,7 +36,7 @@ export class Routes {
     return (this.#prefixes.get(service) ?? []).flatMap((text) => {
       const prefix = parsePrefix(text);
       if (!prefix) return [];
-      const peers = (this.#peers ?? []).flatMap((peer) => this.#bgp.progress(peer, prefix) ?? []);
+      const peers = (this.#peers ?? []).flatMap((peer) => this.bgp.progress(peer, prefix) ?? []);
       return [{ prefix: text, peers }];
     });
   }
@@ -62,7 +61,7 @@ export class Routes {
 
   #notify(services: ReadonlySet<string>): void {
     if (services.size > 0)
-      this.#onProgress(new Map(Array.from(services, (service) => [service, this.of(service)])));
+      this.onProgress(new Map(Array.from(services, (service) => [service, this.of(service)])));
   }
 
   #send(peer: string, touched: ReadonlySet<string>): void {
@@ -73,7 +72,7 @@ export class Routes {
       if (merged) announce.push(engineRoute(merged));
       else withdraw.push(parsePrefix(text));
     }
-    this.#bgp.changeRoutes(peer, { announce, withdraw: withdraw.filter((prefix) => prefix !== undefined) });
+    this.bgp.changeRoutes(peer, { announce, withdraw: withdraw.filter((prefix) => prefix !== undefined) });
   }
 
   *#allFor(peer: string): Generator<Route> {

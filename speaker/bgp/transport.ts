@@ -26,9 +26,6 @@ export interface Traffic {
 
 /** The connection of one session, from dialling to its end; at most one at a time. */
 export class Transport {
-  readonly #dial: Dial;
-  readonly #traffic: Traffic;
-  readonly #events: TransportEvents;
   #dialing: AbortController | undefined;
   #connection: Connection | undefined;
   /** For the current connection. */
@@ -38,11 +35,11 @@ export class Transport {
   /** Reset by the next connection. Looking for the cause again would only disturb the router. */
   #isSilenceExplained = false;
 
-  constructor(dial: Dial, traffic: Traffic, events: TransportEvents) {
-    this.#dial = dial;
-    this.#traffic = traffic;
-    this.#events = events;
-  }
+  constructor(
+    private readonly dial: Dial,
+    private readonly traffic: Traffic,
+    private readonly events: TransportEvents,
+  ) {}
 
   /** Connected, and the kernel takes more. */
   get isWritable(): boolean {
@@ -64,16 +61,16 @@ export class Transport {
     this.#dialing = dialing;
     this.#attempts++;
     const onSilence = this.#mayLook() ? (message: string) => this.#explain(message) : undefined;
-    this.#dial(peer, dialing.signal, onSilence).then(
+    this.dial(peer, dialing.signal, onSilence).then(
       ({ connection, local, warning }) => {
         if (dialing.signal.aborted) return void connection.close();
         this.#dialing = undefined;
-        this.#take(connection, () => this.#events.connected(local, warning));
+        this.#take(connection, () => this.events.connected(local, warning));
       },
       (error: Error) => {
         if (dialing.signal.aborted) return;
         this.#dialing = undefined;
-        this.#events.failed(error.message);
+        this.events.failed(error.message);
       },
     );
   }
@@ -86,7 +83,7 @@ export class Transport {
 
   write(bytes: Uint8Array): void {
     if (!this.#connection) return;
-    this.#traffic.sent += bytes.length;
+    this.traffic.sent += bytes.length;
     this.#connection.write(bytes);
   }
 
@@ -116,7 +113,7 @@ export class Transport {
   #explain(message: string): void {
     if (this.#connection || this.#isSilenceExplained) return;
     this.#isSilenceExplained = true;
-    this.#events.silent(message);
+    this.events.silent(message);
   }
 
   #listen(connection: Connection): void {
@@ -128,12 +125,12 @@ export class Transport {
         if (isCurrent()) this.#read(framer, chunk, isCurrent);
       },
       drained: () => {
-        if (isCurrent()) this.#events.drained();
+        if (isCurrent()) this.events.drained();
       },
       lost: (reason) => {
         if (!isCurrent()) return;
         this.#connection = undefined;
-        this.#events.failed(reason);
+        this.events.failed(reason);
       },
     });
   }
@@ -141,13 +138,13 @@ export class Transport {
   #read(framer: MessageFramer, chunk: Uint8Array, isCurrent: () => boolean): void {
     try {
       for (const bytes of framer.push(chunk)) {
-        this.#events.message(bytes);
+        this.events.message(bytes);
         // A message may have ended the session.
         if (!isCurrent()) return;
       }
     } catch (error) {
       if (!(error instanceof BgpError)) throw error;
-      this.#events.malformed(error);
+      this.events.malformed(error);
     }
   }
 }

@@ -30,22 +30,20 @@ interface Options {
 
 /** Finds the router at the other end of an interface, and lets it find us. */
 export class UnnumberedLink {
-  readonly #options: Options;
   readonly #timer: Timer;
   #link: RouterLink | undefined;
   #discovery: RouterDiscovery;
   #reopenAt: SteadyMs = 0;
   #problem = "";
 
-  constructor(options: Options) {
-    this.#options = options;
+  constructor(private readonly options: Options) {
     this.#discovery = new RouterDiscovery(options.clock.steady());
     this.#timer = setInterval(() => this.#look(), lookEveryMs);
     this.#look();
   }
 
   get device(): string {
-    return this.#options.device;
+    return this.options.device;
   }
 
   stop(): void {
@@ -55,10 +53,10 @@ export class UnnumberedLink {
   }
 
   #look(): void {
-    const now = this.#options.clock.steady();
+    const now = this.options.clock.steady();
     if (!this.#link && now < this.#reopenAt) return;
     try {
-      this.#link ??= this.#options.open(this.#options.device);
+      this.#link ??= this.options.open(this.options.device);
       this.#exchange(this.#link, now);
     } catch (error) {
       this.#link?.close();
@@ -77,10 +75,10 @@ export class UnnumberedLink {
       const message = readRouterMessage(frame);
       if (!message || sameAddress(message.source, link.end.address)) continue;
       const neighbour = this.#discovery.receive(message, now);
-      if (neighbour) this.#options.found(neighbour);
+      if (neighbour) this.options.found(neighbour);
       if (this.#discovery.isCrowded) {
         this.#report(
-          `more than one router advertises itself on interface ${this.#options.device}: the first one is used`,
+          `more than one router advertises itself on interface ${this.options.device}: the first one is used`,
         );
       }
     }
@@ -93,7 +91,7 @@ export class UnnumberedLink {
   #report(message: string): void {
     if (message === this.#problem) return;
     this.#problem = message;
-    this.#options.problem(message);
+    this.options.problem(message);
   }
 }
 

@@ -6,15 +6,13 @@ const lookIntervalMs = 20;
 
 /** The time between the goodbye and the end: until no address is answered, or the grace period is over. */
 export class Ending implements Timed {
-  readonly #isDone: () => boolean;
-  readonly #end: () => void;
   #endsAt: SteadyMs = Infinity;
   #lookAt: SteadyMs = Infinity;
 
-  constructor(isDone: () => boolean, end: () => void) {
-    this.#isDone = isDone;
-    this.#end = end;
-  }
+  constructor(
+    private readonly isDone: () => boolean,
+    private readonly end: () => void,
+  ) {}
 
   begin(now: SteadyMs, graceMs: number): void {
     this.#endsAt = now + graceMs;
@@ -27,6 +25,6 @@ export class Ending implements Timed {
 
   tick(now: SteadyMs): void {
     this.#lookAt = now + lookIntervalMs;
-    if (now >= this.#endsAt || this.#isDone()) this.#end();
+    if (now >= this.#endsAt || this.isDone()) this.end();
   }
 }

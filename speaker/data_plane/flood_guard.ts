@@ -15,19 +15,16 @@ const reviewMs = 5_000;
  * that peers have learnt from this node, and a sample of the others.
  */
 export class FloodGuard implements Timed {
-  readonly #what: string;
-  readonly #problems: Problems;
-  readonly #attach: (isStrict: boolean) => void;
   #rejected = 0;
   #countedSince: SteadyMs = -Infinity;
   #reviewAt: SteadyMs = Infinity;
 
   /** `what` names the socket in messages. `attach` replaces its filter. */
-  constructor(what: string, problems: Problems, attach: (isStrict: boolean) => void) {
-    this.#what = what;
-    this.#problems = problems;
-    this.#attach = attach;
-  }
+  constructor(
+    private readonly what: string,
+    private readonly problems: Problems,
+    private readonly attach: (isStrict: boolean) => void,
+  ) {}
 
   get #isFlooded(): boolean {
     return this.#reviewAt !== Infinity;
@@ -62,12 +59,12 @@ export class FloodGuard implements Timed {
     this.#restartCount(now);
     this.#reviewAt = isFlooded ? now + reviewMs : Infinity;
     try {
-      this.#attach(isFlooded);
+      this.attach(isFlooded);
       if (isFlooded)
-        this.#problems.report(`${this.#what} is flooded with invalid datagrams; the kernel drops them`, now);
+        this.problems.report(`${this.what} is flooded with invalid datagrams; the kernel drops them`, now);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      this.#problems.report(`${this.#what} keeps its old filter: ${error.message}`, now);
+      this.problems.report(`${this.what} keeps its old filter: ${error.message}`, now);
     }
   }
 }

@@ -21,29 +21,18 @@ export interface FramesUser {
 
 /** Reads and writes frames: requests and answers, announcements, probes. */
 export class Frames {
-  readonly #clock: TimeSource;
-  readonly #owned: OwnedTable;
-  readonly #reports: Layer2Reports;
-  readonly #problems: Problems;
-  readonly #user: FramesUser;
   readonly #defences = new RateLimit({ capacity: 1, refillMs: defendIntervalMs, keysMax: 1_024 });
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(Math.max(...protocols.map((each) => each.frameBytes)));
 
   constructor(
-    clock: TimeSource,
-    owned: OwnedTable,
-    reports: Layer2Reports,
-    problems: Problems,
-    user: FramesUser,
-  ) {
-    this.#clock = clock;
-    this.#owned = owned;
-    this.#reports = reports;
-    this.#problems = problems;
-    this.#user = user;
-  }
+    private readonly clock: TimeSource,
+    private readonly owned: OwnedTable,
+    private readonly reports: Layer2Reports,
+    private readonly problems: Problems,
+    private readonly user: FramesUser,
+  ) {}
 
   /** Runs for every request and allocates nothing. */
   serve(
@@ -69,9 +58,9 @@ export class Frames {
       const length = this.#receive(port, now);
       if (length < 0) return;
       if (length === 0) break;
-      if (protocol.respond(frame, length, port, this.#owned, this.#sent.bytes) === "invalid") continue;
+      if (protocol.respond(frame, length, port, this.owned, this.#sent.bytes) === "invalid") continue;
       waiting.push(frame.slice(0, length));
-      const rival = protocol.claim(frame, port, this.#owned, ownMacs);
+      const rival = protocol.claim(frame, port, this.owned, ownMacs);
       if (rival) claimed(rival);
     }
     for (const each of waiting) {
@@ -85,7 +74,7 @@ export class Frames {
    * the protocol's frames, each in turn: a switch learns from any, and every host on the network has to receive them.
    */
   announce(port: Port, entry: Owned, now: SteadyMs, singleFrames = 0): boolean {
-    this.#reports.counted(entry, "gratuitous");
+    this.reports.counted(entry, "gratuitous");
     const { announcement } = port.protocol;
     for (const write of announcement) {
       if (singleFrames > 0 && write !== announcement[(singleFrames - 1) % announcement.length]) continue;
@@ -93,8 +82,8 @@ export class Frames {
       if (!this.#sendWritten(port, port.protocol.frameBytes, "announce", now)) return false;
       entry.gratuitous++;
     }
-    entry.gratuitousAt = this.#clock.now();
-    return this.#reports.announced(entry, port);
+    entry.gratuitousAt = this.clock.now();
+    return this.reports.announced(entry, port);
   }
 
   /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). */
@@ -111,8 +100,8 @@ export class Frames {
   #receive(port: Port, now: SteadyMs): number {
     const length = port.socket.receive(this.#received);
     if (length < 0) {
-      this.#problems.report(`Cannot receive on ${port.name}: recv: ${errnoName(-length)}`, now);
-      this.#user.broken(port);
+      this.problems.report(`Cannot receive on ${port.name}: recv: ${errnoName(-length)}`, now);
+      this.user.broken(port);
     }
     return length;
   }
@@ -126,19 +115,19 @@ export class Frames {
   ): void {
     const { protocol } = port;
     const frame = this.#received.bytes;
-    const outcome = protocol.respond(frame, length, port, this.#owned, this.#sent.bytes);
+    const outcome = protocol.respond(frame, length, port, this.owned, this.#sent.bytes);
     if (outcome === "invalid") return;
     port.listener?.(frame, now);
     if (outcome !== "unanswered") this.#answer(port, outcome, now);
-    let rival = protocol.claim(frame, port, this.#owned, ownMacs);
+    let rival = protocol.claim(frame, port, this.owned, ownMacs);
     if (!rival && isProbing && outcome === "unanswered")
-      rival = protocol.rivalProbe(frame, port, this.#owned, ownMacs);
-    if (rival) this.#user.conflict(rival, port, now);
+      rival = protocol.rivalProbe(frame, port, this.owned, ownMacs);
+    if (rival) this.user.conflict(rival, port, now);
   }
 
   #sendWritten(port: Port, length: number, what: string, now: SteadyMs): boolean {
     const errno = port.socket.send(this.#sent, length);
-    if (errno !== 0) this.#problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
+    if (errno !== 0) this.problems.report(`Cannot ${what} on ${port.name}: send: ${errnoName(errno)}`, now);
     return errno === 0;
   }
 
@@ -146,8 +135,8 @@ export class Frames {
     const errno = port.socket.send(this.#sent, port.protocol.frameBytes);
     if (errno === 0 && isCheckRequest(this.#received.bytes)) return;
     entry.requests++;
-    this.#reports.counted(entry);
+    this.reports.counted(entry);
     if (errno === 0) entry.responses++;
-    else this.#problems.report(`Cannot answer requests on ${port.name}: send: ${errnoName(errno)}`, now);
+    else this.problems.report(`Cannot answer requests on ${port.name}: send: ${errnoName(errno)}`, now);
   }
 }

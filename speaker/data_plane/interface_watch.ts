@@ -21,9 +21,6 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 export class InterfaceWatch implements Source, Timed {
   readonly slackMs = checkSlackMs;
   readonly #excluded: RegExp | undefined;
-  readonly #report: (report: DataPlaneEvent) => void;
-  readonly #changed: (usable: UsableLink[], all: Link[]) => void;
-  readonly #rescanMs: number;
   #monitor: LinkMonitor;
   #table = new LinkTable();
   #nextRescanAt: SteadyMs;
@@ -35,14 +32,11 @@ export class InterfaceWatch implements Source, Timed {
   constructor(
     excluded: readonly string[],
     now: SteadyMs,
-    report: (report: DataPlaneEvent) => void,
-    changed: (usable: UsableLink[], all: Link[]) => void,
-    rescanMs: number = defaultRescanMs,
+    private readonly report: (report: DataPlaneEvent) => void,
+    private readonly changed: (usable: UsableLink[], all: Link[]) => void,
+    private readonly rescanMs: number = defaultRescanMs,
   ) {
     this.#excluded = compileExclusions(excluded);
-    this.#report = report;
-    this.#changed = changed;
-    this.#rescanMs = rescanMs;
     this.#nextRescanAt = now;
     this.#monitor = LinkMonitor.open().monitor;
   }
@@ -55,7 +49,7 @@ export class InterfaceWatch implements Source, Timed {
     const events = this.#monitor.read();
     if (events === "overrun") {
       // Any interface may have been deleted and created again, even with the same name and index.
-      this.#changed([], []);
+      this.changed([], []);
       this.#rebuild(this.#reopen(), now);
       return;
     }
@@ -88,7 +82,7 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   #rebuild(events: readonly LinkEvent[], now: SteadyMs): void {
-    this.#nextRescanAt = now + this.#rescanMs;
+    this.#nextRescanAt = now + this.rescanMs;
     this.#routes = linkRoutes();
     this.#table = new LinkTable();
     for (const event of events) this.#table.apply(event);
@@ -109,7 +103,7 @@ export class InterfaceWatch implements Source, Timed {
       return unusable && addresses.length > 0 ? { name, mac, unusable, addresses } : [];
     });
     const text = JSON.stringify(interfaces);
-    if (text !== this.#reportedAnswers) this.#report({ type: "kernel-answers", interfaces });
+    if (text !== this.#reportedAnswers) this.report({ type: "kernel-answers", interfaces });
     this.#reportedAnswers = text;
   }
 
@@ -126,9 +120,9 @@ export class InterfaceWatch implements Source, Timed {
       .map((link) => this.#serving(link));
     const interfaces = all.flatMap((link) => this.#state(link) ?? []);
     const text = JSON.stringify(interfaces);
-    if (text !== this.#reported) this.#report({ type: "interfaces", interfaces });
+    if (text !== this.#reported) this.report({ type: "interfaces", interfaces });
     this.#reported = text;
-    this.#changed(usable, all);
+    this.changed(usable, all);
   }
 
   #serving(link: Link): UsableLink {

@@ -25,8 +25,6 @@ interface Place {
 
 /** Reports on the owned addresses to the main thread: each event once, counters at most twice a second. */
 export class Layer2Reports {
-  readonly #clock: TimeSource;
-  readonly #report: (report: DataPlaneEvent) => void;
   readonly #conflicts = new RateLimit({ capacity: 1, refillMs: conflictIntervalMs, keysMax: 1_024 });
   readonly #rivals = new WeakMap<Owned, RateLimit>();
   /** Where each address was announced. */
@@ -37,10 +35,10 @@ export class Layer2Reports {
   #roundAt: SteadyMs = -Infinity;
   #pieceAt: SteadyMs = -Infinity;
 
-  constructor(clock: TimeSource, report: (report: DataPlaneEvent) => void) {
-    this.#clock = clock;
-    this.#report = report;
-  }
+  constructor(
+    private readonly clock: TimeSource,
+    private readonly report: (report: DataPlaneEvent) => void,
+  ) {}
 
   /** A counter of the address changed. */
   counted(entry: Owned, frames: "requests" | "gratuitous" = "requests"): void {
@@ -56,11 +54,11 @@ export class Layer2Reports {
     const place = { index: port.index, name: port.name, mac: port.macText };
     const places = at === -1 ? [...before, place] : before.with(at, place);
     this.#announcedOn.set(entry, places);
-    this.#report({
+    this.report({
       type: "announced",
       address: entry.address,
       interfaces: places.map(({ name, mac }) => ({ name, mac })),
-      at: this.#clock.now(),
+      at: this.clock.now(),
     });
     return before.length === 0;
   }
@@ -84,34 +82,34 @@ export class Layer2Reports {
       new RateLimit({ capacity: rivalsMax, refillMs: conflictIntervalMs / rivalsMax });
     this.#rivals.set(entry, rivals);
     if (!rivals.admit(now)) return;
-    this.#report({
+    this.report({
       type: "conflict",
       address: entry.address,
       mac,
       ownMac: on.macText,
       interface: on.name,
       phase,
-      at: this.#clock.now(),
+      at: this.clock.now(),
     });
   }
 
   /** The address is not answered for now. */
   silenced(entry: Owned): void {
     if (!this.#announcedOn.delete(entry)) return;
-    this.#report({ type: "announced", address: entry.address, interfaces: [], at: this.#clock.now() });
+    this.report({ type: "announced", address: entry.address, interfaces: [], at: this.clock.now() });
   }
 
   taken({ address }: Owned, from: string, loss: number): void {
-    this.#report({ type: "taken", address, from, loss, at: this.#clock.now() });
+    this.report({ type: "taken", address, from, loss, at: this.clock.now() });
   }
 
   /** A node that was silent learns only so, and without the API server, which node has had its address. */
   offered({ address }: Owned, node: string): void {
-    this.#report({ type: "announced-by", node, addresses: [address] });
+    this.report({ type: "announced-by", node, addresses: [address] });
   }
 
   released({ address }: { address: string }, to: string, why: "claimed" | "limit"): void {
-    this.#report({ type: "released", address, to, why, at: this.#clock.now() });
+    this.report({ type: "released", address, to, why, at: this.clock.now() });
   }
 
   /** The next announcement of the address is reported again. */
@@ -149,7 +147,7 @@ export class Layer2Reports {
       .splice(-countersAtOnce)
       .filter((entry) => owned.findBytes(entry.bytes) === entry);
     this.#pieceAt = now + pieceIntervalMs;
-    if (piece.length > 0) this.#report({ type: "counters", addresses: piece.map(counters) });
+    if (piece.length > 0) this.report({ type: "counters", addresses: piece.map(counters) });
   }
 }
 

@@ -25,9 +25,6 @@ export interface Timed {
  * first and then handles deadlines, so that a speaker whose heartbeat waits in a socket is not considered silent.
  */
 export class Loop {
-  readonly #clock: TimeSource;
-  readonly #timed: readonly Timed[];
-  readonly #woken: (now: SteadyMs) => void;
   readonly #poll = new PollSet();
   #sources: readonly Source[] = [];
   #isStale = true;
@@ -36,11 +33,11 @@ export class Loop {
   #wakeAt: SteadyMs | undefined;
 
   /** `woken` is called at the start of each turn, before anything is read. */
-  constructor(clock: TimeSource, timed: readonly Timed[], woken: (now: SteadyMs) => void = () => {}) {
-    this.#clock = clock;
-    this.#timed = timed;
-    this.#woken = woken;
-  }
+  constructor(
+    private readonly clock: TimeSource,
+    private readonly timed: readonly Timed[],
+    private readonly woken: (now: SteadyMs) => void = () => {},
+  ) {}
 
   /** Replaces the sources, also during a turn. */
   watch(sources: readonly Source[]): void {
@@ -64,12 +61,12 @@ export class Loop {
   wait(): void {
     if (this.#isStale) this.#poll.watch(this.#sources.map((source) => source.fd));
     this.#isStale = false;
-    this.#poll.wait((this.#wakeAt ?? this.#nearest()) - this.#clock.steady());
+    this.#poll.wait((this.#wakeAt ?? this.#nearest()) - this.clock.steady());
   }
 
   /** Handles what {@link wait} has waited for. */
   turn(): void {
-    this.#woken(this.#clock.steady());
+    this.woken(this.clock.steady());
     this.#serve();
     this.#tick();
   }
@@ -83,15 +80,15 @@ export class Loop {
    * are then skipped.
    */
   #serve(): void {
-    const now = this.#clock.steady();
+    const now = this.clock.steady();
     for (let index = 0; index < this.#sources.length && !this.#isStale && this.#isRunning; index++)
       if (this.#poll.isReady(index)) this.#sources[index]?.serve(now);
   }
 
   #tick(): void {
-    const now = this.#clock.steady();
+    const now = this.clock.steady();
     let wakeAt: SteadyMs | undefined = Infinity;
-    for (const timed of this.#timed) {
+    for (const timed of this.timed) {
       const deadline = timed.nextDeadline();
       if (deadline <= now) {
         timed.tick(now);
@@ -104,7 +101,7 @@ export class Loop {
 
   #nearest(): number {
     let nearest = Infinity;
-    for (const timed of this.#timed) nearest = Math.min(nearest, timed.nextDeadline() + (timed.slackMs ?? 0));
+    for (const timed of this.timed) nearest = Math.min(nearest, timed.nextDeadline() + (timed.slackMs ?? 0));
     return nearest;
   }
 }

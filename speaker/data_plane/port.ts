@@ -19,7 +19,6 @@ const filterDelayMaxMs = 5_000;
 
 /** One protocol on one usable interface: its packet socket, its addresses, and the schedule of its announcements. */
 export class Port implements Source, PortLink {
-  readonly protocol: PortProtocol;
   readonly index: number;
   readonly name: string;
   readonly socket: PacketSocket;
@@ -43,13 +42,12 @@ export class Port implements Source, PortLink {
 
   /** Opens the socket; it receives nothing before {@link refilter}. Throws a SystemError. */
   constructor(
-    protocol: PortProtocol,
+    readonly protocol: PortProtocol,
     link: UsableLink,
     timing: GratuitousTiming,
     serve: (port: Port, now: SteadyMs) => void,
   ) {
     this.schedule = new GratuitousSchedule(timing);
-    this.protocol = protocol;
     this.index = link.index;
     this.name = link.name;
     this.#link = link;

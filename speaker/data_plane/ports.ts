@@ -28,21 +28,17 @@ export interface PortsUser {
 
 /** One {@link Port} for each protocol on each usable interface, as interfaces come, change and go. */
 export class Ports {
-  readonly #owned: OwnedTable;
-  readonly #problems: Problems;
-  readonly #timing: GratuitousTiming;
-  readonly #user: PortsUser;
   #all: readonly Port[] = [];
   #links: readonly UsableLink[] = [];
   #spare = new SpareInterfaces([]);
   #ownMacs: Uint8Array[] = [];
 
-  constructor(owned: OwnedTable, problems: Problems, timing: GratuitousTiming, user: PortsUser) {
-    this.#owned = owned;
-    this.#problems = problems;
-    this.#timing = timing;
-    this.#user = user;
-  }
+  constructor(
+    private readonly owned: OwnedTable,
+    private readonly problems: Problems,
+    private readonly timing: GratuitousTiming,
+    private readonly user: PortsUser,
+  ) {}
 
   /** A snapshot: ports may open and close while the caller walks it. */
   get all(): readonly Port[] {
@@ -88,7 +84,7 @@ export class Ports {
         continue;
       }
       port.groups.retry();
-      if (port.update(link)) this.#user.opened(port, now);
+      if (port.update(link)) this.user.opened(port, now);
     }
     this.openMissing(now);
     return moved;
@@ -121,8 +117,8 @@ export class Ports {
   /** Joins groups, and renews filters that are due. */
   tick(now: SteadyMs): void {
     for (const port of this.#all) {
-      this.#problems.attempt(now, () => port.refilter(this.#owned, now));
-      if (port.groups.isPending) this.#problems.attempt(now, () => port.groups.advance(groupsAtOnce));
+      this.problems.attempt(now, () => port.refilter(this.owned, now));
+      if (port.groups.isPending) this.problems.attempt(now, () => port.groups.advance(groupsAtOnce));
     }
   }
 
@@ -136,8 +132,8 @@ export class Ports {
     if (!this.has(port)) return;
     this.#all = this.#all.filter((each) => each !== port);
     port.close();
-    this.#user.closed(port);
-    this.#user.changed();
+    this.user.closed(port);
+    this.user.changed();
   }
 
   closeAll(): void {
@@ -149,7 +145,7 @@ export class Ports {
     if (spare.equals(this.#spare)) return [];
     this.#spare = spare;
     const moved: Owned[] = [];
-    for (const entry of this.#owned.values()) {
+    for (const entry of this.owned.values()) {
       const before = entry.spare;
       entry.spare = spare.of(entry);
       if (this.#all.some(({ name }) => before.has(name) !== entry.spare.has(name))) moved.push(entry);
@@ -164,19 +160,19 @@ export class Ports {
 
   /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
   #open(link: UsableLink, protocol: PortProtocol, now: SteadyMs): void {
-    this.#problems.attempt(now, () => {
-      const port = new Port(protocol, link, this.#timing, (each, at) => this.#user.serve(each, at));
+    this.problems.attempt(now, () => {
+      const port = new Port(protocol, link, this.timing, (each, at) => this.user.serve(each, at));
       this.#all = [...this.#all, port];
-      this.#user.changed();
-      for (const entry of this.#owned.values()) port.include(entry);
+      this.user.changed();
+      for (const entry of this.owned.values()) port.include(entry);
       this.#listen(port, now);
-      this.#user.opened(port, now);
+      this.user.opened(port, now);
     });
   }
 
   #listen(port: Port, now: SteadyMs): void {
-    this.#problems.attempt(now, () => {
-      port.refilter(this.#owned, now);
+    this.problems.attempt(now, () => {
+      port.refilter(this.owned, now);
       port.groups.advance(groupsAtOnce);
     });
   }

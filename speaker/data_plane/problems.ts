@@ -5,15 +5,12 @@ import { SystemError } from "#io/mod.ts";
 
 /** Reports system problems, each message at most once in ten seconds: a link that is down can fail a thousand sends. */
 export class Problems {
-  readonly #send: (report: DataPlaneEvent) => void;
   readonly #limit = new RateLimit({ capacity: 1, refillMs: 10_000, keysMax: 256 });
 
-  constructor(send: (report: DataPlaneEvent) => void) {
-    this.#send = send;
-  }
+  constructor(private readonly send: (report: DataPlaneEvent) => void) {}
 
   report(message: string, now: SteadyMs): void {
-    if (this.#limit.admit(now, message)) this.#send({ type: "problem", message });
+    if (this.#limit.admit(now, message)) this.send({ type: "problem", message });
   }
 
   /** Reports a failed system call with its effect, and then returns undefined. */

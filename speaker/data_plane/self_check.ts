@@ -37,9 +37,6 @@ export interface SelfCheckUser {
  */
 export class SelfCheck implements Timed {
   readonly slackMs = checkSlackMs;
-  readonly #owned: OwnedTable;
-  readonly #ports: Ports;
-  readonly #user: SelfCheckUser;
   readonly #reply = new MemoryBlock(frameBytesMax).carve(frameBytesMax).bytes;
   /** By interface and protocol, with the number of failures in a row. */
   #failures = new Map<string, SelfCheckFault & { count: number }>();
@@ -49,10 +46,12 @@ export class SelfCheck implements Timed {
   #cursor: Iterator<Owned> | undefined;
   #reported: SelfCheckFault[] = [];
 
-  constructor(owned: OwnedTable, ports: Ports, user: SelfCheckUser, now: SteadyMs) {
-    this.#owned = owned;
-    this.#ports = ports;
-    this.#user = user;
+  constructor(
+    private readonly owned: OwnedTable,
+    private readonly ports: Ports,
+    private readonly user: SelfCheckUser,
+    now: SteadyMs,
+  ) {
     this.#dueAt = now + intervalMs;
     this.#groupsAt = now + groupsIntervalMs;
   }
@@ -64,31 +63,31 @@ export class SelfCheck implements Timed {
   tick(now: SteadyMs): void {
     this.#dueAt = Math.max(this.#dueAt, now - checkSlackMs) + intervalMs;
     const sample = this.#sample();
-    for (const entry of sample) if (!this.#ports.carries(entry)) this.#user.uncarried(entry, now);
+    for (const entry of sample) if (!this.ports.carries(entry)) this.user.uncarried(entry, now);
     const isGroupsTurn = now >= this.#groupsAt;
     const faults: SelfCheckFault[] = [];
-    for (const port of this.#ports.all) {
+    for (const port of this.ports.all) {
       const why = this.#fault(port, sample, isGroupsTurn);
       if (why === undefined) continue;
       faults.push({ interface: port.name, family: port.protocol.family, why });
-      this.#ports.reopen(port, now);
+      this.ports.reopen(port, now);
     }
-    for (const { link, protocol } of this.#ports.missing())
+    for (const { link, protocol } of this.ports.missing())
       faults.push({ interface: link.name, family: protocol.family, why: "its socket cannot be opened" });
     if (isGroupsTurn)
-      this.#groupsAt = now + (this.#owned.size > manyGroups ? manyGroupsIntervalMs : groupsIntervalMs);
+      this.#groupsAt = now + (this.owned.size > manyGroups ? manyGroupsIntervalMs : groupsIntervalMs);
     if (faults.length === 0 && this.#failures.size === 0) return;
-    this.#ports.openMissing(now);
+    this.ports.openMissing(now);
     this.#count(faults);
     this.#evaluate(now);
   }
 
   #evaluate(now: SteadyMs): void {
     const lasting = [...this.#failures.values()].filter(({ count }) => count >= failuresMax);
-    const faults = this.#owned.size === 0 ? [] : lasting.map(({ count: _, ...fault }) => fault);
+    const faults = this.owned.size === 0 ? [] : lasting.map(({ count: _, ...fault }) => fault);
     if (Bun.deepEquals(faults, this.#reported)) return;
     this.#reported = faults;
-    this.#user.changed(faults, now);
+    this.user.changed(faults, now);
   }
 
   #count(faults: readonly SelfCheckFault[]): void {
@@ -128,14 +127,14 @@ export class SelfCheck implements Timed {
     const { protocol } = port;
     const question = protocol.question(port, entry);
     if (runBpf(port.filter, question, broadcastTo(port.index)) === 0) return false;
-    const outcome = protocol.respond(question, question.length, port, this.#owned, this.#reply);
+    const outcome = protocol.respond(question, question.length, port, this.owned, this.#reply);
     return outcome === entry && sameMacBytes(this.#reply, 6, port.mac, 0);
   }
 
   /** Returns the next answered addresses, and starts over after the last one. */
   #sample(): Owned[] {
     const sample: Owned[] = [];
-    this.#cursor ??= this.#owned.values();
+    this.#cursor ??= this.owned.values();
     while (this.#cursor && sample.length < triedAtOnce) {
       const { done, value } = this.#cursor.next();
       if (done) this.#cursor = undefined;

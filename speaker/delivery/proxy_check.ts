@@ -20,13 +20,10 @@ export interface ProxyChecksOptions {
  * The election decides which Services need a check, and applies the result.
  */
 export class ProxyChecks {
-  readonly #options: ProxyChecksOptions;
   #wanted = new Map<string, ProxyCheck>();
   #isRunning = false;
 
-  constructor(options: ProxyChecksOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: ProxyChecksOptions) {}
 
   /** The whole set. */
   set(checks: readonly ProxyCheck[]): void {
@@ -35,7 +32,7 @@ export class ProxyChecks {
   }
 
   async #run(): Promise<void> {
-    const { signal, clock = systemClock } = this.#options;
+    const { signal, clock = systemClock } = this.options;
     this.#isRunning = true;
     while (this.#wanted.size > 0 && !signal.aborted) {
       const round = [...this.#wanted.values()];
@@ -47,7 +44,7 @@ export class ProxyChecks {
   }
 
   async #check(check: ProxyCheck): Promise<void> {
-    const { nodeAddresses, found, signal } = this.#options;
+    const { nodeAddresses, found, signal } = this.options;
     const result = await checkProxy(check, nodeAddresses());
     if (!signal.aborted && this.#wanted.has(check.service)) found(check.service, result);
   }

@@ -14,12 +14,10 @@ const framesMax = 512;
 
 /** DHCP on one interface. It is a packet socket, because the node's own DHCP client may have port 68. */
 export class DhcpLink {
-  readonly on: InterfaceState;
   readonly #socket: PacketSocket;
 
   /** Throws a SystemError, as does `send`. */
-  constructor(on: InterfaceState) {
-    this.on = on;
+  constructor(readonly on: InterfaceState) {
     this.#socket = new PacketSocket(
       on.name,
       on.index,

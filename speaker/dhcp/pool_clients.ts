@@ -27,7 +27,6 @@ const clockStepMs = 5_000;
 
 /** The DHCP clients of one pool. */
 export class PoolClients {
-  readonly #options: DhcpOptions;
   readonly #clients = new Map<Mac, DhcpClient>();
   readonly #nextTurn: Deadline;
   #reports: readonly DhcpReport[] = [];
@@ -37,8 +36,7 @@ export class PoolClients {
   /** The wall clock minus the steady clock. */
   #offsetMs = 0;
 
-  constructor(options: DhcpOptions) {
-    this.#options = options;
+  constructor(private readonly options: DhcpOptions) {
     this.#nextTurn = new Deadline(options.clock, undefined, () => this.#turn());
   }
 
@@ -80,7 +78,7 @@ export class PoolClients {
     const hostName = hostNameOf(service, record);
     const stored = lease && { lease: { ...lease, expiresAt: lease.expiresAt - this.#offsetMs } };
     return new DhcpClient(
-      { mac, clientId, hostName, random: () => this.#options.clock.random(), ...stored },
+      { mac, clientId, hostName, random: () => this.options.clock.random(), ...stored },
       now,
     );
   }
@@ -99,7 +97,7 @@ export class PoolClients {
 
   #send(request: DhcpRequest | undefined): void {
     if (!request) return;
-    const usable = this.#options.interfaces().filter(({ isUsable }) => isUsable);
+    const usable = this.options.interfaces().filter(({ isUsable }) => isUsable);
     const on = usable.find(({ name }) => matchesInterface([this.#pattern], name));
     if (on?.index !== this.#link?.on.index || on?.mac !== this.#link?.on.mac) this.#closeLink();
     this.#sendError = on
@@ -114,7 +112,7 @@ export class PoolClients {
     try {
       this.#link ??= new DhcpLink(on);
       this.#link.send(request);
-      this.#options.log.debug("DHCP message sent", {
+      this.options.log.debug("DHCP message sent", {
         type: request.type,
         mac: request.mac,
         ip: request.address,
@@ -134,7 +132,7 @@ export class PoolClients {
     });
     if (Bun.deepEquals(reports, this.#reports)) return;
     this.#reports = reports;
-    this.#options.changed();
+    this.options.changed();
   }
 
   #stored({ address, server, expiresAt }: ClientLease): DhcpLease {
@@ -142,7 +140,7 @@ export class PoolClients {
   }
 
   #problemOf(mac: Mac, { failure }: DhcpClient): Reason | undefined {
-    const where = { node: this.#options.node, interface: this.#pattern };
+    const where = { node: this.options.node, interface: this.#pattern };
     if (this.#sendError !== undefined)
       return reason("dhcp.cannot-send", { ...where, message: this.#sendError });
     if (!failure) return undefined;
@@ -153,7 +151,7 @@ export class PoolClients {
   }
 
   #now(): SteadyMs {
-    const { clock } = this.#options;
+    const { clock } = this.options;
     const now = clock.steady();
     if (Math.abs(clock.now() - now - this.#offsetMs) > clockStepMs) this.#offsetMs = clock.now() - now;
     return now;

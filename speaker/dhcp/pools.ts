@@ -4,19 +4,16 @@ import { type DhcpOptions, PoolClients } from "./pool_clients.ts";
 
 /** Starts and ends the clients of each pool, as pools and nodes come and go. */
 export class DhcpPools {
-  readonly #options: DhcpOptions;
   readonly #pools = new Map<string, PoolClients>();
 
-  constructor(options: DhcpOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: DhcpOptions) {}
 
   /** Runs the clients of the pools in `own`. The leases of a pool that is no longer among `pools` are released. */
   set(own: readonly Pool[], pools: readonly Pool[]): void {
     const ended = new Map(this.#pools);
     for (const pool of own) {
       if (!pool.dhcp) continue;
-      const clients = this.#pools.getOrInsertComputed(pool.name, () => new PoolClients(this.#options));
+      const clients = this.#pools.getOrInsertComputed(pool.name, () => new PoolClients(this.options));
       ended.delete(pool.name);
       clients.set(pool.dhcp.interface, pool.dhcp.clients);
     }

@@ -65,12 +65,9 @@ const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
  * time, with at most three requests for an address within two seconds.
  */
 export class Prober {
-  readonly #options: ProberOptions;
   #isBusy = false;
 
-  constructor(options: ProberOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: ProberOptions) {}
 
   /** `request` is JSON that was not checked against {@link requestForm} yet. */
   async ask(request: unknown, signal: AbortSignal): Promise<Answered> {
@@ -82,7 +79,7 @@ export class Prober {
     const family = familyOf[asked.kind];
     if (!address || (family && address.family !== family))
       return refused(`"${asked.address}" is no ${family ? familyNames[family] : "IP"} address`);
-    if (!this.#options.pools().some((range) => rangeContains(range, address)))
+    if (!this.options.pools().some((range) => rangeContains(range, address)))
       return refused(`${formatAddress(address)} is in no IPAddressPool`);
     return await this.#alone(async () =>
       asked.kind === "tcp"
@@ -106,8 +103,8 @@ export class Prober {
     if (malformed !== undefined) return refused(`"${malformed}" is no IP address`);
     const addresses = [...new Set(texts)].flatMap((text) => parseAddress(text) ?? []);
     const hasAll = (subnet: Prefix) => addresses.every((address) => prefixContains(subnet, address));
-    const link = this.#options.subnets().find(({ connected }) => connected.some(hasAll));
-    const on = this.#options.interfaces().find(({ name, isUsable }) => isUsable && name === link?.name);
+    const link = this.options.subnets().find(({ connected }) => connected.some(hasAll));
+    const on = this.options.interfaces().find(({ name, isUsable }) => isUsable && name === link?.name);
     if (!on) return refused("the addresses must be in one subnet of this node");
     return await this.#alone(async () => {
       try {
@@ -120,7 +117,7 @@ export class Prober {
   }
 
   async #askNeighbours(address: IpAddress, on: string | undefined, signal: AbortSignal): Promise<Answered> {
-    const usable = this.#options.interfaces().filter(({ isUsable }) => isUsable);
+    const usable = this.options.interfaces().filter(({ isUsable }) => isUsable);
     const chosen = on === undefined ? usable : usable.filter(({ name }) => name === on);
     if (chosen.length > 0) return { status: 200, body: await askNeighbours(address, chosen, signal) };
     const names = usable.map(({ name }) => name).join(", ");

@@ -49,11 +49,8 @@ export class Complaints {
   readonly #byKey = new Map<string, Complaint & { seenAt: SteadyMs; loggedAt: SteadyMs | undefined }>();
   /** With more senders than the list holds, each complaint looks new. */
   readonly #lines = new RateLimit({ capacity: complaintsMax, refillMs: logEveryMs / complaintsMax });
-  readonly #log: (complaint: Complaint) => void;
 
-  constructor(log: (complaint: Complaint) => void) {
-    this.#log = log;
-  }
+  constructor(private readonly log: (complaint: Complaint) => void) {}
 
   fault({ code, detail }: WireFault, { address }: Endpoint, now: Moment): void {
     this.add(address, code, meanings[code] ?? `it sends what is no message of memberlist: ${detail}`, now);
@@ -93,7 +90,7 @@ export class Complaints {
     this.#byKey.set(key, { ...complaint, seenAt: at, loggedAt: isDue ? at : before?.loggedAt });
     const [oldest] = this.#byKey.keys();
     if (this.#byKey.size > complaintsMax && oldest !== undefined) this.#byKey.delete(oldest);
-    if (isDue) this.#log(complaint);
+    if (isDue) this.log(complaint);
   }
 
   /** The peer has joined, so its problems are solved. */

@@ -15,14 +15,11 @@ const windowMs = 1_000;
  * that is for, and that datagram is lost. Each error is reported once, so the send is repeated until it succeeds.
  */
 export class Datagrams {
-  readonly #socket: Bun.udp.Socket<"uint8array">;
   readonly #limit = new RateLimit({ capacity: windowDatagramsMax, refillMs: windowMs / windowDatagramsMax });
   #unmute: Timer | undefined;
   #isClosed = false;
 
-  private constructor(socket: Bun.udp.Socket<"uint8array">) {
-    this.#socket = socket;
-  }
+  private constructor(private readonly socket: Bun.udp.Socket<"uint8array">) {}
 
   static async open(
     local: Endpoint,
@@ -46,7 +43,7 @@ export class Datagrams {
   }
 
   get port(): number {
-    return this.#socket.port;
+    return this.socket.port;
   }
 
   /**
@@ -57,7 +54,7 @@ export class Datagrams {
     if (this.#isClosed) return "closed";
     for (let repeats = 0; ; repeats++) {
       try {
-        this.#socket.send(bytes, to.port, to.address);
+        this.socket.send(bytes, to.port, to.address);
         return undefined;
       } catch (error) {
         const { code, message } = error as { code?: string; message: string };
@@ -70,7 +67,7 @@ export class Datagrams {
     if (this.#isClosed) return;
     this.#isClosed = true;
     clearTimeout(this.#unmute);
-    this.#socket.close();
+    this.socket.close();
   }
 
   /**
@@ -81,7 +78,7 @@ export class Datagrams {
     if (this.#isClosed || this.#unmute) return false;
     if (this.#limit.admit(performance.now())) return true;
     // Bun's types do not declare the descriptor.
-    const { fd } = this.#socket as unknown as { fd: number };
+    const { fd } = this.socket as unknown as { fd: number };
     muteSocket(fd, true);
     this.#unmute = setTimeout(() => {
       this.#unmute = undefined;

@@ -32,7 +32,6 @@ const unreadMax = 256;
  * External problems (a port in use, a peer with another key) become a {@link Complaint}, never an exception.
  */
 export class Gossip {
-  readonly #options: GossipOptions;
   readonly #address: string;
   readonly #machine: Memberlist;
   readonly #wire: Wire;
@@ -52,8 +51,7 @@ export class Gossip {
   #joinsAt: SteadyMs = Infinity;
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
-  constructor(options: GossipOptions) {
-    this.#options = options;
+  constructor(private readonly options: GossipOptions) {
     const { node, port, settings, secret, fastPort, log } = options;
     const address = canonicalAddress(options.address);
     if (address === undefined)
@@ -161,7 +159,7 @@ export class Gossip {
     return {
       isListening: this.#phase === "listening",
       address: this.#address,
-      port: this.#options.port,
+      port: this.options.port,
       isEncrypted: this.#wire.options.cipher !== undefined,
       health: this.#machine.health,
       members: this.members(),
@@ -189,7 +187,7 @@ export class Gossip {
   }
 
   async #bind(): Promise<void> {
-    const { port } = this.#options;
+    const { port } = this.options;
     const address = this.#address;
     try {
       this.#datagrams = await Datagrams.open({ address, port }, (bytes, from) => this.#received(bytes, from));
@@ -253,7 +251,7 @@ export class Gossip {
       if (state === "alive" || state === "suspect") members.add(addr);
     const isMember = (address: string) => members.has(address);
     for (const address of this.#seeds.due(this.#now(), isMember))
-      this.#do(this.#machine.join({ address, port: this.#options.port }));
+      this.#do(this.#machine.join({ address, port: this.options.port }));
     this.#joinsAt = this.#seeds.nextDeadline(isMember);
     this.#arm();
   }
@@ -285,7 +283,7 @@ export class Gossip {
         return;
       case "refuted":
         this.#counters.refutations++;
-        this.#options.log.debug("memberlist: denied to be dead or suspect", { accuser: action.accuser });
+        this.options.log.debug("memberlist: denied to be dead or suspect", { accuser: action.accuser });
         void this.#pauseUntilProven();
         return;
       case "answered":
@@ -336,7 +334,7 @@ export class Gossip {
     const member = this.#viewOf(view);
     const { node, address, state } = member;
     if (state !== previous)
-      this.#options.log.info("memberlist member", { member: node, address, state, was: previous });
+      this.options.log.info("memberlist member", { member: node, address, state, was: previous });
     const change = { member, previous };
     for (const listener of this.#listeners) listener(change);
     // A seed that is no longer a member is tried again.

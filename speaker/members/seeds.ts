@@ -16,16 +16,13 @@ interface Seed {
 
 /** Addresses of other speakers, and when to try each of them. Time and randomness are arguments. */
 export class Seeds {
-  readonly #random: () => number;
   #seeds = new Map<string, Seed>();
 
-  constructor(random: () => number) {
-    this.#random = random;
-  }
+  constructor(private readonly random: () => number) {}
 
   /** A new address is tried at once at the start, and in a small cluster. */
   set(addresses: Iterable<string>, now: SteadyMs): void {
-    const waitMs = this.#seeds.size > promptMax ? firstWaitMs * (1 + this.#random()) : 0;
+    const waitMs = this.#seeds.size > promptMax ? firstWaitMs * (1 + this.random()) : 0;
     const fresh = (): Seed => ({ failures: 0, nextAt: now + waitMs, isBeingTried: false });
     this.#seeds = new Map([...addresses].map((address) => [address, this.#seeds.get(address) ?? fresh()]));
   }
@@ -45,7 +42,7 @@ export class Seeds {
     );
     const chosen: string[] = [];
     while (due.length > 0 && this.#tried() < atATimeMax) {
-      const [[address, seed] = ["", undefined]] = due.splice(Math.floor(this.#random() * due.length), 1);
+      const [[address, seed] = ["", undefined]] = due.splice(Math.floor(this.random() * due.length), 1);
       if (!seed) break;
       seed.isBeingTried = true;
       chosen.push(address);
@@ -60,7 +57,7 @@ export class Seeds {
     seed.isBeingTried = false;
     const waitMs = Math.min(longestWaitMs, firstWaitMs * 2 ** seed.failures);
     seed.failures = hasJoined ? 0 : seed.failures + 1;
-    seed.nextAt = now + waitMs * (1 + this.#random());
+    seed.nextAt = now + waitMs * (1 + this.random());
   }
 
   #tried(): number {

@@ -18,15 +18,12 @@ const incomingBytesMax = 8 * 1024 * 1024;
 
 /** The ring's TCP: one message in each direction per connection, bounded in size, time and number. */
 export class Streams {
-  readonly #options: StreamsOptions;
   /** With the bytes that each has sent, oldest first. */
   readonly #incoming = new Map<Socket, number>();
   readonly #outgoing = new Set<Socket>();
   #server: Server | undefined;
 
-  constructor(options: StreamsOptions) {
-    this.#options = options;
-  }
+  constructor(private readonly options: StreamsOptions) {}
 
   listen({ address, port }: Endpoint): Promise<void> {
     const server = createServer((socket) => this.#accept(socket));
@@ -45,7 +42,7 @@ export class Streams {
   async ask(to: Endpoint, bytes: Uint8Array, timeoutMs: number): Promise<StreamMessage> {
     if (this.#outgoing.size >= outgoingMax) throw new Error(`${outgoingMax} connections are open already`);
     const { promise, resolve, reject } = Promise.withResolvers<StreamMessage>();
-    const decoder = this.#options.wire.streamDecoder(false);
+    const decoder = this.options.wire.streamDecoder(false);
     const socket = connect({ host: to.address, port: to.port, noDelay: true });
     this.#outgoing.add(socket);
     const limit = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
@@ -91,7 +88,7 @@ export class Streams {
     const [oldest] = this.#incoming.keys();
     if (oldest && this.#incoming.size >= incomingMax) this.#drop(oldest);
     this.#incoming.set(socket, 0);
-    const { wire, timeoutMs } = this.#options;
+    const { wire, timeoutMs } = this.options;
     const from = { address: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
     const decoder = wire.streamDecoder(true);
     const limit = setTimeout(() => socket.destroy(), timeoutMs);
@@ -101,9 +98,9 @@ export class Streams {
       const message = isDone || !this.#incoming.has(socket) ? undefined : decoder.push(chunk);
       if (!message) return;
       isDone = true;
-      if (message instanceof WireFault) this.#options.fault(message, from);
+      if (message instanceof WireFault) this.options.fault(message, from);
       const answer =
-        message instanceof WireFault ? wire.refusal(message.detail) : this.#options.answer(message, from);
+        message instanceof WireFault ? wire.refusal(message.detail) : this.options.answer(message, from);
       if (answer) socket.end(answer);
       else socket.end();
     });

@@ -120,18 +120,15 @@ class BitWriter {
 }
 
 class BitReader {
-  readonly #bytes: Uint8Array;
   #at = 0;
   #bits = 0;
   #count = 0;
 
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-  }
+  constructor(private readonly bytes: Uint8Array) {}
 
   read(width: number): number {
     for (; this.#count < width; this.#count += 8) {
-      const byte = this.#bytes[this.#at++];
+      const byte = this.bytes[this.#at++];
       if (byte === undefined) throw new WireError("bad-compression", "LZW data that is cut off");
       this.#bits |= byte << this.#count;
     }
@@ -144,18 +141,14 @@ class BitReader {
 
 class Output {
   bytes = new Uint8Array(1024);
-  readonly #max: number;
   #length = 0;
 
-  constructor(max: number) {
-    this.#max = max;
-  }
+  constructor(private readonly max: number) {}
 
   claim(length: number): number {
     const start = this.#length;
     this.#length += length;
-    if (this.#length > this.#max)
-      throw new WireError("too-large", `LZW data of more than ${this.#max} bytes`);
+    if (this.#length > this.max) throw new WireError("too-large", `LZW data of more than ${this.max} bytes`);
     this.bytes = withRoom(this.bytes, this.#length);
     return start;
   }

@@ -29,7 +29,6 @@ const directSendsMax = 32;
  * with the time; the result is a list of actions. Deterministic: time and randomness are arguments.
  */
 export class Memberlist {
-  readonly #options: MemberlistOptions;
   readonly #roster: MemberlistRoster;
   readonly #prober: Prober;
   readonly #outbox: MemberlistOutbox;
@@ -40,8 +39,7 @@ export class Memberlist {
   #nextSyncAt: SteadyMs = Infinity;
   #isLeaving = false;
 
-  constructor(options: MemberlistOptions) {
-    this.#options = options;
+  constructor(private readonly options: MemberlistOptions) {
     const { name, address: addr, port, settings, random } = options;
     this.#roster = new MemberlistRoster({
       name,
@@ -103,8 +101,8 @@ export class Memberlist {
   }
 
   start(now: SteadyMs): MemberlistAction[] {
-    const { settings, random } = this.#options;
-    this.#announceSelf(this.#options.metadata, now);
+    const { settings, random } = this.options;
+    this.#announceSelf(this.options.metadata, now);
     this.#prober.start(now, random());
     const { gossipIntervalMs, gossipNodes, pushPullIntervalMs: syncMs } = settings;
     if (gossipIntervalMs > 0 && gossipNodes > 0) this.#nextGossipAt = now + (1 + random()) * gossipIntervalMs;
@@ -123,7 +121,7 @@ export class Memberlist {
     this.#postponeVerdicts(now);
     this.#prober.tick(now);
     this.#roster.tick(now);
-    const { settings } = this.#options;
+    const { settings } = this.options;
     if (this.#nextSyncAt <= now) {
       this.#nextSyncAt = now + pushPullIntervalMs(settings.pushPullIntervalMs, this.#roster.nodes.size);
       this.#sync();
@@ -137,7 +135,7 @@ export class Memberlist {
 
   packetReceived(datagram: Uint8Array, from: Endpoint, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
-    const { messages, faults } = this.#options.wire.openPacket(datagram);
+    const { messages, faults } = this.options.wire.openPacket(datagram);
     for (const fault of faults) this.#actions.push({ type: "fault", fault, from });
     for (const message of messages) this.#take(message, from, now);
     return this.#drain();
@@ -149,7 +147,7 @@ export class Memberlist {
     now: SteadyMs,
   ): { answer?: Uint8Array; actions: MemberlistAction[] } {
     this.#skipIdleGossip(now);
-    const { name, wire } = this.#options;
+    const { name, wire } = this.options;
     let answer: Uint8Array | undefined;
     if (message.type === "ping" && (message.node === "" || message.node === name)) {
       answer = wire.sealStream(encodeMessage(ackOf(message.seqNo)));
@@ -182,7 +180,7 @@ export class Memberlist {
 
   /** Exchanges all states with the member at this address. */
   join(to: Endpoint): MemberlistAction[] {
-    this.#outbox.open("join", to, this.#outbox.state(true), this.#options.settings.tcpTimeoutMs);
+    this.#outbox.open("join", to, this.#outbox.state(true), this.options.settings.tcpTimeoutMs);
     return this.#drain();
   }
 
@@ -212,12 +210,12 @@ export class Memberlist {
   declareDead(name: string, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
-    if (!node || isGone(node) || name === this.#options.name) return [];
+    if (!node || isGone(node) || name === this.options.name) return [];
     const verdict = {
       type: "dead",
       incarnation: node.incarnation,
       node: name,
-      from: this.#options.name,
+      from: this.options.name,
     } as const;
     this.#roster.dead(verdict, now);
     // MetalLB's speakers have no faster way to learn of a death.
@@ -263,7 +261,7 @@ export class Memberlist {
   }
 
   #take(message: PacketMessage, from: Endpoint, now: SteadyMs): void {
-    const { name } = this.#options;
+    const { name } = this.options;
     const answerTo = (addr: string, at: SteadyMs) =>
       addr !== "" && at > 0 ? { address: addr, port: at } : from;
     switch (message.type) {
@@ -305,30 +303,30 @@ export class Memberlist {
    * others would declare it dead between two regular ones, while it goes on answering for its addresses.
    */
   #syncSoon(now: SteadyMs): void {
-    const { probeIntervalMs } = this.#options.settings;
+    const { probeIntervalMs } = this.options.settings;
     const waitMs = pushPullIntervalMs(probeIntervalMs, this.#roster.nodes.size) - probeIntervalMs;
     if (this.#nextSyncAt !== Infinity) this.#nextSyncAt = Math.min(this.#nextSyncAt, now + waitMs);
   }
 
   #sync(): void {
-    const { name, settings } = this.#options;
+    const { name, settings } = this.options;
     const [node] = this.#roster.nodes.pick(1, (other) => other.name !== name && other.state === "alive");
     if (node) this.#outbox.open("sync", endpointOf(node), this.#outbox.state(false), settings.tcpTimeoutMs);
   }
 
   #accusation({ name, incarnation }: Node): Suspect {
-    return { type: "suspect", incarnation, node: name, from: this.#options.name };
+    return { type: "suspect", incarnation, node: name, from: this.options.name };
   }
 
   #announceSelf(meta: Uint8Array, now: SteadyMs): void {
     if (meta.length > metadataBytesMax)
       throw new RangeError(`Metadata has at most ${metadataBytesMax} bytes, not ${meta.length}`);
-    const { name, address: addr, port } = this.#options;
+    const { name, address: addr, port } = this.options;
     this.#roster.announceSelf({ node: name, addr, port, meta, vsn: ownVersions }, now);
   }
 
   #others(isMeant: (node: Node) => boolean): Node[] {
-    return [...this.#roster.nodes].filter((node) => node.name !== this.#options.name && isMeant(node));
+    return [...this.#roster.nodes].filter((node) => node.name !== this.options.name && isMeant(node));
   }
 
   /** Sends at once, in addition to the gossip. */
@@ -344,7 +342,7 @@ export class Memberlist {
   /** Ticks that passed without a need do not count as missed. */
   #skipIdleGossip(now: SteadyMs): void {
     if (this.#nextGossipAt >= now || !this.#isIdle()) return;
-    const { gossipIntervalMs } = this.#options.settings;
+    const { gossipIntervalMs } = this.options.settings;
     this.#nextGossipAt += Math.ceil((now - this.#nextGossipAt) / gossipIntervalMs) * gossipIntervalMs;
   }
 
@@ -355,7 +353,7 @@ export class Memberlist {
   #postponeVerdicts(now: SteadyMs): void {
     const lateMs =
       now - Math.min(this.#prober.nextDeadline(), this.#roster.nextDeadline(), this.#nextGossipAt);
-    if (lateMs <= this.#options.settings.probeTimeoutMs / 2) return;
+    if (lateMs <= this.options.settings.probeTimeoutMs / 2) return;
     this.#prober.postpone(lateMs);
     this.#roster.postpone(lateMs);
   }

@@ -32,14 +32,11 @@ export function endpointOf(node: Node): Endpoint {
 
 /** All members in random order, which is the order of probing: each is probed once in a round. */
 export class NodeTable {
-  readonly #random: () => number;
   readonly #byName = new Map<string, Node>();
   #order: Node[] = [];
   #at = 0;
 
-  constructor(random: () => number) {
-    this.#random = random;
-  }
+  constructor(private readonly random: () => number) {}
 
   get size(): number {
     return this.#order.length;
@@ -108,6 +105,6 @@ export class NodeTable {
   }
 
   #below(limit: number): number {
-    return limit === 0 ? 0 : Math.floor(this.#random() * limit);
+    return limit === 0 ? 0 : Math.floor(this.random() * limit);
   }
 }

@@ -18,17 +18,15 @@ interface OpenStream {
  * answer.
  */
 export class MemberlistOutbox {
-  readonly #options: MemberlistOptions;
-  readonly #nodes: NodeTable;
-  readonly #emit: (action: MemberlistAction) => void;
   readonly #broadcasts: Broadcasts;
   readonly #streams = new Map<number, OpenStream>();
   #nextStream = 1;
 
-  constructor(options: MemberlistOptions, nodes: NodeTable, emit: (action: MemberlistAction) => void) {
-    this.#options = options;
-    this.#nodes = nodes;
-    this.#emit = emit;
+  constructor(
+    private readonly options: MemberlistOptions,
+    private readonly nodes: NodeTable,
+    private readonly emit: (action: MemberlistAction) => void,
+  ) {
     this.#broadcasts = new Broadcasts(options.settings.retransmitMult);
   }
 
@@ -42,15 +40,15 @@ export class MemberlistOutbox {
 
   /** Sends a message, with gossip in the remaining space of the datagram. */
   send(to: Endpoint, message: PacketMessage): void {
-    const { settings, wire } = this.#options;
+    const { settings, wire } = this.options;
     const own = encodePacket(message);
     // memberlist does not count the length of the message itself here, nor the checksum in gossip: 2 and 5 bytes too
     // many.
     const room =
       settings.udpBufferSize - compoundHeaderBytes - compoundOverheadBytes - own.length - wire.overheadBytes;
-    const gossip = this.#broadcasts.take(compoundOverheadBytes, room, this.#nodes.size);
+    const gossip = this.#broadcasts.take(compoundOverheadBytes, room, this.nodes.size);
     const bytes = encodeCompound([own, ...gossip.slice(0, compoundPartsMax - 1)]);
-    this.#emit({ type: "datagram", to, bytes: wire.sealPacket(bytes, false) });
+    this.emit({ type: "datagram", to, bytes: wire.sealPacket(bytes, false) });
   }
 
   sendDirectly(node: Node, messages: readonly PacketMessage[]): void {
@@ -61,15 +59,15 @@ export class MemberlistOutbox {
    * Sends to random members, including recently dead ones: a member wrongly considered dead learns of it and refutes.
    */
   gossip(now: SteadyMs): void {
-    const { name, settings, wire } = this.#options;
+    const { name, settings, wire } = this.options;
     if (this.#broadcasts.length === 0) return;
     const isCandidate = (node: Node) =>
       node.name !== name &&
       node.state !== "left" &&
       (node.state !== "dead" || now - node.since <= settings.gossipToTheDeadTimeMs);
     const room = settings.udpBufferSize - compoundHeaderBytes - checksumBytes - wire.overheadBytes;
-    for (const node of this.#nodes.pick(settings.gossipNodes, isCandidate)) {
-      const messages = this.#broadcasts.take(compoundOverheadBytes, room, this.#nodes.size);
+    for (const node of this.nodes.pick(settings.gossipNodes, isCandidate)) {
+      const messages = this.#broadcasts.take(compoundOverheadBytes, room, this.nodes.size);
       if (messages.length === 0) return;
       for (let at = 0; at < messages.length; at += compoundPartsMax)
         this.#sendEncoded(node, messages.slice(at, at + compoundPartsMax));
@@ -79,8 +77,8 @@ export class MemberlistOutbox {
   open(purpose: StreamPurpose, to: Endpoint, message: Uint8Array, timeoutMs: number): void {
     const id = this.#nextStream++;
     this.#streams.set(id, { purpose, to });
-    const bytes = this.#options.wire.sealStream(message);
-    this.#emit({ type: "stream", id, purpose, to, bytes, timeoutMs });
+    const bytes = this.options.wire.sealStream(message);
+    this.emit({ type: "stream", id, purpose, to, bytes, timeoutMs });
   }
 
   /** Removes a stream, because each gets one answer. */
@@ -92,13 +90,13 @@ export class MemberlistOutbox {
 
   /** Everything this node knows, for a full exchange. */
   state(isJoin: boolean): Uint8Array {
-    const nodes = [...this.#nodes];
+    const nodes = [...this.nodes];
     return encodePushPull({ type: "push-pull", isJoin, nodes, userState: new Uint8Array(0) });
   }
 
   #sendEncoded(node: Node, messages: readonly Uint8Array[]): void {
-    const bytes = this.#options.wire.sealPacket(encodeCompound(messages), canDo(node, "checksum"));
-    this.#emit({ type: "datagram", to: endpointOf(node), bytes });
+    const bytes = this.options.wire.sealPacket(encodeCompound(messages), canDo(node, "checksum"));
+    this.emit({ type: "datagram", to: endpointOf(node), bytes });
   }
 }
 

@@ -49,7 +49,6 @@ const rareIntervals = 10;
  * `health` is Lifeguard's awareness: a member that misses expected acks and nacks suspects itself and takes more time.
  */
 export class Prober {
-  readonly #host: ProberHost;
   readonly #relays = new Map<number, Relay>();
   #probe: Probe | undefined;
   #nextAt: SteadyMs = Infinity;
@@ -58,13 +57,11 @@ export class Prober {
   /** 0 is healthy; below AwarenessMaxMultiplier. */
   health = 0;
 
-  constructor(host: ProberHost) {
-    this.#host = host;
-  }
+  constructor(private readonly host: ProberHost) {}
 
   /** The first probe is randomly delayed, so that members that start together do not probe in step. */
   start(now: SteadyMs, random: number): void {
-    const { probeIntervalMs } = this.#host.settings;
+    const { probeIntervalMs } = this.host.settings;
     if (probeIntervalMs > 0) this.#nextAt = now + (1 + random) * probeIntervalMs;
   }
 
@@ -75,7 +72,7 @@ export class Prober {
 
   setRare(isRare: boolean, now: SteadyMs): void {
     if (this.#isRare && !isRare && this.#nextAt !== Infinity)
-      this.#nextAt = Math.min(this.#nextAt, now + this.#host.settings.probeIntervalMs);
+      this.#nextAt = Math.min(this.#nextAt, now + this.host.settings.probeIntervalMs);
     this.#isRare = isRare;
   }
 
@@ -97,7 +94,7 @@ export class Prober {
     for (const [seqNo, relay] of this.#relays) {
       if (relay.deadline > now) break;
       this.#relays.delete(seqNo);
-      if (relay.request.nack) this.#host.send(relay.answerTo, { type: "nack", seqNo: relay.request.seqNo });
+      if (relay.request.nack) this.host.send(relay.answerTo, { type: "nack", seqNo: relay.request.seqNo });
     }
     const probe = this.#probe;
     if (probe && probe.deadline <= now) this.#conclude(probe, now);
@@ -112,7 +109,7 @@ export class Prober {
   }
 
   adjustHealth(delta: number): void {
-    const most = Math.max(0, this.#host.settings.awarenessMaxMultiplier - 1);
+    const most = Math.max(0, this.host.settings.awarenessMaxMultiplier - 1);
     this.health = Math.min(most, Math.max(0, this.health + delta));
   }
 
@@ -126,7 +123,7 @@ export class Prober {
     const relay = this.#relays.get(seqNo);
     if (!relay) return;
     this.#relays.delete(seqNo);
-    this.#host.send(relay.answerTo, ackOf(relay.request.seqNo));
+    this.host.send(relay.answerTo, ackOf(relay.request.seqNo));
   }
 
   nacked(seqNo: number): void {
@@ -140,12 +137,12 @@ export class Prober {
 
   /** Pings a member for another one that got no answer. */
   relay(request: IndirectPing, answerTo: Endpoint, now: SteadyMs): void {
-    const { settings, self } = this.#host;
+    const { settings, self } = this.host;
     if (this.#relays.size >= relaysMax) return;
     const seqNo = this.#nextSeqNo();
     this.#relays.set(seqNo, { request, answerTo, deadline: now + settings.probeTimeoutMs });
     const to = { address: request.target, port: request.port || self.port };
-    this.#host.send(to, this.#ping(seqNo, request.node));
+    this.host.send(to, this.#ping(seqNo, request.node));
   }
 
   /** A ping whose ack belongs to no probe. */
@@ -154,7 +151,7 @@ export class Prober {
   }
 
   #begin(now: SteadyMs): void {
-    const { settings, self, nodes } = this.#host;
+    const { settings, self, nodes } = this.host;
     // Dead members are forgotten at the end of a round, which must not take longer.
     const isRare = this.#isRare && this.health === 0 && [...nodes].every(({ state }) => state === "alive");
     // Missed ticks are skipped.
@@ -176,12 +173,12 @@ export class Prober {
       tcpAnswered: false,
     };
     const ping = this.#ping(seqNo, node.name);
-    if (node.state === "alive") this.#host.send(endpointOf(node), ping);
-    else this.#host.pingSuspect(node, ping);
+    if (node.state === "alive") this.host.send(endpointOf(node), ping);
+    else this.host.pingSuspect(node, ping);
   }
 
   #askOthers(probe: Probe, now: SteadyMs): void {
-    const { settings, self, nodes } = this.#host;
+    const { settings, self, nodes } = this.host;
     const { node, seqNo } = probe;
     probe.askOthersAt = Infinity;
     const isCandidate = (other: Node) =>
@@ -191,23 +188,23 @@ export class Prober {
       if (nack) probe.nacksExpected++;
       const { type: _, ...source } = this.#ping(seqNo, node.name);
       const request = { ...source, target: node.addr, port: node.port, nack };
-      this.#host.send(endpointOf(other), { type: "indirect-ping", ...request });
+      this.host.send(endpointOf(other), { type: "indirect-ping", ...request });
     }
     if (!settings.disableTcpPings && canDo(node, "tcpPing"))
-      this.#host.pingByTcp(node, this.#ping(seqNo, node.name), probe.deadline - now);
+      this.host.pingByTcp(node, this.#ping(seqNo, node.name), probe.deadline - now);
   }
 
   #conclude(probe: Probe, now: SteadyMs): void {
     if (probe.tcpAnswered) {
       this.#succeed(now);
-      this.#host.answeredOverTcpOnly(probe.node, now);
+      this.host.answeredOverTcpOnly(probe.node, now);
       return;
     }
     this.#end(now);
     // If relays do not even send a nack, the fault is probably on this side.
     const missing = probe.nacksExpected - Math.min(probe.nacks, probe.nacksExpected);
     this.adjustHealth(probe.nacksExpected > 0 ? missing : 1);
-    this.#host.failed(probe.node, probe.incarnation, now);
+    this.host.failed(probe.node, probe.incarnation, now);
   }
 
   #succeed(now: SteadyMs): void {
@@ -222,7 +219,7 @@ export class Prober {
   }
 
   #ping(seqNo: number, node: string): Ping {
-    const { name, addr, port } = this.#host.self;
+    const { name, addr, port } = this.host.self;
     return { type: "ping", seqNo, node, sourceAddr: addr, sourcePort: port, sourceNode: name };
   }
 

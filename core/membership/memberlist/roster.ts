@@ -32,13 +32,11 @@ export interface RosterHost {
  */
 export class MemberlistRoster {
   readonly nodes: NodeTable;
-  readonly #host: RosterHost;
   readonly #suspicions = new Map<string, Suspicion>();
   #incarnation = 0;
   #hasLeft = false;
 
-  constructor(host: RosterHost) {
-    this.#host = host;
+  constructor(private readonly host: RosterHost) {
     this.nodes = new NodeTable(host.random);
   }
 
@@ -54,7 +52,7 @@ export class MemberlistRoster {
       if (suspicion.deadline > now) continue;
       const node = this.nodes.get(name);
       assert(node, "a suspect is a member");
-      this.dead({ type: "dead", incarnation: node.incarnation, node: name, from: this.#host.name }, now);
+      this.dead({ type: "dead", incarnation: node.incarnation, node: name, from: this.host.name }, now);
     }
   }
 
@@ -73,24 +71,24 @@ export class MemberlistRoster {
     const message: Alive = { type: "alive", ...node, incarnation: this.#incarnation };
     if (!known) this.nodes.add({ ...fieldsOf(message), name: node.node, state: "alive", since: now });
     else Object.assign(known, fieldsOf(message));
-    this.#host.broadcast(message);
+    this.host.broadcast(message);
   }
 
   /** Announces that this node leaves. After that it refutes nothing. Undefined if it left already. */
   leave(now: SteadyMs, finished: () => void): Dead | undefined {
     this.#hasLeft = true;
-    const { name } = this.#host;
+    const { name } = this.host;
     const node = this.nodes.get(name);
     if (!node || isGone(node)) return undefined;
     Object.assign(node, { state: "left", since: now });
     const goodbye: Dead = { type: "dead", incarnation: node.incarnation, node: name, from: name };
-    this.#host.broadcast(goodbye, finished);
+    this.host.broadcast(goodbye, finished);
     return goodbye;
   }
 
   alive(received: Alive, now: SteadyMs): void {
-    const { name } = this.#host;
-    const message = received.port === 0 ? { ...received, port: this.#host.port } : received;
+    const { name } = this.host;
+    const message = received.port === 0 ? { ...received, port: this.host.port } : received;
     const isSelf = message.node === name;
     const [least = 1, most = 1] = message.vsn;
     const isNonsense = message.node === "" || message.addr === "";
@@ -101,15 +99,15 @@ export class MemberlistRoster {
       if (isSelf || this.nodes.size >= membersMax) return;
       const node: Node = { ...fieldsOf(message), name: message.node, state: "alive", since: now };
       this.nodes.add(node);
-      this.#host.broadcast(message);
-      this.#host.emit({ type: "member", member: this.view(node) });
+      this.host.broadcast(message);
+      this.host.emit({ type: "member", member: this.view(node) });
       return;
     }
     const hasMoved = known.addr !== message.addr || known.port !== message.port;
     // A member that left may return at another address; any other keeps its address until it is forgotten.
     if (hasMoved && known.state !== "left") {
       const claimed = { address: message.addr, port: message.port };
-      this.#host.emit({ type: "conflict", node: known.name, held: endpointOf(known), claimed });
+      this.host.emit({ type: "conflict", node: known.name, held: endpointOf(known), claimed });
       return;
     }
     if (isSelf) this.#handleOwnAlive(known, message);
@@ -122,15 +120,15 @@ export class MemberlistRoster {
     const suspicion = this.#suspicions.get(node.name);
     if (suspicion) {
       // A new accuser is passed on, so that all members count the independent ones.
-      if (suspicion.confirm(message.from)) this.#host.broadcast(message);
+      if (suspicion.confirm(message.from)) this.host.broadcast(message);
       return;
     }
     if (node.state !== "alive") return;
-    if (node.name === this.#host.name) {
+    if (node.name === this.host.name) {
       this.#refute(node, message.incarnation, message.from);
       return;
     }
-    this.#host.broadcast(message);
+    this.host.broadcast(message);
     node.incarnation = message.incarnation;
     this.#suspicions.set(node.name, new Suspicion(message.from, this.#limits(), now));
     this.#turn(node, "suspect", now);
@@ -139,14 +137,14 @@ export class MemberlistRoster {
   dead(message: Dead, now: SteadyMs): void {
     const node = this.nodes.get(message.node);
     if (!node || this.#isOutdated(node, message)) return;
-    const isSelf = node.name === this.#host.name;
+    const isSelf = node.name === this.host.name;
     if (!isSelf) this.#suspicions.delete(node.name);
     if (isGone(node)) return;
     if (isSelf) {
       this.#refute(node, message.incarnation, message.from);
       return;
     }
-    this.#host.broadcast(message);
+    this.host.broadcast(message);
     node.incarnation = message.incarnation;
     this.#turn(node, message.from === message.node ? "left" : "dead", now);
   }
@@ -156,13 +154,13 @@ export class MemberlistRoster {
     for (const { name: node, addr, port, meta, incarnation, state, vsn } of states) {
       if (state === "alive") this.alive({ type: "alive", incarnation, node, addr, port, meta, vsn }, now);
       else if (state === "left") this.dead({ type: "dead", incarnation, node, from: node }, now);
-      else this.suspect({ type: "suspect", incarnation, node, from: this.#host.name }, now);
+      else this.suspect({ type: "suspect", incarnation, node, from: this.host.name }, now);
     }
   }
 
   restore(states: readonly PushNodeState[], now: SteadyMs): void {
     for (const { name, ...known } of states)
-      if (name !== this.#host.name && !this.nodes.get(name)) this.nodes.add({ name, ...known, since: now });
+      if (name !== this.host.name && !this.nodes.get(name)) this.nodes.add({ name, ...known, since: now });
   }
 
   view(node: Node): MemberView {
@@ -184,7 +182,7 @@ export class MemberlistRoster {
 
   #revive(node: Node, message: Alive, now: SteadyMs): void {
     this.#suspicions.delete(node.name);
-    this.#host.broadcast(message);
+    this.host.broadcast(message);
     const { state: previous } = node;
     const isNews =
       previous !== "alive" ||
@@ -194,7 +192,7 @@ export class MemberlistRoster {
     const vsn = message.vsn.length > 0 ? message.vsn : node.vsn;
     Object.assign(node, fieldsOf(message), { vsn });
     if (previous !== "alive") Object.assign(node, { state: "alive", since: now });
-    if (isNews) this.#host.emit({ type: "member", member: this.view(node), previous });
+    if (isNews) this.host.emit({ type: "member", member: this.view(node), previous });
   }
 
   /**
@@ -204,26 +202,26 @@ export class MemberlistRoster {
   #isOutdated(node: Node, { incarnation, from }: Suspect | Dead): boolean {
     if (incarnation >= node.incarnation) return false;
     const accuser = this.nodes.get(from);
-    if (node.name === this.#host.name && accuser && accuser !== node && !this.#hasLeft)
-      this.#host.sendDirectly(accuser, aliveOf(node));
+    if (node.name === this.host.name && accuser && accuser !== node && !this.#hasLeft)
+      this.host.sendDirectly(accuser, aliveOf(node));
     return true;
   }
 
   #refute(node: Node, accusedOf: number, accuser: string): void {
     this.#incarnation = (Math.max(this.#incarnation, accusedOf) + 1) >>> 0;
     node.incarnation = this.#incarnation;
-    this.#host.broadcast(aliveOf(node));
-    this.#host.accused(accuser);
+    this.host.broadcast(aliveOf(node));
+    this.host.accused(accuser);
   }
 
   #turn(node: Node, state: Node["state"], now: SteadyMs): void {
     const { state: previous } = node;
     Object.assign(node, { state, since: now });
-    this.#host.emit({ type: "member", member: this.view(node), previous });
+    this.host.emit({ type: "member", member: this.view(node), previous });
   }
 
   #limits() {
-    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = this.#host.settings;
+    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = this.host.settings;
     const minMs = suspicionTimeoutMs(suspicionMult, this.nodes.size, probeIntervalMs);
     const wanted = confirmationsWanted(suspicionMult, this.nodes.size);
     return { wanted, minMs, maxMs: suspicionMaxTimeoutMult * minMs };

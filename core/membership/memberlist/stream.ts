@@ -22,8 +22,6 @@ export const streamNodesMax = 8192;
  * length in front, so the parts already read are kept: a peer that sends byte by byte costs no more.
  */
 export class StreamDecoder {
-  readonly #options: WireOptions;
-  readonly #mayHaveLabel: boolean;
   #bytes = new Uint8Array(2048);
   #length = 0;
   #offset = 0;
@@ -32,10 +30,10 @@ export class StreamDecoder {
   #type: number | undefined;
   #states: PushPullReader | undefined;
 
-  constructor(options: WireOptions, mayHaveLabel: boolean) {
-    this.#options = options;
-    this.#mayHaveLabel = mayHaveLabel;
-  }
+  constructor(
+    private readonly options: WireOptions,
+    private readonly mayHaveLabel: boolean,
+  ) {}
 
   /** The message once it is complete, or a fault; undefined while more bytes are needed. */
   push(chunk: Uint8Array): StreamMessage | WireFault | undefined {
@@ -64,10 +62,10 @@ export class StreamDecoder {
 
   #read(reader: Reader): StreamMessage {
     if (this.#type === undefined) {
-      this.#type = this.#mayHaveLabel ? readUnlabelledType(reader) : reader.u8();
+      this.#type = this.mayHaveLabel ? readUnlabelledType(reader) : reader.u8();
       this.#offset = reader.offset;
     }
-    const { cipher, verifiesIncoming } = this.#options;
+    const { cipher, verifiesIncoming } = this.options;
     const type = this.#type;
     if (type === wrapperCodes.encrypted) return this.#readEncrypted(reader);
     if (cipher && verifiesIncoming && type !== messageTable.error.code)
@@ -84,7 +82,7 @@ export class StreamDecoder {
 
   /** The type and the length are authenticated too. */
   #readEncrypted(reader: Reader): StreamMessage {
-    const { cipher } = this.#options;
+    const { cipher } = this.options;
     if (!cipher)
       throw new WireError("unexpected-encryption", "an encrypted stream, and there is no key here");
     const length = reader.u32();

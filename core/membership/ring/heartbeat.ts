@@ -18,23 +18,19 @@ interface OpenProbe {
 
 /** Asks members whether they live, directly or through others, and answers such questions. */
 export class Probes {
-  readonly #roster: Roster;
-  readonly #self: Self;
-  readonly #post: Post;
-  readonly #random: () => number;
   readonly #open = new Map<number, OpenProbe>();
   #token = 0;
 
-  constructor(roster: Roster, self: Self, post: Post, random: () => number) {
-    this.#roster = roster;
-    this.#self = self;
-    this.#post = post;
-    this.#random = random;
-  }
+  constructor(
+    private readonly roster: Roster,
+    private readonly self: Self,
+    private readonly post: Post,
+    private readonly random: () => number,
+  ) {}
 
   ask(member: Member, now: SteadyMs): void {
     const token = this.#note({ member, askedAt: now });
-    this.#post.send(member, { kind: "probe", token, digest: this.#roster.digest });
+    this.post.send(member, { kind: "probe", token, digest: this.roster.digest });
   }
 
   /**
@@ -42,30 +38,30 @@ export class Probes {
    * too few.
    */
   verify(target: Member, helpers: number, now: SteadyMs): void {
-    const others = this.#roster.living().filter((each) => each !== target && !each.watch.suspicion);
+    const others = this.roster.living().filter((each) => each !== target && !each.watch.suspicion);
     this.ask(target, now);
     for (let count = 0; count < helpers; count++) {
-      const [helper] = others.splice(Math.floor(this.#random() * others.length), 1);
+      const [helper] = others.splice(Math.floor(this.random() * others.length), 1);
       if (!helper) {
         this.ask(target, now);
         continue;
       }
       const token = this.#note({ member: target, askedAt: now });
       const boot = target.standing?.boot ?? 0;
-      this.#post.send(helper, { kind: "probe-for", token, target: target.id, boot });
+      this.post.send(helper, { kind: "probe-for", token, target: target.id, boot });
     }
   }
 
   answer(by: Member, { token }: MessageOf<"probe">): void {
-    const { id: target, boot } = this.#self;
-    this.#post.send(by, { kind: "ack", token, target, boot, digest: this.#roster.digest });
+    const { id: target, boot } = this.self;
+    this.post.send(by, { kind: "ack", token, target, boot, digest: this.roster.digest });
   }
 
   askFor(by: Member, { token, target, boot }: MessageOf<"probe-for">, now: SteadyMs): void {
-    const member = this.#roster.byId(target);
+    const member = this.roster.byId(target);
     if (member?.standing?.boot !== boot) return;
     const own = this.#note({ member, askedAt: now, errand: { by, token } });
-    this.#post.send(member, { kind: "probe", token: own, digest: this.#roster.digest });
+    this.post.send(member, { kind: "probe", token: own, digest: this.roster.digest });
   }
 
   /** The member for which another member answered, if the answer is for an open probe. */
@@ -76,12 +72,12 @@ export class Probes {
     if (from !== question.member) return question.member;
     const { errand } = question;
     if (errand)
-      this.#post.send(errand.by, {
+      this.post.send(errand.by, {
         kind: "ack",
         token: errand.token,
         target,
         boot,
-        digest: this.#roster.digest,
+        digest: this.roster.digest,
       });
     else {
       const before = from.stats.roundTripMs ?? now - question.askedAt;
@@ -114,26 +110,24 @@ const askedAtStart = 5;
  * watch a node probe it, which limits the traffic.
  */
 class Outside {
-  readonly #roster: Roster;
-  readonly #probes: Probes;
   #turn = 0;
   #changedAt: SteadyMs = -Infinity;
   #nextAt: SteadyMs = -Infinity;
   #version = -1;
   #list: Member[] = [];
 
-  constructor(roster: Roster, probes: Probes) {
-    this.#roster = roster;
-    this.#probes = probes;
-  }
+  constructor(
+    private readonly roster: Roster,
+    private readonly probes: Probes,
+  ) {}
 
   tick(now: SteadyMs): void {
-    if (this.#roster.areUnknownPresumed) {
+    if (this.roster.areUnknownPresumed) {
       this.#ask(this.#unknown(), askedAtStart, now);
       return;
     }
-    if (this.#version !== this.#roster.version) {
-      this.#version = this.#roster.version;
+    if (this.#version !== this.roster.version) {
+      this.#version = this.roster.version;
       this.#list = this.#own();
       this.#changedAt = now;
     }
@@ -144,7 +138,7 @@ class Outside {
 
   /** Members that never sent anything, nearest first. */
   #unknown(): Member[] {
-    const others = [...this.#roster.after(this.#roster.ownId)];
+    const others = [...this.roster.after(this.roster.ownId)];
     return others.flatMap((each) => (each && !each.standing ? [each] : []));
   }
 
@@ -152,7 +146,7 @@ class Outside {
   #own(): Member[] {
     const own: Member[] = [];
     let passed = 0;
-    for (const each of this.#roster.before(this.#roster.ownId)) {
+    for (const each of this.roster.before(this.roster.ownId)) {
       if (!each) continue;
       if (!each.isAlive) own.push(each);
       else if (++passed === watchersPerNode) break;
@@ -163,7 +157,7 @@ class Outside {
   #ask(list: readonly Member[], count: number, now: SteadyMs): void {
     for (let asked = 0; asked < Math.min(count, list.length); asked++) {
       const member = list[this.#turn++ % list.length];
-      if (member) this.#probes.ask(member, now);
+      if (member) this.probes.ask(member, now);
     }
   }
 }
@@ -179,7 +173,6 @@ export const backupsMax = 32;
 
 /** Each interval: sends heartbeats to the watchers, and probes members that are silent or not in the ring. */
 export class Heartbeat {
-  readonly #context: RingContext;
   readonly #outside: Outside;
   /** Computed once for each version of the roster. */
   #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
@@ -190,8 +183,7 @@ export class Heartbeat {
   #hadBackups = false;
   #backupsSentAt = new Map<Member, SteadyMs>();
 
-  constructor(context: RingContext) {
-    this.#context = context;
+  constructor(private readonly context: RingContext) {
     this.#outside = new Outside(context.roster, context.probes);
   }
 
@@ -210,7 +202,7 @@ export class Heartbeat {
   /** Sends heartbeats only while there are peers. */
   peersChanged(now: SteadyMs): void {
     this.#backupsSentAt.clear();
-    if (this.#context.roster.size === 0) this.stop();
+    if (this.context.roster.size === 0) this.stop();
     else if (!this.isBeating) this.#nextBeatAt = now;
   }
 
@@ -226,7 +218,7 @@ export class Heartbeat {
   }
 
   tick(now: SteadyMs): void {
-    const { timing, awareness, watch, sync } = this.#context;
+    const { timing, awareness, watch, sync } = this.context;
     const lateMs = now - this.#nextBeatAt;
     const isLate = lateMs > timing.lateMs;
     if (isLate) {
@@ -245,7 +237,7 @@ export class Heartbeat {
   }
 
   #beat(lateMs: number, now: SteadyMs): void {
-    const { roster, self, post, awareness } = this.#context;
+    const { roster, self, post, awareness } = this.context;
     const { incarnation } = self;
     const { digest } = roster;
     const beat = {
@@ -264,7 +256,7 @@ export class Heartbeat {
 
   /** Members that join get heartbeats too: otherwise two new ones would wait for each other forever. */
   #watchers(now: SteadyMs): readonly Member[] {
-    const { roster, self } = this.#context;
+    const { roster, self } = this.context;
     if (this.#ring?.version !== roster.version)
       this.#ring = {
         version: roster.version,
@@ -284,7 +276,7 @@ export class Heartbeat {
   }
 
   #sendBackups(watcher: Member, now: SteadyMs): void {
-    const { roster, post } = this.#context;
+    const { roster, post } = this.context;
     const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
     // A watcher that never received a list of backups needs no empty one.
     if (now - sentAt < backupsRepeatMs || !this.#hadBackups) return;
@@ -297,7 +289,7 @@ export class Heartbeat {
 
   /** Comparing digests with neighbours alone would take long to repair the whole ring. */
   #probeRandomMember(now: SteadyMs): void {
-    const { roster, watch, probes, random } = this.#context;
+    const { roster, watch, probes, random } = this.context;
     const isRare =
       roster.size <= watchersPerNode &&
       roster.members().every(({ isAlive, stats }) => isAlive && stats.roundTripMs !== undefined);

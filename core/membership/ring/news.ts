@@ -23,10 +23,6 @@ const relayedMax = 4_096;
 
 /** Spreads state changes and facts of members to all members. */
 export class News {
-  readonly #roster: Roster;
-  readonly #self: Self;
-  readonly #post: Post;
-  readonly #random: () => number;
   /** Standings that this node spreads at the given time, unless another member does so first. */
   readonly #outbox = new Map<NodeId, number>();
   /** Keys of the news already relayed, so that none circulates forever. */
@@ -34,12 +30,12 @@ export class News {
   #queue: { arc: Arc; standings: StandingReport[]; from: Member }[] = [];
   #relayFreeAt: SteadyMs = -Infinity;
 
-  constructor(roster: Roster, self: Self, post: Post, random: () => number) {
-    this.#roster = roster;
-    this.#self = self;
-    this.#post = post;
-    this.#random = random;
-  }
+  constructor(
+    private readonly roster: Roster,
+    private readonly self: Self,
+    private readonly post: Post,
+    private readonly random: () => number,
+  ) {}
 
   nextDeadline(): SteadyMs {
     let next = this.#queue.length > 0 ? this.#relayFreeAt : Infinity;
@@ -70,16 +66,16 @@ export class News {
   }
 
   fanOut(make: (arc: Arc | undefined) => RingMessage): void {
-    const living = this.#roster.living();
+    const living = this.roster.living();
     if (living.length <= directMax) {
-      for (const member of living) this.#post.send(member, make(undefined));
+      for (const member of living) this.post.send(member, make(undefined));
       return;
     }
     for (const group of chunks(living, Math.ceil(Math.sqrt(living.length)))) {
       const arc = { from: group[0]?.id ?? 0, to: group.at(-1)?.id ?? 0 };
-      const first = Math.floor(this.#random() * group.length);
+      const first = Math.floor(this.random() * group.length);
       for (let relay = first; relay < first + relaysPerGroup; relay++)
-        this.#post.send(group[relay % group.length] as Member, make(arc));
+        this.post.send(group[relay % group.length] as Member, make(arc));
     }
   }
 
@@ -94,13 +90,13 @@ export class News {
 
   relayFacts(arc: Arc, message: RingMessage & { kind: "facts" }, from: Member): void {
     if (this.#isFirst(`${message.member} ${message.version}`))
-      for (const member of this.#audience(arc, from)) this.#post.send(member, { ...message, arc: undefined });
+      for (const member of this.#audience(arc, from)) this.post.send(member, { ...message, arc: undefined });
   }
 
   reportsOf(id: NodeId): StandingReport[] {
-    if (id === this.#self.id) return [this.#self.report()];
-    const member = this.#roster.byId(id);
-    return member ? this.#roster.reportsOf(member) : [];
+    if (id === this.self.id) return [this.self.report()];
+    const member = this.roster.byId(id);
+    return member ? this.roster.reportsOf(member) : [];
   }
 
   #relayQueued(now: SteadyMs): void {
@@ -112,11 +108,11 @@ export class News {
       for (const member of this.#audience(arc, from)) perMember.getOrInsert(member, []).push(...standings);
     for (const [member, standings] of perMember)
       for (const part of chunks(standings, standingsMax))
-        this.#post.send(member, { kind: "verdict", arc: undefined, standings: part });
+        this.post.send(member, { kind: "verdict", arc: undefined, standings: part });
   }
 
   #audience(arc: Arc, from: Member): Member[] {
-    return this.#roster.within(arc).filter((member) => member.isAlive && member !== from);
+    return this.roster.within(arc).filter((member) => member.isAlive && member !== from);
   }
 
   #isFirst(key: string): boolean {
@@ -147,30 +143,25 @@ const factsAnswerMs = 100;
  * segments that differ, and request newer facts from each other.
  */
 export class Sync {
-  readonly #roster: Roster;
-  readonly #self: Self;
-  readonly #post: Post;
-  readonly #news: News;
-  readonly #timing: Timing;
   /** Facts of which another member has a newer version, and which member. */
   readonly #wanted = new Map<NodeId, { version: number; from: Member }>();
   #asked = new Set<NodeId>();
   #askedAt: SteadyMs = -Infinity;
 
-  constructor(roster: Roster, self: Self, post: Post, news: News, timing: Timing) {
-    this.#roster = roster;
-    this.#self = self;
-    this.#post = post;
-    this.#news = news;
-    this.#timing = timing;
-  }
+  constructor(
+    private readonly roster: Roster,
+    private readonly self: Self,
+    private readonly post: Post,
+    private readonly news: News,
+    private readonly timing: Timing,
+  ) {}
 
   /**
    * Compares a member's digest with our own. `isUrgent`: this node has just started and cannot wait for a second
    * mismatch.
    */
   compare(member: Member, digest: number, isUrgent: boolean, now: SteadyMs): void {
-    if (digest === this.#roster.digest) {
+    if (digest === this.roster.digest) {
       member.sync.mismatches = 0;
       member.sync.waitMs = 0;
       return;
@@ -178,21 +169,21 @@ export class Sync {
     if (++member.sync.mismatches < 2 && !isUrgent) return;
     if (now < member.sync.nextAt) return;
     // Some differences last, such as different lists of speakers: back off instead of sending a datagram each time.
-    member.sync.waitMs = Math.min(Math.max(2 * member.sync.waitMs, this.#timing.intervalMs), syncWaitMaxMs);
+    member.sync.waitMs = Math.min(Math.max(2 * member.sync.waitMs, this.timing.intervalMs), syncWaitMaxMs);
     member.sync.nextAt = now + member.sync.waitMs;
-    this.#post.send(member, { kind: "digest", stretches: this.#roster.stretches });
+    this.post.send(member, { kind: "digest", stretches: this.roster.stretches });
   }
 
   /** Sends all that this node knows about the segments that differ. */
   answerDigest(member: Member, { stretches }: MessageOf<"digest">): void {
     if (stretches.length !== stretchCount) return;
-    const own = this.#roster.stretches;
+    const own = this.roster.stretches;
     for (let first = 0; first < stretchCount; first++) {
       if (stretches[first] === own[first]) continue;
       let last = first;
       while (last + 1 < stretchCount && stretches[last + 1] !== own[last + 1]) last++;
-      const { from } = this.#roster.arcOf(first);
-      const { to } = this.#roster.arcOf(last);
+      const { from } = this.roster.arcOf(first);
+      const { to } = this.roster.arcOf(last);
       this.#sendAll(member, { from, to });
       first = last;
     }
@@ -206,12 +197,12 @@ export class Sync {
       return !theirs || supersedes(own, theirs) || own.factsVersion > theirs.factsVersion;
     });
     for (const part of chunks(better, standingsMax))
-      this.#post.send(member, { kind: "standings", arc, isReply: true, standings: part });
+      this.post.send(member, { kind: "standings", arc, isReply: true, standings: part });
   }
 
   /** Notes that `from` has newer facts about a member. */
   want(each: StandingReport, from: Member): void {
-    const member = this.#roster.byId(each.id);
+    const member = this.roster.byId(each.id);
     if (!member || each.factsVersion <= (member.facts?.version ?? 0)) return;
     if (each.factsVersion <= (this.#wanted.get(each.id)?.version ?? 0)) return;
     this.#wanted.set(each.id, { version: each.factsVersion, from });
@@ -235,15 +226,15 @@ export class Sync {
       // Requested only once: if the answer is lost, the next digest mismatch brings it up again.
       this.#wanted.delete(id);
     }
-    for (const [member, members] of perMember) this.#post.send(member, { kind: "ask-facts", members });
+    for (const [member, members] of perMember) this.post.send(member, { kind: "ask-facts", members });
   }
 
   answerFacts(member: Member, { members }: MessageOf<"ask-facts">): void {
     for (const id of members.slice(0, factsPerQuestion)) {
-      const known = id === this.#self.id ? this.#self.publishedFacts : this.#roster.byId(id)?.facts;
+      const known = id === this.self.id ? this.self.publishedFacts : this.roster.byId(id)?.facts;
       if (!known) continue;
       const { boot, version, bytes: facts } = known;
-      this.#post.send(member, { kind: "facts", arc: undefined, member: id, boot, version, facts });
+      this.post.send(member, { kind: "facts", arc: undefined, member: id, boot, version, facts });
     }
   }
 
@@ -252,7 +243,7 @@ export class Sync {
     let start = from;
     for (const [index, standings] of [...parts, ...(parts.length === 0 ? [[]] : [])].entries()) {
       const end = index >= parts.length - 1 ? to : (standings.at(-1)?.id ?? to);
-      this.#post.send(member, {
+      this.post.send(member, {
         kind: "standings",
         arc: { from: start, to: end },
         isReply: false,
@@ -264,9 +255,9 @@ export class Sync {
 
   /** Sorted by id; includes this node. */
   #known(arc: Arc): StandingReport[] {
-    const others = this.#roster.within(arc).flatMap((each) => this.#roster.reportsOf(each));
-    const { id } = this.#self;
+    const others = this.roster.within(arc).flatMap((each) => this.roster.reportsOf(each));
+    const { id } = this.self;
     if (id < arc.from || id > arc.to) return others;
-    return [...others, ...this.#news.reportsOf(id)].sort((a, b) => a.id - b.id);
+    return [...others, ...this.news.reportsOf(id)].sort((a, b) => a.id - b.id);
   }
 }

@@ -12,19 +12,17 @@ const greeted: ReadonlySet<RingMessage["kind"]> = new Set(["beat", "probe", "dat
 
 /** Handles received datagrams, with one handler for each kind of message. */
 export class Receiver {
-  readonly #context: RingContext;
-  readonly #losses: Losses;
   #welcomedIncarnation: number | undefined;
   count = 0;
 
-  constructor(context: RingContext, losses: Losses) {
-    this.#context = context;
-    this.#losses = losses;
-  }
+  constructor(
+    private readonly context: RingContext,
+    private readonly losses: Losses,
+  ) {}
 
   take(datagram: Datagram, now: SteadyMs): void {
     this.count++;
-    const { roster, self, post, standings, watch } = this.#context;
+    const { roster, self, post, standings, watch } = this.context;
     const from = roster.get(datagram.node);
     if (!from) return;
     const trust = assess(from, datagram, self.boot, now);
@@ -49,7 +47,7 @@ export class Receiver {
    * use it.
    */
   #greet(from: Member, { boot, message }: Datagram, now: SteadyMs): void {
-    const { self, timing, post, roster } = this.#context;
+    const { self, timing, post, roster } = this.context;
     if (!greeted.has(message.kind) || self.state === "left") return;
     if (now - from.remindedAt < timing.intervalMs / 4) return;
     from.remindedAt = now;
@@ -57,7 +55,7 @@ export class Receiver {
   }
 
   #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: SteadyMs): void {
-    const { standings } = this.#context;
+    const { standings } = this.context;
     from.stats.awareness = beat.awareness;
     from.stats.lateMs = beat.lateMs;
     const { incarnation } = beat;
@@ -71,7 +69,7 @@ export class Receiver {
 
   /** All watchers notice the same change. The first one in the ring spreads it; the next one only if that fails. */
   #spreadInTurn(member: Member, now: SteadyMs): void {
-    const { roster, self, news, timing } = this.#context;
+    const { roster, self, news, timing } = this.context;
     const watchers = watchersOf(roster, member, self.zone);
     const place = watchers.indexOf(undefined);
     const turn = place === -1 ? watchers.length : place;
@@ -79,7 +77,7 @@ export class Receiver {
   }
 
   #compare(from: Member, digest: number, now: SteadyMs): void {
-    const { sync, roster } = this.#context;
+    const { sync, roster } = this.context;
     sync.compare(from, digest, roster.areUnknownPresumed, now);
   }
 
@@ -87,23 +85,23 @@ export class Receiver {
     readonly [Kind in RingMessage["kind"]]?: (from: Member, message: MessageOf<Kind>, now: SteadyMs) => void;
   } = {
     leave: (from, { incarnation, arc }, now) => {
-      const { standings, news, roster } = this.#context;
+      const { standings, news, roster } = this.context;
       const { standing } = from;
       if (!standing) return;
       const left = { boot: standing.boot, incarnation: Math.max(incarnation, standing.incarnation) };
       standings.set(from, { ...left, state: "left" }, now);
       if (arc) news.relay(arc, roster.reportsOf(from), from, now);
     },
-    accuse: (from, message, now) => this.#context.watch.accuse(from, message, now),
-    veto: (_, message, now) => this.#context.watch.veto(message, now),
+    accuse: (from, message, now) => this.context.watch.accuse(from, message, now),
+    veto: (_, message, now) => this.context.watch.veto(message, now),
     probe: (from, message, now) => {
       // Token 0 is a greeting.
-      if (message.token !== 0) this.#context.probes.answer(from, message);
+      if (message.token !== 0) this.context.probes.answer(from, message);
       this.#compare(from, message.digest, now);
     },
-    "probe-for": (from, message, now) => this.#context.probes.askFor(from, message, now),
+    "probe-for": (from, message, now) => this.context.probes.askFor(from, message, now),
     ack: (from, message, now) => {
-      const { probes, watch } = this.#context;
+      const { probes, watch } = this.context;
       const vouchedFor = probes.answered(from, message, now);
       if (vouchedFor) {
         vouchedFor.vouchedAt = now;
@@ -112,7 +110,7 @@ export class Receiver {
       this.#compare(from, message.digest, now);
     },
     verdict: (from, { arc, standings: reports }, now) => {
-      const { standings, news, roster } = this.#context;
+      const { standings, news, roster } = this.context;
       for (const each of reports) {
         standings.learn(each, from, "news", now);
         const held = roster.byId(each.id)?.standing;
@@ -121,7 +119,7 @@ export class Receiver {
       if (arc) news.relay(arc, reports, from, now);
     },
     facts: (from, message, now) => {
-      const { roster, sync, news, post } = this.#context;
+      const { roster, sync, news, post } = this.context;
       const member = roster.byId(message.member);
       sync.gotFacts(message.member, message.version);
       if (member && message.version > (member.facts?.version ?? 0)) {
@@ -136,9 +134,9 @@ export class Receiver {
     backups: (from, { backups }) => {
       from.backups = backups.slice(0, backupsMax);
     },
-    digest: (from, message) => this.#context.sync.answerDigest(from, message),
+    digest: (from, message) => this.context.sync.answerDigest(from, message),
     standings: (from, message, now) => {
-      const { standings, sync, news, timing, random } = this.#context;
+      const { standings, sync, news, timing, random } = this.context;
       for (const each of message.standings) {
         sync.want(each, from);
         if (standings.learn(each, from, "comparison", now))
@@ -147,15 +145,15 @@ export class Receiver {
       if (!message.isReply) sync.answerStandings(from, message);
       sync.pump(now);
     },
-    "ask-facts": (from, message) => this.#context.sync.answerFacts(from, message),
+    "ask-facts": (from, message) => this.context.sync.answerFacts(from, message),
     welcome: (_, { flaps }, now) => this.#welcomed(flaps, now),
   };
 
   /** Each return has its own incarnation, and counts even if the watchers restarted and forgot the earlier ones. */
   #welcomed(flaps: number, now: SteadyMs): void {
-    const { incarnation } = this.#context.self;
+    const { incarnation } = this.context.self;
     const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;
     this.#welcomedIncarnation = incarnation;
-    this.#losses.reported(isNew ? Math.max(flaps, this.#losses.count + 1) : flaps, now);
+    this.losses.reported(isNew ? Math.max(flaps, this.losses.count + 1) : flaps, now);
   }
 }

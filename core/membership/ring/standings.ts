@@ -10,13 +10,10 @@ import type { Post, Standing, StandingReport } from "./wire.ts";
 
 /** How often others found this node dead within {@link flapWindowMs}, as its watchers report. */
 export class Losses {
-  readonly #post: Post;
   #at: SteadyMs[] = [];
   #count = 0;
 
-  constructor(post: Post) {
-    this.#post = post;
-  }
+  constructor(private readonly post: Post) {}
 
   get count(): number {
     return this.#count;
@@ -33,7 +30,7 @@ export class Losses {
     this.#forget(now);
     if (this.#at.length === this.#count) return;
     this.#count = this.#at.length;
-    this.#post.put({ type: "flaps", count: this.#count });
+    this.post.put({ type: "flaps", count: this.#count });
   }
 
   #forget(now: SteadyMs): void {
@@ -60,23 +57,17 @@ type Channel =
  * accused member receives the report, raises its incarnation, and spreads it.
  */
 export class Standings {
-  readonly #roster: Roster;
-  readonly #self: Self;
-  readonly #post: Post;
-  readonly #news: News;
-  readonly #log: VerdictLog;
-  readonly #timing: Timing;
   /** Members that another member reported as dead, not confirmed yet. */
   readonly #unconfirmedDeaths = new Set<Member>();
 
-  constructor(roster: Roster, self: Self, post: Post, news: News, log: VerdictLog, timing: Timing) {
-    this.#log = log;
-    this.#roster = roster;
-    this.#self = self;
-    this.#post = post;
-    this.#news = news;
-    this.#timing = timing;
-  }
+  constructor(
+    private readonly roster: Roster,
+    private readonly self: Self,
+    private readonly post: Post,
+    private readonly news: News,
+    private readonly log: VerdictLog,
+    private readonly timing: Timing,
+  ) {}
 
   nextDeadline(): SteadyMs {
     let next = Infinity;
@@ -93,18 +84,18 @@ export class Standings {
       if (unconfirmedDeath && unconfirmedDeath.until > now) continue;
       this.#unconfirmedDeaths.delete(member);
       member.unconfirmedDeath = undefined;
-      const isListed = this.#roster.isListed(member);
+      const isListed = this.roster.isListed(member);
       if (!unconfirmedDeath || !isListed || member.heardAt > unconfirmedDeath.until - this.#waitMs())
         continue;
       this.set(member, unconfirmedDeath.standing, now, unconfirmedDeath.silentMs);
-      this.#news.spreadAt(member.id, now + this.#timing.intervalMs);
+      this.news.spreadAt(member.id, now + this.timing.intervalMs);
     }
   }
 
   /** Stores a standing without further checks, and publishes the change. */
   set(member: Member, standing: Standing, now: SteadyMs, silentMs = 0): void {
     const { state: before, boot } = member.standing ?? {};
-    this.#roster.setStanding(member, standing);
+    this.roster.setStanding(member, standing);
     const { state, isAnswering } = standing;
     // The member that reports a return or a restart received something from it lately.
     if (state === "alive" && (before !== state || boot !== standing.boot)) member.vouchedAt = now;
@@ -113,7 +104,7 @@ export class Standings {
       member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
     if (before === "dead" && state === "alive") this.#welcome(member, now);
     const { node, facts } = member;
-    this.#post.put({
+    this.post.put({
       type: "member",
       node,
       state,
@@ -122,17 +113,17 @@ export class Standings {
     });
     // The user of the ring may have dropped the facts with the lost member, and the member does not send them again.
     if (state === "alive" && facts?.boot === standing.boot)
-      this.#post.put({ type: "facts", node, facts: facts.bytes });
+      this.post.put({ type: "facts", node, facts: facts.bytes });
   }
 
   /** Handles a report about a member. True if it was new and accepted. */
   learn(report: StandingReport, from: Member, channel: Channel, now: SteadyMs): boolean {
     if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
-    if (report.id === this.#self.id) {
+    if (report.id === this.self.id) {
       this.#learnAboutSelf(report, from);
       return false;
     }
-    const member = this.#roster.byId(report.id);
+    const member = this.roster.byId(report.id);
     if (!member || !supersedes(report, member.standing)) return false;
     const { boot, incarnation, state, silentMs } = report;
     // A new run is trusted because of its heartbeats, or because members that received those report it; never because
@@ -142,23 +133,23 @@ export class Standings {
     const isAnswering = state === "dead" && (report.isAnswering || member.isAnswering(now));
     const standing: Standing = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
     const isDeathOfLiving = state === "dead" && member.isAlive && member.standing?.boot === boot;
-    const isHeard = now - member.heardAt < 2 * this.#timing.intervalMs;
+    const isHeard = now - member.heardAt < 2 * this.timing.intervalMs;
     if (isDeathOfLiving && (isHeard || channel === "comparison")) {
       if (!member.unconfirmedDeath) this.#ask(member, standing, silentMs, now);
       return false;
     }
-    if (isDeathOfLiving) this.#log.noteReported(member.node, from.node, silentMs, now);
+    if (isDeathOfLiving) this.log.noteReported(member.node, from.node, silentMs, now);
     this.set(member, standing, now, silentMs);
     return true;
   }
 
   /** Sends a member its own standing, so that it can refute a false death. */
   remind(member: Member, now: SteadyMs): void {
-    if (!member.standing || now - member.remindedAt < this.#timing.intervalMs / 4) return;
+    if (!member.standing || now - member.remindedAt < this.timing.intervalMs / 4) return;
     member.remindedAt = now;
-    this.#post.send(
+    this.post.send(
       member,
-      { kind: "verdict", arc: undefined, standings: this.#roster.reportsOf(member) },
+      { kind: "verdict", arc: undefined, standings: this.roster.reportsOf(member) },
       member.freshBoot,
     );
   }
@@ -168,7 +159,7 @@ export class Standings {
   }
 
   #waitMs(): number {
-    return 2 * this.#timing.verifyMs;
+    return 2 * this.timing.verifyMs;
   }
 
   /** Gives a member that was reported dead the time to refute it. */
@@ -177,11 +168,11 @@ export class Standings {
     this.#unconfirmedDeaths.add(member);
     const { id } = member;
     const report = { id, ...standing, factsVersion: member.facts?.version ?? 0, silentMs };
-    this.#post.send(member, { kind: "verdict", arc: undefined, standings: [report] });
+    this.post.send(member, { kind: "verdict", arc: undefined, standings: [report] });
   }
 
   #learnAboutSelf(report: StandingReport, from: Member): void {
-    const self = this.#self;
+    const self = this.self;
     if (report.factsVersion > self.factsVersion && self.facts) {
       self.raiseFactsAbove(report.factsVersion);
       this.spreadOwnFacts();
@@ -194,21 +185,21 @@ export class Standings {
     if (self.state === "left") return;
     if (supersedes(report, { ...self.report(), state: "alive" })) {
       self.raiseAbove(report.incarnation);
-      this.#news.spread([self.report()]);
+      this.news.spread([self.report()]);
       if (from.isAlive) return;
     } else if (report.incarnation === self.incarnation) return;
-    this.#post.send(from, { kind: "verdict", arc: undefined, standings: [self.report()] });
+    this.post.send(from, { kind: "verdict", arc: undefined, standings: [self.report()] });
   }
 
   spreadOwnFacts(): void {
-    const { id: member, boot, factsVersion: version, facts } = this.#self;
-    if (facts) this.#news.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
+    const { id: member, boot, factsVersion: version, facts } = this.self;
+    if (facts) this.news.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
   }
 
   /** Only the watchers count how often a member was lost; they report it when the member is back. */
   #welcome(member: Member, now: SteadyMs): void {
-    if (!watchersOf(this.#roster, member, this.#self.zone).includes(undefined)) return;
-    this.#post.send(member, { kind: "welcome", flaps: this.flaps(member, now) });
+    if (!watchersOf(this.roster, member, this.self.zone).includes(undefined)) return;
+    this.post.send(member, { kind: "welcome", flaps: this.flaps(member, now) });
   }
 }
 
@@ -216,15 +207,11 @@ export class Standings {
  * Publishes the deaths that this node found: to the backups of the dead node first, then locally, then to all members.
  */
 export class Verdicts {
-  readonly #context: RingContext;
-
-  constructor(context: RingContext) {
-    this.#context = context;
-  }
+  constructor(private readonly context: RingContext) {}
 
   publish(findings: readonly Finding[], now: SteadyMs): void {
     if (findings.length === 0) return;
-    const { standings, news, log, self } = this.#context;
+    const { standings, news, log, self } = this.context;
     const reports = findings.flatMap((finding) => this.#deathReports(finding, now));
     this.#notifyBackups(findings, now);
     for (const { member, accusers, hasWitness, silentMs } of findings) {
@@ -240,7 +227,7 @@ export class Verdicts {
   }
 
   #notifyBackups(findings: readonly Finding[], now: SteadyMs): void {
-    const { roster, post } = this.#context;
+    const { roster, post } = this.context;
     const fallen = new Set(findings.map(({ member }) => member));
     for (const finding of findings)
       for (const id of finding.member.backups) {

@@ -108,20 +108,18 @@ export type WitnessAnswer = "confirms" | "silent" | "absent";
 
 /** Caches the gateway's last answer, and asks again when it is too old. */
 export class Witness {
-  readonly #post: Post;
-  readonly #timing: Timing;
   #answer: WitnessAnswer | undefined;
   #answeredAt: SteadyMs = -Infinity;
   #askedAt: SteadyMs = -Infinity;
 
-  constructor(post: Post, timing: Timing) {
-    this.#post = post;
-    this.#timing = timing;
-  }
+  constructor(
+    private readonly post: Post,
+    private readonly timing: Timing,
+  ) {}
 
   /** The last answer, while it is fresh. */
   answer(now: SteadyMs): WitnessAnswer | undefined {
-    return now - this.#answeredAt < this.#timing.witnessValidMs ? this.#answer : undefined;
+    return now - this.#answeredAt < this.timing.witnessValidMs ? this.#answer : undefined;
   }
 
   confirms(now: SteadyMs): boolean {
@@ -130,10 +128,10 @@ export class Witness {
   }
 
   ask(now: SteadyMs): void {
-    const isFresh = this.confirms(now) && now - this.#answeredAt < this.#timing.witnessValidMs / 2;
-    if (isFresh || now - this.#askedAt < 2 * this.#timing.intervalMs) return;
+    const isFresh = this.confirms(now) && now - this.#answeredAt < this.timing.witnessValidMs / 2;
+    if (isFresh || now - this.#askedAt < 2 * this.timing.intervalMs) return;
     this.#askedAt = now;
-    this.#post.put({ type: "ask-witness" });
+    this.post.put({ type: "ask-witness" });
   }
 
   answered(answer: WitnessAnswer, now: SteadyMs): void {
@@ -166,13 +164,6 @@ export interface Finding {
  * The witness is the gateway. It may have failed with the target, so memberlist's report of the death counts as well.
  */
 export class Watch {
-  readonly #roster: Roster;
-  readonly #self: Self;
-  readonly #post: Post;
-  readonly #probes: Probes;
-  readonly #witness: Witness;
-  readonly #awareness: Awareness;
-  readonly #timing: Timing;
   #targets: Member[] = [];
   #targetsOf = -1;
   #nextAt: SteadyMs = -Infinity;
@@ -182,22 +173,14 @@ export class Watch {
   isCutOff = false;
 
   constructor(
-    roster: Roster,
-    self: Self,
-    post: Post,
-    probes: Probes,
-    witness: Witness,
-    awareness: Awareness,
-    timing: Timing,
-  ) {
-    this.#roster = roster;
-    this.#self = self;
-    this.#post = post;
-    this.#probes = probes;
-    this.#witness = witness;
-    this.#awareness = awareness;
-    this.#timing = timing;
-  }
+    private readonly roster: Roster,
+    private readonly self: Self,
+    private readonly post: Post,
+    private readonly probes: Probes,
+    private readonly witness: Witness,
+    private readonly awareness: Awareness,
+    private readonly timing: Timing,
+  ) {}
 
   targets(): readonly Member[] {
     return this.#targets;
@@ -205,11 +188,11 @@ export class Watch {
 
   /** The targets that have missed more than two heartbeats. */
   silentTargets(now: SteadyMs): Member[] {
-    return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.#timing.doubtMs);
+    return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.timing.doubtMs);
   }
 
   nextDeadline(): SteadyMs {
-    return this.#targetsOf === this.#roster.version ? this.#nextAt : -Infinity;
+    return this.#targetsOf === this.roster.version ? this.#nextAt : -Infinity;
   }
 
   /** Call this after any message that may change a verdict. */
@@ -230,28 +213,28 @@ export class Watch {
 
   /** Probes the targets without a recent sign of life. */
   tick(now: SteadyMs): void {
-    const { probeMs, askFromMs, askUntilMs } = this.#timing;
+    const { probeMs, askFromMs, askUntilMs } = this.timing;
     for (const target of this.#targets) {
-      if (now - target.lastSignAt >= probeMs) this.#probes.ask(target, now);
+      if (now - target.lastSignAt >= probeMs) this.probes.ask(target, now);
       if (now - target.lastSignAt >= askFromMs && now - this.#silenceBegan(target) < askUntilMs)
-        this.#post.put({ type: "ask-member", node: target.node });
+        this.post.put({ type: "ask-member", node: target.node });
     }
     this.reconsider();
   }
 
   accuse(by: Member, { target: id, boot }: MessageOf<"accuse">, now: SteadyMs): void {
-    const target = this.#roster.byId(id);
+    const target = this.roster.byId(id);
     if (target?.standing?.boot !== boot) return;
     // The target is dead or left already, and the accuser missed the news.
     if (!target.isAlive) {
-      this.#post.send(by, { kind: "verdict", arc: undefined, standings: this.#roster.reportsOf(target) });
+      this.post.send(by, { kind: "verdict", arc: undefined, standings: this.roster.reportsOf(target) });
       return;
     }
     const ageMs = now - target.heardAt;
-    if (ageMs < this.#timing.silenceMs) {
+    if (ageMs < this.timing.silenceMs) {
       // The veto goes to all its watchers, because their accusations may not reach this node.
       for (const doubter of new Set([by, ...this.#otherWatchers(target)]))
-        this.#post.send(doubter, { kind: "veto", target: id, boot, ageMs });
+        this.post.send(doubter, { kind: "veto", target: id, boot, ageMs });
     } else {
       target.watch.accusers ??= new Map();
       target.watch.accusers.set(by.node, now);
@@ -260,13 +243,13 @@ export class Watch {
   }
 
   veto({ target: id, boot, ageMs }: MessageOf<"veto">, now: SteadyMs): void {
-    const target = this.#roster.byId(id);
+    const target = this.roster.byId(id);
     if (target?.standing?.boot !== boot) return;
     target.stats.vetoes++;
     const heardAt = now - ageMs;
     // If others received one heartbeat more, the network may have lost it; if more than that, this node is probably at
     // fault.
-    if (heardAt - target.lastSignAt > 2 * this.#timing.intervalMs) this.#awareness.worse(now);
+    if (heardAt - target.lastSignAt > 2 * this.timing.intervalMs) this.awareness.worse(now);
     target.vouchedAt = Math.max(target.vouchedAt, heardAt);
     this.reconsider();
   }
@@ -276,11 +259,11 @@ export class Watch {
     this.#adopt(now);
     // This node and the targets that it hears are no majority: more likely they are the ones that are cut off.
     const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
-    if (isInDoubt) this.#witness.ask(now);
+    if (isInDoubt) this.witness.ask(now);
     if (this.#targets.length > 0)
       this.isCutOff =
-        this.#targets.every(({ heardAt }) => now - heardAt >= this.#timing.silenceMs) &&
-        !(this.hasCarrier && this.#witness.confirms(now));
+        this.#targets.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
+        !(this.hasCarrier && this.witness.confirms(now));
     const found: Finding[] = [];
     this.#nextAt = Infinity;
     for (const target of this.#targets) {
@@ -297,7 +280,7 @@ export class Watch {
 
   /** Takes the next step against a target past its deadline; true when it is found dead. */
   #press(target: Member, now: SteadyMs): boolean {
-    const { intervalMs, aloneMs, verifyMs } = this.#timing;
+    const { intervalMs, aloneMs, verifyMs } = this.timing;
     const otherWatchers = this.#otherWatchers(target);
     if (!target.watch.suspicion) {
       target.watch.suspicion = { since: now, nextAccusationAt: now, verdictAt: Infinity };
@@ -311,21 +294,21 @@ export class Watch {
       const { boot = 0 } = target.standing ?? {};
       const silentMs = now - this.#silenceBegan(target);
       for (const watcher of otherWatchers)
-        this.#post.send(watcher, { kind: "accuse", target: target.id, boot, silentMs });
+        this.post.send(watcher, { kind: "accuse", target: target.id, boot, silentMs });
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
     const quorum = Math.min(2, otherWatchers.length + 1);
     const isQuorate = this.#accusers(target, now).length + 1 >= quorum;
-    if (!isQuorate && now >= suspicion.since + intervalMs) this.#witness.ask(now);
+    if (!isQuorate && now >= suspicion.since + intervalMs) this.witness.ask(now);
     if (isQuorate || (now >= suspicion.since + aloneMs && this.#isWitnessed(target, now))) {
       suspicion.verdictAt = now + verifyMs;
-      this.#probes.verify(target, isQuorate ? helpersOfMany : helpersOfOne, now);
+      this.probes.verify(target, isQuorate ? helpersOfMany : helpersOfOne, now);
     }
     return false;
   }
 
   #isWitnessed(target: Member, now: SteadyMs): boolean {
-    return target.isGoneForMemberlist || this.#witness.confirms(now);
+    return target.isGoneForMemberlist || this.witness.confirms(now);
   }
 
   #clear(target: Member): void {
@@ -345,21 +328,21 @@ export class Watch {
 
   #finding(member: Member, isInDoubt: boolean, now: SteadyMs): Finding {
     const accusers = this.#accusers(member, now);
-    const hasWitness = (isInDoubt || accusers.length === 0) && this.#witness.answer(now) === "confirms";
+    const hasWitness = (isInDoubt || accusers.length === 0) && this.witness.answer(now) === "confirms";
     return { member, accusers, hasWitness, silentMs: now - this.#silenceBegan(member) };
   }
 
   /** Takes over targets whose watchers are dead or suspected, and probes each at once. */
   #adopt(now: SteadyMs): void {
-    if (this.#targetsOf === this.#roster.version) return;
-    this.#targetsOf = this.#roster.version;
-    const { zone } = this.#self;
-    const own = targetsOf(this.#roster, zone);
-    const suspects = this.#targets.filter((each) => each.watch.suspicion && this.#roster.isListed(each));
+    if (this.#targetsOf === this.roster.version) return;
+    this.#targetsOf = this.roster.version;
+    const { zone } = this.self;
+    const own = targetsOf(this.roster, zone);
+    const suspects = this.#targets.filter((each) => each.watch.suspicion && this.roster.isListed(each));
     const beyond =
       suspects.length === 0
         ? []
-        : targetsOf(this.#roster, zone, (each) => this.#roster.isInRing(each) && !each.watch.suspicion);
+        : targetsOf(this.roster, zone, (each) => this.roster.isInRing(each) && !each.watch.suspicion);
     const next = [...new Set([...own, ...suspects, ...beyond])].filter((each) => each.isAlive);
     for (const former of this.#targets) {
       if (next.includes(former)) continue;
@@ -369,21 +352,21 @@ export class Watch {
     for (const target of next) {
       if (target.watch.isTarget) continue;
       target.watch.isTarget = true;
-      if (now - target.heardAt < this.#timing.probeMs) continue;
-      this.#probes.ask(target, now);
-      if (now - target.lastSignAt >= this.#timing.probeMs) target.watch.adoptedAt = now;
+      if (now - target.heardAt < this.timing.probeMs) continue;
+      this.probes.ask(target, now);
+      if (now - target.lastSignAt >= this.timing.probeMs) target.watch.adoptedAt = now;
     }
     this.#targets = next;
   }
 
   /** The other watchers of a target. */
   #otherWatchers(target: Member): Member[] {
-    return watchersOf(this.#roster, target, this.#self.zone).filter((each) => each !== undefined);
+    return watchersOf(this.roster, target, this.self.zone).filter((each) => each !== undefined);
   }
 
   /** Accusers since the last sign of life that this node had, within `silenceMs`. */
   #accusers(target: Member, now: SteadyMs): string[] {
-    const since = Math.max(target.lastSignAt, now - this.#timing.silenceMs);
+    const since = Math.max(target.lastSignAt, now - this.timing.silenceMs);
     return [...(target.watch.accusers ?? [])].filter(([, at]) => at >= since).map(([node]) => node);
   }
 
@@ -392,9 +375,9 @@ export class Watch {
   }
 
   #deadline(target: Member): SteadyMs {
-    const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.#timing;
+    const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.timing;
     const isHeard = target.lastSignAt >= target.watch.adoptedAt;
     const waitMs = (isHeard ? silenceMs : adoptionMs) + takeoverDelayMs;
-    return this.#silenceBegan(target) + waitMs + this.#awareness.patienceMs(intervalMs);
+    return this.#silenceBegan(target) + waitMs + this.awareness.patienceMs(intervalMs);
   }
 }

@@ -464,20 +464,18 @@ export type RingAction =
 
 /** Collects the actions of a turn, and numbers the datagrams. */
 export class Post {
-  readonly #node: string;
-  readonly #boot: Boot;
   #actions: RingAction[] = [];
   sentCount = 0;
 
-  constructor(node: string, boot: Boot) {
-    this.#node = node;
-    this.#boot = boot;
-  }
+  constructor(
+    private readonly node: string,
+    private readonly boot: Boot,
+  ) {}
 
   /** Addressed to the known run of the receiver, unless another is given. */
   send(to: Member, message: RingMessage, receiverBoot: Boot = to.receiverBoot): void {
     this.sentCount++;
-    const datagram = { node: this.#node, boot: this.#boot, receiverBoot, sequence: ++to.sequence, message };
+    const datagram = { node: this.node, boot: this.boot, receiverBoot, sequence: ++to.sequence, message };
     this.#actions.push({ type: "send", to: to.node, datagram });
   }
 

@@ -18,16 +18,14 @@ import type { DrivenSession } from "./session.ts";
 
 /** The Echo function of all sessions. The link of a session is known after the peer's first packet. */
 export class Echo {
-  readonly #problems: Problems;
-  readonly #changed: () => void;
   readonly #open = new Map<string, EchoLink>();
   readonly #linkOf = new Map<DrivenSession, EchoLink>();
   #links = new Map<number, Link>();
 
-  constructor(problems: Problems, changed: () => void) {
-    this.#problems = problems;
-    this.#changed = changed;
-  }
+  constructor(
+    private readonly problems: Problems,
+    private readonly changed: () => void,
+  ) {}
 
   sources(): Source[] {
     return [...this.#open.values()];
@@ -77,17 +75,17 @@ export class Echo {
     const link = this.#links.get(index);
     if (open || !link || link.mac === "") return open;
     const make = () => new EchoLink(link, family, (gone, at) => this.#close(gone, at));
-    const made = this.#problems.attempt(now, make, `No BFD echo on ${link.name}`);
+    const made = this.problems.attempt(now, make, `No BFD echo on ${link.name}`);
     if (!made) return undefined;
     this.#open.set(key, made);
-    this.#changed();
+    this.changed();
     return made;
   }
 
   #close(link: EchoLink, now: SteadyMs): void {
     if (!this.#open.delete(`${link.index} ${link.family}`)) return;
     link.close();
-    this.#changed();
+    this.changed();
     for (const session of link.users()) {
       this.#linkOf.delete(session);
       session.apply({ type: "echoPath", isOpen: false }, now);
@@ -112,22 +110,18 @@ interface EchoUser {
  */
 export class EchoLink implements Source {
   readonly index: number;
-  readonly family: Family;
   readonly #socket: PacketSocket;
   readonly #users = new Map<DrivenSession, EchoUser>();
-  readonly #gone: (link: EchoLink, now: SteadyMs) => void;
   readonly #received = new MemoryBlock(2_048).carve(2_048);
   #mac: Uint8Array;
 
   /** Throws a SystemError. */
   constructor(
     link: { name: string; index: number; mac: Mac },
-    family: Family,
-    gone: (link: EchoLink, now: SteadyMs) => void,
+    readonly family: Family,
+    private readonly gone: (link: EchoLink, now: SteadyMs) => void,
   ) {
     this.index = link.index;
-    this.family = family;
-    this.#gone = gone;
     this.#mac = macToBytes(link.mac);
     this.#socket = new PacketSocket(link.name, link.index, echoEtherTypes[family], this.#filter());
   }
@@ -174,7 +168,7 @@ export class EchoLink implements Source {
   serve(now: SteadyMs): void {
     for (let count = 0; count < turnBudget; count++) {
       const length = this.#socket.receive(this.#received);
-      if (length < 0) this.#gone(this, now);
+      if (length < 0) this.gone(this, now);
       if (length <= 0) return;
       const seen = readEchoFrame(this.#received.bytes.subarray(0, length));
       if (seen?.destinationPort === bfdPorts.echo) this.#cameBack(seen, now);
@@ -225,11 +219,9 @@ function lastWord(address: Uint8Array): number {
  */
 export class EchoMirror implements Source {
   readonly #socket: DatagramSocket;
-  readonly #isPeer: (datagram: Datagram) => boolean;
   readonly #sent = new MemoryBlock(4_096).carve(2_048);
 
-  constructor(isPeer: (datagram: Datagram) => boolean) {
-    this.#isPeer = isPeer;
+  constructor(private readonly isPeer: (datagram: Datagram) => boolean) {
     const ttl = singleHopTtl - 1;
     this.#socket = new DatagramSocket({ family: "ipv6", port: bfdPorts.echo, ttl, isReceiver: true });
   }
@@ -244,7 +236,7 @@ export class EchoMirror implements Source {
       if (!datagram) return;
       const { payload, source, sourcePort, ttl, interfaceIndex } = datagram;
       const address = addressFromBytes(source);
-      if (ttl !== singleHopTtl || !address || !this.#isPeer(datagram)) continue;
+      if (ttl !== singleHopTtl || !address || !this.isPeer(datagram)) continue;
       this.#sent.bytes.set(payload);
       this.#socket.send(this.#sent, payload.length, { address, port: sourcePort, scopeId: interfaceIndex });
     }

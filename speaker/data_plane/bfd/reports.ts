@@ -18,15 +18,13 @@ const intervalPerSessionMs = 10;
 
 /** Reports the sessions to the main thread. */
 export class BfdReports {
-  readonly #clock: TimeSource;
-  readonly #report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void;
   readonly #changed = new Set<DrivenSession>();
   #dueAt: SteadyMs = -Infinity;
 
-  constructor(clock: TimeSource, report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void) {
-    this.#clock = clock;
-    this.#report = report;
-  }
+  constructor(
+    private readonly clock: TimeSource,
+    private readonly report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void,
+  ) {}
 
   changed(session: DrivenSession, isUrgent: boolean): void {
     if (isUrgent) this.#send([session]);
@@ -49,7 +47,7 @@ export class BfdReports {
   }
 
   #send(sessions: readonly DrivenSession[]): void {
-    this.#report({ type: "bfd", sessions: sessions.map((session) => this.#reportOf(session)) });
+    this.report({ type: "bfd", sessions: sessions.map((session) => this.#reportOf(session)) });
   }
 
   #reportOf({
@@ -83,6 +81,6 @@ export class BfdReports {
   }
 
   #toEpoch(monotonicMs: SteadyMs): WallMs {
-    return Math.round(this.#clock.now() - (this.#clock.steady() - monotonicMs));
+    return Math.round(this.clock.now() - (this.clock.steady() - monotonicMs));
   }
 }

@@ -49,7 +49,6 @@ export class DrivenSession {
     down: 0,
     discarded: 0,
   };
-  readonly localDiscr: number;
   /** Undefined if any address of this node will do. */
   readonly localBytes: Uint8Array | undefined;
   /** Identifies this session's Echo packets. */
@@ -57,25 +56,20 @@ export class DrivenSession {
   lastDown: { at: SteadyMs; why: string } | undefined;
   lastDiscard: { at: SteadyMs; why: DiscardReason } | undefined;
   settings: BfdSessionSettings;
-  readonly #sender: Sender;
-  readonly #driver: BfdSessionDriver;
   #session: BfdSession;
   #deadline: SteadyMs = Infinity;
 
   constructor(
     settings: BfdSessionSettings,
     parameters: BfdParameters,
-    localDiscr: number,
-    sender: Sender,
-    driver: BfdSessionDriver,
+    readonly localDiscr: number,
+    private readonly sender: Sender,
+    private readonly driver: BfdSessionDriver,
     now: SteadyMs,
   ) {
     this.settings = settings;
-    this.localDiscr = localDiscr;
     const local = parseAddress(settings.localAddress ?? "");
     this.localBytes = local && addressToBytes(local);
-    this.#sender = sender;
-    this.#driver = driver;
     const [session, actions] = newSession(parameters, localDiscr, contextAt(now));
     this.#session = session;
     this.#carryOut([session, actions], now);
@@ -90,7 +84,7 @@ export class DrivenSession {
   }
 
   get problem(): string | undefined {
-    return this.#sender.problem;
+    return this.sender.problem;
   }
 
   nextDeadline(): SteadyMs {
@@ -109,7 +103,7 @@ export class DrivenSession {
   discarded(why: DiscardReason, now: SteadyMs): void {
     this.counters.discarded++;
     this.lastDiscard = { at: now, why };
-    this.#driver.changed(this, false);
+    this.driver.changed(this, false);
   }
 
   apply(event: SessionEvent, now: SteadyMs): void {
@@ -123,7 +117,7 @@ export class DrivenSession {
   }
 
   close(): void {
-    this.#sender.close();
+    this.sender.close();
   }
 
   #carryOut([session, actions]: BfdStep, now: SteadyMs): void {
@@ -132,14 +126,14 @@ export class DrivenSession {
     this.#deadline = nextDeadline(session);
     for (const action of actions) this.#perform(action, now);
     const isUrgent = before.bfd.SessionState !== session.bfd.SessionState;
-    if (isUrgent || before !== session) this.#driver.changed(this, isUrgent);
+    if (isUrgent || before !== session) this.driver.changed(this, isUrgent);
   }
 
   #perform(action: SessionAction, now: SteadyMs): void {
     if (action.type === "send") {
-      if (this.#sender.send(encodeControlPacket(action.packet), now)) this.counters.controlOut++;
+      if (this.sender.send(encodeControlPacket(action.packet), now)) this.counters.controlOut++;
     } else if (action.type === "sendEcho") {
-      if (this.#driver.sendEcho(this, action.sequence)) this.counters.echoOut++;
+      if (this.driver.sendEcho(this, action.sequence)) this.counters.echoOut++;
     } else if (action.to === "Up") this.counters.up++;
     else if (action.from === "Up") {
       this.counters.down++;

@@ -26,11 +26,9 @@ const batchPacketsMin = 2;
  * worker, so that a blocked main thread breaks no session.
  */
 export class BfdSessions implements Timed {
-  readonly #problems: Problems;
   readonly #reports: BfdReports;
   readonly #receivers: Receivers;
   readonly #echo: Echo;
-  readonly #changed: () => void;
   readonly #book = new SessionBook();
   /** Sessions that send AdminDown until the given time and are then removed. */
   readonly #leaving = new Map<DrivenSession, number>();
@@ -45,11 +43,9 @@ export class BfdSessions implements Timed {
   constructor(
     clock: TimeSource,
     report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void,
-    problems: Problems,
-    changed: () => void,
+    private readonly problems: Problems,
+    private readonly changed: () => void,
   ) {
-    this.#problems = problems;
-    this.#changed = changed;
     this.#reports = new BfdReports(clock, report);
     this.#receivers = new Receivers(problems, {
       received: (receiver, datagram, now) => this.#receive(receiver, datagram, now),
@@ -73,7 +69,7 @@ export class BfdSessions implements Timed {
     for (const settings of wanted) {
       const address = parseAddress(settings.address);
       if (!address) {
-        this.#problems.report(`Cannot watch "${settings.address}" by BFD: it is not an IP address`, now);
+        this.problems.report(`Cannot watch "${settings.address}" by BFD: it is not an IP address`, now);
         continue;
       }
       const known = this.#book.byKey(settings.key);
@@ -184,9 +180,9 @@ export class BfdSessions implements Timed {
     this.#mirror?.close();
     const open = () => new EchoMirror((datagram) => this.#isEchoPeer(datagram));
     this.#mirror = isMirrored
-      ? this.#problems.attempt(now, open, "BFD echoes of IPv6 peers are not sent back")
+      ? this.problems.attempt(now, open, "BFD echoes of IPv6 peers are not sent back")
       : undefined;
-    this.#changed();
+    this.changed();
   }
 
   #isEchoPeer(datagram: Datagram): boolean {
@@ -222,7 +218,7 @@ export class BfdSessions implements Timed {
     this.#strangersAfter = now + strangersIntervalMs;
     const address = addressFromBytes(source);
     const from = address ? formatAddress(address) : "nowhere";
-    this.#problems.report(`BFD packets from ${from} are dropped: ${why}`, now);
+    this.problems.report(`BFD packets from ${from} are dropped: ${why}`, now);
   }
 
   #expireSessions(now: SteadyMs): void {

@@ -43,16 +43,14 @@ export class Receiver implements Source {
   readonly portMinimumTtl: number;
   readonly #socket: DatagramSocket;
   readonly guard: FloodGuard;
-  readonly #user: ReceiversUser;
 
   constructor(
     readonly kind: ReceiverKind,
     problems: Problems,
-    user: ReceiversUser,
+    private readonly user: ReceiversUser,
   ) {
     const { family, isMultihop, vrf } = kind;
     this.portMinimumTtl = isMultihop ? 1 : singleHopTtl;
-    this.#user = user;
     const port = isMultihop ? bfdPorts.multihop : bfdPorts.singleHop;
     this.guard = new FloodGuard(`BFD port ${port}`, problems, (isStrict) => {
       const ttl = { family, minimum: this.portMinimumTtl };
@@ -77,7 +75,7 @@ export class Receiver implements Source {
     for (let count = 0; count < turnBudget; count++) {
       const datagram = this.#socket.receive();
       if (!datagram) return;
-      if (!this.#user.received(this, datagram, now)) this.guard.rejected(now);
+      if (!this.user.received(this, datagram, now)) this.guard.rejected(now);
     }
   }
 
@@ -88,16 +86,14 @@ export class Receiver implements Source {
 
 /** The ports that the current sessions need; one that cannot be opened is tried again. */
 export class Receivers {
-  readonly #problems: Problems;
-  readonly #user: ReceiversUser;
   #open = new Map<string, Receiver>();
   #wanted: readonly ReceiverKind[] = [];
   #retryAt: SteadyMs = Infinity;
 
-  constructor(problems: Problems, user: ReceiversUser) {
-    this.#problems = problems;
-    this.#user = user;
-  }
+  constructor(
+    private readonly problems: Problems,
+    private readonly user: ReceiversUser,
+  ) {}
 
   sources(): Source[] {
     return [...this.#open.values()];
@@ -117,7 +113,7 @@ export class Receivers {
       if (receiver) this.#open.set(key, receiver);
     }
     for (const receiver of before.values()) receiver.close();
-    this.#user.changed();
+    this.user.changed();
   }
 
   nextDeadline(): SteadyMs {
@@ -139,11 +135,11 @@ export class Receivers {
 
   #tryOpen(kind: ReceiverKind, now: SteadyMs): Receiver | undefined {
     try {
-      return new Receiver(kind, this.#problems, this.#user);
+      return new Receiver(kind, this.problems, this.user);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const hint = error.code === "EADDRINUSE" ? "; another BFD daemon on this node has it" : "";
-      this.#problems.report(`No BFD session can come up: ${error.message}${hint}`, now);
+      this.problems.report(`No BFD session can come up: ${error.message}${hint}`, now);
       this.#retryAt = now + reopenPortMs;
       return undefined;
     }
@@ -159,16 +155,15 @@ const scratch = new MemoryBlock(0).carve(64);
 
 /** The sending socket of one session, with its own source port (RFC 5881 §4). It is reopened after an error. */
 export class Sender {
-  readonly #settings: BfdSessionSettings;
-  readonly #address: IpAddress;
   readonly #port: number;
   #open: { socket: DatagramSocket; to: Endpoint } | undefined;
   #openAfter = -Infinity;
   #problem: string | undefined;
 
-  constructor(settings: BfdSessionSettings, address: IpAddress) {
-    this.#settings = settings;
-    this.#address = address;
+  constructor(
+    private readonly settings: BfdSessionSettings,
+    private readonly address: IpAddress,
+  ) {
     this.#port = settings.isMultihop ? bfdPorts.multihop : bfdPorts.singleHop;
   }
 
@@ -184,7 +179,7 @@ export class Sender {
     scratch.bytes.set(packet);
     const errno = this.#open.socket.send(scratch, packet.length, this.#open.to);
     if (errno === 0) return true;
-    this.#fail(`Cannot send BFD packets to ${this.#settings.address}: sendto: ${errnoName(errno)}`, now);
+    this.#fail(`Cannot send BFD packets to ${this.settings.address}: sendto: ${errnoName(errno)}`, now);
     return false;
   }
 
@@ -194,7 +189,7 @@ export class Sender {
   }
 
   #begin(now: SteadyMs): void {
-    const { localAddress, address } = this.#settings;
+    const { localAddress, address } = this.settings;
     this.#problem = undefined;
     try {
       const local = localAddress === undefined ? undefined : parseAddress(localAddress);
@@ -220,11 +215,11 @@ export class Sender {
   }
 
   #connect(local?: IpAddress): { socket: DatagramSocket; to: Endpoint } {
-    const { vrf, interface: through } = this.#settings;
+    const { vrf, interface: through } = this.settings;
     const device = through ?? vrf;
     const scope = through === undefined ? {} : { scopeId: interfaceIndex(through) };
     const socket = new DatagramSocket({
-      family: this.#address.family,
+      family: this.address.family,
       port: { ...sourcePorts, random: Math.random() },
       ttl: singleHopTtl,
       isReceiver: false,
@@ -232,7 +227,7 @@ export class Sender {
       address: local,
       device,
     });
-    return { socket, to: { address: this.#address, port: this.#port, ...scope } };
+    return { socket, to: { address: this.address, port: this.#port, ...scope } };
   }
 
   #fail(problem: string, now: SteadyMs): void {

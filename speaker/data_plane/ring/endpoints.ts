@@ -5,12 +5,9 @@ import type { Problems } from "../problems.ts";
 
 /** The addresses of the other speakers. */
 export class Endpoints {
-  readonly #problems: Problems;
   #peers = new Map<string, { peer: HeartbeatPeer; destination: UdpDestination }>();
 
-  constructor(problems: Problems) {
-    this.#problems = problems;
-  }
+  constructor(private readonly problems: Problems) {}
 
   of(node: string): UdpDestination | undefined {
     return this.#peers.get(node)?.destination;
@@ -28,7 +25,7 @@ export class Endpoints {
       if (before && !isSame) moved.add(peer.node);
       if (destination) this.#peers.set(peer.node, { peer, destination });
       else
-        this.#problems.report(
+        this.problems.report(
           `Cannot send heartbeats to ${peer.node}: "${peer.address}" is not an IP address`,
           now,
         );

@@ -110,9 +110,6 @@ interface Open {
  * request. An interface without carrier is never asked and confirms nothing.
  */
 export class GatewayWitness implements Timed {
-  readonly #problems: Problems;
-  readonly #answer: (answer: WitnessAnswer, now: SteadyMs) => void;
-  readonly #gateways: () => readonly string[];
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
   #endsAt: SteadyMs = Infinity;
@@ -120,14 +117,10 @@ export class GatewayWitness implements Timed {
   #repeatAt: SteadyMs = Infinity;
 
   constructor(
-    problems: Problems,
-    answer: (answer: WitnessAnswer, now: SteadyMs) => void,
-    gateways: () => readonly string[],
-  ) {
-    this.#problems = problems;
-    this.#answer = answer;
-    this.#gateways = gateways;
-  }
+    private readonly problems: Problems,
+    private readonly answer: (answer: WitnessAnswer, now: SteadyMs) => void,
+    private readonly gateways: () => readonly string[],
+  ) {}
 
   setLinks(links: readonly OwnLink[]): void {
     this.#links = links;
@@ -135,15 +128,15 @@ export class GatewayWitness implements Timed {
 
   ask(now: SteadyMs): void {
     if (this.#open.length > 0) return;
-    const gateways = this.#gateways();
+    const gateways = this.gateways();
     if (gateways.length === 0) {
-      this.#answer("absent", now);
+      this.answer("absent", now);
       return;
     }
     this.#open = this.#links.flatMap((link) =>
       gateways.flatMap((gateway) => this.#start(link, questionFor(gateway, link), now)),
     );
-    if (this.#open.length === 0) this.#answer("silent", now);
+    if (this.#open.length === 0) this.answer("silent", now);
     else {
       this.#endsAt = now + limitMs;
       this.#repeat(now);
@@ -172,7 +165,7 @@ export class GatewayWitness implements Timed {
   #start(link: OwnLink, question: Question | undefined, now: SteadyMs): Open[] {
     if (!question) return [];
     const open = () => new PacketSocket(link.name, link.index, question.etherType, question.filter);
-    const socket = this.#problems.attempt(now, open, `Cannot ask the gateway on ${link.name}`);
+    const socket = this.problems.attempt(now, open, `Cannot ask the gateway on ${link.name}`);
     return socket ? [{ question, socket }] : [];
   }
 
@@ -181,12 +174,12 @@ export class GatewayWitness implements Timed {
     this.#lookAt = now + lookMs;
     for (const { question, socket } of this.#open) {
       const errno = sendFrame(socket, question.frame);
-      if (errno !== 0) this.#problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
+      if (errno !== 0) this.problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
     }
   }
 
   #end(answer: WitnessAnswer, now: SteadyMs): void {
     this.close();
-    this.#answer(answer, now);
+    this.answer(answer, now);
   }
 }

@@ -39,9 +39,6 @@ export class RingDriver implements Source, Timed {
   onVerdict?: (node: string, why: "dead" | "left", now: SteadyMs) => void;
   onFlaps?: (count: number, now: SteadyMs) => void;
   readonly #node: string;
-  readonly #clock: TimeSource;
-  readonly #report: (report: DataPlaneEvent) => void;
-  readonly #problems: Problems;
   readonly #ownAddress: string;
   readonly #socket: UdpSocket;
   readonly #authenticator: Authenticator;
@@ -62,16 +59,13 @@ export class RingDriver implements Source, Timed {
   constructor(
     options: WorkerOptions,
     boot: Boot,
-    clock: TimeSource,
-    report: (report: DataPlaneEvent) => void,
-    problems: Problems,
+    private readonly clock: TimeSource,
+    private readonly report: (report: DataPlaneEvent) => void,
+    private readonly problems: Problems,
     { random = Math.random, gateways = defaultGateways } = {},
   ) {
     const { node, heartbeatIntervalMs: intervalMs, heartbeatAddress, heartbeatPort, heartbeatKey } = options;
     this.#node = node;
-    this.#clock = clock;
-    this.#report = report;
-    this.#problems = problems;
     this.#ownAddress = heartbeatAddress;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
     const word = { at: receiverBootWordAt, values: [boot % 2 ** 32] };
@@ -138,7 +132,7 @@ export class RingDriver implements Source, Timed {
   setFacts(facts: Uint8Array, now: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
     this.#facts = facts;
-    this.#report({ type: "facts", node: this.#node, facts });
+    this.report({ type: "facts", node: this.#node, facts });
     this.#carryOut(this.#ring.setFacts(facts, now), now);
   }
 
@@ -162,7 +156,7 @@ export class RingDriver implements Source, Timed {
       const datagram = payload && decodeDatagram(payload);
       if (datagram === undefined) {
         this.#guard.rejected(now);
-        this.#problems.report(
+        this.problems.report(
           "Heartbeats arrive that were made with another key: do all speakers have the same?",
           now,
         );
@@ -172,7 +166,7 @@ export class RingDriver implements Source, Timed {
       }
       // An unknown kind comes from a newer speaker and is no problem.
       else if (datagram !== "unknown-kind")
-        this.#problems.report(`Heartbeats arrive that cannot be read: ${datagram}`, now);
+        this.problems.report(`Heartbeats arrive that cannot be read: ${datagram}`, now);
     }
   }
 
@@ -193,10 +187,10 @@ export class RingDriver implements Source, Timed {
     if (this.#ring.nextDeadline() <= now) {
       this.#carryOutRoutine(this.#ring.tick(now), now);
       const nodes = this.#ring.suspects(now);
-      if (nodes.join() !== this.#suspects) this.#report({ type: "suspects", nodes });
+      if (nodes.join() !== this.#suspects) this.report({ type: "suspects", nodes });
       this.#suspects = nodes.join();
       const { isCutOff } = this.#ring;
-      if (isCutOff !== this.#isCutOff) this.#report({ type: "cut-off", isCutOff });
+      if (isCutOff !== this.#isCutOff) this.report({ type: "cut-off", isCutOff });
       this.#isCutOff = isCutOff;
     }
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
@@ -209,7 +203,7 @@ export class RingDriver implements Source, Timed {
 
   close(): void {
     if (this.#isClosed) return;
-    this.#carryOut(this.#ring.lastWords(), this.#clock.steady());
+    this.#carryOut(this.#ring.lastWords(), this.clock.steady());
     this.#isClosed = true;
     this.#witness.close();
     this.#socket.close();
@@ -234,16 +228,16 @@ export class RingDriver implements Source, Timed {
     else if (action.type === "member") {
       const { node, state, isAnswering } = action;
       if (state !== "alive" && !isAnswering) this.onVerdict?.(node, state, now);
-      const at = this.#clock.now();
+      const at = this.clock.now();
       const lastHeardAt = Math.round(at - (now - action.lastHeardAt));
-      this.#report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
+      this.report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
     } else if (action.type === "facts")
-      this.#report({ type: "facts", node: action.node, facts: action.facts });
+      this.report({ type: "facts", node: action.node, facts: action.facts });
     else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-witness") this.#witness.ask(now);
-    else if (action.type === "ask-member") this.#report(action);
-    else this.#report({ type: "settled", at: this.#clock.now() });
+    else if (action.type === "ask-member") this.report(action);
+    else this.report({ type: "settled", at: this.clock.now() });
   }
 
   #send(to: string, datagram: Datagram, now: SteadyMs): void {
@@ -252,6 +246,6 @@ export class RingDriver implements Source, Timed {
     const length = this.#authenticator.seal(encodeDatagram(datagram), this.#sent.bytes);
     const errno = this.#socket.send(this.#sent, length, destination);
     if (errno !== 0)
-      this.#problems.report(`Cannot send heartbeats to ${to}: sendto: ${errnoName(errno)}`, now);
+      this.problems.report(`Cannot send heartbeats to ${to}: sendto: ${errnoName(errno)}`, now);
   }
 }

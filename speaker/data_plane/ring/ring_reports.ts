@@ -10,8 +10,6 @@ const refreshMs = 10_000;
 
 /** Reports changes of the ring's state to the main thread. */
 export class RingReports {
-  readonly #clock: TimeSource;
-  readonly #report: (report: DataPlaneEvent) => void;
   #dueAt: SteadyMs = Infinity;
   #lookedAt: SteadyMs = -Infinity;
   #reportedAt: SteadyMs = -Infinity;
@@ -19,10 +17,10 @@ export class RingReports {
   /** Some awareness is above 0; it returns there without a message of its own. */
   #isRecovering = false;
 
-  constructor(clock: TimeSource, report: (report: DataPlaneEvent) => void) {
-    this.#clock = clock;
-    this.#report = report;
-  }
+  constructor(
+    private readonly clock: TimeSource,
+    private readonly report: (report: DataPlaneEvent) => void,
+  ) {}
 
   nextDeadline(): SteadyMs {
     return this.#dueAt;
@@ -49,9 +47,9 @@ export class RingReports {
     if (isRefresh && now - this.#reportedAt < refreshMs) return;
     this.#reported = text;
     this.#reportedAt = now;
-    const epoch = this.#clock.now() - now;
+    const epoch = this.clock.now() - now;
     const verdicts = state.verdicts.map((each) => ({ ...each, at: Math.round(epoch + each.at) }));
-    this.#report({ type: "ring", ring: { ...state, verdicts }, isRefresh });
+    this.report({ type: "ring", ring: { ...state, verdicts }, isRefresh });
   }
 }
 
