@@ -10,6 +10,6 @@ export function isEqual(a: unknown, b: unknown): boolean {
   const one = a as Record<string, unknown>;
   const other = b as Record<string, unknown>;
   for (const key in one) if (!isEqual(one[key], other[key])) return false;
-  for (const key in other) if (one[key] === undefined && other[key] !== undefined) return false;
+  for (const key in other) if (!Object.hasOwn(one, key) && other[key] !== undefined) return false;
   return true;
 }
