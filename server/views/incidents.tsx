@@ -14,13 +14,12 @@ import {
 } from "../incident_text.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
-import { Heading } from "./layout.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
-import { Table } from "./parts/table.tsx";
 import { Clock } from "./parts/time.tsx";
 import { TitleLink } from "./parts/title_link.tsx";
 import { incidentPath, incidentsPath } from "./paths.ts";
@@ -55,19 +54,6 @@ export function PastSection(props: PastProps) {
       />
       <PastCard {...props} />
     </section>
-  );
-}
-
-export function IncidentsPage(props: PastProps) {
-  const {
-    past: { service },
-    words: { t },
-  } = props;
-  return (
-    <>
-      <Heading title={service ? `${t("nav.incidents")}: ${service}` : t("nav.incidents")} />
-      <IncidentsRegion {...props} />
-    </>
   );
 }
 
@@ -145,19 +131,6 @@ interface IncidentProps {
   words: Words;
 }
 
-export function IncidentDetailPage(props: IncidentProps) {
-  const { t } = props.words;
-  return (
-    <>
-      <nav class="crumbs" aria-label={t("crumbs.label")}>
-        <a href="/incidents">{t("nav.incidents")}</a>
-      </nav>
-      <Heading title={t("incident.title")} />
-      <IncidentRegion {...props} />
-    </>
-  );
-}
-
 export function IncidentRegion({ incident, timeline, now, words }: IncidentProps) {
   const { t } = words;
   const advice = preventions(incident, words);
@@ -186,54 +159,39 @@ export function IncidentRegion({ incident, timeline, now, words }: IncidentProps
 
 function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: Instant; words: Words }) {
   const { t } = words;
-  const time = (label: "start" | "end", at: Instant | undefined, withinMs: number | undefined) => (
-    <td data-label={t(`incident.${label}`)}>
-      {at === undefined ? (
-        "–"
-      ) : (
-        <span>
-          <Clock at={at} />{" "}
-          <span class="muted">
-            {withinMs === undefined ? t(`incident.${label}Unseen`) : `± ${roundedLength(withinMs, words)}`}
-          </span>
+  const time = (label: "start" | "end", at: Instant | undefined, withinMs: number | undefined) =>
+    at === undefined ? (
+      "–"
+    ) : (
+      <span>
+        <Clock at={at} />{" "}
+        <span class="muted">
+          {withinMs === undefined ? t(`incident.${label}Unseen`) : `± ${roundedLength(withinMs, words)}`}
         </span>
-      )}
-    </td>
-  );
+      </span>
+    );
   return (
     <section aria-labelledby="outages-title">
       <h2 id="outages-title">{t("incident.outages")}</h2>
-      <Table
+      <ListTable<OutageRow>
         caption={t("incident.outages")}
+        rows={outages.slice(0, outagesShownMax)}
         columns={[
-          { label: t("column.state"), width: 9 },
-          { label: t("column.service"), width: 15 },
-          { label: t("incident.start"), width: 10 },
-          { label: t("incident.end"), width: 10 },
-          { label: t("history.length"), width: 8 },
-          { label: t("column.why") },
-        ]}
-      >
-        {outages.slice(0, outagesShownMax).map((outage) => {
-          const [namespace = "", name = ""] = outage.service.split("/");
-          return (
-            <tr>
-              <td>
-                <Grade outages={[outage]} words={words} />
-              </td>
+          column.state(t("column.state"), 9, (row) => <Grade outages={[row]} words={words} />),
+          column.custom(t("column.service"), 15, ({ service }) => {
+            const [namespace = "", name = ""] = service.split("/");
+            return (
               <th scope="row" class="clip">
                 <ServiceLink namespace={namespace} name={name} />
               </th>
-              {time("start", outage.startedAt, outage.startWithinMs)}
-              {time("end", outage.endedAt, outage.endWithinMs)}
-              <td data-label={t("history.length")}>{lengthText(outage, now, words)}</td>
-              <td class="long" data-label={t("column.why")}>
-                {whyText(outage, words)}
-              </td>
-            </tr>
-          );
-        })}
-      </Table>
+            );
+          }),
+          column.text(t("incident.start"), 10, (row) => time("start", row.startedAt, row.startWithinMs)),
+          column.text(t("incident.end"), 10, (row) => time("end", row.endedAt, row.endWithinMs)),
+          column.text(t("history.length"), 8, (row) => lengthText(row, now, words)),
+          column.long(t("column.why"), "rest", (row) => whyText(row, words)),
+        ]}
+      />
       {outages.length > outagesShownMax && (
         <p class="muted">{t("policies.more", { count: outages.length - outagesShownMax })}</p>
       )}

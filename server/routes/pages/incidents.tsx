@@ -2,17 +2,11 @@
 import { Hono } from "hono";
 import type { HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
 import type { ConsolePort } from "../../ports.ts";
-import {
-  IncidentDetailPage,
-  IncidentRegion,
-  IncidentsPage,
-  IncidentsRegion,
-  type Past,
-} from "../../views/incidents.tsx";
+import { IncidentRegion, IncidentsRegion, type Past } from "../../views/incidents.tsx";
 import { incidentPath, incidentsPath } from "../../views/paths.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { parseIncidentQuery } from "../query.ts";
-import { show, showMessage } from "../show.tsx";
+import { showMessage, showRegion } from "../show.tsx";
 
 export const dayMs = 86_400_000;
 /** An edit may come so long before its outage, and an address so long after the node. */
@@ -44,12 +38,11 @@ export function incidentPages(): Hono<ConsoleEnv> {
     // A Service's bars are on its own page.
     const past = pastOf(port, query.service ? [] : [1, 7, 30], query);
     const props = { past, isUnchecked: port.overview().services.answering === 0, now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <IncidentsRegion {...props} />, {
       title: words.t("nav.incidents"),
+      heading: query.service ? `${words.t("nav.incidents")}: ${query.service}` : undefined,
       section: "incidents",
       apiPath: `/api/v1${incidentsPath(query)}`,
-      page: () => <IncidentsPage {...props} />,
-      fragment: () => <IncidentsRegion {...props} />,
     });
   });
 
@@ -63,12 +56,11 @@ export function incidentPages(): Hono<ConsoleEnv> {
         sentences: [words.t("incident.gone")],
       });
     const props = { incident, timeline: timelineOf(port, incident), now: port.now(), words };
-    return show(c, {
+    return showRegion(c, <IncidentRegion {...props} />, {
       title: words.t("incident.title"),
+      crumbs: <a href="/incidents">{words.t("nav.incidents")}</a>,
       section: "incidents",
       apiPath: `/api/v1${incidentPath(incident.id)}`,
-      page: () => <IncidentDetailPage {...props} />,
-      fragment: () => <IncidentRegion {...props} />,
     });
   });
   return app;
