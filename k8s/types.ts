@@ -123,6 +123,11 @@ export class KubeError extends Error {
   }
 }
 
+/** For `catch`: an object that does not exist is undefined. */
+export function ignoreMissing(error: unknown): undefined {
+  if (!(error instanceof KubeError && error.code === 404)) throw error;
+}
+
 /** Options of a write that must stop when its caller loses the right to make it. */
 export interface CallLimits {
   signal?: AbortSignal;

@@ -1,5 +1,6 @@
 import {
   configResources,
+  ignoreMissing,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -69,9 +70,7 @@ export async function applyObjects(
   const deletions = stored
     .filter((object) => isOurs(object) && !names.has(titleOf(object)))
     .map((object) => async (): Promise<void> => {
-      await client.remove(kindOf(object), object.metadata.name, namespace).catch((error: unknown) => {
-        if (!(error instanceof KubeError && error.code === 404)) throw error;
-      });
+      await client.remove(kindOf(object), object.metadata.name, namespace).catch(ignoreMissing);
       console.log(translate("deleted", { object: titleOf(object) }));
     });
   await writeAll([...applies, ...deletions]);

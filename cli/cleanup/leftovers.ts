@@ -4,8 +4,8 @@ import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
 import {
   configMaps,
+  ignoreMissing,
   type KubeClient,
-  KubeError,
   type KubeObject,
   type ResourceType,
   resources,
@@ -62,7 +62,7 @@ function whole(client: KubeClient, resource: ResourceType, { metadata }: KubeObj
   const { name, namespace } = metadata;
   return {
     object: `${resource.kind} ${namespace ? `${namespace}/` : ""}${name}`,
-    remove: () => client.remove(resource, name, namespace).catch(ignoreGone),
+    remove: () => client.remove(resource, name, namespace).catch(ignoreMissing),
   };
 }
 
@@ -81,7 +81,7 @@ function addressOf(client: KubeClient, { metadata, status }: KubeObject): Leftov
         await client.patch(resources.services, target, "merge", { status: { loadBalancer: null } });
         await client.patch(resources.services, { name, namespace }, "merge", { metadata: { annotations } });
       } catch (error) {
-        ignoreGone(error);
+        ignoreMissing(error);
       }
     },
   };
@@ -100,13 +100,9 @@ async function kindOf(client: KubeClient, definition: KubeObject): Promise<Lefto
       // The API server converts the objects before it deletes them, but the conversion webhook no longer exists.
       if (conversion?.strategy === "Webhook") {
         const body = { spec: { conversion: { strategy: "None", webhook: null } } };
-        await client.patch(resources.customResourceDefinitions, { name }, "merge", body).catch(ignoreGone);
+        await client.patch(resources.customResourceDefinitions, { name }, "merge", body).catch(ignoreMissing);
       }
       await remove();
     },
   };
-}
-
-function ignoreGone(error: unknown): void {
-  if (!(error instanceof KubeError && error.code === 404)) throw error;
 }

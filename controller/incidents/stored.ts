@@ -11,7 +11,7 @@ import {
   trimmed,
 } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { configMaps, type KubeClient, KubeError } from "#k8s/mod.ts";
+import { configMaps, ignoreMissing, type KubeClient } from "#k8s/mod.ts";
 
 export const recordName = "metallb-incidents";
 /** Another format gets another key and field manager, so no release overwrites what it cannot read. */
@@ -51,16 +51,11 @@ export function decode(text: string | undefined, leader?: { holder: string; unti
 }
 
 export async function readStored(client: KubeClient, namespace: string): Promise<Stored> {
-  try {
-    const { metadata, binaryData } = await client.get(configMaps, recordName, namespace);
-    return {
-      text: (binaryData as Record<string, string> | undefined)?.[format.key],
-      resourceVersion: metadata.resourceVersion,
-    };
-  } catch (error) {
-    if (error instanceof KubeError && error.code === 404) return {};
-    throw error;
-  }
+  const found = await client.get(configMaps, recordName, namespace).catch(ignoreMissing);
+  return {
+    text: (found?.binaryData as Record<string, string> | undefined)?.[format.key],
+    resourceVersion: found?.metadata.resourceVersion,
+  };
 }
 
 /** By server-side apply, for which RBAC can limit "create" to a name. */

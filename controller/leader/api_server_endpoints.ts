@@ -3,7 +3,7 @@ import { serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { KubeError, resources, sleep } from "#k8s/mod.ts";
+import { ignoreMissing, resources, sleep } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import type { ApiAnswer } from "./api_server_probe.ts";
 import { statusFieldManager } from "./status_writer.ts";
@@ -204,9 +204,7 @@ export class ApiServerEndpoints {
     }
     for (const name of this.#written.keys()) {
       if (wanted.has(name)) continue;
-      await client.remove(resources.endpointSlices, name, namespace).catch((error) => {
-        if (!(error instanceof KubeError && error.code === 404)) throw error;
-      });
+      await client.remove(resources.endpointSlices, name, namespace).catch(ignoreMissing);
       this.#written.delete(name);
     }
   }

@@ -1,12 +1,9 @@
-import { KubeError, type KubeObject, resources } from "#k8s/mod.ts";
+import { ignoreMissing, type KubeObject, resources } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 
 /** Undefined if there is none. */
 export function readSecret({ client, namespace }: ApiContext, name: string): Promise<KubeObject | undefined> {
-  return client.get(resources.secrets, name, namespace).catch((error: unknown) => {
-    if (error instanceof KubeError && error.code === 404) return undefined;
-    throw error;
-  });
+  return client.get(resources.secrets, name, namespace).catch(ignoreMissing);
 }
 
 /** Sets these keys and keeps the others. Refused with 409 if the Secret is no longer as `stored`. */
