@@ -1,20 +1,18 @@
 import { HistoryStore } from "#controller/history/mod.ts";
 import { availabilityOf, incidentsOf } from "#core/incidents/mod.ts";
-import * as report from "#core/report/mod.ts";
 import type {
-  AuthPort,
-  ConsolePort,
   Contact,
   HistoryPage,
   HistoryQuery,
-  Identity,
   Overview,
   Page,
   ServiceDetail,
   ServicePage,
   ServiceQuery,
   Topic,
-} from "#server/mod.ts";
+} from "#core/report/mod.ts";
+import * as report from "#core/report/mod.ts";
+import type { AuthPort, ConsolePort, Identity } from "#server/mod.ts";
 import { madeUpHistory } from "./world/history.ts";
 import { madeUpIncidents } from "./world/incidents.ts";
 import { madeUpRoutes, membershipOf, speakerDetail, type World } from "./world/mod.ts";

@@ -10,10 +10,11 @@ import { IncidentKeeper } from "#controller/incidents/mod.ts";
 import { Leadership } from "#controller/leader/leadership.ts";
 import { SpeakerPolls } from "#controller/speaker_polls.ts";
 import { watchObjects } from "#controller/watch_objects.ts";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type KubeObject, resources, systemClock, watchForController } from "#k8s/mod.ts";
 import { keptLog } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
-import { createConsole, type SpeakerState } from "#server/mod.ts";
+import { createConsole } from "#server/mod.ts";
 import { installDefinitions, ownNamespace } from "../integration/controller_support.ts";
 
 export const realToken = "token-of-an-admin";

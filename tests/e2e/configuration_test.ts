@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import type { BgpSessionRow, Overview } from "#server/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { Overview } from "#core/report/mod.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { bgp, firstPool, l2Advertisement } from "./support/manifests.ts";

@@ -1,6 +1,6 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import type { Overview, SpeakerDetail } from "#server/mod.ts";
+import type { Overview, SpeakerDetail } from "#core/report/mod.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { type TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { eventually } from "./support/eventually.ts";

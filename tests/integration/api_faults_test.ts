@@ -5,10 +5,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Overview } from "#core/report/mod.ts";
 import { connectKubernetes, createInformer, resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
 import { createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
-import type { Overview } from "#server/mod.ts";
 import { eventually } from "./controller_support.ts";
 import { FaultyCluster, token } from "./harness/api_faults/cluster.ts";
 import { type Act, type Ask, FaultyProxy, isRead, isWatch, isWrite } from "./harness/api_faults/mod.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import type { PoolDetail, ServiceDetail } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import type { PoolDetail, ServiceDetail } from "#server/mod.ts";
 import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
 import { eventually } from "./harness/eventually.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
+import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
-import type { SpeakerState } from "#server/mod.ts";
 import { createSpeakerServer, serve } from "#server/speaker/mod.ts";
 import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
 import { eventually } from "./harness/eventually.ts";

@@ -1,5 +1,5 @@
 import { reason } from "#core/reason/mod.ts";
-import type { HistoryKind, HistoryRow } from "#server/mod.ts";
+import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
 import type { World } from "./types.ts";
 
 const minuteMs = 60_000;

@@ -1,5 +1,6 @@
+import type { BfdSessionRow } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { BfdSessionRow, MembershipSummary, PeerRoute, PeerRoutes, SpeakerDetail } from "#server/mod.ts";
+import type { MembershipSummary, PeerRoute, PeerRoutes, SpeakerDetail } from "#core/report/mod.ts";
 import { day, epoch, hour, second, type World, type WorldSize } from "./types.ts";
 
 const states = ["Established", "Established", "Established", "Active", "OpenSent"] as const;

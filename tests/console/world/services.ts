@@ -1,5 +1,5 @@
 import { reason } from "#core/reason/mod.ts";
-import type { ServiceDetail } from "#server/mod.ts";
+import type { ServiceDetail } from "#core/report/mod.ts";
 import { addressAt, poolBase } from "./pools.ts";
 import { epoch, minute, second, type World, type WorldSize } from "./types.ts";
 

@@ -1,13 +1,6 @@
-import type {
-  AttentionItem,
-  BgpSessionRow,
-  ConsolePort,
-  Layer2Row,
-  Move,
-  PoolDetail,
-  ServiceDetail,
-  SpeakerRow,
-} from "#server/mod.ts";
+import type { BgpSessionRow, Move } from "#core/cluster/mod.ts";
+import type { AttentionItem, Layer2Row, PoolDetail, ServiceDetail, SpeakerRow } from "#core/report/mod.ts";
+import type { ConsolePort } from "#server/mod.ts";
 
 export type Issue = ReturnType<ConsolePort["issues"]>[number];
 
