@@ -2,9 +2,11 @@
  * From the knowledge that a node is dead to its rules in the kernel, beside `nft` alone with the same script. Each
  * Service has three Pods, one of them on that node. It runs in a network namespace of its own.
  */
+
 import { systemClock } from "#clock/mod.ts";
 import { view } from "#core/ipam/testing/services.ts";
 import { difference, nftScript, withLease } from "#core/kernel/mod.ts";
+import { LonePart, netAdmin } from "#core/speaker/testing/mod.ts";
 import { DeadPods } from "#core/speaker/traffic/dead_pods.ts";
 import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
 import { must } from "../e2e/support/run.ts";
@@ -33,20 +35,22 @@ const rows = [];
 for (const count of [1, 1_000]) {
   const keys = Array.from({ length: count }, (_, at) => `${at}`);
   await nft(proxyRules(count));
-  const part = new DeadPods(() => true, { addressesOf: (key) => [`10.88.${octets(key)}`] }, []);
-  const services = new Map(
-    keys.map((key) => [key, view(key, { externalTrafficPolicy: "Cluster", ports: [port] })]),
-  );
-  for (const key of keys)
-    part.setPods(
-      key,
-      [{ ports: [port], pods: [1, 2, 3].map((node) => `10.${node}.${octets(key)} node${node}`).join() }],
-      0,
-    );
-  const wanted = () => withLease(part.kernel(), systemClock.steady() + 80_000);
+  const part = new DeadPods();
+  const announcements = { services: () => keys, addressesOf: (key) => [`10.88.${octets(key)}`] };
+  const lone = new LonePart(part, { netAdmin, announcements, areDeadNodesKnown: true });
+  for (const service of keys) {
+    const pods = [1, 2, 3].map((node) => `10.${node}.${octets(service)} node${node}`).join();
+    lone.play({
+      type: "service",
+      service,
+      view: view(service, { externalTrafficPolicy: "Cluster", ports: [port] }),
+    });
+    lone.play({ type: "endpoints", service, pods: [{ ports: [port], pods }] });
+  }
+  const wanted = () => withLease(part.kernel, systemClock.steady() + 80_000);
   const install = async (...dead: string[]) => {
     done = Promise.withResolvers();
-    part.decide({ deadNodes: new Set(dead), areDeadNodesKnown: true, services }, 0);
+    lone.tick({ config: {}, deadNodes: new Set(dead) });
     reconciler.set({ wanted: { pods: wanted() }, reads: [], revision: 1 });
     const result = await done.promise;
     if (result !== "done") throw new Error(result.error);
