@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { NodeRoutes } from "#core/bgp/routes/mod.ts";
 import { configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { isConflict } from "#core/config/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { expectedRoutes } from "./expected.ts";
 import { explain } from "./explain.ts";
@@ -68,6 +69,10 @@ describe("two advertisements that disagree for one route", () => {
     (annotations) => {
       const codes = (...objects) => running(objects).state.configuration.issues.map(({ code }) => code);
       expect(codes(bgp(), bgp(annotations, "other"))).toEqual(["advertisement.steering-conflict"]);
+      // A dry run must pass, because the same change may edit the other one.
+      expect(running([bgp(), bgp(annotations, "other")]).state.configuration.issues.map(isConflict)).toEqual([
+        true,
+      ]);
       expect(codes(bgp({}, "a", { peers: ["a"] }), bgp(annotations, "b", { peers: ["b"] }))).toEqual([]);
       const selecting = bgp(annotations, "other", { serviceSelectors: [{}] });
       const { state } = withPods(running([peer(), bgp(), selecting]), "node1");
