@@ -137,7 +137,10 @@ test.each([
   },
 );
 
-test("an announcer that only the controller has lost is no outage, and its time is unknown", async () => {
+test.each([
+  [60, ["unknown 10", "up 50", "unknown 120", "up 180"]],
+  [8, ["unknown 10", "up 130"]],
+])("an announcer that only the controller has lost for %d s is no outage", async (seconds, expected) => {
   const { cluster, periods } = await start();
   const members = ["node1", "node2", "node3"].map((node) => ({ node, state: "alive" }));
   for (const node of ["node1", "node2"]) cluster.speaker(node, { members });
@@ -145,10 +148,10 @@ test("an announcer that only the controller has lost is no outage, and its time 
   announce();
   await pass(40);
   cluster.silence("node3");
-  await pass(60);
+  await pass(seconds);
   announce();
   await pass(60);
-  expect(periods()).toEqual(["unknown 10", "up 50", "unknown 120", "up 180"]);
+  expect(periods()).toEqual(expected);
 });
 
 test("without the right it still observes, and says why nothing is stored", async () => {

@@ -22,6 +22,8 @@ export const lookEveryMs = 5_000;
 const unnoticedMs = 13_000;
 /** Afterwards it hears from every speaker within this time. */
 const sightMs = 5_000;
+/** The speakers hear a node that returns before the controller does. A guess for less than this time is no gap. */
+const guessMs = 2 * sightMs;
 /** The reports of two speakers may disagree for so long, as in a handover. */
 const confirmMs = 3_000;
 /** For so long after a node's fault, endpoints still show which Pods it had, and it can be the cause of a new outage. */
@@ -49,6 +51,7 @@ export class Observer {
   readonly #adopted: IncidentRecord["unknownUntil"] = [];
   #seesFrom: WallMs = Infinity;
   #lookedAt: WallMs = Infinity;
+  #guessesFrom: WallMs = Infinity;
 
   /** Adds what another controller has seen. */
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
@@ -97,9 +100,11 @@ export class Observer {
     const all = verdictsOf(state);
     const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
     const verdicts = new Map(all.entries().filter(([, verdict]) => !guesses.has(verdict)));
+    this.#guessesFrom = guesses.size > 0 ? Math.min(this.#guessesFrom, now) : Infinity;
+    const isGap = now - this.#guessesFrom >= guessMs;
     const { observed } = this.#lasting;
     const ended = {
-      observed: guesses.size > 0 ? endedAt(this.#lasting, now - unnoticedMs).observed : [],
+      observed: isGap ? endedAt(this.#lasting, this.#guessesFrom - unnoticedMs).observed : [],
       faults: [
         ...newIn(faults, before.faults).filter(({ endedAt }) => endedAt < Infinity),
         ...this.#vanished(now),
@@ -111,7 +116,7 @@ export class Observer {
       unknownUntil: this.#adopted.splice(0),
     };
     const lasting = {
-      observed: guesses.size > 0 ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
+      observed: isGap ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
       faults: faults
         .filter(({ endedAt }) => endedAt === Infinity)
         .map((fault) => ({ ...fault, isSeen: true })),
@@ -119,6 +124,7 @@ export class Observer {
       unknownUntil: [],
     };
     this.isWaiting =
+      (guesses.size > 0 && !isGap) ||
       lasting.outages.length < this.#suffering.size ||
       reports.some(({ absences }) => absences?.some(({ startedAt }) => now - startedAt < reportedMs));
     if (isEqual(lasting, this.#lasting) && Object.values(ended).every(({ length }) => length === 0)) return;
