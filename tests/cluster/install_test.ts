@@ -106,6 +106,7 @@ onCluster("the profile, with one node for its controllers and an address for the
     const login = () =>
       cluster.exec("client", "curl", "-sSm5", "--noproxy", "*", `http://${address}:${port}/login`);
     expect(await until("the console answers", login)).toContain("<html");
+    expect(await admin.run(firstService())).toMatch(answerOfDemo);
     await uninstall(admin, "helm uninstall metallb -n metallb-system --wait");
     await admin.run(step("Uninstall", "metallb cleanup"));
     await expectNothingLeft(admin);
