@@ -22,7 +22,7 @@ import { apply, drain, dualStackService, metallb, web } from "./harness/objects.
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { cluster, step, terminal } from "./harness/shared.ts";
+import { audit, cluster, step, terminal } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
 const addresses = new Map<string, string>();
@@ -134,6 +134,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, { lacking: missingHistory() 
       await drain(first);
       await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
       for (const version of [todaysTree, tree]) {
+        // The old Role lacks this right, and is applied while the new controller still runs.
+        if (version === tree) await audit.intend(/^controller \w+ configmaps\/metallb-incidents: 403 /);
         await install(version);
         for (const address of shared)
           await until("two nodes serve", async () => (await podsAt(address)) === 2);
