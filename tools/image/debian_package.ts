@@ -4,6 +4,8 @@ import { basename, join } from "node:path";
 
 export interface DebianPackage {
   name: string;
+  /** Default: the suite's latest. */
+  version?: string;
   /** `trixie`; default: this machine's release. */
   suite?: string;
   /** `arm64`; default: this machine's architecture. */
@@ -17,8 +19,9 @@ const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
  * Nothing on the machine changes, and root is not needed. Returns what went wrong, or undefined.
  */
 export function unpackDebianPackage(wanted: DebianPackage, directory: string): string | undefined {
-  const { name, suite = codename(), architecture } = wanted;
-  return unpack({ suite, architecture }, ["download", `${name}/${suite}`], () => directory);
+  const { name, version, suite = codename(), architecture } = wanted;
+  const target = version ? `${name}=${version}` : `${name}/${suite}`;
+  return unpack({ suite, architecture }, ["download", target], () => directory);
 }
 
 /** The libraries that apt would add to this machine with a package. */

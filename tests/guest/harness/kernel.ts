@@ -30,7 +30,9 @@ export async function provideKernel({ withModules }: { withModules: boolean }): 
   const source = join(guestRoot, "source");
   rmSync(source, { recursive: true, force: true });
   const version = versionIn(guestRoot);
-  unpack(`linux-source-${version.replace(/\.\d+$/, "")}`, source);
+  const control = await Bun.file(join(guestRoot, "DEBIAN/control")).text();
+  const builtFrom = /^Built-Using: linux \(= (\S+)\)/m.exec(control)?.[1];
+  unpack(`linux-source-${version.replace(/\.\d+$/, "")}`, source, builtFrom);
   await must(["bash", join(import.meta.dir, "build_modules.sh"), guestRoot, version, source], {
     timeoutMs: 20 * 60_000,
   });
@@ -42,7 +44,7 @@ function versionIn(root: string): string {
   return readdirSync(join(root, "usr/lib/uml/modules"))[0];
 }
 
-function unpack(name: string, directory: string): void {
-  const trouble = unpackDebianPackage({ name }, directory);
+function unpack(name: string, directory: string, version?: string): void {
+  const trouble = unpackDebianPackage({ name, version }, directory);
   if (trouble) throw new Error(`Cannot fetch ${name}: ${trouble}`);
 }
