@@ -1,6 +1,7 @@
 // @lane cluster
 /** docs/incidents.md: what `metallb incidents` says of the drill's faults, beside the client's own record. */
 import { expect, test } from "bun:test";
+import { chains, spanOf } from "#core/incidents/spans.ts";
 import { callersOf, requests } from "../bench/kubernetes/callers.ts";
 import { isAll } from "../run_all/runs.ts";
 import { until, untilSaid } from "./harness/client.ts";
@@ -82,10 +83,12 @@ async function play(name: string, kind: string) {
     lost = await callers.end();
   }
   const relative = (_: string, value) => (value > since && typeof value === "number" ? value - since : value);
-  const told = JSON.stringify(
-    { name, incidents, lost: lost.map((all) => [Math.min(...all), Math.max(...all)]) },
-    relative,
-  );
+  const spansOf = (times: number[]) =>
+    chains(
+      times.map((at) => ({ startedAt: at, endedAt: at })),
+      () => 200,
+    ).map((chain) => spanOf(chain));
+  const told = JSON.stringify({ name, incidents, lost: lost.map(spansOf) }, relative);
   expect(
     incidents.map(({ fault }) => fault?.nodes),
     told,
