@@ -64,9 +64,17 @@ async function placeControllers(node: string, replicas = 1): Promise<void> {
   await Bun.sleep(8_000);
 }
 
+async function keepLostSyns(seconds: number): Promise<void> {
+  for (const node of nodes.filter((each) => each !== victim))
+    await cluster.exec(node, "sysctl", `net.netfilter.nf_conntrack_tcp_timeout_syn_sent=${seconds}`);
+}
+
 async function play(name: string, kind: string) {
   cluster.setNote("fault", name);
   afterTest(() => healSwitch(cluster));
+  // Conntrack keeps a lost SYN's Pod for two minutes. The client would lose each later request that has the same source port.
+  afterTest(() => keepLostSyns(120));
+  await keepLostSyns(2);
   await untilSaid("status", "Nothing needs attention");
   await untilCalm();
   const callers = await callersOf(cluster, [{ addresses: services.map(({ address }) => address) }]);
