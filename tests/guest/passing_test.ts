@@ -85,6 +85,8 @@ inGuest("on Debian's kernel, with NET_ADMIN", { withModules: true }, () => {
     await lab.run(`ip link set port${dead.at(-1)}0 nomaster`);
     for (const address of web)
       expect(await lab.untilAnswered(address, 30)).toEqual(new Set(nodes.filter((node) => node !== dead)));
+    // Resets begin 5 s after the fault, and the guest needs seconds to load their rules.
+    await Bun.sleep(10_000);
     for (const [key, node] of open) {
       const [address, , ...flow] = key.split(" ");
       expect(await lab.send("tcp", address, `dead ${flow.join(" ")}`)).toBe(node === dead ? "cut" : node);
