@@ -13,8 +13,6 @@ export const runtimeEnvironment: Readonly<Record<string, string>> = {
   // JavaScriptCore sizes its heap by the memory of the machine, which a Pod shares with all others. With 140 MB it
   // collects sooner. This is no limit: the heap still grows when it must.
   BUN_JSC_forceRAMSize: "140000000",
-  // A heap that may grow so little would otherwise be marked whole in every second collection.
-  BUN_JSC_minEdenToOldGenerationRatio: "0.12",
   // By default there is a marking thread for each core. On heaps this small they mostly wait for each other, spinning.
   BUN_JSC_numberOfGCMarkers: "1",
   // The last tier of the JIT takes more CPU time to compile than its code saves here.

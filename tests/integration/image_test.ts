@@ -47,7 +47,6 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(settings.Env).toEqual([
       "BUN_CONFIG_MAX_HTTP_REQUESTS=8192",
       "BUN_JSC_forceRAMSize=140000000",
-      "BUN_JSC_minEdenToOldGenerationRatio=0.12",
       "BUN_JSC_numberOfGCMarkers=1",
       "BUN_JSC_useFTLJIT=0",
       "BUN_GC_TIMER_INTERVAL=10000",
