@@ -2662,7 +2662,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.5.0
+        image: localhost/metallb-ts:0.6.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -2855,7 +2855,7 @@ spec:
           value: /etc/ml_secret_key
         - name: METALLB_NET_ADMIN
           value: "true"
-        image: localhost/metallb-ts:0.5.0
+        image: localhost/metallb-ts:0.6.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
