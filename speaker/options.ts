@@ -31,6 +31,7 @@ export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "has
   takeoverDelayMs?: number;
   /** Time between two announcements of an address: a Go duration, 0 for never. */
   gratuitousRefresh?: string;
+  refreshesBothFrames?: boolean;
   /** Port of /livez and /readyz on loopback, which the manifests probe; 0: none. */
   healthPort?: number;
   /** /metrics over HTTPS, with authorization; undefined: not served. */

@@ -137,6 +137,9 @@ const working: Record<Part, Row[]> = {
   ],
   speaker: [
     ...both,
+    { flag: "--gratuitous-arp-interval", value: "20", path: "gratuitousRefresh", expected: "20s" },
+    { flag: "--gratuitous-arp-interval", value: "0", path: "gratuitousRefresh", expected: "0s" },
+    { flag: "--gratuitous-arp-interval", value: "1", path: "refreshesBothFrames", expected: true },
     {
       flag: "--ml-bindaddr",
       value: "192.0.2.1",

@@ -89,6 +89,12 @@ export function speakerCommand(version: string): Command {
       ).default("60s"),
     )
     .addOption(
+      flag(
+        "--gratuitous-arp-interval <seconds>",
+        "replaces --gratuitous-refresh, and sends both an ARP request and a reply each time; 0 for never",
+      ).argParser(wholeNumber(0, 2 ** 31 - 1)),
+    )
+    .addOption(
       boolean("--delivery-check", "have other speakers check that this node delivers traffic", true).env(
         "METALLB_DELIVERY_CHECK",
       ),
@@ -232,6 +238,7 @@ export const standInMs: (text: string) => number = durationUpTo("10m", "60s");
 
 interface Own {
   standInTime: number;
+  gratuitousArpInterval?: number;
   netAdmin: boolean;
   keepConnections: number;
   resetDelay: number;
@@ -254,6 +261,7 @@ type Flags = Parameters<typeof shared>[0] & Parameters<typeof secureSettings>[0]
 export function speakerStart(flags: Flags, version: string) {
   const { policy: _, findings, ...secure } = secureSettings(flags);
   const host = flags.host ?? everyAddress();
+  const intervalSeconds = flags.gratuitousArpInterval;
   const options = {
     ...shared(flags, version),
     ...secure,
@@ -285,7 +293,9 @@ export function speakerStart(flags: Flags, version: string) {
         : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
     takeoverDelayMs: flags.takeoverDelay,
-    gratuitousRefresh: flags.gratuitousRefresh ?? "",
+    gratuitousRefresh:
+      intervalSeconds === undefined ? (flags.gratuitousRefresh ?? "") : `${intervalSeconds}s`,
+    refreshesBothFrames: intervalSeconds !== undefined,
     checksDelivery: flags.deliveryCheck,
     standInMs: flags.standInTime,
     secretKeyPath: flags.mlSecretKeyPath,

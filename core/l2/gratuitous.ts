@@ -40,6 +40,8 @@ export interface GratuitousTiming {
   burstMs: number;
   /** Interval after the burst, so that switch tables do not age out. Infinity: never. */
   refreshIntervalMs: number;
+  /** For clients' caches, which may take only the request or only the reply. Either one is enough for a switch. */
+  refreshesBothFrames?: boolean;
 }
 
 /** MetalLB's burst (at once, then every 1.1 s for 5 s), and a refresh each minute. */
@@ -153,7 +155,9 @@ export class GratuitousSchedule<Address> {
   #again(entry: Entry<Address>, now: SteadyMs): void {
     const { burstIntervalMs, refreshIntervalMs } = this.timing;
     const isCrowded = entry.isUnused && entry.queue === this.#burst && this.#burst.size > fullBurstsMax;
-    if (isCrowded || entry.singleFrames > 0 || entry.queue === this.#refresh) entry.singleFrames++;
+    const isRefresh = entry.queue === this.#refresh;
+    if (isRefresh && this.timing.refreshesBothFrames) entry.singleFrames = 0;
+    else if (isCrowded || entry.singleFrames > 0 || isRefresh) entry.singleFrames++;
     // Time that it waited for other addresses does not shorten its burst.
     if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;

@@ -38,6 +38,15 @@ test("an announcement is a request and a reply, each naming the address as sende
 });
 
 describe("GratuitousSchedule", () => {
+  test.each([true, false])("a refresh after a crowded burst has both frames: %p", (refreshesBothFrames) => {
+    const schedule = new GratuitousSchedule<number>({ ...defaultGratuitousTiming, refreshesBothFrames });
+    for (let address = 0; address < 200; address++) schedule.start(address, 0, true);
+    run(schedule, 10_000);
+    expect(schedule.singleFramesOf(0)).toBeGreaterThan(0);
+    run(schedule, 70_000);
+    expect(schedule.singleFramesOf(0) === 0).toBe(refreshesBothFrames);
+  });
+
   test("announces at once, every 1.1 s for 5 s, and every 60 s from then on", () => {
     const schedule = new GratuitousSchedule<number>();
     schedule.start(1, 1_000);

@@ -29,6 +29,7 @@ export async function openDataPlane(
     heartbeatIntervalMs: options.ringIntervalMs ?? 150,
     takeoverDelayMs: options.takeoverDelayMs,
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
+    refreshesBothFrames: options.refreshesBothFrames,
     excludedInterfaces: excluded.patterns,
     hasNetAdmin: options.netAdmin && true,
   });

@@ -38,6 +38,7 @@ export interface WorkerOptions {
   takeoverDelayMs?: number;
   /** Interval between announcements of an address, so that switches do not forget it; Infinity: never. */
   gratuitousRefreshMs: number;
+  refreshesBothFrames?: boolean;
   /** Interfaces never used for announcing, as regular expressions (metallb-excludel2). */
   excludedInterfaces: string[];
   hasNetAdmin?: true;

@@ -38,7 +38,11 @@ const layer2 = new Layer2({
   clock,
   report,
   problems,
-  timing: { ...defaultGratuitousTiming, refreshIntervalMs: options.gratuitousRefreshMs },
+  timing: {
+    ...defaultGratuitousTiming,
+    refreshIntervalMs: options.gratuitousRefreshMs,
+    refreshesBothFrames: options.refreshesBothFrames,
+  },
   messenger: ring,
   mayCountAsFailed: (now) => ring.core.mayCountAsFailed(now),
   portsChanged: watch,
