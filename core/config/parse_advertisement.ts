@@ -59,11 +59,23 @@ export function parseBgpAdvertisement(
     ...(localPref !== undefined && { localPref }),
     communities: parseCommunities(spec, aliases),
     peers: spec.uniqueTexts("peers"),
-    asPathPrepend: bgpAnnotations.asPathPrepend.check(metadata, "advertisement", spec.report) || undefined,
+    ...parsePrepend(spec, metadata),
     med: bgpAnnotations.med.check(metadata, "advertisement", spec.report),
     isWeighted: bgpAnnotations.weightByEndpoints.check(metadata, "advertisement", spec.report) || undefined,
     serveFrom: bgpAnnotations.serveFrom.check(metadata, "advertisement", spec.report),
   };
+}
+
+function parsePrepend(
+  spec: FieldReader,
+  metadata: Resource["metadata"],
+): Pick<BgpAdvertisement, "asPathPrepend" | "isPrependInSpec"> {
+  const annotated = bgpAnnotations.asPathPrepend.check(metadata, "advertisement", spec.report) || undefined;
+  const count = spec.integer("asPathPrepend", 1, 10);
+  if (count === undefined) return { asPathPrepend: annotated };
+  if (annotated !== undefined && annotated !== count)
+    spec.reject("asPathPrepend", "rule.advertisement-prepend-twice", { count, annotated });
+  return { asPathPrepend: count, isPrependInSpec: true };
 }
 
 function parseSelection(spec: FieldReader) {

@@ -23,5 +23,8 @@ export interface Disagreement {
 /** The first such setting in which they differ. */
 export function disagreement(ad: BgpAdvertisement, other: BgpAdvertisement): Disagreement | undefined {
   const found = settings.find(({ of }) => of(ad) !== of(other));
-  return found && { setting: found.name, path: found.path, ours: found.of(ad), theirs: found.of(other) };
+  if (!found) return undefined;
+  const isField = found.name === asPathPrepend.name && (ad.asPathPrepend ? ad : other).isPrependInSpec;
+  const { name, path } = isField ? { name: "asPathPrepend", path: "spec.asPathPrepend" } : found;
+  return { setting: name, path, ours: found.of(ad), theirs: found.of(other) };
 }

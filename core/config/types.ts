@@ -140,8 +140,10 @@ export interface BgpAdvertisement extends Advertisement {
   readonly communities: readonly CommunityText[];
   /** BGPPeer names; an empty list means every peer. */
   readonly peers: readonly string[];
-  /** Set by annotation, like the fields below. Absent at their defaults. */
+  /** From the spec or from the annotation; absent for 0. */
   readonly asPathPrepend?: number;
+  readonly isPrependInSpec?: true;
+  /** Set by annotation, like the field below. Absent at their defaults. */
   readonly med?: number;
   readonly isWeighted?: true;
 }

@@ -49,6 +49,8 @@ function effectsOf(cluster, ...objects) {
 describe("a wrong value is refused with what is allowed", () => {
   test.each([
     [bgp({ "as-path-prepend": "11" }), "from 0 to 10"],
+    [bgp({}, "bgp", { asPathPrepend: 11 }), "1 to 10"],
+    [bgp({ "as-path-prepend": "2" }, "bgp", { asPathPrepend: 3 }), "remove one of them"],
     [bgp({ med: "-1" }), "from 0 to 4294967295"],
     [bgp({ "weight-by-endpoints": "pods" }), "neither true nor false"],
     [peer({ "accept-routes": "10.0.0.0/8 upto 24" }), '"10.0.0.0/8 le 24, 0.0.0.0/0"'],
@@ -64,6 +66,13 @@ describe("a wrong value is refused with what is allowed", () => {
 });
 
 describe("two advertisements that disagree for one route", () => {
+  test("asPathPrepend and its annotation are one setting", () => {
+    const field = bgp({}, "other", { asPathPrepend: 2 });
+    const paths = (first) => running([first, field]).state.configuration.issues.map(({ path }) => path);
+    expect(paths(bgp({ "as-path-prepend": "2" }))).toEqual([]);
+    expect(paths(bgp())).toEqual(["spec.asPathPrepend"]);
+  });
+
   test.each([{ med: "50" }, { "as-path-prepend": "2" }, { "weight-by-endpoints": "true" }])(
     "%j",
     (annotations) => {

@@ -93,12 +93,12 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
   }
 
   const on = (node) => ({ nodeSelectors: [{ matchLabels: { "kubernetes.io/hostname": node } }] });
-  const advertise = (name, node, annotations) =>
+  const advertise = (name, node, annotations, spec = {}) =>
     apply({
       apiVersion: "metallb.io/v1beta1",
       kind: "BGPAdvertisement",
       metadata: { name, namespace: "metallb-system", annotations },
-      spec: on(node),
+      spec: { ...on(node), ...spec },
     });
 
   beforeAll(async () => {
@@ -165,11 +165,12 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
   });
 
   test.each([
-    ["as-path-prepend=2", /BGP.as_path: 64500 64500 64500\n/, /64500 64500 64500/],
-    ["med=50", /BGP.med: 50\n/, /metric 50/],
-  ])("%s makes a node the backup at both routers", async (pair, atBird, atFrr) => {
+    [{}, { asPathPrepend: 3 }, /BGP.as_path:( 64500){4}\n/, /( 64500){4}/],
+    [{ "metallb.io/as-path-prepend": "2" }, {}, /BGP.as_path: 64500 64500 64500\n/, /64500 64500 64500/],
+    [{ "metallb.io/med": "50" }, {}, /BGP.med: 50\n/, /metric 50/],
+  ])("%j %j makes a node the backup at both routers", async (annotations, spec, atBird, atFrr) => {
     await own("delete", "bgpadvertisements", "--all");
-    await advertise("backup", "node1", Object.fromEntries([`metallb.io/${pair}`.split("=")]));
+    await advertise("backup", "node1", annotations, spec);
     await advertise("main", "node2", {});
     const isServedBy = async (node) => {
       const answers = await Promise.all(

@@ -13,7 +13,7 @@ export const routingTexts = {
   "announce.steering-conflict":
     "BGPAdvertisements {first} and {second} announce the Service to the same peers with different {setting} ({ours} and {theirs}); give both the same",
   "steer.prepend":
-    "external peers get the node's AS {count} more times in the path, so they prefer other paths (metallb.io/as-path-prepend)",
+    "external peers get the node's AS {count} more times in the path, so they prefer other paths (asPathPrepend or metallb.io/as-path-prepend)",
   "steer.med": "routes have the MED {value}; routers prefer the lowest (metallb.io/med)",
   "steer.weights":
     "routes carry the number of ready Pods as link bandwidth: {nodes} (metallb.io/weight-by-endpoints)",

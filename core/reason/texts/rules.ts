@@ -69,6 +69,8 @@ export const ruleTexts = {
     "{text} is not bounded, which is the only value; leave the annotation out for MetalLB's order",
   "rule.connected-route-malformed": "{text} is neither true nor false",
   "rule.endpoint-delay-malformed": "{text} is not a duration from 0s to {most} such as 2s, 500ms or 1m",
+  "rule.advertisement-prepend-twice":
+    "{count} differs from the annotation metallb.io/as-path-prepend, which is {annotated}; remove one of them",
   "rule.advertisement-selectors-with-aggregation":
     "{length} cannot go with spec.serviceSelectors: an aggregate would also announce Services that are not selected; leave it out, or set it to {full}",
   "rule.advertisement-community-unknown":

@@ -221,6 +221,13 @@ spec:
                   than the ranges of the pools.'
                 format: int32
                 type: integer
+              asPathPrepend:
+                description: External peers get the node's AS this many more times
+                  in the path, and so prefer other paths. Two advertisements of the
+                  same prefixes to the same peers must agree.
+                maximum: 10
+                minimum: 1
+                type: integer
               communities:
                 description: 'Communities of the routes: A:B (RFC 1997), large:X:Y:Z
                   (RFC 8092), or an alias that a Community object defines.'

@@ -16,7 +16,7 @@ export const routingKo = {
   "announce.steering-conflict":
     "BGPAdvertisement {first}, {second}의 {setting} 값({ours}, {theirs})이 서로 다른데 같은 피어에 이 서비스를 광고합니다. 같은 값을 쓰세요",
   "steer.prepend":
-    "외부 피어에 보내는 AS 경로에 노드의 AS를 {count}번 더 넣으므로 피어는 다른 경로를 우선합니다(metallb.io/as-path-prepend)",
+    "외부 피어에 보내는 AS 경로에 노드의 AS를 {count}번 더 넣으므로 피어는 다른 경로를 우선합니다(asPathPrepend 또는 metallb.io/as-path-prepend)",
   "steer.med": "경로의 MED는 {value}입니다. 라우터는 값이 가장 작은 경로를 고릅니다(metallb.io/med)",
   "steer.weights":
     "준비된 파드 수를 경로의 링크 대역폭으로 보냅니다: {nodes} (metallb.io/weight-by-endpoints)",

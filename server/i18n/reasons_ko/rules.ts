@@ -70,6 +70,8 @@ export const rulesKo = {
     "{text} 값은 없습니다. 쓸 수 있는 값은 bounded뿐입니다. MetalLB의 순서를 쓰려면 애너테이션을 빼십시오",
   "rule.connected-route-malformed": "{text} 값은 true도 false도 아닙니다",
   "rule.endpoint-delay-malformed": "{text} 값은 2s, 500ms, 1m 같은 0s~{most} 사이의 시간이 아닙니다",
+  "rule.advertisement-prepend-twice":
+    "{count} 값이 metallb.io/as-path-prepend 애너테이션의 값({annotated})과 다릅니다. 둘 중 하나를 지우십시오",
   "rule.advertisement-selectors-with-aggregation":
     "{length} 값은 spec.serviceSelectors와 함께 쓸 수 없습니다. 집계하면 선택하지 않은 서비스까지 광고합니다. 빼거나 {full} 값으로 쓰십시오",
   "rule.advertisement-community-unknown":

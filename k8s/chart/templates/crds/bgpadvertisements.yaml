@@ -197,6 +197,13 @@ spec:
                   type: integer
                   format: int32
                   default: 128
+                asPathPrepend:
+                  description: >-
+                    External peers get the node's AS this many more times in the path, and so prefer other
+                    paths. Two advertisements of the same prefixes to the same peers must agree.
+                  type: integer
+                  minimum: 1
+                  maximum: 10
                 localPref:
                   description: >-
                     LOCAL_PREF (RFC 4271 section 5.1.5), which only peers of the same AS receive; the route
