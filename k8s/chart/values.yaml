@@ -134,6 +134,7 @@ controller:
   # New: marks a dead node's Pods as not ready within a second (docs/dead_nodes.md). It gives the controller the rights to list
   # all Pods, and to patch their status. Use two replicas with it. Empty: as the profile says.
   markDeadPods:
+  revisionHistoryLimit: 3
   strategy:
     # The new controller is ready before the old one stops.
     type: RollingUpdate
@@ -212,6 +213,8 @@ speaker:
   standInTime: ""
   # New: how often gratuitous ARP is repeated for the switches (0: never); empty: 60s.
   gratuitousRefresh: ""
+  # In seconds. Replaces gratuitousRefresh, and sends both an ARP request and a reply each time.
+  gratuitousARPInterval:
   # New: the capability NET_ADMIN. Speakers then keep connections when an address moves, and count traffic. Empty: as the
   # profile says.
   netAdmin:
@@ -240,6 +243,8 @@ speaker:
     repository: localhost/metallb-ts
     tag: ""
     pullPolicy: ""
+  # Empty: 10.
+  revisionHistoryLimit:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: { maxUnavailable: 1 }

@@ -111,6 +111,7 @@ const everything: Values = {
     ringInterval: "300ms",
     takeoverDelay: "5s",
     gratuitousRefresh: "0",
+    gratuitousARPInterval: 20,
     netAdmin: true,
     keepConnections: "30m",
     resetDelay: "10s",
@@ -305,7 +306,10 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
       {
         configInline: { peers: [] },
         frrk8s: { external: true },
-        controller: { image: { repository: "quay.io/metallb/controller" }, tlsMinVersion: "VersionTLS11" },
+        controller: {
+          image: { repository: "quay.io/metallb/controller", tag: "main" },
+          tlsMinVersion: "VersionTLS11",
+        },
         speaker: { command: "/speaker", image: { tag: "v0.15.3" }, securityContext: { runAsNonRoot: true } },
       },
       [

@@ -9,6 +9,7 @@ const chart = join(import.meta.dir, "..", "..", "k8s", "chart");
 const render = (values) => renderChart({ chart, release: "metallb", namespace: "metallb-system", values });
 const template = (values, ...flags) =>
   runHelm("helm4", ["template", "metallb", chart, "-f", "-", ...flags], JSON.stringify(values));
+const workloads = (objects) => objects.filter(({ kind }) => kind === "Deployment" || kind === "DaemonSet");
 const configuration = { layer2Addresses: "192.0.2.0/28" };
 
 describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
@@ -38,6 +39,26 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     const { objects } = await render(values);
     const rights = ['"NET_ADMIN"', '"pods/status"'].map((right) => JSON.stringify(objects).includes(right));
     expect([objects.find(({ kind }) => kind === "Deployment").spec.replicas, ...rights]).toEqual(expected);
+  });
+
+  test.each([0, 2_000_000])("MetalLB 0.16.2's numbers arrive as %d", async (number) => {
+    const { objects } = await render({
+      controller: { revisionHistoryLimit: number },
+      speaker: { revisionHistoryLimit: number, gratuitousARPInterval: number },
+    });
+    expect(workloads(objects).map(({ spec }) => spec.revisionHistoryLimit)).toEqual([number, number]);
+    expect(JSON.stringify(objects)).toContain(`"--gratuitous-arp-interval=${number}"`);
+  });
+
+  test("the images in a copy of MetalLB's values.yaml mean our default, but a mirror of them is refused", async () => {
+    const copy = (host: string) => ({
+      controller: { image: { repository: `${host}/metallb/controller`, tag: null } },
+      speaker: { image: { repository: `${host}/metallb/speaker`, tag: null }, gratuitousARPInterval: null },
+    });
+    const { objects, notes } = await render(copy("quay.io"));
+    expect(workloads(objects)).toEqual(workloads((await render({})).objects));
+    expect(notes).toContain("speaker.image.repository");
+    await expect(render(copy("mirror.example"))).rejects.toThrow("MetalLB's own image");
   });
 
   test("a password is only in a Secret, which is no hook; the Job reaches MicroK8s' API server", async () => {

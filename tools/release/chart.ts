@@ -18,6 +18,9 @@ export async function packageChart(
     writeFileSync(join(chart, file), readFileSync(join(source, file)));
   }
   const values = parseDocument(read("values.yaml"));
+  const template = join("templates", "_repository.tpl");
+  const local = String(values.getIn(["controller", "image", "repository"]));
+  writeFileSync(join(chart, template), read(template).replace(local, image.repository));
   for (const part of ["controller", "speaker"])
     for (const [key, value] of Object.entries(image)) values.setIn([part, "image", key], value);
   writeFileSync(join(chart, "values.yaml"), values.toString({ lineWidth: 0 }));

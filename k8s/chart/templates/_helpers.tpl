@@ -61,6 +61,11 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- if kindIs "bool" (last .) | ternary (last .) (eq ((first .).Values.profile | default "") "recommended") -}}true{{- end -}}
 {{- end -}}
 
+{{- /* A whole number as text, so that 0 does not count as empty. */ -}}
+{{- define "metallb.integer" -}}
+{{- if not (kindIs "invalid" .) -}}{{ int64 . }}{{- end -}}
+{{- end -}}
+
 {{- /* True if the webhooks are on. */ -}}
 {{- define "metallb.hasWebhooks" -}}
 {{- if and .Values.controller.enabled (ne .Values.controller.webhookMode "disabled") -}}true{{- end -}}
@@ -141,7 +146,17 @@ Fields that the API server would add inside a list are written out, or GitOps to
 {{- if contains "@sha256:" .image.repository -}}
 {{- .image.repository -}}
 {{- else -}}
-{{- printf "%s:%s" .image.repository (.image.tag | default .root.Chart.AppVersion) -}}
+{{- printf "%s:%s" (include "metallb.repository" .) (.image.tag | default .root.Chart.AppVersion) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Takes the same. A copy of MetalLB's values.yaml names its repository without a tag: that is no choice of an image. */ -}}
+{{- define "metallb.repository" -}}
+{{- $isDefault := has .image.repository (list "quay.io/metallb/controller" "quay.io/metallb/speaker") -}}
+{{- if and $isDefault (not .image.tag) -}}
+{{- include "metallb.ownRepository" . -}}
+{{- else -}}
+{{- .image.repository -}}
 {{- end -}}
 {{- end -}}
 

@@ -10,6 +10,15 @@
   speaker.{{ $key }}: {{ $frr }}
 {{- end }}
 {{- end }}
+{{- range $part := list "controller" "speaker" }}
+{{- $values := index $.Values $part }}
+{{- if ne $values.image.repository (include "metallb.repository" $values) }}
+  {{ $part }}.image.repository: it is MetalLB's default; the image comes from {{ include "metallb.repository" $values }}
+{{- end }}
+{{- end }}
+{{- if and $speaker.gratuitousRefresh (include "metallb.integer" $speaker.gratuitousARPInterval) }}
+  speaker.gratuitousRefresh: speaker.gratuitousARPInterval replaces it
+{{- end }}
 {{- if $speaker.bgpDebounceTimeout }}
   speaker.bgpDebounceTimeout: changes of routes are sent at once
 {{- end }}

@@ -16,7 +16,7 @@ spec:
   {{- with .Values.controller.replicas | default ($isPair | ternary 2 0) }}
   replicas: {{ . | int }}
   {{- end }}
-  revisionHistoryLimit: 3
+  revisionHistoryLimit: {{ include "metallb.integer" .Values.controller.revisionHistoryLimit | default 3 }}
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}

@@ -8,6 +8,9 @@ metadata:
   labels:
     {{- include "metallb.workloadLabels" (dict "root" . "component" "speaker") | nindent 4 }}
 spec:
+  {{- with include "metallb.integer" .Values.speaker.revisionHistoryLimit }}
+  revisionHistoryLimit: {{ . }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}
@@ -85,6 +88,9 @@ spec:
             {{- end }}
             {{- with .Values.speaker.standInTime }}
             - --stand-in-time={{ . }}
+            {{- end }}
+            {{- with include "metallb.integer" .Values.speaker.gratuitousARPInterval }}
+            - --gratuitous-arp-interval={{ . }}
             {{- end }}
             {{- with .Values.speaker.gratuitousRefresh }}
             - --gratuitous-refresh={{ . }}

@@ -49,7 +49,7 @@ controller.tlsCipherSuites chooses among suites of TLS 1.2, but the minimum vers
 {{- end }}
 {{- range $part := list "controller" "speaker" }}
 {{- with index $.Values $part }}
-{{- if regexMatch "metallb/(controller|speaker)" .image.repository }}
+{{- if regexMatch "metallb/(controller|speaker)" (include "metallb.repository" .) }}
 {{ $part }}.image.repository is {{ quote .image.repository }}, MetalLB's own image, which does not know this chart's flags. Set an image of metallb-ts, or remove the value.
 {{- end }}
 {{- if regexMatch `^v0\.1[3-6]\.` (.image.tag | default "") }}
