@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { parseDuration } from "#core/duration/mod.ts";
 import { defaultLeaseMs, leaseMsMin } from "#k8s/mod.ts";
-import { boolean, flag } from "./flags.ts";
+import { boolean, flag, wholeNumber } from "./flags.ts";
 
 /** Leader election, with the flags of Kubernetes' own components. */
 export function electionOptions(command: Command): Command {
@@ -19,6 +19,13 @@ export function electionOptions(command: Command): Command {
       )
         .default(defaultLeaseMs, `${defaultLeaseMs / 1_000}s`)
         .argParser(leaseMs),
+    )
+    .addOption(
+      flag(
+        "--other-replicas <count>",
+        "controllers outside of --deployment",
+        "METALLB_OTHER_REPLICAS",
+      ).argParser(wholeNumber(0, 100)),
     );
 }
 
@@ -26,11 +33,13 @@ export function electionSettings(flags: {
   leaderElect?: unknown;
   leaderElectLeaseDuration?: unknown;
   deployment?: string;
+  otherReplicas?: unknown;
 }) {
   if (flags.leaderElect === false) return {};
   const { deployment } = flags;
   const leaseMs = flags.leaderElectLeaseDuration as number;
-  return { leaderElection: { leaseMs, ...(deployment && { deployment }) } };
+  const otherReplicas = flags.otherReplicas as number | undefined;
+  return { leaderElection: { leaseMs, otherReplicas, ...(deployment && { deployment }) } };
 }
 
 /** Parses a duration for commander, in milliseconds. */

@@ -60,6 +60,13 @@ export function port(
   });
 }
 
+export const wholeNumber =
+  (min: number, max: number) =>
+  (text: string): number => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}, not "${text}".`);
+  };
+
 export function webAddress(flags: string, description: string): Option {
   return new Option(flags, description).argParser((text) => {
     const url = URL.parse(text);

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { parseDuration } from "#core/duration/mod.ts";
 import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
-import { boolean, common, everyAddress, flag, PartCommand, port, shared } from "./flags.ts";
+import { boolean, common, everyAddress, flag, PartCommand, port, shared, wholeNumber } from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
 import { startPart, stopOnSignal } from "./start.ts";
 
@@ -208,13 +208,6 @@ function keepConnectionsMs(text: string): number {
   if (ms !== undefined && (ms === 0 || (ms >= 1_000 && ms <= keepConnectionsMaxMs))) return ms;
   throw new InvalidArgumentError(`It is 0 or a duration from 1s to 168h, such as 30m, not "${text}".`);
 }
-
-const wholeNumber =
-  (min: number, max: number) =>
-  (text: string): number => {
-    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
-    throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}, not "${text}".`);
-  };
 
 const kubeProxyMarks = 0xc000;
 

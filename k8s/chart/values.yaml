@@ -140,8 +140,8 @@ controller:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
   # New: keeps the console's history when the Pod restarts. Needs one replica; the old Pod stops before the new one starts.
-  # The volume ties the only controller to a node: a local volume for good, another one until it is detached. While that
-  # node is down, no new Service gets an address.
+  # The volume ties its controller to a node: a local volume for good, another one until it is detached. While that
+  # node is down, only the profile's second controller, <fullname>-standby, gives new Services an address.
   history:
     persistence:
       enabled: false

@@ -127,7 +127,7 @@ spec:
   local: { path: ${path} }
   nodeAffinity:
     required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [node2] }] }] }`);
-    const install = `${step("Helm", "k8s/chart").trim()} --set controller.history.persistence.enabled=true \\
+    const install = `${step("Helm", "k8s/chart").trim()} --set profile=recommended,controller.history.persistence.enabled=true \\
       --set console.url=${consoleUrl},console.ingress.enabled=true,console.service.type=NodePort\n`;
     expect(
       await terminal().run(step("Helm", "create namespace") + install + applyPool + firstService()),
@@ -135,6 +135,7 @@ spec:
     await expectUsualStatus(terminal());
     await expectLoginThroughNginx();
     await expectHistoryInNewPod();
+    await expectAddressWithoutTheVolume();
     await expectKubectlRemovesTheRest();
   });
 });
@@ -176,6 +177,19 @@ async function expectHistoryInNewPod(): Promise<void> {
   await admin.run("kubectl -n metallb-system rollout restart deployment/metallb-controller");
   await untilRolledOut();
   expect(await until("the console answers", history)).toContainEqual(before);
+}
+
+async function expectAddressWithoutTheVolume(): Promise<void> {
+  const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+  await system("scale", "deployment/metallb-controller", "--replicas=0");
+  await system("delete", "pods", "-l", "app.kubernetes.io/component=controller");
+  await terminal().run(
+    "kubectl expose deployment metallb-demo --name=meanwhile --type=LoadBalancer --port=80",
+  );
+  await untilAnswered((await addressesOfService("meanwhile"))[0] ?? "");
+  await cluster.kubectl("delete", "service", "meanwhile");
+  await system("scale", "deployment/metallb-controller", "--replicas=1");
+  await untilRolledOut();
 }
 
 async function expectKubectlRemovesTheRest(): Promise<void> {

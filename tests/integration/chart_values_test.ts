@@ -41,6 +41,40 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     expect([objects.find(({ kind }) => kind === "Deployment").spec.replicas, ...rights]).toEqual(expected);
   });
 
+  test.each([
+    ["podMonitor", "PodMonitor/metallb-controller"],
+    ["serviceMonitor", "Service/metallb-controller-monitor-service"],
+  ])(
+    "with history on a volume the profile has a second controller without it, which a %s finds",
+    async (monitor, finder) => {
+      const { objects } = await render({
+        profile: "recommended",
+        controller: { history: { persistence: { enabled: true } } },
+        networkpolicies: { enabled: true },
+        prometheus: { rbacPrometheus: false, [monitor]: { enabled: true } },
+      });
+      const pods = objects.filter(({ kind }) => kind === "Deployment").map(({ spec }) => spec.template);
+      const have = (text: string) => pods.map((pod) => JSON.stringify(pod).includes(text));
+      expect(have("history")).toEqual([true, false]);
+      for (const text of ["MARK_DEAD_PODS", "OTHER_REPLICAS", "podAntiAffinity"])
+        expect(have(text)).toEqual([true, true]);
+      const selectedBy = (name: string) => {
+        const { spec } = objects.find(({ kind, metadata }) => `${kind}/${metadata.name}` === name);
+        const labels = (spec.podSelector ?? spec.selector).matchLabels ?? spec.selector;
+        return pods.map(({ metadata }) => Bun.deepMatch(labels, metadata.labels));
+      };
+      for (const name of [
+        finder,
+        "NetworkPolicy/metallb-controller",
+        "PodDisruptionBudget/metallb-controller",
+      ])
+        expect(selectedBy(name), name).toEqual([true, true]);
+      for (const name of ["Deployment/metallb-controller", "Service/metallb-console"])
+        expect(selectedBy(name), name).toEqual([true, false]);
+      expect(selectedBy("Deployment/metallb-standby")).toEqual([false, true]);
+    },
+  );
+
   test.each([0, 2_000_000])("MetalLB 0.16.2's numbers arrive as %d", async (number) => {
     const { objects } = await render({
       controller: { revisionHistoryLimit: number },

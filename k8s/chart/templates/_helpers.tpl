@@ -66,6 +66,22 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- if not (kindIs "invalid" .) -}}{{ int64 . }}{{- end -}}
 {{- end -}}
 
+{{- /* True if the profile's second controller needs its own Deployment: only one Pod can mount the history's volume. */ -}}
+{{- define "metallb.hasStandby" -}}
+{{- $controller := .Values.controller -}}
+{{- $hasVolume := dig "history" "persistence" "enabled" false $controller -}}
+{{- if and $controller.enabled $hasVolume (eq (.Values.profile | default "") "recommended") (not $controller.replicas) -}}true{{- end -}}
+{{- end -}}
+
+{{- /* Takes the root and a component. The label of all its Pods, with that standby among the controllers. */ -}}
+{{- define "metallb.everyPod" -}}
+{{- if and (eq .component "controller") (include "metallb.hasStandby" .root) -}}
+metallb.io/component: controller
+{{- else -}}
+app.kubernetes.io/component: {{ .component }}
+{{- end -}}
+{{- end -}}
+
 {{- /* True if the webhooks are on. */ -}}
 {{- define "metallb.hasWebhooks" -}}
 {{- if and .Values.controller.enabled (ne .Values.controller.webhookMode "disabled") -}}true{{- end -}}
@@ -116,17 +132,17 @@ Fields that the API server would add inside a list are written out, or GitOps to
 {{- include "metallb.over" (list (omit . "enabled" "port") $defaults) -}}
 {{- end -}}
 
-{{- /* Takes the root and a component. Labels that selectors use cannot be changed. */ -}}
+{{- /* Takes the root, a component, and perhaps the name of its workload. Labels that selectors use cannot be changed. */ -}}
 {{- define "metallb.podLabels" -}}
-{{- $selected := merge (include "metallb.selectorLabels" .root | fromYaml) (dict "app.kubernetes.io/component" .component) -}}
+{{- $selected := merge (include "metallb.selectorLabels" .root | fromYaml) (dict "app.kubernetes.io/component" (.workload | default .component)) (include "metallb.everyPod" . | fromYaml) -}}
 {{- /* The labels of the manifests, for other tools; no selector uses them alone. */ -}}
 {{- $standard := dict "app" "metallb" "component" .component -}}
 {{- merge (dict) $selected (index .root.Values .component "labels" | default (dict)) $standard | toYaml -}}
 {{- end -}}
 
-{{- /* For Deployment and DaemonSet; takes the root and a component. */ -}}
+{{- /* For Deployment and DaemonSet; takes the same. */ -}}
 {{- define "metallb.workloadLabels" -}}
-{{- $own := merge (include "metallb.labels" .root | fromYaml) (dict "app.kubernetes.io/component" .component) -}}
+{{- $own := merge (include "metallb.labels" .root | fromYaml) (dict "app.kubernetes.io/component" (.workload | default .component)) -}}
 {{- merge (dict) $own (index .root.Values .component "labels" | default (dict)) | toYaml -}}
 {{- end -}}
 

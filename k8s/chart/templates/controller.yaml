@@ -4,13 +4,19 @@
 {{- $console := .Values.console | default (dict) }}
 {{- $hasConsoleService := dig "service" "enabled" true $console }}
 {{- $metricsSecret := include "metallb.metricsSecret" (dict "root" . "component" "controller") }}
+{{- $hasStandby := include "metallb.hasStandby" . }}
+{{- range $workload := empty $hasStandby | ternary (list "controller") (list "controller" "standby") }}
+{{- $hasVolume := and $history.enabled (eq $workload "controller") }}
+{{- $labelled := dict "root" $ "component" "controller" "workload" $workload }}
+{{- with $ }}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "metallb.fullname" . }}-controller
+  name: {{ include "metallb.fullname" . }}-{{ $workload }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "metallb.workloadLabels" (dict "root" . "component" "controller") | nindent 4 }}
+    {{- include "metallb.workloadLabels" $labelled | nindent 4 }}
 spec:
   {{- $isPair := and (eq (.Values.profile | default "") "recommended") (not $history.enabled) }}
   {{- with .Values.controller.replicas | default ($isPair | ternary 2 0) }}
@@ -20,8 +26,8 @@ spec:
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}
-      app.kubernetes.io/component: controller
-  {{- if $history.enabled }}
+      app.kubernetes.io/component: {{ $workload }}
+  {{- if $hasVolume }}
   # The volume can be mounted by one Pod only.
   strategy: { type: Recreate }
   {{- else if .Values.controller.strategy }}
@@ -31,7 +37,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "metallb.podLabels" (dict "root" . "component" "controller") | nindent 8 }}
+        {{- include "metallb.podLabels" $labelled | nindent 8 }}
       {{- with include "metallb.podAnnotations" (dict "root" . "component" "controller") }}
       annotations:
         {{- . | nindent 8 }}
@@ -59,7 +65,7 @@ spec:
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- else }}
-      {{- if or $isPair (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
+      {{- if or $isPair $hasStandby (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -97,7 +103,7 @@ spec:
             {{- with $console.logoutUrl }}
             - {{ printf "--console-logout-url=%s" . | quote }}
             {{- end }}
-            {{- if $history.enabled }}
+            {{- if $hasVolume }}
             - --history-file=/var/lib/metallb/history.db
             {{- end }}
             {{- include "metallb.metricsArgs" (dict "root" . "component" "controller") | nindent 12 }}
@@ -113,6 +119,9 @@ spec:
             {{- end }}
             - name: METALLB_DEPLOYMENT
               value: {{ include "metallb.fullname" . }}-controller
+            {{- if $hasStandby }}
+            - { name: METALLB_OTHER_REPLICAS, value: "1" }
+            {{- end }}
             - name: METALLB_ML_LABELS
               value: {{ include "metallb.speakerSelector" . }}
             {{- if $hasConsoleService }}
@@ -149,9 +158,9 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $history.enabled }}
+          {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $hasVolume }}
           volumeMounts:
-            {{- if $history.enabled }}
+            {{- if $hasVolume }}
             - { name: history, mountPath: /var/lib/metallb }
             {{- end }}
             {{- if include "metallb.hasWebhooks" . }}
@@ -168,9 +177,9 @@ spec:
         {{- with .Values.controller.extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $history.enabled }}
+      {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $hasVolume }}
       volumes:
-        {{- if $history.enabled }}
+        {{- if $hasVolume }}
         - name: history
           persistentVolumeClaim:
             claimName: {{ include "metallb.historyClaim" . }}
@@ -188,6 +197,8 @@ spec:
           secret: { secretName: {{ . }}, defaultMode: 420 }
         {{- end }}
       {{- end }}
+{{- end }}
+{{- end }}
 {{- with $history }}
 {{- if and .enabled (not .existingClaim) }}
 ---
@@ -223,6 +234,6 @@ spec:
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}
-      app.kubernetes.io/component: controller
+      {{ include "metallb.everyPod" (dict "root" . "component" "controller") }}
 {{- end }}
 {{- end }}

@@ -7,6 +7,7 @@
 {{- range $component := list "controller" "speaker" }}
 {{- if (index $root.Values $component).enabled }}
 {{- $own := ternary $monitor (index $monitor $component | default $monitor) $isPod }}
+{{- $everyPod := include "metallb.everyPod" (dict "root" $root "component" $component) }}
 apiVersion: monitoring.coreos.com/v1
 kind: {{ ternary "PodMonitor" "ServiceMonitor" $isPod }}
 metadata:
@@ -29,7 +30,7 @@ spec:
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" $root | nindent 6 }}
-      app.kubernetes.io/component: {{ $component }}
+      {{ ternary $everyPod (print "app.kubernetes.io/component: " $component) $isPod }}
   namespaceSelector:
     matchNames: [{{ $root.Release.Namespace | quote }}]
   {{ ternary "podMetricsEndpoints" "endpoints" $isPod }}:
@@ -76,7 +77,7 @@ spec:
   clusterIP: None
   selector:
     {{- include "metallb.selectorLabels" $root | nindent 4 }}
-    app.kubernetes.io/component: {{ $component }}
+    {{ $everyPod }}
   ports:
     {{- if $https }}
     - { name: metricshttps, port: {{ $https }}, targetPort: metricshttps, protocol: TCP }

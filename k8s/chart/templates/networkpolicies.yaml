@@ -26,7 +26,7 @@ spec:
   podSelector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}
-      app.kubernetes.io/component: controller
+      {{ include "metallb.everyPod" (dict "root" . "component" "controller") }}
   policyTypes: [Ingress, Egress]
   ingress:
     - ports:

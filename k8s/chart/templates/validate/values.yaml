@@ -24,7 +24,7 @@ speaker.memberlist.enabled is false while speaker.nodeSelector is set: without m
 speaker.securityContext.runAsNonRoot: the speaker runs as root, because Kubernetes gives capabilities to root alone. Remove the value.
 {{- end }}
 {{- if and (dig "history" "persistence" "enabled" false .Values.controller) (ne (int (default 1 .Values.controller.replicas)) 1) }}
-controller.history.persistence.enabled takes one replica: the volume can be mounted by one Pod only. Set controller.replicas to 1, or turn persistence off.
+controller.history.persistence.enabled takes one replica: the volume can be mounted by one Pod only. Remove controller.replicas, or turn persistence off. profile=recommended adds a second controller without the volume.
 {{- end }}
 {{- if (.Values.frrk8s | default (dict)).external }}
 frrk8s.external: frr-k8s would keep its sessions with your routers beside those of the speakers. Remove this value, and follow "From frr-k8s mode" in docs/migration.md.
