@@ -87,7 +87,7 @@ spec:
           image: {{ include "metallb.image" (dict "root" . "image" .Values.controller.image) | quote }}
           imagePullPolicy: {{ include "metallb.pullPolicy" (dict "root" . "image" .Values.controller.image) }}
           terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
+          terminationMessagePolicy: FallbackToLogsOnError
           command: [{{ .Values.controller.command | default "/usr/bin/metallb" | quote }}, controller]
           args:
             {{- include "metallb.commonArgs" (dict "root" . "part" .Values.controller) | nindent 12 }}

@@ -67,7 +67,7 @@ spec:
           image: {{ include "metallb.image" (dict "root" . "image" .Values.speaker.image) | quote }}
           imagePullPolicy: {{ include "metallb.pullPolicy" (dict "root" . "image" .Values.speaker.image) }}
           terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
+          terminationMessagePolicy: FallbackToLogsOnError
           command: [{{ .Values.speaker.command | default "/usr/bin/metallb" | quote }}, speaker]
           args:
             {{- include "metallb.commonArgs" (dict "root" . "part" .Values.speaker) | nindent 12 }}

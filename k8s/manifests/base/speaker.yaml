@@ -33,7 +33,7 @@ spec:
           image: localhost/metallb-ts:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePath: /dev/termination-log
-          terminationMessagePolicy: File
+          terminationMessagePolicy: FallbackToLogsOnError
           # args holds only flags, as in MetalLB, so that a patch can replace it.
           command: [/usr/bin/metallb, speaker]
           args: [--port=7472, --log-level=info]

@@ -2771,7 +2771,7 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
         terminationMessagePath: /dev/termination-log
-        terminationMessagePolicy: File
+        terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts:
         - mountPath: /tmp/k8s-webhook-server/serving-certs
           name: cert
@@ -2914,7 +2914,7 @@ spec:
           readOnlyRootFilesystem: true
           runAsUser: 0
         terminationMessagePath: /dev/termination-log
-        terminationMessagePolicy: File
+        terminationMessagePolicy: FallbackToLogsOnError
         volumeMounts:
         - mountPath: /etc/ml_secret_key
           name: memberlist
