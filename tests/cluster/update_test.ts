@@ -18,11 +18,12 @@ import {
   until,
   untilAnswered,
 } from "./harness/client.ts";
+import { documented } from "./harness/docs.ts";
 import { apply, drain, dualStackService, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { audit, cluster, step, terminal } from "./harness/shared.ts";
+import { cluster, step, terminal } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
 const addresses = new Map<string, string>();
@@ -88,8 +89,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, { lacking: missingHistory() 
     await provideImage();
   });
 
-  test("installed by its own README, the update to the profile and the way back refuse no connection and change no address", async () => {
-    await terminal({ tree }).run(readmeSteps(tree).install);
+  test("installed by its own manual, the update to the profile and the way back refuse no connection and change no address", async () => {
+    await terminal({ tree }).run(documented(`${tree}/docs/installation.md`, "kubectl", "k8s/manifests"));
     await untilRolledOut();
     await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml -f docs/examples/bgp.yaml");
     for (const name of ["metallb-demo", "metallb-demo-bgp"]) await remember(name);
@@ -134,8 +135,6 @@ onCluster(`an update from ${previous.slice(0, 8)}`, { lacking: missingHistory() 
       await drain(first);
       await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
       for (const version of [todaysTree, tree]) {
-        // The old Role lacks this right, and is applied while the new controller still runs.
-        if (version === tree) await audit.intend(/^controller \w+ configmaps\/metallb-incidents: 403 /);
         await install(version);
         for (const address of shared)
           await until("two nodes serve", async () => (await podsAt(address)) === 2);

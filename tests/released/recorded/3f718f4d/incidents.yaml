@@ -1,0 +1,10 @@
+apiVersion: v1
+binaryData:
+  format-1.json.gz: H4sIAAAAAAAAA92TzW7bMBCE32XPpK1/0bzl2EObAEHQQ2AUlLhKBNNcQaQSBILfvZBqubUtwUWOuRHicme/mVUPyoMM843INkIkmYgDBsUHSCjJ+paMwZaLJNOFyNJqw51umt2vLC5FVsUZMKDCYfuGGuRzD86r1qO++9syj4QINwzQ6rPvk1Tt7hu0IH3b4WHLoFKd8W5stqutHuboPKeqAgaWNA5X4yGGLZvTE3GSxtd6+SYT0aj3iJMegz2Nk4fH03cHMsuDA7slHi2Ip3kUhDPieZDE+bn4AEudVy9j1x4GF+sSQYLG0YT1Hr0ypuAa9wRzciIJRBIeb37W/rW2A0EaBMGy4SXpQcTU1q8aIsM7q/Qbtr52qIHB++sHyP5mWaNatXcg+8OBgSqo8yDh28Od1i0690Bk1lXdOs+Hx0f7QB7Nu4idfY4+DKLB1P+jj9I0z0/0ylrqbIkrSxytbqi23l3BL1XNsj/+IVhP86umYRcMaPX5nJ8kn9bsgjycJZ9270r8ZEZD2q2UMZws16g0H7O6NGOp6mTG9IccM/7Xmx+kcT1Ff7YJtx3gxUuzmH+SfPH8+RL9V9qBLYPO7iy92yfrawPyeXv4DVMTpuaYBgAA
+kind: ConfigMap
+metadata:
+  creationTimestamp: "2026-12-31T06:32:08Z"
+  name: metallb-incidents
+  namespace: metallb-system
+  resourceVersion: "1798698713549"
+  uid: a66553b1-2272-4807-aa91-d2a42e0fd50f
