@@ -95,6 +95,20 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     await expect(render(copy("mirror.example"))).rejects.toThrow("MetalLB's own image");
   });
 
+  test("only a CPU limit lengthens a probe's short timeout", async () => {
+    const probes = { livenessProbe: { timeoutSeconds: 1 }, readinessProbe: { timeoutSeconds: 20 } };
+    const { objects } = await render({
+      speaker: { ...probes, resources: { limits: { cpu: "100m" } } },
+      controller: { ...probes, resources: null },
+    });
+    const timeouts = workloads(objects)
+      .map(({ spec }) => spec.template.spec.containers[0])
+      .map(
+        (each) => `${each.name} ${each.livenessProbe.timeoutSeconds} ${each.readinessProbe.timeoutSeconds}`,
+      );
+    expect(timeouts.sort()).toEqual(["controller 1 20", "speaker 10 20"]);
+  });
+
   test("a password is only in a Secret, which is no hook; the Job reaches MicroK8s' API server", async () => {
     const bgpPeers = { router: { myASN: 1, peerASN: 2, peerAddress: "192.0.2.99", password: "hunter2" } };
     const all = documents(

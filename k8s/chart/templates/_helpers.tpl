@@ -126,10 +126,17 @@ Fields that the API server would add inside a list are written out, or GitOps to
 {{- toYaml $items -}}
 {{- end -}}
 
-{{- /* Takes the values of a probe. The defaults are Kubernetes'. */ -}}
+{{- /*
+Takes the values of a component and of its probe. Under a CPU limit a failover delays the answers by seconds, and MetalLB's
+timeout of 1 s would kill the speakers that take over.
+*/ -}}
 {{- define "metallb.probeTimes" -}}
-{{- $defaults := dict "periodSeconds" 10 "timeoutSeconds" 1 "successThreshold" 1 "failureThreshold" 3 -}}
-{{- include "metallb.over" (list (omit . "enabled" "port") $defaults) -}}
+{{- $defaults := dict "periodSeconds" 10 "timeoutSeconds" 10 "successThreshold" 1 "failureThreshold" 3 -}}
+{{- $times := merge (dict) (omit (last .) "enabled" "port") $defaults -}}
+{{- if (((first .).resources).limits).cpu -}}
+{{- $_ := set $times "timeoutSeconds" (max $times.timeoutSeconds $defaults.timeoutSeconds) -}}
+{{- end -}}
+{{- toYaml $times -}}
 {{- end -}}
 
 {{- /* Takes the root, a component, and perhaps the name of its workload. Labels that selectors use cannot be changed. */ -}}

@@ -143,12 +143,12 @@ spec:
           {{- if .Values.controller.livenessProbe.enabled }}
           livenessProbe:
             httpGet: { path: /livez, port: probes, scheme: HTTP }
-            {{- include "metallb.probeTimes" .Values.controller.livenessProbe | nindent 12 }}
+            {{- include "metallb.probeTimes" (list .Values.controller .Values.controller.livenessProbe) | nindent 12 }}
           {{- end }}
           {{- if .Values.controller.readinessProbe.enabled }}
           readinessProbe:
             httpGet: { path: /readyz, port: probes, scheme: HTTP }
-            {{- include "metallb.probeTimes" .Values.controller.readinessProbe | nindent 12 }}
+            {{- include "metallb.probeTimes" (list .Values.controller .Values.controller.readinessProbe) | nindent 12 }}
           {{- end }}
           {{- with .Values.controller.resources }}
           resources:

@@ -159,17 +159,17 @@ spec:
           {{- if .Values.speaker.livenessProbe.enabled }}
           livenessProbe:
             httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }}, scheme: HTTP }
-            {{- include "metallb.probeTimes" .Values.speaker.livenessProbe | nindent 12 }}
+            {{- include "metallb.probeTimes" (list .Values.speaker .Values.speaker.livenessProbe) | nindent 12 }}
           {{- end }}
           {{- if .Values.speaker.readinessProbe.enabled }}
           readinessProbe:
             httpGet: { host: 127.0.0.1, path: /readyz, port: {{ .Values.speaker.readinessProbe.port | int }}, scheme: HTTP }
-            {{- include "metallb.probeTimes" .Values.speaker.readinessProbe | nindent 12 }}
+            {{- include "metallb.probeTimes" (list .Values.speaker .Values.speaker.readinessProbe) | nindent 12 }}
           {{- end }}
           {{- if .Values.speaker.startupProbe.enabled }}
           startupProbe:
             httpGet: { host: 127.0.0.1, path: /livez, port: {{ .Values.speaker.livenessProbe.port | int }}, scheme: HTTP }
-            {{- include "metallb.probeTimes" .Values.speaker.startupProbe | nindent 12 }}
+            {{- include "metallb.probeTimes" (list .Values.speaker .Values.speaker.startupProbe) | nindent 12 }}
           {{- end }}
           {{- with .Values.speaker.resources }}
           resources:

@@ -58,13 +58,13 @@ spec:
             httpGet: { path: /livez, port: probes, scheme: HTTP }
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 1
+            timeoutSeconds: 10
             successThreshold: 1
             failureThreshold: 3
           readinessProbe:
             httpGet: { path: /readyz, port: probes, scheme: HTTP }
             periodSeconds: 5
-            timeoutSeconds: 1
+            timeoutSeconds: 10
             successThreshold: 1
             failureThreshold: 3
           resources:

@@ -59,13 +59,13 @@ spec:
             httpGet: { host: 127.0.0.1, path: /livez, port: 17472, scheme: HTTP }
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 1
+            timeoutSeconds: 10
             successThreshold: 1
             failureThreshold: 3
           readinessProbe:
             httpGet: { host: 127.0.0.1, path: /readyz, port: 17472, scheme: HTTP }
             periodSeconds: 5
-            timeoutSeconds: 1
+            timeoutSeconds: 10
             successThreshold: 1
             failureThreshold: 3
           resources:

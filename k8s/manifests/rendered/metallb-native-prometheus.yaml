@@ -2669,7 +2669,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: controller
         ports:
         - containerPort: 7472
@@ -2692,7 +2692,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m
@@ -2805,7 +2805,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: speaker
         ports:
         - containerPort: 7472
@@ -2829,7 +2829,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m

@@ -2626,7 +2626,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: controller
         ports:
         - containerPort: 7472
@@ -2649,7 +2649,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m
@@ -2762,7 +2762,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: speaker
         ports:
         - containerPort: 7472
@@ -2786,7 +2786,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m

@@ -2680,7 +2680,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: controller
         ports:
         - containerPort: 7472
@@ -2703,7 +2703,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m
@@ -2874,7 +2874,7 @@ spec:
           initialDelaySeconds: 10
           periodSeconds: 10
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         name: speaker
         ports:
         - containerPort: 7472
@@ -2898,7 +2898,7 @@ spec:
             scheme: HTTP
           periodSeconds: 5
           successThreshold: 1
-          timeoutSeconds: 1
+          timeoutSeconds: 10
         resources:
           requests:
             cpu: 50m
