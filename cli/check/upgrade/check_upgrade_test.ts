@@ -63,7 +63,7 @@ describe("an installation by MetalLB's manifests", () => {
       found().find(({ code }) => code === "ring.takeover"),
       "en",
     );
-    expect(toDo).toMatch(/speaker.netAdmin=true.*speaker.takeoverDelay=5s/);
+    expect(toDo).toMatch(/profile=recommended.*speaker.takeoverDelay=5s/);
   });
 
   test("by Helm is found by the chart's labels, with its release", () => {

@@ -1,43 +1,68 @@
 import { jsonText, pad, printable } from "../../layout.ts";
 import { languageOf, translator } from "../../translate.ts";
 import { type Finding, severityOf, valuesIn, wordsOf } from "./finding.ts";
-import { frame, type Severity } from "./texts.ts";
+import { type FindingRow, findingTexts, frame, type Severity } from "./texts.ts";
 
 export interface UpgradeCheck {
   readonly text: string;
   readonly mustAct: boolean;
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A line for each finding, and a second one with what to do. */
+/** In the order in which they are shown. */
+const marks = { act: "✗", note: "·", unknown: "?", ok: "✓" } as const;
+type Mark = keyof typeof marks;
+
 export function reportText(
   findings: readonly Finding[],
   namespace: string,
   environment: Environment,
+  isVerbose = false,
 ): UpgradeCheck {
-  const translate = translator(frame, environment);
-  const width = Math.max(
-    ...(["ok", "note", "act"] as const).map((severity) => Bun.stringWidth(translate(severity))),
-  );
-  const lines = findings.flatMap((each) => {
-    const severity = severityOf(each);
-    const { found, toDo } = wordsOf(each, languageOf(environment));
-    const head = `${marks[severity]} ${pad(translate(severity), width)}  ${areaOf(each)}: ${found}`;
-    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${toDo}`];
-  });
-  const counts = countOf(findings);
-  const summary = translate("summary", counts);
+  const head = translator(frame, environment)("head", { namespace });
   const manifests = findings.flatMap(({ values: { manifest } }) =>
     manifest ? ["", ...String(manifest).trimEnd().split("\n")] : [],
   );
-  const text = [translate("head", { namespace }), "", ...lines, "", summary, ...manifests]
-    .map(printable)
-    .join("\n");
-  return { text, mustAct: counts.act > 0 };
+  const lines = [head, "", ...findingLines(findings, environment, isVerbose), summaryOf(findings, environment, isVerbose), ...manifests];
+  return { text: lines.map(printable).join("\n"), mustAct: countOf(findings).act > 0 };
 }
 
-const marks: Readonly<Record<Severity, string>> = { ok: "✓", note: "·", act: "✗" };
+/** A paragraph with a line for each finding, and a second one with what to do. */
+export function findingLines(findings: readonly Finding[], environment: Environment, isVerbose: boolean): string[] {
+  const translate = translator(frame, environment);
+  const order = Object.keys(marks);
+  const shown = shownOf(findings, isVerbose).sort((a, b) => order.indexOf(markOf(a)) - order.indexOf(markOf(b)));
+  const width = Math.max(...shown.map((each) => Bun.stringWidth(translate(markOf(each)))));
+  const lines = shown.flatMap((each) => {
+    const mark = markOf(each);
+    const { found, toDo } = wordsOf(each, languageOf(environment));
+    const head = `${marks[mark]} ${pad(translate(mark), width)}  ${areaOf(each)}: ${found}`;
+    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${toDo}`];
+  });
+  return lines.length > 0 ? [...lines, ""] : [];
+}
+
+export function summaryOf(findings: readonly Finding[], environment: Environment, isVerbose: boolean): string {
+  const translate = translator(frame, environment);
+  const shown = shownOf(findings, isVerbose);
+  const counts = { act: 0, note: 0, unknown: 0, ok: 0 };
+  for (const each of shown) counts[markOf(each)]++;
+  const count = findings.length - shown.length;
+  return translate("summary", counts) + (count > 0 ? ` ${translate("hidden", { count })}` : "");
+}
+
+function shownOf(findings: readonly Finding[], isVerbose: boolean): Finding[] {
+  return findings.filter(({ code }) => {
+    const { severity, shown }: FindingRow = findingTexts[code];
+    return isVerbose || (shown ? shown !== "verbose" : severity !== "ok");
+  });
+}
+
+function markOf({ code }: Finding): Mark {
+  const { severity, shown }: FindingRow = findingTexts[code];
+  return shown === "unknown" ? shown : severity;
+}
 
 /** For programs: codes and values, with the English sentences beside them. */
 export function reportJson(findings: readonly Finding[], namespace: string): string {

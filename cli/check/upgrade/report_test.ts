@@ -16,22 +16,29 @@ test("every finding has the same values in both languages, and a step for the us
 describe("reportText()", () => {
   const findings = [
     finding("service.ok", { count: 3 }),
-    finding("service.moves", { service: "a/b", has: "10.0.0.1", wants: "10.0.0.2", why: "so" }),
     finding("ring.off"),
+    finding("service.moves", { service: "a/b", has: "10.0.0.1", wants: "10.0.0.2", why: "so" }),
+    finding("crd.missing", { names: "new.metallb.io" }),
   ];
 
-  test("marks each finding, with the next step below it, and counts them", () => {
+  test("begins with what must be done, and counts the findings", () => {
     const { text, mustAct } = reportText(findings, "lb", {});
     expect(mustAct).toBe(true);
-    expect(text.split("\n").slice(0, 5)).toEqual([
+    expect(text.split("\n").slice(0, 4)).toEqual([
       "Replacing MetalLB in namespace lb",
       "",
-      "✓ OK        service: 3 Services of type LoadBalancer keep their addresses",
       "✗ must act  service: a/b would move from 10.0.0.1 to 10.0.0.2: so",
       "            → put its address into a pool, or let the Service request another one, first",
     ]);
-    expect(text.split("\n").at(-1)).toBe("1 to do, 1 to know, 1 OK");
+    expect(text.split("\n").at(-1)).toBe("1 to do first, 1 to know, 0 not known. --verbose shows 2 more, for which there is nothing to do.");
     expect(reportText(findings.slice(0, 1), "lb", {}).mustAct).toBe(false);
+  });
+
+  test("shows what needs no action only with --verbose", () => {
+    expect(reportText(findings, "lb", {}).text).not.toMatch(/new CRDs|3 Services/);
+    expect(reportText(findings, "lb", {}, true).text).toMatch(/✗.*new CRDs.*✓ OK +service: 3 Services/s);
+    for (const [code, { en, shown }] of Object.entries(findingTexts))
+      if (en[1]?.startsWith("nothing")) expect(shown, code).toBe("verbose");
   });
 
   test("uses the user's language", () => {

@@ -1,7 +1,9 @@
 export type Severity = "ok" | "note" | "act";
 
-interface Row {
+export interface FindingRow {
   readonly severity: Severity;
+  /** In the text: always, only with --verbose, or as "not known". By default only what is OK needs --verbose. */
+  readonly shown?: "always" | "verbose" | "unknown";
   /** The sentences of a finding, and the next step. */
   readonly en: readonly [string, string?];
   readonly ko: readonly [string, string?];
@@ -24,11 +26,13 @@ export const findingTexts = {
   },
   "metallb.version": {
     severity: "ok",
+    shown: "always",
     en: ["MetalLB {version}, BGP mode {mode}, controller {controller}, speaker {speaker}"],
     ko: ["MetalLB {version}, BGP 모드 {mode}, 컨트롤러 {controller}, 스피커 {speaker}"],
   },
   "metallb.ours": {
     severity: "note",
+    shown: "verbose",
     en: [
       "this program already runs as {parts}, image {image}; its flags and ports were not checked",
       "nothing",
@@ -78,6 +82,7 @@ export const findingTexts = {
   },
   "crd.missing": {
     severity: "note",
+    shown: "verbose",
     en: [
       "new CRDs: {names}",
       "nothing: manifests and chart contain them, and MetalLB ignores them. Helm refuses CRDs that kubectl has created",
@@ -89,11 +94,13 @@ export const findingTexts = {
   },
   "crd.unknown": {
     severity: "note",
+    shown: "verbose",
     en: ["no longer read: {names}", "keep them for a rollback, or delete them later"],
     ko: ["더는 쓰지 않는 CRD: {names}", "되돌릴 때를 위해 두거나 나중에 지우세요"],
   },
   "crd.fields-unused": {
     severity: "note",
+    shown: "verbose",
     en: [
       "{crd} {version} has fields that ours lacks, and no object uses them: {fields}",
       "nothing; a rollback restores the old CRD",
@@ -116,6 +123,7 @@ export const findingTexts = {
   },
   "crd.fields-added": {
     severity: "note",
+    shown: "verbose",
     en: ["{crd} {version}: new fields {fields}", "nothing; MetalLB ignores unknown fields"],
     ko: ["{crd} {version}: 새 필드 {fields}", "할 일이 없습니다. MetalLB는 모르는 필드를 무시합니다"],
   },
@@ -132,6 +140,7 @@ export const findingTexts = {
   },
   "crd.conversion": {
     severity: "note",
+    shown: "verbose",
     en: [
       "{crd} is converted by the webhook of Service {service}",
       "clients that read v1beta1 need the webhook: keep the Service's name, or use the CRD of k8s/manifests, which our webhook converts",
@@ -159,6 +168,7 @@ export const findingTexts = {
   },
   "rights.more": {
     severity: "note",
+    shown: "verbose",
     en: [
       "the {part} needs more rights: {rules}",
       "our manifests and chart contain these Roles; apply them before the Pods",
@@ -191,6 +201,7 @@ export const findingTexts = {
   },
   "flag.without-effect": {
     severity: "note",
+    shown: "verbose",
     en: [
       "the {part} has {given}, which ours accepts but ignores",
       "you can keep it; the log says why it is ignored",
@@ -272,11 +283,11 @@ export const findingTexts = {
     severity: "note",
     en: [
       "ours moves a silent node's layer 2 addresses after 0.6 s. That cuts connections which survive a few seconds of silence with MetalLB",
-      "set speaker.netAdmin=true to keep them and still fail over fast, or speaker.takeoverDelay=5s to wait as MetalLB does",
+      "set profile=recommended to keep them and still fail over fast, or speaker.takeoverDelay=5s to wait as MetalLB does",
     ],
     ko: [
       "새 스피커는 응답 없는 노드의 레이어 2 주소를 0.6초 뒤에 옮깁니다. MetalLB에서는 몇 초의 무응답을 견디던 연결이 이때 끊깁니다",
-      "연결을 유지하면서 빠르게 장애 조치하려면 speaker.netAdmin=true를, MetalLB처럼 기다리려면 speaker.takeoverDelay=5s를 지정하세요",
+      "연결을 유지하면서 빠르게 장애 조치하려면 profile=recommended를, MetalLB처럼 기다리려면 speaker.takeoverDelay=5s를 지정하세요",
     ],
   },
   "ring.mixed": {
@@ -335,6 +346,7 @@ export const findingTexts = {
   },
   "ring.settings": {
     severity: "note",
+    shown: "verbose",
     en: [
       "memberlist is configured by the ConfigMap metallb-memberlist-config",
       "nothing; ours reads the same file",
@@ -351,6 +363,7 @@ export const findingTexts = {
   },
   "webhook.fail": {
     severity: "note",
+    shown: "verbose",
     en: [
       "failurePolicy is Fail: objects of metallb.io cannot be written while the controller is replaced",
       "do not change the configuration meanwhile; ours uses Ignore, and checks later what was written",
@@ -529,11 +542,13 @@ export const findingTexts = {
   },
   "service.gains": {
     severity: "note",
+    shown: "verbose",
     en: ["{service} waits for an address in MetalLB and would get {wants}", "nothing"],
     ko: ["{service}: MetalLB에서 주소를 기다리는 중이며 {wants} 주소를 받게 됩니다", "할 일이 없습니다"],
   },
   "service.records": {
     severity: "note",
+    shown: "verbose",
     en: ["{count} Services keep their address and get the annotation ip-allocated-from-pool", "nothing"],
     ko: [
       "서비스 {count}개는 주소를 유지하고 ip-allocated-from-pool 애너테이션이 붙습니다",
@@ -542,6 +557,7 @@ export const findingTexts = {
   },
   "service.legacy": {
     severity: "note",
+    shown: "verbose",
     en: [
       "{count} Services have annotations of metallb.universe.tf, which are still read",
       "replace the prefix by metallb.io/ when convenient",
@@ -553,6 +569,7 @@ export const findingTexts = {
   },
   "service.class": {
     severity: "note",
+    shown: "verbose",
     en: ["{count} Services have other classes and are not touched: {classes}", "nothing"],
     ko: ["서비스 {count}개는 다른 클래스라서 건드리지 않습니다: {classes}", "할 일이 없습니다"],
   },
@@ -574,6 +591,7 @@ export const findingTexts = {
   },
   "proxy.unknown": {
     severity: "note",
+    shown: "unknown",
     en: [
       "kube-proxy's configuration is not where kubeadm puts it (ConfigMap kube-system/kube-proxy)",
       "if something else replaces kube-proxy, check that it does not answer ARP for addresses of Services",
@@ -585,6 +603,7 @@ export const findingTexts = {
   },
   "other.load-balancer": {
     severity: "note",
+    shown: "verbose",
     en: [
       "{name} also gives addresses to Services ({where})",
       "nothing; what separates it from MetalLB today, such as a loadBalancerClass, works as before",
@@ -618,6 +637,7 @@ export const findingTexts = {
   },
   "switch.keeps": {
     severity: "ok",
+    shown: "always",
     en: ["{service} will have {wants}"],
     ko: ["{service}의 주소는 {wants}이(가) 됩니다"],
   },
@@ -710,10 +730,11 @@ export const findingTexts = {
   },
   "unread.refused": {
     severity: "note",
+    shown: "unknown",
     en: ["{what} could not be read: {why}", "checks that need it were skipped"],
     ko: ["{what} 항목을 읽을 수 없습니다: {why}", "이 항목이 필요한 확인은 건너뛰었습니다"],
   },
-} as const satisfies Record<string, Row>;
+} as const satisfies Record<string, FindingRow>;
 
 export type FindingCode = keyof typeof findingTexts;
 
@@ -722,14 +743,18 @@ export const frame = {
     ok: "OK",
     note: "note",
     act: "must act",
-    summary: "{act} to do, {note} to know, {ok} OK",
+    unknown: "not known",
+    summary: "{act} to do first, {note} to know, {unknown} not known.",
+    hidden: "--verbose shows {count} more, for which there is nothing to do.",
     head: "Replacing MetalLB in namespace {namespace}",
   },
   ko: {
     ok: "정상",
     note: "참고",
     act: "조치 필요",
-    summary: "조치 필요 {act}건, 참고 {note}건, 정상 {ok}건",
+    unknown: "알 수 없음",
+    summary: "먼저 할 일 {act}건, 참고 {note}건, 알 수 없음 {unknown}건.",
+    hidden: "할 일이 없는 {count}건은 --verbose로 볼 수 있습니다.",
     head: "{namespace} 네임스페이스의 MetalLB 교체",
   },
 } as const;
