@@ -119,6 +119,27 @@ describe("an installation by MetalLB's manifests", () => {
   });
 });
 
+test.each([
+  [":v0.9.6", "ring.mixed"],
+  [":v0.16.2@sha256:12ab", "ring.mixed"],
+  [":0.16.2-debian-12-r4", "ring.mixed"],
+  [":v0.16.3", "metallb.untested"],
+  [":v0.16.10", "metallb.untested"],
+  [":v1.0.0-rc1", "metallb.untested"],
+  [":main", "metallb.unversioned"],
+  ["@sha256:12ab", "metallb.unversioned"],
+])("the same announcers are promised only up to the tested version: speaker%s", (tag, code) => {
+  const all = codes({ daemonSets: [metallbSpeaker({ image: `registry.example:5000/speaker${tag}` })] });
+  expect(all.filter((each) => /^(ring.mixed|metallb.un)/.test(each))).toEqual([code]);
+});
+
+test.each([
+  ["--frrk8s-secret-passthrough", "flag.secret-passthrough"],
+  ["--port=0", "port.metrics-off"],
+])("%s of MetalLB 0.16.2", (flag, code) => {
+  expect(codes({ daemonSets: [metallbSpeaker({ args: [flag] })] })).toContain(code);
+});
+
 describe("CRDs", () => {
   test("that are ours cause no finding", () => {
     expect(

@@ -4,6 +4,8 @@ import { type Finding, finding } from "./finding.ts";
 import { type Container, type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
 
 const releaseAnnotation = "meta.helm.sh/release-name";
+/** The newest MetalLB whose speakers have run beside ours. */
+const newestTested = "0.16.2";
 const sidecarNames = ["frr", "reloader", "frr-metrics"];
 
 /** The installed MetalLB: version, mode, and how it was installed. */
@@ -27,11 +29,23 @@ export function checkInstallation(facts: UpgradeFacts, installed: Installed): Fi
       controller: controller ? `${controller.kind} ${controller.name}` : "-",
       speaker: speaker ? `${speaker.kind} ${speaker.name}` : "-",
     }),
+    ...checkTested(installed),
     ...checkOurs(installed),
     ...(needsConversion(facts) ? [finding("metallb.config-map", { namespace })] : []),
     ...(release === undefined ? [] : [finding("metallb.helm", { release })]),
     ...(sidecars.length > 0 ? [finding("metallb.sidecars", { sidecars: sidecars.join(", ") })] : []),
   ];
+}
+
+/** Even a patch release may change the protocol: 0.16.2 changed memberlist's key. */
+function checkTested(installed: Installed): Finding[] {
+  const versions = new Set(partsToReplace(installed).map(({ workload }) => versionOf(workload)));
+  return [...versions].flatMap((version) => {
+    const values = { version, tested: newestTested };
+    const [, number] = version.match(/^v?(\d+\.\d+\.\d+)/) ?? [];
+    if (number === undefined) return finding("metallb.unversioned", values);
+    return Bun.semver.order(number, newestTested) > 0 ? finding("metallb.untested", values) : [];
+  });
 }
 
 /** The parts that are replaced already. */
@@ -113,6 +127,8 @@ function checkPart(part: "controller" | "speaker", workload: Workload): Finding[
   const { options } = part === "controller" ? controllerCommand("") : speakerCommand("");
   return settings(workload.main).flatMap(({ name, value, given }) => {
     if (name in usual && (usual[name]?.includes(value) ?? true)) return [];
+    if (name === "frrk8s-secret-passthrough" && value !== "false")
+ return [finding("flag.secret-passthrough", { part, given, namespace: workload.namespace })];
     const option = options.find(({ long, envVar }) => long === `--${name}` || envVar === name);
     if (option) return [finding(option.hidden ? "flag.without-effect" : "flag.carry", { part, given })];
     // An unknown variable does no harm.
@@ -145,6 +161,7 @@ export function checkPorts(installed: Installed): Finding[] {
   const { controller, speaker, all } = installed;
   const moved = partsToReplace(installed).flatMap(({ part, workload }) => {
     const old = setting(workload, "port") ?? securePort;
+    if (old === "0") return [finding("port.metrics-off", { part })];
     return old === "7472" ? [] : [finding("port.metrics", { part, old })];
   });
   const others = all.filter((workload) => workload !== speaker && workload !== controller);
@@ -185,7 +202,7 @@ export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] 
   const port = setting(speaker, "ml-bindport", "METALLB_ML_BIND_PORT") ?? standardPort;
   const missing = missingKey(facts, installed);
   return [
-    finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port }),
+    ...(checkTested(installed).length > 0 ? [] : [finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port })]),
     finding("ring.takeover"),
     ...(missing === undefined ? [] : [finding("ring.plain", { missing })]),
     ...(port === standardPort

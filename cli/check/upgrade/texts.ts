@@ -30,6 +30,17 @@ export const findingTexts = {
     en: ["MetalLB {version}, BGP mode {mode}, controller {controller}, speaker {speaker}"],
     ko: ["MetalLB {version}, BGP 모드 {mode}, 컨트롤러 {controller}, 스피커 {speaker}"],
   },
+  "metallb.untested": {
+ severity: "act",
+ en: ["MetalLB {version} is newer than {tested}, the newest version that we tested. If its speakers and ours do not hear each other, two nodes answer for one address", "use a newer metallb-ts, or try the migration on a test cluster first"],
+ ko: ["MetalLB {version} 버전은 테스트한 최신 버전({tested})보다 새롭습니다. 옛 스피커와 새 스피커가 통신하지 못하면 두 노드가 한 주소에 응답합니다", "더 새로운 metallb-ts를 쓰거나 테스트 클러스터에서 먼저 마이그레이션해 보세요"],
+},
+  "metallb.unversioned": {
+ severity: "note",
+ shown: "unknown",
+ en: ["MetalLB's image names no version ({version}); the newest that we tested is {tested}", "its log begins with the version. If that is newer, try the migration on a test cluster first"],
+ ko: ["MetalLB 이미지에 버전이 없습니다({version}). 테스트한 최신 버전은 {tested}입니다", "버전은 로그 첫머리에 있습니다. 더 새로운 버전이면 테스트 클러스터에서 먼저 마이그레이션해 보세요"],
+},
   "metallb.ours": {
     severity: "note",
     shown: "verbose",
@@ -208,6 +219,11 @@ export const findingTexts = {
     ],
     ko: ["{part}: {given} 설정은 받아들이지만 무시합니다", "그대로 두어도 됩니다. 이유는 로그에 남습니다"],
   },
+  "flag.secret-passthrough": {
+ severity: "act",
+ en: ["the speaker has {given}, so the Secrets with BGP passwords are in the namespace of frr-k8s, where ours does not read them", "copy the passwordSecret of each BGPPeer to namespace {namespace}"],
+ ko: ["스피커에 {given} 설정이 있어 BGP 비밀번호 Secret이 frr-k8s의 네임스페이스에 있습니다. 새 버전은 그곳의 Secret을 읽지 않습니다", "각 BGPPeer의 passwordSecret을 {namespace} 네임스페이스로 복사하세요"],
+},
   "flag.unknown": {
     severity: "act",
     en: ["the {part} has {given}, which ours does not know: it would not start", "remove it"],
@@ -257,6 +273,11 @@ export const findingTexts = {
       "수집 설정과 노드 사이의 방화벽 규칙을 바꾸세요",
     ],
   },
+  "port.metrics-off": {
+ severity: "note",
+ en: ["the {part} has --port=0, which turns its metrics off; ours also needs that port for the console and the speakers' reports", "leave ours at its default, 7472"],
+ ko: ["{part}: --port=0으로 메트릭을 껐습니다. 새 버전은 이 포트를 콘솔과 스피커의 보고에도 씁니다", "새 버전에서는 기본값 7472를 그대로 두세요"],
+},
   "port.taken": {
     severity: "act",
     en: [
