@@ -44,7 +44,7 @@ async function program(): Promise<Command> {
   metallb.addCommand(bundleCommand(manifest.version));
   metallb.addCommand(strictArpCommand(manifest.version));
   metallb.addCommand(cleanupCommand(manifest.version));
-  metallb.addCommand(checkCommand());
+  metallb.addCommand(checkCommand(manifest.version));
   metallb.addCommand(convertCommand());
   metallb.addCommand(chartJobCommand(manifest.version), { hidden: true });
   for (const applet of appletCommands()) metallb.addCommand(applet, { hidden: true });

@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import type { CheckResult } from "./check/check_manifests.ts";
+import { checkClusterCommand } from "./check/cluster.ts";
 import type { Translate } from "./check/texts.ts";
 import { checkUpgradeCommand } from "./check/upgrade.ts";
 import { jsonText, pad, printable } from "./layout.ts";
@@ -10,8 +12,8 @@ const rejectedExitCode = 1;
 const notCheckedExitCode = 2;
 
 /** `metallb check FILE…`: shows how the cluster would respond to manifests, before `kubectl apply`. */
-export function checkCommand(): Command {
-  return new Command("check")
+export function checkCommand(version: string): Command {
+  const command = new Command("check")
     .enablePositionalOptions()
     .addCommand(checkUpgradeCommand())
     .description(
@@ -28,8 +30,11 @@ export function checkCommand(): Command {
       const environment = json ? {} : process.env;
       const result = checkManifests(findManifests(files), { namespace, environment });
       console.log(json ? jsonText(result) : checkText(result, translatorFor(environment)));
+      if (files.join() === "cluster") console.error(translatorFor(environment)("clusterFolder"));
       process.exitCode = exitCodeOf(result);
     });
+  // GitOps repositories often have a folder of this name, and their CI must go on validating it.
+  return existsSync("cluster") ? command : command.addCommand(checkClusterCommand(version));
 }
 
 export function exitCodeOf({ rejected, checked, unread }: CheckResult): number {

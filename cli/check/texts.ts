@@ -7,6 +7,8 @@ const english = {
   unread: "✗ not read",
   summary: "{checked} checked, {rejected} rejected, {warnings warning|warnings}",
   others: "; {count object|objects} of other kinds skipped",
+  clusterFolder:
+    "The manifests in ./cluster were checked. To check your Kubernetes cluster, run this in another folder.",
   nothing: "nothing to check: the input has no object of metallb.io and no Service of type LoadBalancer",
   document: "document",
   notYaml: "it is not YAML: {detail}",
@@ -31,6 +33,8 @@ const korean: Readonly<Record<TextKey, string>> = {
   unread: "✗ 못 읽음",
   summary: "검사 {checked}개, 거부 {rejected}개, 경고 {warnings}개",
   others: ". 다른 종류의 오브젝트 {count}개는 검사하지 않음",
+  clusterFolder:
+    "./cluster의 매니페스트를 검사했습니다. Kubernetes 클러스터를 점검하려면 다른 폴더에서 실행하세요.",
   nothing: "검사할 것이 없습니다. 입력에 metallb.io 오브젝트도 LoadBalancer 타입 서비스도 없습니다",
   document: "문서",
   notYaml: "YAML이 아닙니다: {detail}",

@@ -1,5 +1,6 @@
 import type { KubeClient } from "#k8s/mod.ts";
 import { checkConfiguration } from "./configuration.ts";
+import { checkProfile, checkProxy } from "./data_path.ts";
 import { checkDefinitions } from "./definitions.ts";
 import { readFacts, type UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
@@ -11,10 +12,9 @@ import {
   checkMonitors,
   checkNeighbours,
   checkPodSecurity,
-  checkProxy,
   checkWebhooks,
 } from "./other_software.ts";
-import { checkLimits } from "./resources.ts";
+import { checkLimits, leastLimits } from "./resources.ts";
 import { checkRights } from "./rights.ts";
 import { findingTexts } from "./texts.ts";
 import { checkToReceive } from "./to_receive.ts";
@@ -42,6 +42,7 @@ export function findingsOf(facts: UpgradeFacts): Finding[] {
       ...switching,
       ...checkFinalizers(facts),
       ...checkProxy(facts),
+      ...checkProfile(facts),
       ...neighbours.filter(({ code }) => code === "other.bgp"),
       ...unread,
     ];
@@ -52,6 +53,7 @@ export function findingsOf(facts: UpgradeFacts): Finding[] {
     ...checkFlags(installed),
     ...checkPorts(installed),
     ...checkLimits(installed),
+    leastLimits,
     ...checkMonitors(facts, installed),
     ...checkRing(facts, installed),
     ...checkWebhooks(facts),
@@ -59,6 +61,7 @@ export function findingsOf(facts: UpgradeFacts): Finding[] {
     ...checkToReceive(facts),
     ...checkConfiguration(facts, installed),
     ...checkProxy(facts),
+    ...checkProfile(facts),
     ...neighbours,
     ...checkFinalizers(facts),
     ...checkPodSecurity(facts),

@@ -1,9 +1,4 @@
-import type {
-  V1ConfigMap,
-  V1CustomResourceDefinitionSpec,
-  V1NodeStatus,
-  V1Secret,
-} from "@kubernetes/client-node";
+import type { V1ConfigMap, V1CustomResourceDefinitionSpec, V1Secret } from "@kubernetes/client-node";
 import {
   type ConfigKind,
   type ConfigObject,
@@ -20,7 +15,6 @@ import {
   type KubeObject,
   type NamespaceView,
   namespaceView,
-  nodeView,
   type ObjectOf,
   type ResourceType,
   resources,
@@ -30,9 +24,10 @@ import {
   type VersionedService,
 } from "#k8s/mod.ts";
 import { ringSecretName } from "./installation.ts";
+import { type CheckedNode, checkedNode } from "./nodes.ts";
 import { installedIn } from "./workload.ts";
 
-/** Undefined: it could not be read, and {@link UpgradeFacts.unread} says why. */
+/** Undefined: it could not be read, and {@link ClusterFacts.unread} says why. */
 type Read<T> = T | undefined;
 
 /** An object as our code reads it, and as it is stored: MetalLB's definitions may have fields that ours lack. */
@@ -44,34 +39,35 @@ export function installedObject(stored: KubeObject): InstalledObject {
   return { ...configObject(stored), stored };
 }
 
-/** The objects of the cluster that the check needs. */
-export interface UpgradeFacts {
+/** The objects of the cluster that both checks need. */
+export interface ClusterFacts {
   readonly namespace: string;
   /** Of all namespaces where that is allowed, else of MetalLB's. */
   readonly deployments: Read<readonly KubeObject[]>;
   readonly daemonSets: Read<readonly KubeObject[]>;
   readonly definitions: Read<readonly KubeObject[]>;
+  /** Those of kube-system about the network, and for an upgrade MetalLB's, if present. */
+  readonly configMaps: ReadonlyMap<string, ObjectOf<V1ConfigMap>>;
+  readonly namespaces: Read<readonly KubeObject[]>;
+  readonly nodes: Read<readonly CheckedNode[]>;
+  /** The pools of Cilium and Calico. */
+  readonly otherPools: readonly KubeObject[];
+  readonly unread: readonly { readonly what: string; readonly why: string }[];
+}
+
+export interface UpgradeFacts extends ClusterFacts {
   readonly webhooks: Read<readonly KubeObject[]>;
   readonly rights: Read<{
     readonly roles: readonly KubeObject[];
     readonly bindings: readonly KubeObject[];
   }>;
-  /** MetalLB's ConfigMaps, and those of kube-system about the network, if present. */
-  readonly configMaps: ReadonlyMap<string, ObjectOf<V1ConfigMap>>;
-  readonly namespaces: Read<readonly KubeObject[]>;
-  readonly nodes: Read<
-    readonly (ReturnType<typeof nodeView> & { readonly externalIPs?: readonly string[] })[]
-  >;
   readonly services: Read<readonly VersionedService[]>;
   readonly configuration: Readonly<Record<ConfigKind, readonly InstalledObject[]>>;
   /** Kinds of the configuration that could not be read; their list above is empty. */
   readonly unreadKinds: ReadonlySet<ConfigKind>;
   readonly frrConfigurations: Read<readonly KubeObject[]>;
-  /** The pools of Cilium and Calico. */
-  readonly otherPools: readonly KubeObject[];
   /** The Secret of the ring; null: there is none. */
   readonly ringSecret: Read<ObjectOf<V1Secret> | null>;
-  readonly unread: readonly { readonly what: string; readonly why: string }[];
 }
 
 const otherPoolKinds = /^(ciliumloadbalancerippools\.cilium\.io|ippools\.(crd\.)?projectcalico\.org)$/;
@@ -79,7 +75,7 @@ const ownMaps = ["config", "bgpextras", "metallb-excludel2", "metallb-memberlist
 const systemMaps = ["kube-proxy", "cilium-config", "calico-config"];
 
 /** Reads by get and list only. A refused request is noted in `unread`, and the others continue. */
-export async function readFacts(client: KubeClient, namespace: string): Promise<UpgradeFacts> {
+function readerOf(client: KubeClient) {
   const unread: { what: string; why: string }[] = [];
   const attempt = async <T>(what: string, ask: () => Promise<T>, absent: T): Promise<T | undefined> => {
     try {
@@ -97,18 +93,29 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
       async () => (await client.list(resource, inside === undefined ? {} : { namespace: inside })).items,
       [] as KubeObject[],
     );
+  const getMaps = async (names: readonly string[], inside: string) => {
+    const maps = await Promise.all(
+      names.map((name) =>
+        attempt(`configmap ${inside}/${name}`, () => client.get(configMaps, name, inside), undefined),
+      ),
+    );
+    return maps.flatMap((map) => (map ? [[map.metadata.name, map] as const] : []));
+  };
+  return { unread, attempt, list, getMaps };
+}
+
+export async function readClusterFacts(client: KubeClient, namespace: string): Promise<ClusterFacts> {
+  const { unread, list, getMaps } = readerOf(client);
   /** In all namespaces, or only in MetalLB's if the former is refused. */
   const wide = async (resource: ResourceType) => (await list(resource)) ?? (await list(resource, namespace));
 
-  const [deployments, daemons, definitions, webhooks, namespaces, nodes, services, frr] = await Promise.all([
+  const [deployments, daemons, definitions, namespaces, nodes, maps] = await Promise.all([
     wide(resources.deployments),
     wide(daemonSets),
     list(resources.customResourceDefinitions),
-    list(resources.validatingWebhookConfigurations),
     list(resources.namespaces),
     list(resources.nodes),
-    list(resources.services),
-    list(frrConfigurations),
+    getMaps(systemMaps, "kube-system"),
   ]);
   const otherPools = await Promise.all(
     (definitions ?? [])
@@ -116,18 +123,32 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
       .flatMap(servedType)
       .map((resource) => list(resource)),
   );
-  const granted = await Promise.all([
+  return {
+    namespace,
+    deployments,
+    daemonSets: daemons,
+    definitions,
+    configMaps: new Map(maps),
+    namespaces,
+    nodes: nodes?.map(checkedNode),
+    otherPools: otherPools.flatMap((pools) => pools ?? []),
+    unread,
+  };
+}
+
+export async function readFacts(client: KubeClient, namespace: string): Promise<UpgradeFacts> {
+  const cluster = await readClusterFacts(client, namespace);
+  const { unread, attempt, list, getMaps } = readerOf(client);
+  const [webhooks, services, frr, clusterWide, own, clusterBound, bound] = await Promise.all([
+    list(resources.validatingWebhookConfigurations),
+    list(resources.services),
+    list(frrConfigurations),
     list(clusterRoles),
     list(roles, namespace),
     list(clusterRoleBindings),
     list(roleBindings, namespace),
   ]);
-  const maps = await Promise.all(
-    [...ownMaps.map((name) => [namespace, name]), ...systemMaps.map((name) => ["kube-system", name])].map(
-      ([inside = "", name = ""]) =>
-        attempt(`configmap ${inside}/${name}`, () => client.get(configMaps, name, inside), undefined),
-    ),
-  );
+  const maps = await getMaps(ownMaps, namespace);
   const configuration: Record<ConfigKind, InstalledObject[]> = {
     pools: [],
     l2Advertisements: [],
@@ -142,7 +163,7 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
     if (found) configuration[kind] = found.map(installedObject);
     else unreadKinds.add(kind);
   }
-  const secretName = ringSecretName(installedIn({ deployments, daemonSets: daemons, namespace }));
+  const secretName = ringSecretName(installedIn(cluster));
   const ringSecret =
     secretName === undefined
       ? null
@@ -151,27 +172,20 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
           () => client.get(resources.secrets, secretName, namespace),
           null,
         );
-  const [clusterWide, own, clusterBound, bound] = granted;
   return {
-    namespace,
-    deployments,
-    daemonSets: daemons,
-    definitions,
+    ...cluster,
     webhooks,
     rights:
       clusterWide && own && clusterBound && bound
         ? { roles: [...clusterWide, ...own], bindings: [...clusterBound, ...bound] }
         : undefined,
-    configMaps: new Map(maps.flatMap((map) => (map ? [[map.metadata.name, map] as const] : []))),
-    namespaces,
-    nodes: nodes?.map((node) => ({ ...nodeView(node), externalIPs: externalIPsOf(node) })),
+    configMaps: new Map([...maps, ...cluster.configMaps]),
     services: services?.map(serviceView),
     configuration,
     unreadKinds,
     frrConfigurations: frr,
-    otherPools: otherPools.flatMap((pools) => pools ?? []),
     ringSecret,
-    unread,
+    unread: [...cluster.unread, ...unread],
   };
 }
 
@@ -181,11 +195,6 @@ function servedType(definition: KubeObject): ResourceType[] {
   const version = versions.find(({ served }) => served)?.name;
   const { plural, kind } = names;
   return version === undefined ? [] : [{ group, version, plural, kind, namespaced: scope === "Namespaced" }];
-}
-
-function externalIPsOf({ status }: KubeObject): string[] {
-  const addresses = (status as V1NodeStatus | undefined)?.addresses ?? [];
-  return addresses.flatMap(({ type, address }) => (type === "ExternalIP" ? address : []));
 }
 
 export function labelsOfNamespaces(facts: UpgradeFacts): NamespaceView[] {

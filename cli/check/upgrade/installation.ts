@@ -1,4 +1,5 @@
 import { controllerCommand, speakerCommand } from "../../parts/mod.ts";
+import { keepsConnections } from "./data_path.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
 import { type Container, type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
@@ -70,7 +71,7 @@ export function ringSecretName({ controller }: Installed): string | undefined {
   return setting(controller, "ml-secret-name", "METALLB_ML_SECRET_NAME") || undefined;
 }
 
-function isMetallb(labels: Readonly<Record<string, string>>): boolean {
+export function isMetallb(labels: Readonly<Record<string, string>>): boolean {
   return labels.app === "metallb" || labels["app.kubernetes.io/name"] === "metallb";
 }
 
@@ -128,7 +129,7 @@ function checkPart(part: "controller" | "speaker", workload: Workload): Finding[
   return settings(workload.main).flatMap(({ name, value, given }) => {
     if (name in usual && (usual[name]?.includes(value) ?? true)) return [];
     if (name === "frrk8s-secret-passthrough" && value !== "false")
- return [finding("flag.secret-passthrough", { part, given, namespace: workload.namespace })];
+      return [finding("flag.secret-passthrough", { part, given, namespace: workload.namespace })];
     const option = options.find(({ long, envVar }) => long === `--${name}` || envVar === name);
     if (option) return [finding(option.hidden ? "flag.without-effect" : "flag.carry", { part, given })];
     // An unknown variable does no harm.
@@ -202,8 +203,10 @@ export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] 
   const port = setting(speaker, "ml-bindport", "METALLB_ML_BIND_PORT") ?? standardPort;
   const missing = missingKey(facts, installed);
   return [
-    ...(checkTested(installed).length > 0 ? [] : [finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port })]),
-    finding("ring.takeover"),
+    ...(checkTested(installed).length > 0
+      ? []
+      : [finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port })]),
+    ...(keepsConnections(facts) ? [finding("ring.takeover")] : []),
     ...(missing === undefined ? [] : [finding("ring.plain", { missing })]),
     ...(port === standardPort
       ? []

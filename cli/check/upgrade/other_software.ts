@@ -1,11 +1,11 @@
 import type { V1ValidatingWebhook } from "@kubernetes/client-node";
 import { cleanupFinalizer, finalizerRemoval, serviceKey } from "#core/ipam/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
-import { readProxyConfig } from "#k8s/yaml/mod.ts";
-import type { UpgradeFacts } from "./facts.ts";
+import type { ClusterFacts, UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
 import { modeOf, releaseOf } from "./installation.ts";
-import { type Installed, partsToReplace, type Workload } from "./workload.ts";
+import { runsServiceLb } from "./nodes.ts";
+import { type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
 
 const webhookName = "metallb-webhook-configuration";
 
@@ -64,16 +64,6 @@ export function checkMonitors({ services = [], namespace }: UpgradeFacts, instal
   });
 }
 
-export function checkProxy({ configMaps, unread }: UpgradeFacts): Finding[] {
-  const data = configMaps.get("kube-proxy")?.data;
-  const text = data?.["config.conf"];
-  if (text === undefined) {
-    return unread.some(({ what }) => what.endsWith("/kube-proxy")) ? [] : [finding("proxy.unknown")];
-  }
-  const { mode, mustAct } = readProxyConfig(text);
-  return [mustAct ? finding("proxy.strict-arp") : finding("proxy.ok", { mode: mode || "iptables" })];
-}
-
 export function checkFinalizers({ services = [] }: UpgradeFacts): Finding[] {
   const marked = services.filter(({ finalizers }) => finalizers?.includes(cleanupFinalizer));
   const [first] = marked;
@@ -94,14 +84,22 @@ const image =
   ({ containers }) =>
     containers.some((container) => pattern.test(container.image));
 
+/** Many clusters have kube-vip only for the API server's address. */
+const servesOnlyControlPlane: Sign = (workload) =>
+  setting(workload, "controlplane", "cp_enable") === "true" &&
+  setting(workload, "services", "svc_enable") !== "true";
+
+export const serviceLb = "ServiceLB (klipper-lb)";
+
 /** Other load balancers, found by their workloads. */
 const loadBalancers: readonly (readonly [string, Sign])[] = [
-  ["kube-vip", image(/\/kube-vip(-cloud-provider|-iptables)?[:@]/)],
-  // k3s runs one DaemonSet for each Service.
   [
-    "ServiceLB (klipper-lb)",
-    (workload) => workload.name.startsWith("svclb-") || image(/klipper-lb[:@]/)(workload),
+    "kube-vip",
+    (workload) =>
+      image(/\/kube-vip(-cloud-provider|-iptables)?[:@]/)(workload) && !servesOnlyControlPlane(workload),
   ],
+  // k3s runs one DaemonSet for each Service.
+  [serviceLb, (workload) => workload.name.startsWith("svclb-") || image(/klipper-lb[:@]/)(workload)],
   ["OpenELB", image(/\/openelb[:@]/)],
   ["PureLB", image(/purelb/)],
   ["LoxiLB", image(/kube-loxilb[:@]/)],
@@ -120,7 +118,7 @@ const poolsOfBalancers: readonly (readonly [string, (pool: KubeObject) => boolea
 const bgpSpeakers: readonly (readonly [string, Sign])[] = [["kube-router", image(/\/kube-router[:@]/)]];
 
 /** Other load balancers and BGP speakers on the same nodes. */
-export function checkNeighbours(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function checkNeighbours(facts: ClusterFacts, installed: Installed): Finding[] {
   const seen = (signs: readonly (readonly [string, Sign])[]) =>
     signs.flatMap(([name, sign]) => {
       const found = installed.all.find(sign);
@@ -132,6 +130,9 @@ export function checkNeighbours(facts: UpgradeFacts, installed: Installed): Find
     return found ? [{ name, where: `${found.kind} ${found.metadata.name}` }] : [];
   });
   const balancers = [...seen(loadBalancers), ...pooled];
+  const server = facts.nodes?.find(runsServiceLb);
+  if (server && !balancers.some(({ name }) => name === serviceLb))
+    balancers.push({ name: serviceLb, where: `Node ${server.name}` });
   const speakers = [
     ...seen(bgpSpeakers),
     ...(cilium["enable-bgp-control-plane"] === "true"
@@ -146,7 +147,7 @@ export function checkNeighbours(facts: UpgradeFacts, installed: Installed): Find
 }
 
 /** calico-node runs BIRD unless its backend is another. */
-function calico(facts: UpgradeFacts, { all }: Installed): { name: string; where: string }[] {
+function calico(facts: ClusterFacts, { all }: Installed): { name: string; where: string }[] {
   const node = all.find((workload) => image(/calico\/node[:@]/)(workload));
   if (!node) return [];
   const configured = node.containers
@@ -156,11 +157,11 @@ function calico(facts: UpgradeFacts, { all }: Installed): { name: string; where:
   return backend === "bird" ? [{ name: "Calico", where: `DaemonSet ${node.namespace}/${node.name}` }] : [];
 }
 
-function dataOf({ configMaps }: UpgradeFacts, name: string): Record<string, string> {
+function dataOf({ configMaps }: ClusterFacts, name: string): Record<string, string> {
   return configMaps.get(name)?.data ?? {};
 }
 
-const enforceLabel = "pod-security.kubernetes.io/enforce";
+export const enforceLabel = "pod-security.kubernetes.io/enforce";
 
 /** Pod Security Admission: the speaker needs the host's network and NET_RAW, which only `privileged` allows. */
 export function checkPodSecurity({ namespaces, namespace }: UpgradeFacts): Finding[] {

@@ -24,15 +24,27 @@ export function reportText(
   const manifests = findings.flatMap(({ values: { manifest } }) =>
     manifest ? ["", ...String(manifest).trimEnd().split("\n")] : [],
   );
-  const lines = [head, "", ...findingLines(findings, environment, isVerbose), summaryOf(findings, environment, isVerbose), ...manifests];
+  const lines = [
+    head,
+    "",
+    ...findingLines(findings, environment, isVerbose),
+    summaryOf(findings, environment, isVerbose),
+    ...manifests,
+  ];
   return { text: lines.map(printable).join("\n"), mustAct: countOf(findings).act > 0 };
 }
 
 /** A paragraph with a line for each finding, and a second one with what to do. */
-export function findingLines(findings: readonly Finding[], environment: Environment, isVerbose: boolean): string[] {
+export function findingLines(
+  findings: readonly Finding[],
+  environment: Environment,
+  isVerbose: boolean,
+): string[] {
   const translate = translator(frame, environment);
   const order = Object.keys(marks);
-  const shown = shownOf(findings, isVerbose).sort((a, b) => order.indexOf(markOf(a)) - order.indexOf(markOf(b)));
+  const shown = shownOf(findings, isVerbose).sort(
+    (a, b) => order.indexOf(markOf(a)) - order.indexOf(markOf(b)),
+  );
   const width = Math.max(...shown.map((each) => Bun.stringWidth(translate(markOf(each)))));
   const lines = shown.flatMap((each) => {
     const mark = markOf(each);
@@ -43,7 +55,11 @@ export function findingLines(findings: readonly Finding[], environment: Environm
   return lines.length > 0 ? [...lines, ""] : [];
 }
 
-export function summaryOf(findings: readonly Finding[], environment: Environment, isVerbose: boolean): string {
+export function summaryOf(
+  findings: readonly Finding[],
+  environment: Environment,
+  isVerbose: boolean,
+): string {
   const translate = translator(frame, environment);
   const shown = shownOf(findings, isVerbose);
   const counts = { act: 0, note: 0, unknown: 0, ok: 0 };
@@ -65,7 +81,7 @@ function markOf({ code }: Finding): Mark {
 }
 
 /** For programs: codes and values, with the English sentences beside them. */
-export function reportJson(findings: readonly Finding[], namespace: string): string {
+export function reportJson(findings: readonly Finding[], namespace: string, more: object = {}): string {
   const found = findings.map((each) => ({
     verdict: severityOf(each),
     area: areaOf(each),
@@ -73,7 +89,7 @@ export function reportJson(findings: readonly Finding[], namespace: string): str
     values: valuesIn(each.values, "en"),
     ...wordsOf(each, "en"),
   }));
-  return jsonText({ namespace, counts: countOf(findings), findings: found });
+  return jsonText({ namespace, counts: countOf(findings), findings: found, ...more });
 }
 
 function countOf(findings: readonly Finding[]): Record<Severity, number> {

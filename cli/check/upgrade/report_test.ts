@@ -30,7 +30,9 @@ describe("reportText()", () => {
       "✗ must act  service: a/b would move from 10.0.0.1 to 10.0.0.2: so",
       "            → put its address into a pool, or let the Service request another one, first",
     ]);
-    expect(text.split("\n").at(-1)).toBe("1 to do first, 1 to know, 0 not known. --verbose shows 2 more, for which there is nothing to do.");
+    expect(text.split("\n").at(-1)).toBe(
+      "1 to do first, 1 to know, 0 not known. --verbose shows 2 more, for which there is nothing to do.",
+    );
     expect(reportText(findings.slice(0, 1), "lb", {}).mustAct).toBe(false);
   });
 

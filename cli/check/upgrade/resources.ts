@@ -6,6 +6,8 @@ const requests = { cpu: "50m", memory: "128Mi" } as const;
 /** For a few Services; docs/migration.md has the advice for more. */
 const leastMemory = "64Mi";
 
+export const leastLimits: Finding = finding("memory.least", { least: leastMemory });
+
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */
 export function checkLimits(installed: Installed): Finding[] {
   return partsToReplace(installed).flatMap(({ part, workload }) => {

@@ -9,12 +9,18 @@ export interface FindingRow {
   readonly ko: readonly [string, string?];
 }
 
-/** Everything that the check can find. The part before the dot is the subject; findings are shown in this order. */
+/** Everything that the checks can find. The part before the dot is the subject. */
 export const findingTexts = {
   "metallb.absent": {
     severity: "act",
-    en: ["no MetalLB in namespace {namespace}", "use --namespace <name>, or simply install"],
-    ko: ["{namespace} 네임스페이스에 MetalLB가 없습니다", "--namespace <이름>을 지정하거나 바로 설치하세요"],
+    en: [
+      "no MetalLB in namespace {namespace}",
+      "use --namespace <name>, or run metallb check cluster to install",
+    ],
+    ko: [
+      "{namespace} 네임스페이스에 MetalLB가 없습니다",
+      "--namespace <이름>을 지정하세요. 새로 설치하려면 metallb check cluster 명령을 실행하세요",
+    ],
   },
   "metallb.elsewhere": {
     severity: "act",
@@ -24,6 +30,28 @@ export const findingTexts = {
       "--namespace {elsewhere} 플래그를 쓰세요",
     ],
   },
+  "metallb.present": {
+    severity: "act",
+    en: [
+      "MetalLB is installed in namespace {namespace}",
+      "do not install beside it; run metallb check upgrade --namespace {namespace}",
+    ],
+    ko: [
+      "{namespace} 네임스페이스에 MetalLB가 설치되어 있습니다",
+      "나란히 설치하지 말고 metallb check upgrade --namespace {namespace} 명령을 실행하세요",
+    ],
+  },
+  "metallb.installed": {
+    severity: "note",
+    en: [
+      "metallb-ts is already installed in namespace {namespace}",
+      "metallb status --namespace {namespace} says whether it works; for a new version, see docs/upgrading.md",
+    ],
+    ko: [
+      "{namespace} 네임스페이스에 metallb-ts가 이미 설치되어 있습니다",
+      "상태는 metallb status --namespace {namespace} 명령으로 확인하세요. 새 버전으로 바꾸려면 docs/upgrading.ko.md를 보세요",
+    ],
+  },
   "metallb.version": {
     severity: "ok",
     shown: "always",
@@ -31,16 +59,28 @@ export const findingTexts = {
     ko: ["MetalLB {version}, BGP 모드 {mode}, 컨트롤러 {controller}, 스피커 {speaker}"],
   },
   "metallb.untested": {
- severity: "act",
- en: ["MetalLB {version} is newer than {tested}, the newest version that we tested. If its speakers and ours do not hear each other, two nodes answer for one address", "use a newer metallb-ts, or try the migration on a test cluster first"],
- ko: ["MetalLB {version} 버전은 테스트한 최신 버전({tested})보다 새롭습니다. 옛 스피커와 새 스피커가 통신하지 못하면 두 노드가 한 주소에 응답합니다", "더 새로운 metallb-ts를 쓰거나 테스트 클러스터에서 먼저 마이그레이션해 보세요"],
-},
+    severity: "act",
+    en: [
+      "MetalLB {version} is newer than {tested}, the newest version that we tested. If its speakers and ours do not hear each other, two nodes answer for one address",
+      "use a newer metallb-ts, or try the migration on a test cluster first",
+    ],
+    ko: [
+      "MetalLB {version} 버전은 테스트한 최신 버전({tested})보다 새롭습니다. 옛 스피커와 새 스피커가 통신하지 못하면 두 노드가 한 주소에 응답합니다",
+      "더 새로운 metallb-ts를 쓰거나 테스트 클러스터에서 먼저 마이그레이션해 보세요",
+    ],
+  },
   "metallb.unversioned": {
- severity: "note",
- shown: "unknown",
- en: ["MetalLB's image names no version ({version}); the newest that we tested is {tested}", "its log begins with the version. If that is newer, try the migration on a test cluster first"],
- ko: ["MetalLB 이미지에 버전이 없습니다({version}). 테스트한 최신 버전은 {tested}입니다", "버전은 로그 첫머리에 있습니다. 더 새로운 버전이면 테스트 클러스터에서 먼저 마이그레이션해 보세요"],
-},
+    severity: "note",
+    shown: "unknown",
+    en: [
+      "MetalLB's image names no version ({version}); the newest that we tested is {tested}",
+      "its log begins with the version. If that is newer, try the migration on a test cluster first",
+    ],
+    ko: [
+      "MetalLB 이미지에 버전이 없습니다({version}). 테스트한 최신 버전은 {tested}입니다",
+      "버전은 로그 첫머리에 있습니다. 더 새로운 버전이면 테스트 클러스터에서 먼저 마이그레이션해 보세요",
+    ],
+  },
   "metallb.ours": {
     severity: "note",
     shown: "verbose",
@@ -84,6 +124,46 @@ export const findingTexts = {
     ko: [
       "컨테이너 {sidecars} 항목이 없어집니다. 스피커에 BGP 엔진이 들어 있습니다",
       "kubectl apply는 kubectl apply로 만든 컨테이너만 지웁니다. 새 DaemonSet에 남아 있지 않은지 확인하세요",
+    ],
+  },
+  "nodes.found": {
+    severity: "ok",
+    shown: "always",
+    en: ["{kinds}"],
+    ko: ["{kinds}"],
+  },
+  "nodes.unknown": {
+    severity: "note",
+    shown: "unknown",
+    en: [
+      "no node could be read, so architectures, distribution, kernels and labels were not checked",
+      "the commands build for amd64 and arm64 and use a registry, which suits every distribution",
+    ],
+    ko: [
+      "읽은 노드가 없어서 아키텍처, 배포판, 커널, 레이블을 확인하지 못했습니다",
+      "위 명령은 amd64와 arm64용으로 빌드하고, 어느 배포판에서나 쓸 수 있는 레지스트리를 씁니다",
+    ],
+  },
+  "nodes.architecture": {
+    severity: "act",
+    en: [
+      "the image runs only on amd64 and arm64, so not on {nodes}",
+      "keep our Pods off these nodes, with the values speaker.nodeSelector and controller.nodeSelector",
+    ],
+    ko: [
+      "이미지는 amd64와 arm64에서만 실행됩니다. 실행할 수 없는 노드: {nodes}",
+      "speaker.nodeSelector와 controller.nodeSelector 값으로 이 노드를 제외하세요",
+    ],
+  },
+  "nodes.excluded": {
+    severity: "note",
+    en: [
+      "every node has the label {label}, so none would announce",
+      "the commands set speaker.ignoreExcludeLB=true",
+    ],
+    ko: [
+      "모든 노드에 {label} 레이블이 있어서 광고할 노드가 없습니다",
+      "위 명령이 speaker.ignoreExcludeLB=true를 지정합니다",
     ],
   },
   "crd.ok": {
@@ -220,14 +300,25 @@ export const findingTexts = {
     ko: ["{part}: {given} 설정은 받아들이지만 무시합니다", "그대로 두어도 됩니다. 이유는 로그에 남습니다"],
   },
   "flag.secret-passthrough": {
- severity: "act",
- en: ["the speaker has {given}, so the Secrets with BGP passwords are in the namespace of frr-k8s, where ours does not read them", "copy the passwordSecret of each BGPPeer to namespace {namespace}"],
- ko: ["스피커에 {given} 설정이 있어 BGP 비밀번호 Secret이 frr-k8s의 네임스페이스에 있습니다. 새 버전은 그곳의 Secret을 읽지 않습니다", "각 BGPPeer의 passwordSecret을 {namespace} 네임스페이스로 복사하세요"],
-},
+    severity: "act",
+    en: [
+      "the speaker has {given}, so the Secrets with BGP passwords are in the namespace of frr-k8s, where ours does not read them",
+      "copy the passwordSecret of each BGPPeer to namespace {namespace}",
+    ],
+    ko: [
+      "스피커에 {given} 설정이 있어 BGP 비밀번호 Secret이 frr-k8s의 네임스페이스에 있습니다. 새 버전은 그곳의 Secret을 읽지 않습니다",
+      "각 BGPPeer의 passwordSecret을 {namespace} 네임스페이스로 복사하세요",
+    ],
+  },
   "flag.unknown": {
     severity: "act",
     en: ["the {part} has {given}, which ours does not know: it would not start", "remove it"],
     ko: ["{part}: {given} 플래그를 몰라서 시작하지 못합니다", "플래그를 지우세요"],
+  },
+  "memory.least": {
+    severity: "ok",
+    en: ["a memory limit, if you set one, must be {least} or more"],
+    ko: ["메모리 제한을 둔다면 {least} 이상이어야 합니다"],
   },
   "limit.memory": {
     severity: "act",
@@ -274,10 +365,16 @@ export const findingTexts = {
     ],
   },
   "port.metrics-off": {
- severity: "note",
- en: ["the {part} has --port=0, which turns its metrics off; ours also needs that port for the console and the speakers' reports", "leave ours at its default, 7472"],
- ko: ["{part}: --port=0으로 메트릭을 껐습니다. 새 버전은 이 포트를 콘솔과 스피커의 보고에도 씁니다", "새 버전에서는 기본값 7472를 그대로 두세요"],
-},
+    severity: "note",
+    en: [
+      "the {part} has --port=0, which turns its metrics off; ours also needs that port for the console and the speakers' reports",
+      "leave ours at its default, 7472",
+    ],
+    ko: [
+      "{part}: --port=0으로 메트릭을 껐습니다. 새 버전은 이 포트를 콘솔과 스피커의 보고에도 씁니다",
+      "새 버전에서는 기본값 7472를 그대로 두세요",
+    ],
+  },
   "port.taken": {
     severity: "act",
     en: [
@@ -309,6 +406,50 @@ export const findingTexts = {
     ko: [
       "새 스피커는 응답 없는 노드의 레이어 2 주소를 0.6초 뒤에 옮깁니다. MetalLB에서는 몇 초의 무응답을 견디던 연결이 이때 끊깁니다",
       "연결을 유지하면서 빠르게 장애 조치하려면 profile=recommended를, MetalLB처럼 기다리려면 speaker.takeoverDelay=5s를 지정하세요",
+    ],
+  },
+  "profile.no-proxy": {
+    severity: "note",
+    en: [
+      "another program replaces kube-proxy ({where}) and bypasses the speakers' rules. Here the profile marks a dead node's Pods, but keeps no connection when an address moves",
+      "with speaker.netAdmin=false and speaker.takeoverDelay=5s, connections survive a short fault, as with MetalLB",
+    ],
+    ko: [
+      "kube-proxy를 대신하는 프로그램({where})은 스피커의 규칙을 거치지 않습니다. 여기서는 프로필이 죽은 노드의 파드를 표시하지만, 주소가 옮겨질 때 연결을 유지하지는 못합니다",
+      "speaker.netAdmin=false와 speaker.takeoverDelay=5s를 쓰면 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
+    ],
+  },
+  "profile.talos": {
+    severity: "note",
+    en: [
+      "Talos's kernel cannot pass packets to another node ({nodes}). Here the profile keeps no connection when an address moves, and metallb.io/serve-from does not work",
+      "with speaker.takeoverDelay=5s, connections survive a short fault, as with MetalLB",
+    ],
+    ko: [
+      "Talos 커널은 패킷을 다른 노드로 넘기지 못합니다({nodes}). 여기서는 프로필을 써도 주소가 옮겨질 때 연결이 끊기고 metallb.io/serve-from이 동작하지 않습니다",
+      "speaker.takeoverDelay=5s를 쓰면 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
+    ],
+  },
+  "profile.closed-ports": {
+    severity: "note",
+    en: [
+      "Linux is older than 5.19 on {nodes}, so the profile may not refuse connections to an address's closed ports",
+      "Services work all the same. Update the kernel if such clients should not wait for their timeout",
+    ],
+    ko: [
+      "Linux 5.19 이전 노드({nodes})에서는 프로필이 주소의 닫힌 포트로 오는 연결을 거부하지 못할 수 있습니다",
+      "서비스는 그대로 동작합니다. 그런 클라이언트가 타임아웃까지 기다리지 않게 하려면 커널을 업데이트하세요",
+    ],
+  },
+  "profile.prohibited": {
+    severity: "note",
+    en: [
+      "Linux is older than 5.8 on {nodes}, so a node whose firewall rejects the speakers' probes may count as dead",
+      "keep TCP port 7946 open between the nodes",
+    ],
+    ko: [
+      "Linux 5.8 이전 노드({nodes})는 방화벽이 스피커의 프로브를 거부하는 노드를 죽은 것으로 볼 수 있습니다",
+      "노드 사이의 TCP 7946 포트를 열어 두세요",
     ],
   },
   "ring.mixed": {
@@ -602,12 +743,23 @@ export const findingTexts = {
   "proxy.strict-arp": {
     severity: "act",
     en: [
-      "kube-proxy runs in mode ipvs without strictARP: every node answers ARP for every address, before and after the replacement",
-      "run metallb strictarp",
+      "kube-proxy runs in mode ipvs without strictARP: every node answers ARP for every address",
+      "run metallb strictarp enable --restart. With kubespray, also set kube_proxy_strict_arp: true",
     ],
     ko: [
-      "kube-proxy가 strictARP 없이 ipvs 모드로 실행됩니다. 교체 전이든 후든 모든 노드가 모든 주소의 ARP에 응답합니다",
-      "metallb strictarp 명령을 실행하세요",
+      "kube-proxy가 strictARP 없이 ipvs 모드로 실행됩니다. 모든 노드가 모든 주소의 ARP에 응답합니다",
+      "metallb strictarp enable --restart 명령을 실행하세요. kubespray에서는 kube_proxy_strict_arp: true도 설정하세요",
+    ],
+  },
+  "proxy.strict-arp-flag": {
+    severity: "act",
+    en: [
+      "kube-proxy runs in mode ipvs without --ipvs-strict-arp: every node answers ARP for every address",
+      "add ipvs-strict-arp=true: with K3s and RKE2 to kube-proxy-arg on every node, with Talos to cluster.proxy.extraArgs",
+    ],
+    ko: [
+      "kube-proxy가 --ipvs-strict-arp 없이 ipvs 모드로 실행됩니다. 모든 노드가 모든 주소의 ARP에 응답합니다",
+      "ipvs-strict-arp=true를 추가하세요. K3s와 RKE2는 모든 노드의 kube-proxy-arg에, Talos는 cluster.proxy.extraArgs에 넣습니다",
     ],
   },
   "proxy.unknown": {
@@ -615,11 +767,11 @@ export const findingTexts = {
     shown: "unknown",
     en: [
       "kube-proxy's configuration is not where kubeadm puts it (ConfigMap kube-system/kube-proxy)",
-      "if something else replaces kube-proxy, check that it does not answer ARP for addresses of Services",
+      "in mode ipvs it needs strictARP. If another program replaces it, set speaker.netAdmin=false and speaker.takeoverDelay=5s",
     ],
     ko: [
       "kube-proxy 설정이 kubeadm의 기본 위치(ConfigMap kube-system/kube-proxy)에 없습니다",
-      "다른 프로그램이 kube-proxy를 대신한다면 서비스 주소의 ARP에 응답하지 않는지 확인하세요",
+      "ipvs 모드라면 strictARP가 필요합니다. 다른 프로그램이 대신한다면 speaker.netAdmin=false와 speaker.takeoverDelay=5s를 지정하세요",
     ],
   },
   "other.load-balancer": {
@@ -632,6 +784,28 @@ export const findingTexts = {
     ko: [
       "{name}: 이 프로그램도 서비스에 주소를 할당합니다({where})",
       "할 일이 없습니다. loadBalancerClass처럼 지금 MetalLB와 구분하는 방법이 그대로 통합니다",
+    ],
+  },
+  "other.service-lb": {
+    severity: "act",
+    en: [
+      "ServiceLB is on ({where}), and would give addresses to the same Services",
+      "restart every server with --disable=servicelb (RKE2: without --enable-servicelb). Its Services lose their addresses; metallb check upgrade lists them",
+    ],
+    ko: [
+      "ServiceLB가 켜져 있어서({where}) 같은 서비스에 주소를 할당하게 됩니다",
+      "모든 서버를 --disable=servicelb로(RKE2는 --enable-servicelb 없이) 재시작하세요. 기존 서비스는 주소를 잃으며, 목록은 metallb check upgrade로 볼 수 있습니다",
+    ],
+  },
+  "other.rival": {
+    severity: "act",
+    en: [
+      "{name} would give addresses to the same Services ({where})",
+      "to replace it and keep the addresses, follow metallb check upgrade instead. To run both, add --set loadBalancerClass=metallb.io/metallb, and give our Services that class",
+    ],
+    ko: [
+      "{name}: 이 프로그램도 같은 서비스에 주소를 할당하게 됩니다({where})",
+      "주소를 유지하며 교체하려면 아래 명령 대신 metallb check upgrade의 안내를 따르세요. 함께 쓰려면 --set loadBalancerClass=metallb.io/metallb를 추가하고 서비스에 그 클래스를 지정하세요",
     ],
   },
   "other.finalizer": {
@@ -747,6 +921,34 @@ export const findingTexts = {
     ko: [
       "{namespace} 네임스페이스가 pod-security {level} 수준을 강제하므로 스피커 파드가 거부됩니다",
       "kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite",
+    ],
+  },
+  "psa.admits": {
+    severity: "ok",
+    en: ["Pod Security admitted a speaker in a dry run"],
+    ko: ["드라이 런에서 파드 보안이 스피커를 허용했습니다"],
+  },
+  "psa.needs-label": {
+    severity: "note",
+    en: [
+      "Pod Security enforces {level}, and refused a speaker in a dry run",
+      "the commands label namespace {namespace} as privileged",
+    ],
+    ko: [
+      "파드 보안이 {level} 수준을 강제하여 드라이 런에서 스피커를 거부했습니다",
+      "위 명령이 {namespace} 네임스페이스에 privileged 레이블을 붙입니다",
+    ],
+  },
+  "psa.unknown": {
+    severity: "note",
+    shown: "unknown",
+    en: [
+      "a dry run did not show whether Pod Security admits the speakers: {why}",
+      "the commands label the namespace anyway. Any other policy must allow the host network, NET_RAW and NET_ADMIN there",
+    ],
+    ko: [
+      "파드 보안이 스피커를 허용하는지 드라이 런으로 확인하지 못했습니다: {why}",
+      "위 명령은 만일에 대비해 네임스페이스에 레이블을 붙입니다. 다른 정책이 있다면 호스트 네트워크, NET_RAW, NET_ADMIN을 허용해야 합니다",
     ],
   },
   "unread.refused": {

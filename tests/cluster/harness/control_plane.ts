@@ -68,6 +68,23 @@ export async function writeFiles({ directory, address, ports }: ControlPlaneLayo
   writeFileSync(file("kubeconfig"), JSON.stringify(kubeconfig), { mode: 0o600 });
 }
 
+/** With these flags the API server enforces `baseline` in every namespace without a label, as on Talos. */
+export function baselineFlags(directory: string, exempt = ["kube-system"]): Record<string, string> {
+  const configuration = {
+    apiVersion: "pod-security.admission.config.k8s.io/v1",
+    kind: "PodSecurityConfiguration",
+    defaults: { enforce: "baseline" },
+    exemptions: { namespaces: exempt },
+  };
+  const file = join(directory, "admission.json");
+  const plugins = [{ name: "PodSecurity", configuration }];
+  writeFileSync(
+    file,
+    JSON.stringify({ apiVersion: "apiserver.config.k8s.io/v1", kind: "AdmissionConfiguration", plugins }),
+  );
+  return { "admission-control-config-file": file };
+}
+
 export function commandOf(
   part: ControlPlanePart,
   { directory, address, ports, apiFlags }: ControlPlaneLayout,

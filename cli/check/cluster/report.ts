@@ -1,0 +1,61 @@
+import { printable } from "../../layout.ts";
+import { translator } from "../../translate.ts";
+import { severityOf } from "../upgrade/finding.ts";
+import { type Environment, findingLines, summaryOf } from "../upgrade/report.ts";
+import { leastLimits } from "../upgrade/resources.ts";
+import type { ClusterCheck } from "./check_cluster.ts";
+
+const texts = {
+  en: {
+    head: "To install in this cluster, run these commands in a checkout of metallb-ts.",
+    afterwards: "When that is done, run these commands in a checkout of metallb-ts.",
+    build: "Build the image:",
+    load: "Copy the archive to every node, and load it there as root:",
+    push: "Set REGISTRY to a HOST/PATH that the nodes can pull from, and push the image and the chart:",
+    namespace: "Let the namespace admit the speakers:",
+    install:
+      "Set ADDRESSES to free addresses in the nodes' subnet, such as 192.168.1.240-192.168.1.250, and install:",
+    more: "For BGP, and for the rights that the profile gives, see docs/start.md. A memory limit must be {least} or more.",
+  },
+  ko: {
+    head: "이 클러스터에 설치하려면 metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
+    afterwards: "위 조치를 마친 뒤 metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
+    build: "이미지를 빌드하세요.",
+    load: "아카이브를 모든 노드에 복사하고 노드에서 root로 불러오세요.",
+    push: "노드가 이미지를 받을 수 있는 호스트/경로를 REGISTRY에 지정하고 이미지와 차트를 푸시하세요.",
+    namespace: "네임스페이스가 스피커를 허용하게 하세요.",
+    install: "노드 서브넷의 빈 주소(예: 192.168.1.240-192.168.1.250)를 ADDRESSES에 지정하고 설치하세요.",
+    more: "BGP 설정과 프로필이 주는 권한은 docs/start.ko.md에 있습니다. 메모리 제한을 둔다면 {least} 이상이어야 합니다.",
+  },
+} as const;
+
+/** What must be done first, the commands, and then the reasons for them. */
+export function clusterText(
+  { findings, steps }: ClusterCheck,
+  environment: Environment,
+  isVerbose: boolean,
+): string {
+  const translate = translator(texts, environment);
+  const { first = [], rest = [] } = Object.groupBy(findings, (each) =>
+    severityOf(each) === "act" ? "first" : "rest",
+  );
+  const numbered = steps.flatMap(({ name, commands }, index) => [
+    `${index + 1}. ${translate(name)}`,
+    ...commands.flatMap((command) => command.split("\n")).map((line) => `     ${line}`),
+  ]);
+  const head = translate(first.length > 0 ? "afterwards" : "head");
+  const more = translate("more", { least: String(leastLimits.values.least) });
+  return [
+    ...findingLines(first, environment, isVerbose),
+    ...(steps.length > 0 ? [head, "", ...numbered, "", more, ""] : []),
+    ...findingLines(rest, environment, isVerbose),
+    summaryOf(findings, environment, isVerbose),
+  ]
+    .map(printable)
+    .join("\n");
+}
+
+/** What could not be read may hide a step. */
+export function isReady({ findings }: ClusterCheck): boolean {
+  return !findings.some((each) => severityOf(each) === "act" || each.code === "unread.refused");
+}

@@ -1,0 +1,72 @@
+import type { ClusterFacts } from "../upgrade/facts.ts";
+import type { Finding } from "../upgrade/finding.ts";
+import { type CheckedNode, type Distribution, distributionOf } from "../upgrade/nodes.ts";
+import { enforceLabel } from "../upgrade/other_software.ts";
+import type { FindingCode } from "../upgrade/texts.ts";
+
+export interface Step {
+  readonly name: "build" | "load" | "push" | "namespace" | "install";
+  readonly commands: readonly string[];
+}
+
+/** Those for which there is an image. */
+export const architectures: readonly string[] = ["amd64", "arm64"];
+
+/** How each distribution reaches its containerd. Talos has no shell. */
+const ctr: Readonly<Record<Distribution, string | undefined>> = {
+  Kubernetes: "ctr -n k8s.io",
+  K3s: "k3s ctr -n k8s.io",
+  RKE2: "/var/lib/rancher/rke2/bin/ctr -a /run/k3s/containerd/containerd.sock -n k8s.io",
+  k0s: "k0s ctr",
+  MicroK8s: "microk8s ctr",
+  Talos: undefined,
+};
+
+/** The values of the chart that a finding calls for. */
+const valuesFor: Readonly<Partial<Record<FindingCode, readonly string[]>>> = {
+  "nodes.excluded": ["speaker.ignoreExcludeLB=true"],
+  "profile.talos": ["speaker.takeoverDelay=5s"],
+  "profile.no-proxy": ["speaker.netAdmin=false", "speaker.takeoverDelay=5s"],
+};
+
+/** People paste these commands into a shell, so they contain no text from the cluster. */
+export function stepsFor(facts: ClusterFacts, findings: readonly Finding[], version: string): Step[] {
+  const { namespace, nodes = [] } = facts;
+  const used = architectures.filter((each) => nodes.some(({ info }) => info?.architecture === each));
+  const platform = `--platform ${(used.length > 0 ? used : architectures).map((each) => `linux/${each}`).join()}`;
+  const loaders = [...new Set(nodes.map(loaderOf))];
+  const loader = loaders.length === 1 ? loaders[0] : undefined;
+  const image: Step[] = loader
+    ? [
+        { name: "build", commands: [`./run image ${platform}`] },
+        { name: "load", commands: [`${loader} metallb-ts-${version}.oci.tar`] },
+      ]
+    : [{ name: "push", commands: [`./run release --registry "$REGISTRY" ${platform}`] }];
+  const chart = loader ? "k8s/chart" : `"oci://$REGISTRY/charts/metallb" --version ${version}`;
+  const isAdmitted = findings.some(({ code }) => code === "psa.admits");
+  const values = [
+    "profile=recommended",
+    ...findings.flatMap(({ code }) => valuesFor[code] ?? []),
+    `configuration.layer2Addresses="\${ADDRESSES:?}"`,
+  ];
+  const install = `helm install metallb ${chart} -n ${namespace}${isAdmitted ? " --create-namespace" : ""} --wait`;
+  return [
+    ...image,
+    ...(isAdmitted ? [] : [labelStep(facts)]),
+    { name: "install", commands: [[install, ...values].join(" \\\n  --set ")] },
+  ];
+}
+
+/** Undefined: the node needs a registry. */
+function loaderOf(node: CheckedNode): string | undefined {
+  const runtime = node.info?.containerRuntimeVersion ?? "";
+  if (runtime.startsWith("cri-o:")) return "podman load -i";
+  const command = ctr[distributionOf(node)];
+  return command && runtime.startsWith("containerd:") ? `${command} images import` : undefined;
+}
+
+function labelStep({ namespace, namespaces }: ClusterFacts): Step {
+  const exists = namespaces?.some(({ metadata }) => metadata.name === namespace);
+  const label = `kubectl label namespace ${namespace} ${enforceLabel}=privileged --overwrite`;
+  return { name: "namespace", commands: exists ? [label] : [`kubectl create namespace ${namespace}`, label] };
+}
