@@ -1,15 +1,16 @@
 // @lane cluster
-/** docs/start.md from the installation to an answering Service: its own commands, judged by the client's curl. */
-import { expect, test } from "bun:test";
+/** The commands of `check cluster`, the README and docs/start.md, up to an answering Service, judged by the client's curl. */
+import { beforeEach, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { addressesOfService, neighbourFor, until, untilRoutedTo } from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
+import { baselineFlags, commandOf } from "./harness/control_plane.ts";
 import { documented } from "./harness/docs.ts";
 import { addressesOf, nodes } from "./harness/plan.ts";
 import { expectNothingLeft, provideImage, readmeSteps, uninstall } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { cluster, runDuringTest, terminal } from "./harness/shared.ts";
+import { afterTest, cluster, runDuringTest, terminal } from "./harness/shared.ts";
 
 const page = "docs/start.md";
 const step = (heading: string, text?: string) => documented(page, heading, text);
@@ -31,11 +32,32 @@ async function startDocumentedRouter(): Promise<void> {
   await runDuringTest("router", "router", ["bird", "-f", "-c", file, "-s", "/run/bird.ctl"]);
 }
 
-onCluster("getting started", {}, () => {
+async function enforceBaseline(): Promise<void> {
+  const layout = { ...cluster.layout, apiFlags: baselineFlags(cluster.state) };
+  await runDuringTest("kube-apiserver", "control", commandOf("kube-apiserver", layout));
+  await until("the API server is ready", () => cluster.kubectl("get", "--raw=/readyz"));
+}
+
+onCluster("getting started, where Pod Security's default is baseline", {}, () => {
+  beforeEach(enforceBaseline);
+
+  test("the commands of check cluster give an address that answers, though every node is excluded", async () => {
+    const label = "node.kubernetes.io/exclude-from-external-load-balancers";
+    afterTest(() => cluster.kubectl("label", "nodes", "--all", `${label}-`));
+    await cluster.kubectl("label", "nodes", "--all", `${label}=`);
+    const printed = await terminal().run("./run check cluster");
+    expect(printed).toContain("Pod Security enforces baseline");
+    expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toContain("metallb");
+    await terminal().run(printed.match(/^ +[^ →].*\n/gm).join(""));
+    cluster.setNote("image", "loaded");
+    await expectServiceAnswersAt("192.168.1.240");
+    expect(await terminal().run("metallb check cluster")).toContain("metallb-ts is already installed");
+  });
+
   test("Helm gives a first address at layer 2, refuses a wrong value, changes to BGP, and uninstalls", async () => {
     const announced = "192.168.1.240";
     await provideImage();
-    expect(readmeSteps().install).toBe(step("At layer 2"));
+    expect(readmeSteps().install).toBe(step("2. Prepare the cluster", "namespace") + step("At layer 2"));
     const printed = await terminal().run(readmeSteps().install);
     expect(printed).toMatch(/STATUS: deployed.*NET_ADMIN/s);
     expect(printed).not.toMatch(/do nothing|no address/);
