@@ -50,9 +50,14 @@ export function findingLines(
     const mark = markOf(each);
     const { found, toDo } = wordsOf(each, languageOf(environment));
     const head = `${marks[mark]} ${pad(translate(mark), width)}  ${areaOf(each)}: ${found}`;
-    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${toDo}`];
+    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${asTyped(toDo, environment)}`];
   });
   return lines.length > 0 ? [...lines, ""] : [];
+}
+
+/** In a checkout the command is `./run`. */
+function asTyped(text: string, { METALLB_COMMAND = "metallb" }: Environment): string {
+  return text.replaceAll(/\bmetallb(?= (check|convert|status|strictarp) )/g, () => METALLB_COMMAND);
 }
 
 export function summaryOf(

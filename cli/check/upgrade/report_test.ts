@@ -25,7 +25,7 @@ describe("reportText()", () => {
     const { text, mustAct } = reportText(findings, "lb", {});
     expect(mustAct).toBe(true);
     expect(text.split("\n").slice(0, 4)).toEqual([
-      "Replacing MetalLB in namespace lb",
+      "To replace MetalLB in namespace lb, follow docs/migration.md. In this cluster:",
       "",
       "✗ must act  service: a/b would move from 10.0.0.1 to 10.0.0.2: so",
       "            → put its address into a pool, or let the Service request another one, first",
@@ -41,6 +41,11 @@ describe("reportText()", () => {
     expect(reportText(findings, "lb", {}, true).text).toMatch(/✗.*new CRDs.*✓ OK +service: 3 Services/s);
     for (const [code, { en, shown }] of Object.entries(findingTexts))
       if (en[1]?.startsWith("nothing")) expect(shown, code).toBe("verbose");
+  });
+
+  test("names the command as the user typed it", () => {
+    const { text } = reportText([finding("proxy.strict-arp")], "lb", { METALLB_COMMAND: "./run" });
+    expect(text).toContain("run ./run strictarp enable");
   });
 
   test("uses the user's language", () => {

@@ -271,6 +271,7 @@ export const findingTexts = {
   },
   "rights.less": {
     severity: "note",
+    shown: "verbose",
     en: [
       "the {part} no longer needs: {rules}",
       "MetalLB's speakers need it until the last node is replaced, but our Roles have the same names: run kubectl apply -f docs/examples/migration/rights.yaml first, and delete it afterwards",
@@ -969,7 +970,7 @@ export const frame = {
     unknown: "not known",
     summary: "{act} to do first, {note} to know, {unknown} not known.",
     hidden: "--verbose shows {count} more, for which there is nothing to do.",
-    head: "Replacing MetalLB in namespace {namespace}",
+    head: "To replace MetalLB in namespace {namespace}, follow docs/migration.md. In this cluster:",
   },
   ko: {
     ok: "정상",
@@ -978,6 +979,6 @@ export const frame = {
     unknown: "알 수 없음",
     summary: "먼저 할 일 {act}건, 참고 {note}건, 알 수 없음 {unknown}건.",
     hidden: "할 일이 없는 {count}건은 --verbose로 볼 수 있습니다.",
-    head: "{namespace} 네임스페이스의 MetalLB 교체",
+    head: "{namespace} 네임스페이스의 MetalLB를 교체하려면 docs/migration.ko.md를 따르세요. 이 클러스터의 점검 결과:",
   },
 } as const;
