@@ -41,16 +41,16 @@ export function findingLines(
   isVerbose: boolean,
 ): string[] {
   const translate = translator(frame, environment);
-  const order = Object.keys(marks);
+  const order = Object.keys(marks) as Mark[];
   const shown = shownOf(findings, isVerbose).sort(
     (a, b) => order.indexOf(markOf(a)) - order.indexOf(markOf(b)),
   );
-  const width = Math.max(...shown.map((each) => Bun.stringWidth(translate(markOf(each)))));
+  const width = Math.max(...order.map((mark) => Bun.stringWidth(translate(mark))));
   const lines = shown.flatMap((each) => {
     const mark = markOf(each);
     const { found, toDo } = wordsOf(each, languageOf(environment));
-    const head = `${marks[mark]} ${pad(translate(mark), width)}  ${areaOf(each)}: ${found}`;
-    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 4)}→ ${asTyped(toDo, environment)}`];
+    const head = `${marks[mark]} ${pad(translate(mark), width)} ${areaOf(each)}: ${found}`;
+    return toDo === undefined ? [head] : [head, `${" ".repeat(width + 3)}→ ${asTyped(toDo, environment)}`];
   });
   return lines.length > 0 ? [...lines, ""] : [];
 }
