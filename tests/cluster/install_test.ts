@@ -12,6 +12,7 @@ import {
   consoleToken,
   expectNothingLeft,
   provideImage,
+  readmeSteps,
   uninstall,
   untilRolledOut,
   withConsole,
@@ -59,7 +60,7 @@ onCluster("Helm 3, with another release name", {}, () => {
 
   test("installs with a pool; a new installation has the same address; metallb cleanup removes the rest", async () => {
     await provideImage();
-    const install = asEdge(documented("docs/start.md", "At layer 2"));
+    const install = asEdge(readmeSteps().install);
     expect(await helm3().run(install + firstService())).toMatch(answerOfDemo);
     await expectUsualStatus(helm3());
 
@@ -88,10 +89,7 @@ onCluster("the profile, with one node for its controllers and an address for the
     await cluster.kubectl("cordon", "node2", "node3");
     const admin = terminal();
     await admin.run(
-      documented("docs/start.md", "At layer 2").replace(
-        "--wait",
-        "--wait --set console.service.type=LoadBalancer",
-      ),
+      readmeSteps().install.replace("--wait", "--wait --set console.service.type=LoadBalancer"),
     );
     expect(
       await cluster.kubectl("get", "pods", "-A", "-l=component=controller", "-o=jsonpath={..spec.nodeName}"),
