@@ -179,6 +179,8 @@ async function expectHistoryInNewPod(): Promise<void> {
 
 async function expectAddressWithoutTheVolume(): Promise<void> {
   const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+  const nodes = await system("get", "pods", "-l", "component=controller", "-o=jsonpath={..spec.nodeName}");
+  expect(new Set(nodes.split(" ")).size).toBe(2);
   await system("scale", "deployment/metallb-controller", "--replicas=0");
   await system("delete", "pods", "-l", "app.kubernetes.io/component=controller");
   await terminal().run(

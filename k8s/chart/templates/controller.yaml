@@ -67,6 +67,16 @@ spec:
       {{- else }}
       {{- if or $isPair $hasStandby (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
       affinity:
+        {{- if eq $workload "standby" }}
+        # Waits until the other controller has a node. Placed first, this Pod could take the only node that has the volume.
+        podAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/os
+              labelSelector:
+                matchLabels:
+                  {{- include "metallb.selectorLabels" . | nindent 18 }}
+                  app.kubernetes.io/component: controller
+        {{- end }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
