@@ -3,6 +3,7 @@ import type { Flow } from "#core/kernel/mod.ts";
 import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { AF_INET, AF_INET6, AF_NETLINK, check, ENOENT, libc, SOCK_RAW, SystemError } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
+import { attribute } from "./netlink_codec.ts";
 import { openSocket } from "./socket.ts";
 
 const NETLINK_NETFILTER = 12;
@@ -51,8 +52,4 @@ function requestFor({ protocol, original }: Flow): number[] {
   // length u32 | IPCTNL_MSG_CT_DELETE, NFNL_SUBSYS_CTNETLINK | NLM_F_REQUEST + NLM_F_ACK u16 | sequence, port u32 | family u32
   const header = [20 + tuple.length, 0, 0, 0, 2, 1, 5, 0, ...new Uint8Array(8)];
   return [...header, ends[0]?.family === "ipv4" ? AF_INET : AF_INET6, 0, 0, 0, ...tuple];
-}
-
-function attribute(type: number, value: readonly number[]): number[] {
-  return [4 + value.length, 0, type & 0xff, type >> 8, ...value, ...new Uint8Array(-value.length & 3)];
 }

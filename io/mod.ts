@@ -28,6 +28,7 @@ export { ndpFilter, routerFilter } from "./ndp_filter.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.ts";
+export { NftablesSocket } from "./nftables.ts";
 export { everyEtherType, loopbackIndex, PacketSocket, sendFrame, waitingFrames } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { outputOf } from "./programs.ts";

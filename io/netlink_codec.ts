@@ -183,3 +183,8 @@ function decodeAttributes(bytes: Uint8Array): Map<number, Uint8Array> {
   }
   return attributes;
 }
+
+/** With a value of less than 252 bytes. */
+export function attribute(type: number, value: readonly number[]): number[] {
+  return [4 + value.length, 0, type & 0xff, type >> 8, ...value, ...new Uint8Array(-value.length & 3)];
+}

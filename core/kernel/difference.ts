@@ -43,9 +43,16 @@ export type RoutingChange =
   | { readonly do: "add" | "replace" | "delete"; readonly route: KernelRoute }
   | { readonly do: "add" | "delete"; readonly rule: RoutingRule };
 
+export interface TableTransaction {
+  readonly table: TableName;
+  readonly changes: readonly TableChange[];
+  /** Those of the wanted table. */
+  readonly sets: NftTable["sets"];
+}
+
 /** One call of `nft` or `ip`. */
 export type Transaction =
-  | { readonly table: TableName; readonly changes: readonly TableChange[] }
+  | TableTransaction
   | { readonly family: Family; readonly changes: readonly RoutingChange[] };
 
 /** A listing says only roughly when an element ends. */
@@ -62,7 +69,11 @@ export function difference(found: KernelState, wanted: KernelState, listedAt?: S
       ([family, changes]) => ({ family, changes }),
     );
   const tables = [...(wanted.tables ?? [])].flatMap(([table, after]) =>
-    tableSteps(found.tables?.get(table) ?? noTable, after, listedAt).map((changes) => ({ table, changes })),
+    tableSteps(found.tables?.get(table) ?? noTable, after, listedAt).map((changes) => ({
+      table,
+      changes,
+      sets: after.sets,
+    })),
   );
   return [
     ...byFamily(routing.filter((change) => change.do !== "delete")),

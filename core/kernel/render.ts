@@ -1,10 +1,33 @@
 /** A transaction as a script for `nft --file` or `ip -batch`. */
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type RoutingChange, ruleMark, type TableChange } from "./difference.ts";
+import { type RoutingChange, ruleMark, type TableChange, type TableTransaction } from "./difference.ts";
 import { mainMetric, mainTable, type NftElement, type TableName } from "./state.ts";
 
 export function nftScript(table: TableName, changes: readonly TableChange[], now: SteadyMs): string {
   return changes.flatMap((change) => nftLines(table, change, now).map((line) => `${line}\n`)).join("");
+}
+
+/** An empty set in each of our tables. */
+export const listedSet = "listed";
+
+/**
+ * Before a change, nft 1.0.6 reads the sets of all tables. With kube-proxy's for 100 Services that takes 10 MiB and most of
+ * its time, and it crashes on sets that nft 1.1 has made. If the script ends with the listing of one set, it reads only that
+ * one. The script must then declare the sets that it uses, which changes nothing in the kernel.
+ */
+export function selfContainedScript({ table, changes, sets }: TableTransaction, now: SteadyMs): string {
+  const added = new Set(changes.flatMap((change) => (change.do === "add-set" ? change.name : [])));
+  const declarations = [...new Set(changes.flatMap(setsUsedBy)).difference(added)].flatMap((name) => {
+    const set = sets.get(name);
+    return set ? ({ do: "add-set", name, set } as const) : [];
+  });
+  const listing = `add set ${table} ${listedSet} { type mark; }\nlist set ${table} ${listedSet}\n`;
+  return nftScript(table, [...declarations, ...changes], now) + listing;
+}
+
+function setsUsedBy(change: TableChange): string[] {
+  if (change.do === "set-rules") return change.chain.rules.flatMap((rule) => rule.match(/(?<=@)\w+/g) ?? []);
+  return change.do === "flush-set" || "elements" in change ? [change.name] : [];
 }
 
 /** Each command names our protocol, so it cannot hit another program's route or rule. */

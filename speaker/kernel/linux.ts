@@ -8,17 +8,20 @@ import {
   type FoundRoutes,
   ipScript,
   lacksSource,
+  listedSet,
   type NextHop,
+  type NftElement,
+  type NftSet,
   type NftTable,
-  nftScript,
   noTable,
   parseFlow,
   parseRoutes,
   parseTable,
+  selfContainedScript,
   type TableName,
   type Transaction,
 } from "#core/kernel/mod.ts";
-import { parsePrefix } from "#core/net/mod.ts";
+import { addressFromBytes, formatAddress, parsePrefix } from "#core/net/mod.ts";
 import type { KernelArea } from "#core/speaker/mod.ts";
 import { type FoundLinks, familyOf, type Probe } from "#core/traffic/mod.ts";
 import {
@@ -29,6 +32,7 @@ import {
   hostRouteInterfaces,
   linkRoutes,
   type NetlinkWatch,
+  NftablesSocket,
   outputOf,
   strictInterfaces,
   watchNetlink,
@@ -60,7 +64,7 @@ export class LinuxKernel {
   readonly #touched = new Set<string>();
   /** The table that our `nft` is changing, until a transaction has been put down to it. */
   #expected: TableName | undefined;
-  #hasNftCrashed = false;
+  #socket: NftablesSocket | undefined;
   #probes: ProbeSocket | undefined;
 
   constructor(
@@ -71,11 +75,32 @@ export class LinuxKernel {
   async readTable(table: TableName): Promise<NftTable> {
     this.#tables.add(table);
     this.#watches.nftables ??= watchNetlink("nftables", (bytes) => this.#tablesChanged(bytes));
-    const text = await run(["nft", "--json", "--numeric-protocol", `list table ${table}`]).catch((error) =>
+    // `nft` needs 150 MiB to list a set that packets have filled. It skips the sets that a dry run flushes.
+    const skipped = this.#nftables
+      .setsWithTimeout(table)
+      .map(({ kind, name }) => `flush ${kind} ${table} ${name}; `);
+    const script = `${skipped.join("")}list table ${table}`;
+    const text = await run(["nft", "--check", "--json", "--numeric-protocol", script]).catch((error) =>
       `${error}`.includes("No such file") ? undefined : Promise.reject(error),
     );
     const found = text === undefined ? noTable : parseTable(text, this.clock.steady());
-    return { ...found, chains: new Map(found.chains.entries().filter(([name]) => name !== "listed")) };
+    return { ...found, sets: new Map(found.sets.entries().filter(([name]) => name !== listedSet)) };
+  }
+
+  /** The table with only its sets that count, whose keys are addresses or marks. No program is started. */
+  async readCounters(name: TableName, table: NftTable): Promise<NftTable> {
+    const sets = new Map<string, NftSet>();
+    for (const [setName, set] of table.sets) {
+      if (!set.declaration.includes("counter")) continue;
+      const isOfMarks = set.declaration.includes("type mark");
+      const elements = new Map<string, NftElement>();
+      this.#nftables.eachCounter(name, setName, (key, counter) => {
+        const address = isOfMarks ? undefined : addressFromBytes(key);
+        elements.set(address ? formatAddress(address) : `${key.readUInt32LE()}`, { counter });
+      });
+      sets.set(setName, { ...set, elements });
+    }
+    return { ...noTable, sets };
   }
 
   async readRoutes(): Promise<FoundRoutes> {
@@ -127,21 +152,14 @@ export class LinuxKernel {
       return;
     }
     const { table, changes } = transaction;
-    // Before a change, nft 1.0.6 reads the sets of all tables, and crashes on those that nft 1.1 has made. If the script
-    // ends with a listing, it reads only that table. That is slower, and leaves an empty table in place of a deleted one.
-    const listing = this.#hasNftCrashed
-      ? `add table ${table}\nadd chain ${table} listed\nlist chain ${table} listed\n`
-      : "";
     this.#expected = table;
     try {
-      await run(
-        ["nft", ...(isDryRun ? ["--check"] : []), "--file", "-"],
-        nftScript(table, changes, this.clock.steady()) + listing,
-      );
-    } catch (error) {
-      if (listing || !`${error}`.endsWith("SIGSEGV")) throw error;
-      this.#hasNftCrashed = true;
-      await this.apply(transaction, isDryRun);
+      if (changes.at(-1)?.do !== "delete-table")
+        await run(
+          ["nft", ...(isDryRun ? ["--check"] : []), "--file", "-"],
+          selfContainedScript(transaction, this.clock.steady()),
+        );
+      else if (!isDryRun) this.#nftables.deleteTable(table);
     } finally {
       this.#watches.nftables?.drain();
       this.#expected = undefined;
@@ -208,7 +226,14 @@ export class LinuxKernel {
 
   close(): void {
     this.#probes?.close();
+    this.#socket?.close();
+    this.#socket = undefined;
     for (const watch of Object.values(this.#watches)) watch?.close();
+  }
+
+  get #nftables(): NftablesSocket {
+    this.#socket ??= new NftablesSocket();
+    return this.#socket;
   }
 
   #tablesChanged(bytes: Uint8Array | undefined): void {

@@ -1,5 +1,5 @@
 import { sleep } from "#clock/mod.ts";
-import type { AddressTraffic } from "#core/cluster/mod.ts";
+import { type AddressTraffic, compareNames } from "#core/cluster/mod.ts";
 import { isAbsent, type NftTable } from "#core/kernel/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
@@ -11,9 +11,8 @@ const checkEveryMs = 5_000;
 /** The counters are read this often if no scrape asks for them, and less often with many addresses. */
 const readEveryMs = 15_000;
 const readEveryMsPerAddress = 10;
-/** A scrape gets figures of at most this age, unless `nft` takes longer than the limit. */
+/** A scrape gets figures of at most this age. */
 const freshMs = 1_000;
-const waitLimitMs = 2_000;
 /** A drained node is in use for this long after the last packet that a router sent to it. */
 const routedWithinMs = 15_000;
 
@@ -54,9 +53,7 @@ export class Counters {
   }
 
   async beforeScrape(): Promise<void> {
-    const done = new AbortController();
-    await Promise.race([this.#refresh(freshMs), sleep(this.options.clock, waitLimitMs, done.signal)]);
-    done.abort();
+    await this.#refresh(freshMs);
   }
 
   async #refresh(ageMaxMs: number): Promise<void> {
@@ -76,10 +73,10 @@ export class Counters {
   async #read(): Promise<void> {
     const tables: NftTable[] = [];
     for (const [name, table] of this.speaker.parts.counters.kernel?.tables ?? [])
-      if (!isAbsent(table)) tables.push(await this.kernel.readTable(name));
+      if (!isAbsent(table)) tables.push(await this.kernel.readCounters(name, table));
     this.send({ type: "checks-counted", count: tables.reduce((sum, table) => sum + checksIn(table), 0) });
     // Unchanged counters are news too: the traffic has ended.
-    this.traffic = tables.flatMap(trafficIn);
+    this.traffic = tables.flatMap(trafficIn).sort((a, b) => compareNames(a.address, b.address));
     this.readAt = this.options.clock.now();
     this.options.version.refresh(0);
   }

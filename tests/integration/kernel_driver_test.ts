@@ -1,6 +1,7 @@
 /** The driver of `speaker/kernel` with the product's own tables and routes, in a real kernel. */
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { emptied, nftSet, nftTable, noRouting } from "#core/kernel/mod.ts";
+import { serialize } from "node:v8";
+import { emptied, nftSet, nftTable, noRouting, parseTable } from "#core/kernel/mod.ts";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { bucketTable, bucketTables, returnRules, trafficTables } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
@@ -154,6 +155,51 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
       Object.fromEntries(Object.entries(wanted).map(([part, state]) => [part, emptied(state)])),
     );
     expect(await listing()).toBe(empty);
+  }, 30_000);
+
+  test("nft reads neither the sets of other programs nor those that packets have filled", async () => {
+    await driver.want({ counters: wanted.counters });
+    const flows = Array.from({ length: 10_000 }, (_, port) => `10.0.0.1 . ${port} . 192.0.2.1 . 53`);
+    const sets = Array.from({ length: 1_000 }, (_, at) => `set s${at} { type mark; };`);
+    const input = `add element ip metallb udp_flows { ${flows} }; table ip proxy { ${sets.join("\n")} }`;
+    /** The page faults of the programs that a new speaker starts to read, change and delete its tables. */
+    const pagesUsed = async (beforeDeletion = async () => {}): Promise<number> => {
+      const sum = async () => Number((await Bun.file(`/proc/${driver.pid}/stat`).text()).split(" ")[10]);
+      const before = await sum();
+      await driver.start();
+      const counters = trafficTables({ counted: addresses, open: [], moved: [] }, true);
+      expect((await driver.want({ counters })).parts).toEqual({ counters: "done" });
+      await beforeDeletion();
+      await driver.want({ counters: emptied(counters) });
+      return (await sum()) - before;
+    };
+    const alone = await pagesUsed();
+    await driver.want({ counters: wanted.counters });
+    await must(lan.command("node", "nft", "-f", "-"), { input, timeoutMs: 60_000 });
+    const beside = await pagesUsed(async () => {
+      expect(await sh(`nft get element ip metallb udp_flows { ${flows[7]} }`)).toContain(flows[7]);
+    });
+    expect(beside).toBeLessThan(1.3 * alone);
+    expect(await sh("nft list tables")).toBe("table ip proxy\n");
+  }, 90_000);
+
+  test("the counters are those that nft lists, also of more addresses than fit in one message", async () => {
+    await driver.want({ counters: wanted.counters });
+    for (const [name, table] of wanted.counters.tables) {
+      const elements = Array.from({ length: 1_000 }, (_, at) => {
+        const address = name.startsWith("ip6") ? `fd00::1:${at}` : `10.1.${at >> 8}.${at & 255}`;
+        return `${address} counter packets ${at} bytes ${at * 2 ** 33}`;
+      });
+      await driver.start();
+      await must(lan.command("node", "nft", "-f", "-"), {
+        input: `add element ${name} sent { ${elements} }`,
+      });
+      const { found } = await driver.state({ counters: serialize([name, table]).toString("base64") });
+      const listed = parseTable(await sh(`nft --json list table ${name}`), 0);
+      expect(found.sets.get("sent").elements.size).toBe(1_001);
+      for (const set of ["sent", "received", "checked"])
+        expect(found.sets.get(set).elements).toEqual(listed.sets.get(set).elements);
+    }
   }, 30_000);
 
   test("a table of another release with other types is made anew", async () => {

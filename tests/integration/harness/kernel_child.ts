@@ -11,13 +11,14 @@ let reconciler: Reconciler | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { restart, order, forget, probes, links } = JSON.parse(line);
+  const { restart, order, forget, probes, links, counters } = JSON.parse(line);
   if (links) {
     const kernel = new LinuxKernel(0, systemClock);
     console.log(JSON.stringify(serialize(await kernel.readLinks()).toString("base64")));
     kernel.close();
     continue;
   }
+  if (counters) found = await kernel.readCounters(...deserialize(Buffer.from(counters, "base64")));
   if (restart) await start(restart.protocol);
   if (forget) await kernel.forgetFlows(forget);
   if (probes) returned = await kernel.probe(probes);

@@ -8,7 +8,8 @@ export function kernelOf(host: Host): Kernel {
   const { tables, lan } = host;
   return {
     changed() {},
-    async readTable(name) {
+    readTable: async (name) => tables.list(name, performance.now()),
+    async readCounters(name) {
       const table = tables.list(name, performance.now());
       table.sets.get("checked")?.elements.set("0", { counter: { packets: host.checks, bytes: 0 } });
       return table;
