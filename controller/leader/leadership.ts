@@ -19,6 +19,8 @@ export interface LeaderElection {
   readonly leaseMs: number;
   /** The Deployment of the replicas, if its name is known. Its replica count is needed if Leases are forbidden. */
   readonly deployment?: string;
+  /** Replicas outside that Deployment. */
+  readonly otherReplicas?: number;
 }
 
 interface Options {
@@ -175,7 +177,7 @@ export class Leadership {
     if (election?.deployment === undefined) return undefined;
     const { spec } = await client.get(resources.deployments, election.deployment, namespace);
     const { replicas } = (spec ?? {}) as { replicas?: unknown };
-    return typeof replicas === "number" ? replicas : 1;
+    return (typeof replicas === "number" ? replicas : 1) + (election.otherReplicas ?? 0);
   }
 
   async #checkReplicaCount(): Promise<void> {
