@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { createLogger } from "#io/mod.ts";
 import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
+import { type Probes, startWithProbes } from "#server/controller/mod.ts";
 import { ApiWatch } from "./api_watch.ts";
 import type { Context } from "./context.ts";
 import { DeadPodMarks } from "./dead_pod_marks.ts";
@@ -25,6 +26,11 @@ export interface RunningController {
   stop(): Promise<void>;
 }
 
+interface Dependencies {
+  clock?: Clock;
+  connect?: typeof connectKubernetes;
+}
+
 /** At shutdown, unsent events are dropped after this time, because the API server may be away. */
 const flushMaxMs = 2_000;
 
@@ -32,12 +38,18 @@ const flushMaxMs = 2_000;
  * Connects everything to the loop: watches and speakers send events, the leader writes the changes, the servers show the
  * state. Resolves as soon as the console is served, even while the API server is away.
  */
-export async function runController(
+export function runController(
   options: ControllerOptions,
-  {
-    clock = systemClock,
-    connect = connectKubernetes,
-  }: { clock?: Clock; connect?: typeof connectKubernetes } = {},
+  dependencies: Dependencies = {},
+): Promise<RunningController> {
+  const place = { hostname: options.hostname, port: options.healthPort };
+  return startWithProbes(place, (probes) => start(options, dependencies, probes));
+}
+
+async function start(
+  options: ControllerOptions,
+  { clock = systemClock, connect = connectKubernetes }: Dependencies,
+  probes: Probes,
 ): Promise<RunningController> {
   const { version, loadBalancerClass, speakerLabels, isShadow, podName = hostname() } = options;
   const log = createLogger({ level: options.logLevel, component: "controller" });
@@ -93,6 +105,7 @@ export async function runController(
     shadow,
     incidents,
   });
+  probes.waitingFor = servers.waitingFor;
   log.info("controller started", { version, namespace: api.namespace, port: servers.port });
   role.run();
   void shadow?.run();

@@ -1,11 +1,6 @@
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { type Connection, PathAccess } from "#k8s/mod.ts";
-import {
-  createControllerServer,
-  registryMetrics,
-  serveConsole,
-  serveHealth,
-} from "#server/controller/mod.ts";
+import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import type { ApiWatch } from "./api_watch.ts";
@@ -43,10 +38,11 @@ const secretNameDefault = "metallb-webhook-cert";
 export interface Servers {
   readonly port: number;
   readonly secureMetricsPort: number | undefined;
+  waitingFor(): string[];
   stop(): Promise<void>;
 }
 
-/** Everything that listens: the console with JSON API and /metrics, probes, /metrics over HTTPS, and webhooks. */
+/** Everything that listens: the console with JSON API and /metrics, /metrics over HTTPS, and webhooks. */
 export async function openServers(context: ServerContext): Promise<Servers> {
   const { options, connection, loop, metrics, shadow, log, clock } = context;
   const history = new HistoryRecorder(context, openHistory(options.historyFile, log));
@@ -74,7 +70,6 @@ export async function openServers(context: ServerContext): Promise<Servers> {
   const served = await serveConsole(apps.everything, place, options.consoleTls, callbacks);
   const consolePlace = { hostname: options.hostname, port: options.consolePort };
   const consoleOnly = await serveConsole(apps.consoleOnly, consolePlace, options.consoleTls, callbacks);
-  const health = await serveHealth(options.hostname, options.healthPort ?? 0, waitingFor);
   const secureMetrics = await serveSecureMetrics(options.secureMetrics, {
     hostname: options.hostname,
     metrics: registryMetrics(metrics.registry),
@@ -87,8 +82,9 @@ export async function openServers(context: ServerContext): Promise<Servers> {
   return {
     port: served.port,
     secureMetricsPort: secureMetrics?.port,
+    waitingFor,
     async stop() {
-      await Promise.all([served.stop(), consoleOnly.stop(), secureMetrics?.stop(), health?.stop()]);
+      await Promise.all([served.stop(), consoleOnly.stop(), secureMetrics?.stop()]);
     },
   };
 }

@@ -1,5 +1,5 @@
 import { Hono } from "hono";
-import { type Served, serve } from "./serve.ts";
+import { serve } from "./serve.ts";
 
 /** Why the process is not ready yet, in words; empty when it is. */
 export type Readiness = () => readonly string[];
@@ -20,12 +20,30 @@ export function createHealth(waitingFor: Readiness): Hono {
   return app;
 }
 
-/** Serves the probes on their own port, as MetalLB does; port 0 serves none. */
-export function serveHealth(
-  hostname: string,
-  port: number,
-  waitingFor: Readiness,
-): Promise<Served | undefined> {
-  if (port === 0) return Promise.resolve(undefined);
-  return serve(createHealth(waitingFor), { hostname, port });
+/** A part replaces this function as its start goes on. */
+export interface Probes {
+  waitingFor: Readiness;
+}
+
+/**
+ * Serves the probes on their own port, as MetalLB does; port 0 serves none. They answer before the part starts, so that
+ * the kubelet kills no part that waits for something.
+ */
+export async function startWithProbes<Part extends { stop(): Promise<void> }>(
+  { hostname, port = 0 }: { hostname: string; port?: number },
+  start: (probes: Probes) => Promise<Part>,
+): Promise<Part> {
+  const probes: Probes = { waitingFor: () => ["it is starting"] };
+  if (port === 0) return await start(probes);
+  const served = await serve(
+    createHealth(() => probes.waitingFor()),
+    { hostname, port },
+  );
+  try {
+    const part = await start(probes);
+    return { ...part, stop: () => part.stop().finally(() => served.stop()) };
+  } catch (error) {
+    await served.stop();
+    throw error;
+  }
 }

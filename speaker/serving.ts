@@ -2,7 +2,7 @@ import type { SpeakerState } from "#core/cluster/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess, TokenReviewer } from "#k8s/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
-import { createSpeakerServer, registryMetrics, serve, serveHealth } from "#server/speaker/mod.ts";
+import { createSpeakerServer, registryMetrics, serve } from "#server/speaker/mod.ts";
 import type { Connection } from "./connection.ts";
 import type { Prober } from "./layer2/mod.ts";
 
@@ -41,7 +41,6 @@ export async function serveSpeaker(
     port: options.port,
     unixSocket: options.unixSocket,
   });
-  const health = await serveHealth("127.0.0.1", options.healthPort ?? 0, waitingFor);
   const secureMetrics = await serveSecureMetrics(options.secureMetrics, {
     hostname: options.host,
     metrics: scraped,
@@ -53,7 +52,7 @@ export async function serveSpeaker(
   return {
     port: served.port,
     async stop() {
-      await Promise.all([served.stop(), secureMetrics?.stop(), health?.stop()]);
+      await Promise.all([served.stop(), secureMetrics?.stop()]);
     },
   };
 }

@@ -10,6 +10,7 @@ import {
   systemClock,
   watchForSpeaker,
 } from "#k8s/mod.ts";
+import { type Probes, startWithProbes } from "#server/speaker/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
 import { isUninstalled, SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
@@ -35,15 +36,25 @@ export interface RunningSpeaker {
 }
 
 /** Runs one node's speaker: connects the cluster and the network to the loop around `core/speaker`, and serves its state. */
-export async function runSpeaker(
+export function runSpeaker(
   options: SpeakerOptions,
   dependencies: SpeakerDependencies = {},
+): Promise<RunningSpeaker> {
+  const place = { hostname: "127.0.0.1", port: options.healthPort };
+  return startWithProbes(place, (probes) => start(options, dependencies, probes));
+}
+
+async function start(
+  options: SpeakerOptions,
+  dependencies: SpeakerDependencies,
+  probes: Probes,
 ): Promise<RunningSpeaker> {
   const { recordOnly } = options;
   const { dataPlaneOf = openDataPlane } = dependencies;
   const ended = new AbortController();
   const { connection, contact } = await connectCluster(options, dependencies, ended.signal);
   const { cluster, namespace, log, clock, metrics } = connection;
+  probes.waitingFor = () => ["the speakers' Secret, which the controller creates, is not read yet"];
   const secret = recordOnly ? undefined : await ringSecret(options, connection);
   const gossip = await openMemberlist(options, log, secret);
   const dataPlane = await dataPlaneOf(options, log, secret);
@@ -74,6 +85,10 @@ export async function runSpeaker(
     dependencies.exit?.();
   });
 
+  const waitingFor = (): string[] => {
+    if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
+    return parts.startup.isTakingOver(view) ? ["this node has not taken its addresses yet"] : [];
+  };
   const startedAt = clock.now();
   const served = await serveSpeaker(connection, {
     state: () => ({
@@ -84,10 +99,7 @@ export async function runSpeaker(
     }),
     sourceOf: (pod) => parts.egress.sourceOf(pod),
     beforeScrape: async () => outputs.counters?.beforeScrape(),
-    waitingFor() {
-      if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
-      return parts.startup.isTakingOver(view) ? ["this node has not taken its addresses yet"] : [];
-    },
+    waitingFor,
     prober: recordOnly
       ? undefined
       : new Prober({
@@ -96,6 +108,7 @@ export async function runSpeaker(
           subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
         }),
   });
+  probes.waitingFor = waitingFor;
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });
   return {
     async stop() {

@@ -1,5 +1,5 @@
 /** The speaker's HTTP server. Separate from the console, which would use 15 MB more memory on every node. */
-export { serveHealth } from "../health.ts";
+export { type Probes, startWithProbes } from "../health.ts";
 export { registryMetrics } from "../metrics/mod.ts";
 export { type Served, type ServeOptions, serve } from "../serve.ts";
 export { createSpeakerServer, type SpeakerServerOptions } from "./speaker_server.ts";
