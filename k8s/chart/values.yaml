@@ -164,7 +164,7 @@ controller:
     runAsGroup: 65534
     fsGroup: 65534
     seccompProfile: { type: RuntimeDefault }
-  # A request above its limit is lowered to the limit. For the least memory that works, see docs/migration.md.
+  # A request above its limit is lowered to the limit. Helm's notes warn of a memory limit that is too low.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
   # In addition to kubernetes.io/os: linux.
@@ -254,7 +254,7 @@ speaker:
     annotations: {}
   securityContext:
     seccompProfile: { type: RuntimeDefault }
-  # A request above its limit is lowered to the limit. For the least memory that works, see docs/migration.md.
+  # A request above its limit is lowered to the limit. Helm's notes warn of a memory limit that is too low.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
   nodeSelector: {}

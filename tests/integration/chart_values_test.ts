@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
+import { memoryMinimumMi } from "#core/cluster/mod.ts";
 import { checkManifests } from "../../cli/check/check_manifests.ts";
 import { documents, hasHelm, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
 
@@ -107,6 +108,17 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
         (each) => `${each.name} ${each.livenessProbe.timeoutSeconds} ${each.readinessProbe.timeoutSeconds}`,
       );
     expect(timeouts.sort()).toEqual(["controller 1 20", "speaker 10 20"]);
+  });
+
+  test.each([
+    ["controller", "", memoryMinimumMi.controller],
+    ["speaker", "", memoryMinimumMi.speaker],
+    ["speaker", "recommended", memoryMinimumMi.speakerWithNetAdmin],
+  ])("the notes warn of a %s with profile %p below %dMi", async (part, profile, minimumMi) => {
+    const notesAt = async (memory: string | number) =>
+      (await render({ profile, [part]: { resources: { limits: { memory } } } })).notes;
+    expect(await notesAt(`${minimumMi}M`)).toMatch(new RegExp(`WARNING: ${part}.* at least ${minimumMi}Mi`));
+    expect(await notesAt(minimumMi * 2 ** 20)).not.toContain("WARNING");
   });
 
   test("a password is only in a Secret, which is no hook; the Job reaches MicroK8s' API server", async () => {
