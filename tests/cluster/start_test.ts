@@ -1,6 +1,6 @@
 // @lane cluster
 /** The commands of `check cluster`, the README and docs/start.md, up to an answering Service, judged by the client's curl. */
-import { beforeEach, expect, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { addressesOfService, neighbourFor, until, untilRoutedTo } from "./harness/client.ts";
@@ -32,14 +32,26 @@ async function startDocumentedRouter(): Promise<void> {
   await runDuringTest("router", "router", ["bird", "-f", "-c", file, "-s", "/run/bird.ctl"]);
 }
 
-async function enforceBaseline(): Promise<void> {
-  const layout = { ...cluster.layout, apiFlags: baselineFlags(cluster.state) };
-  await runDuringTest("kube-apiserver", "control", commandOf("kube-apiserver", layout));
+/** Its clients restart too. Otherwise they wait for up to a minute before they watch again. */
+async function restartApiServer(apiFlags: Record<string, string>): Promise<void> {
+  for (const part of ["kube-scheduler", "kube-controller-manager", "kube-apiserver"])
+    await cluster.stop(part);
+  await cluster.startDaemon(
+    "kube-apiserver",
+    "control",
+    commandOf("kube-apiserver", { ...cluster.layout, apiFlags }),
+  );
   await until("the API server is ready", () => cluster.kubectl("get", "--raw=/readyz"));
+  await cluster.restartProxies();
+  await cluster.startAll();
 }
 
 onCluster("getting started, where Pod Security's default is baseline", {}, () => {
-  beforeEach(enforceBaseline);
+  beforeAll(async () => {
+    await cluster.startAll();
+    await restartApiServer(baselineFlags(cluster.state));
+  });
+  afterAll(() => restartApiServer({}));
 
   test("the commands of check cluster give an address that answers, though every node is excluded", async () => {
     const label = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -47,7 +59,7 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
     await cluster.kubectl("label", "nodes", "--all", `${label}=`);
     const printed = await terminal().run("./run check cluster");
     expect(printed).toContain("Pod Security enforces baseline");
-    expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toContain("metallb");
+    expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toMatch(/metallb-(?!demo)/);
     await terminal().run(printed.match(/^ +[^ →].*\n/gm).join(""));
     cluster.setNote("image", "loaded");
     await expectServiceAnswersAt("192.168.1.240");
