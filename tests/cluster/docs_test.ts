@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { memoryMinimumMi } from "#core/cluster/mod.ts";
 import { shellBlocks } from "./harness/docs.ts";
 
 const commandsOf = (page: string) =>
@@ -7,6 +8,12 @@ const commandsOf = (page: string) =>
 test.each(["README", "docs/start", "docs/installation"])("%s has the same commands in Korean", (page) => {
   expect(commandsOf(`${page}.md`).length).toBeGreaterThan(0);
   expect(commandsOf(`${page}.ko.md`)).toEqual(commandsOf(`${page}.md`));
+});
+
+test.each(["installation.md", "installation.ko.md"])("%s gives the smallest memory limits", async (page) => {
+  const text = await Bun.file(`${import.meta.dir}/../../docs/${page}`).text();
+  const [row] = text.match(/^\| (memory|메모리) .*/m);
+  expect(row.match(/\d+(?=Mi)/g).map(Number)).toEqual(Object.values(memoryMinimumMi));
 });
 
 // harness/product.ts builds the image with the README's commands, so start_test.ts need not do it again.

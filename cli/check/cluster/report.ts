@@ -2,7 +2,6 @@ import { printable } from "../../layout.ts";
 import { translator } from "../../translate.ts";
 import { severityOf } from "../upgrade/finding.ts";
 import { type Environment, findingLines, summaryOf } from "../upgrade/report.ts";
-import { leastLimits } from "../upgrade/resources.ts";
 import type { ClusterCheck } from "./check_cluster.ts";
 
 const texts = {
@@ -15,7 +14,7 @@ const texts = {
     namespace: "Let the namespace admit the speakers:",
     install:
       "Set ADDRESSES to free addresses in the nodes' subnet, such as 192.168.1.240-192.168.1.250, and install:",
-    more: "For BGP, and for the rights that the profile gives, see docs/start.md. A memory limit must be {least} or more.",
+    more: "For BGP, and for the rights that the profile gives, see docs/start.md.",
   },
   ko: {
     head: "이 클러스터에 설치하려면 metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
@@ -25,7 +24,7 @@ const texts = {
     push: "노드가 이미지를 받을 수 있는 호스트/경로를 REGISTRY에 지정하고 이미지와 차트를 푸시하세요.",
     namespace: "네임스페이스가 스피커를 허용하게 하세요.",
     install: "노드 서브넷의 빈 주소(예: 192.168.1.240-192.168.1.250)를 ADDRESSES에 지정하고 설치하세요.",
-    more: "BGP 설정과 프로필이 주는 권한은 docs/start.ko.md에 있습니다. 메모리 제한을 둔다면 {least} 이상이어야 합니다.",
+    more: "BGP 설정과 프로필이 주는 권한은 docs/start.ko.md에 있습니다.",
   },
 } as const;
 
@@ -44,10 +43,9 @@ export function clusterText(
     ...commands.flatMap((command) => command.split("\n")).map((line) => `     ${line}`),
   ]);
   const head = translate(first.length > 0 ? "afterwards" : "head");
-  const more = translate("more", { least: String(leastLimits.values.least) });
   return [
     ...findingLines(first, environment, isVerbose),
-    ...(steps.length > 0 ? [head, "", ...numbered, "", more, ""] : []),
+    ...(steps.length > 0 ? [head, "", ...numbered, "", translate("more"), ""] : []),
     ...findingLines(rest, environment, isVerbose),
     summaryOf(findings, environment, isVerbose),
   ]

@@ -135,6 +135,7 @@ test.each([
 
 test.each([
   ["--frrk8s-secret-passthrough", "flag.secret-passthrough"],
+  ["--gratuitous-arp-interval=30s", "flag.carry"],
   ["--port=0", "port.metrics-off"],
 ])("%s of MetalLB 0.16.2", (flag, code) => {
   expect(codes({ daemonSets: [metallbSpeaker({ args: [flag] })] })).toContain(code);
@@ -443,6 +444,7 @@ describe("other software on the nodes", () => {
 describe("limits that were chosen for MetalLB", () => {
   test.each<[Record<string, string>, FindingCode[]]>([
     [{ memory: "32Mi" }, ["limit.memory"]],
+    [{ memory: "64Mi" }, ["limit.memory"]],
     [{ memory: "50e6" }, ["limit.memory"]],
     [{ memory: "100Mi", cpu: "100m" }, ["limit.request"]],
     [{ memory: "128M" }, ["limit.request"]],

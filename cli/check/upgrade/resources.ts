@@ -1,12 +1,16 @@
+import { amountOf, memoryMinimumMi } from "#core/cluster/mod.ts";
 import { type Finding, finding } from "./finding.ts";
 import { type Installed, partsToReplace } from "./workload.ts";
 
 /** What our manifests request. */
 const requests = { cpu: "50m", memory: "128Mi" } as const;
-/** For a few Services; docs/migration.md has the advice for more. */
-const leastMemory = "64Mi";
+/** The installation and the migration both end at the profile, whose speakers have NET_ADMIN. */
+const leastMemory = {
+  controller: `${memoryMinimumMi.controller}Mi`,
+  speaker: `${memoryMinimumMi.speakerWithNetAdmin}Mi`,
+} as const;
 
-export const leastLimits: Finding = finding("memory.least", { least: leastMemory });
+export const leastLimits: Finding = finding("memory.least", leastMemory);
 
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */
 export function checkLimits(installed: Installed): Finding[] {
@@ -15,18 +19,11 @@ export function checkLimits(installed: Installed): Finding[] {
     return Object.entries(requests).flatMap(([resource, request]) => {
       const limit = limits[resource];
       if (limit === undefined) return [];
-      if (resource === "memory" && amountOf(limit) < amountOf(leastMemory))
-        return [finding("limit.memory", { part, limit, least: leastMemory })];
+      if (resource === "memory" && amountOf(limit) < amountOf(leastMemory[part]))
+        return [finding("limit.memory", { part, limit, least: leastMemory[part] })];
       return amountOf(limit) < amountOf(request)
         ? [finding("limit.request", { part, resource, limit, request })]
         : [];
     });
   });
-}
-
-/** Of a Kubernetes quantity, such as 100Mi or 50m. */
-function amountOf(quantity: string): number {
-  const [, digits, prefix = "", binary] = quantity.match(/^(.*?)(?:([mkKMGTPE])(i)?)?$/) ?? [];
-  const power = prefix === "m" ? -1 : " KMGTPE".indexOf(prefix.toUpperCase());
-  return Number(digits) * (binary ? 1024 : 1000) ** power;
 }

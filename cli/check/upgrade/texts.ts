@@ -318,17 +318,20 @@ export const findingTexts = {
   },
   "memory.least": {
     severity: "ok",
-    en: ["a memory limit, if you set one, must be {least} or more"],
-    ko: ["메모리 제한을 둔다면 {least} 이상이어야 합니다"],
+    shown: "always",
+    en: [
+      "if you set limits, the profile needs at least {speaker} for a speaker and {controller} for a controller",
+    ],
+    ko: ["제한을 둔다면 프로필 기준으로 스피커는 {speaker}, 컨트롤러는 {controller} 이상이어야 합니다"],
   },
   "limit.memory": {
     severity: "act",
     en: [
-      "the {part} has a memory limit of {limit}; ours needs at least {least}",
+      "the {part} has a memory limit of {limit}; with the profile, ours needs at least {least}",
       "raise the limit: docs/migration.md, Memory",
     ],
     ko: [
-      "{part}의 메모리 제한은 {limit}입니다. 새 버전에는 {least} 이상이 필요합니다",
+      "{part}의 메모리 제한은 {limit}입니다. 프로필을 쓰는 새 버전에는 {least} 이상이 필요합니다",
       "제한을 올리세요: docs/migration.ko.md의 메모리",
     ],
   },
