@@ -132,8 +132,9 @@ spec:
     ).toMatch(answerOfDemo);
     await expectUsualStatus(terminal());
     await expectLoginThroughNginx();
-    await expectHistoryInNewPod();
     await expectAddressWithoutTheVolume();
+    // The controller with the volume no longer leads.
+    await expectHistoryInNewPod();
     await expectKubectlRemovesTheRest();
   });
 });
@@ -172,6 +173,7 @@ async function expectHistoryInNewPod(): Promise<void> {
   const isOfBrief = (row: { subjects: { name: string }[] }) =>
     row.subjects.some(({ name }) => name === "default/brief");
   const before = await until("the history has it", async () => (await history()).findLast(isOfBrief));
+  expect(before.kind).toBe("allocated");
   await admin.run("kubectl -n metallb-system rollout restart deployment/metallb-controller");
   await untilRolledOut();
   expect(await until("the console answers", history)).toContainEqual(before);
