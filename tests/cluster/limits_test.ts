@@ -1,0 +1,122 @@
+// @lane cluster
+/** The drill with 100 dual-stack Services, at the smallest memory limits and 100m. It prints each container's peak. */
+import { expect, test } from "bun:test";
+import { memoryMinimumMi } from "#core/cluster/mod.ts";
+import { holdConnections } from "../e2e/support/held_connections.ts";
+import { expectNoCut, forgetUnanswered, until } from "./harness/client.ts";
+import { type Fault, faults, healSwitch, stallLimitMs } from "./harness/drill.ts";
+import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { nodes } from "./harness/plan.ts";
+import { provideImage, replaceSpeakers, untilRolledOut } from "./harness/product.ts";
+import { onCluster } from "./harness/setup.ts";
+import { afterTest, cluster, system, terminal } from "./harness/shared.ts";
+
+const pairs = Array.from({ length: 100 }, (_, at) => [`192.168.1.${130 + at}`, `fd00:1::${200 + at}`]);
+const ports = [
+  { name: "http", port: 80 },
+  { name: "tcp", port: 9000 },
+  { name: "udp", port: 9000, protocol: "UDP" },
+];
+const configuration = [
+  metallb("IPAddressPool", "many", { addresses: ["192.168.1.130-192.168.1.229", "fd00:1::200/120"] }),
+  metallb("L2Advertisement", "all", {}),
+];
+const services = pairs.map((pair, at) =>
+  dualStackService(
+    `web-${at}`,
+    { "metallb.io/loadBalancerIPs": `${pair}` },
+    "Cluster",
+    { app: "web" },
+    { ports },
+  ),
+);
+/** Flap damping begins with a node's third failure, so each round has new speakers. */
+const rounds: (keyof typeof faults)[][] = [
+  ["drain", "silent-4", "silent-10", "switch-20"],
+  ["silent-1", "carrier", "paused", "switch-5"],
+  ["apart", "loss", "return"],
+  ["update", "repeated"],
+];
+const settleMs = 8_000;
+const limitMs = 25 * 60_000;
+
+async function install(manifests: string, speakerMi: number): Promise<void> {
+  await provideImage();
+  await terminal().run(`kubectl apply -k ${manifests}`);
+  const limits = { "deployment/controller": memoryMinimumMi.controller, "daemonset/speaker": speakerMi };
+  for (const [workload, mi] of Object.entries(limits))
+    await system(
+      "set",
+      "resources",
+      workload,
+      `--limits=cpu=100m,memory=${mi}Mi`,
+      `--requests=memory=${mi}Mi`,
+    );
+  await untilRolledOut();
+  await until("the webhook answers", () => apply(...configuration, ...nodes.map((node) => web(node))));
+  await apply(...services);
+  afterTest(() => healSwitch(cluster));
+}
+
+function untilAllAnswer(): Promise<string> {
+  const urls = pairs.flatMap(([ipv4, ipv6]) => [`http://${ipv4}/`, `http://[${ipv6}]/`]);
+  const curl = ["curl", "-sSfm3", "--fail-early", "--noproxy", "*", ...urls];
+  return until("every address answers", () => cluster.exec("client", ...curl), 1_000);
+}
+
+/** The largest figure of that part's cgroups, in version 1 or 2. */
+async function largest(part: string, pattern: string, files: string): Promise<number> {
+  const script = `for pid in $(pgrep -f '^/usr/bin/metallb ${part}'); do
+    cd /proc/$pid/root/sys/fs/cgroup && grep -shoP '${pattern}' ${files}; done; true`;
+  const texts = await Promise.all(nodes.map((node) => cluster.exec(node, "sh", "-c", script)));
+  return Math.max(...(`${texts}`.match(/\d+/g) ?? []).map(Number));
+}
+
+/** The kernel may also kill only a program that the speaker has started. */
+async function expectNoKill({ name }: Fault): Promise<void> {
+  expect(await system("get", "pods", "-o=jsonpath={..restartCount}"), name).toMatch(/^[0 ]+$/);
+  for (const part of ["speaker", "controller"]) {
+    const peak = await largest(part, ".+", "memory/memory.max_usage_in_bytes memory.peak");
+    console.log(`${name}: a ${part} has had ${Math.ceil(peak / 2 ** 20)} MiB`);
+    expect(await largest(part, "^oom_kill .+", "memory/memory.oom_control memory.events"), name).toBe(0);
+  }
+}
+
+async function drill(fault: Fault, keepsConnections: boolean): Promise<void> {
+  await fault.prepare?.(cluster);
+  await cluster.exec("client", "ip", "neighbour", "flush", "all");
+  await untilAllAnswer();
+  await forgetUnanswered();
+  await using held = await holdConnections(cluster, pairs.slice(0, 10).flat(), 3, stallLimitMs, 400);
+  await fault.run(cluster);
+  await Bun.sleep(settleMs);
+  await untilAllAnswer();
+  const ended = await held.end();
+  await expectNoKill(fault);
+  if (keepsConnections) expectNoCut(fault.name, ended);
+}
+
+onCluster("at the smallest limits", {}, () => {
+  test(
+    "with the profile no container is killed, and no harmless fault cuts a connection",
+    async () => {
+      await install("k8s/manifests/recommended", memoryMinimumMi.speakerWithNetAdmin);
+      for (const round of rounds) {
+        if (round !== rounds[0]) await replaceSpeakers();
+        await untilAllAnswer();
+        await Bun.sleep(settleMs);
+        for (const name of round) await drill(faults[name], faults[name].isHarmless);
+      }
+    },
+    limitMs,
+  );
+
+  test(
+    "with the default rights no container is killed",
+    async () => {
+      await install("k8s/manifests/base", memoryMinimumMi.speaker);
+      for (const name of rounds[0]) await drill(faults[name], false);
+    },
+    limitMs,
+  );
+});
