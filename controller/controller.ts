@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { createLogger } from "#io/mod.ts";
+import { createLogger, watchMemoryLimit } from "#io/mod.ts";
 import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
 import { type Probes, startWithProbes } from "#server/controller/mod.ts";
 import { ApiWatch } from "./api_watch.ts";
@@ -107,6 +107,9 @@ async function start(
   });
   probes.waitingFor = servers.waitingFor;
   log.info("controller started", { version, namespace: api.namespace, port: servers.port });
+  watchMemoryLimit(runtime, (isFull) =>
+    loop.send({ type: "fullController", name: isFull ? podName : undefined }),
+  );
   role.run();
   void shadow?.run();
 

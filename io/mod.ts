@@ -24,6 +24,7 @@ export { errnoName, SystemError } from "./libc.ts";
 export { hostRouteInterfaces, linkRoutes } from "./link_routes.ts";
 export { createLogger, type Logger, type LogLevel } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";
+export { watchMemoryLimit } from "./memory_limit.ts";
 export { ndpFilter, routerFilter } from "./ndp_filter.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";

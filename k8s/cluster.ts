@@ -14,6 +14,7 @@ import {
   localPods,
   namespaceView,
   nodeView,
+  ownPodView,
   podView,
   secretFacts,
   serviceL2StatusView,
@@ -59,7 +60,7 @@ export function watchForController(options: ClusterOptions & { readonly keepsAll
     slices: options.keepsAllSlices
       ? watch({ ...allSlices, project })
       : watchOwnSlices(client, services, namespace, { log, signal, clock, project }),
-    ...watchShared(options, configObject),
+    ...watchShared(options, configObject, ownPodView),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
   };
 }
@@ -83,7 +84,7 @@ export function watchForSpeaker(
         node === undefined ? sliceView(object) : { ...sliceView(object), local: localPods(object, node) },
     }),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
-    ...watchShared(options, ({ status: _, ...object }) => configObject(object)),
+    ...watchShared(options, ({ status: _, ...object }) => configObject(object), podView),
     /** The announcer of each Service, as the speakers write it. */
     l2Statuses: watch({
       resource: resources.serviceL2Statuses,
@@ -114,7 +115,11 @@ export async function whenAllocatable(caches: ControllerCaches): Promise<void> {
   await Promise.all([services.whenSynced(), pools.whenSynced(), whenAnswered(others)]);
 }
 
-function watchShared(options: ClusterOptions, project: (object: KubeObject) => ConfigObject) {
+function watchShared<Pod>(
+  options: ClusterOptions,
+  project: (object: KubeObject) => ConfigObject,
+  podOf: (object: KubeObject) => Pod,
+) {
   const watch = watcher(options);
   const { namespace, speakerLabels = speakerSelector } = options;
   const config = Object.entries(configResources).map(([kind, resource]) => [
@@ -127,7 +132,7 @@ function watchShared(options: ClusterOptions, project: (object: KubeObject) => C
       resource: resources.pods,
       namespace,
       labelSelector: speakerLabels,
-      project: podView,
+      project: podOf,
     }),
     ...(Object.fromEntries(config) as ConfigCaches),
   };

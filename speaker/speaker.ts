@@ -1,6 +1,6 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { Speaker } from "#core/speaker/mod.ts";
-import { createLogger } from "#io/mod.ts";
+import { createLogger, watchMemoryLimit } from "#io/mod.ts";
 import {
   ApiContact,
   connectKubernetes,
@@ -89,12 +89,18 @@ async function start(
     if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
     return parts.startup.isTakingOver(view) ? ["this node has not taken its addresses yet"] : [];
   };
+  let isMemoryFull: true | undefined;
+  watchMemoryLimit(connection, (isFull) => {
+    isMemoryFull = isFull || undefined;
+    connection.version.bump();
+  });
   const startedAt = clock.now();
   const served = await serveSpeaker(connection, {
     state: () => ({
       ...stateOf(options, speaker, outputs),
       ...contactState(contact),
       startedAt,
+      isMemoryFull,
       issues: [...configuration.issues],
     }),
     sourceOf: (pod) => parts.egress.sourceOf(pod),

@@ -5,6 +5,7 @@ import type { PeerRoutes, PoolSummary, Topic } from "#core/report/mod.ts";
 import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
+import { ownPodsOnDemand } from "../own_pods.ts";
 import type { ServerContext } from "../servers.ts";
 import { ServiceEvents } from "./service_events.ts";
 
@@ -29,6 +30,8 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
   incidents.onChange(() => notify(["history"]));
   shadow?.onChange(() => notify(["services"]));
   const events = new ServiceEvents(context, () => notify(["services"]));
+  // In shadow mode the Pods are those of MetalLB.
+  const loadOwnPods = shadow ? undefined : ownPodsOnDemand(context);
   const withForecast = <Pool extends PoolSummary>(pool: Pool): Pool => ({
     ...pool,
     fullAt: history.fullAt(pool.name),
@@ -44,7 +47,9 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
   return {
     now: () => clock.now(),
     contact: () => report.contactOf(state),
+    loadOwnPods,
     overview() {
+      void loadOwnPods?.();
       const overview = report.overview(state);
       return {
         ...overview,

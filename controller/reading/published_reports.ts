@@ -58,6 +58,7 @@ const publishedSchema = v.object({
   /** Services that have waited too long for an announcement. */
   overdue: v.optional(v.array(v.string())),
   livingNodes: v.optional(v.array(v.string())),
+  fullController: v.optional(v.string()),
   hasMoreProofs: v.optional(v.boolean()),
   /** By Pod. */
   speakers: v.record(
@@ -114,6 +115,7 @@ export function publishedReports(state: ClusterState, by: string): string {
       state.apiAddressFindings.length > 0 ? state.apiAddressFindings.slice(0, servicesMax) : undefined,
     overdue: overdue.length > 0 ? overdue : undefined,
     livingNodes: state.livingNodes.length > 0 ? [...state.livingNodes] : undefined,
+    fullController: state.fullController,
     hasMoreProofs: proofs.isCut || undefined,
     youngEndpoints: young.length > 0 ? young : undefined,
   };
@@ -170,6 +172,7 @@ function summaryOf(
     ...{ build, startedAt, recordOnly, flags, gateways, issues, denials, cachedSince },
     members: report.members,
     interfaces: conflictingInterfaces(state, report, macs),
+    isMemoryFull: report.isMemoryFull,
     netAdmin: report.netAdmin,
     returnPath: report.returnPath,
     egress: settledEgress(state, report)?.slice(0, servicesMax),

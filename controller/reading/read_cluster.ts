@@ -21,6 +21,7 @@ import { Configuration } from "../configuration.ts";
 import type { Context } from "../context.ts";
 import { EventLoop } from "../event_loop.ts";
 import { leaseName } from "../leader/leadership.ts";
+import { watchOwnPods } from "../own_pods.ts";
 import { watchObjects } from "../watch_objects.ts";
 import { leaderFindings } from "./leader_findings.ts";
 import {
@@ -88,7 +89,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
   const { state } = context.loop;
   try {
-    const speakers = await within(limitMs, load(context), refused);
+    const speakers = await within(limitMs, load(context, limitMs), refused);
     const reports = state.speakers.announcers.states();
     const classes = new Set(reports.flatMap(({ flags }) => flags?.loadBalancerClass ?? []));
     return {
@@ -114,10 +115,14 @@ type Loaded = Pick<
 >;
 
 /** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
-async function load(context: Context): Promise<Loaded> {
+async function load(context: Context, limitMs: number): Promise<Loaded> {
   const { caches, loop } = context;
   watchObjects(context);
-  await Promise.all([whenAllocatable(caches), caches.speakers.whenAnswered()]);
+  await Promise.all([
+    whenAllocatable(caches),
+    caches.speakers.whenAnswered(),
+    watchOwnPods(context, limitMs / 2),
+  ]);
   new Configuration(context).start("standby");
   loop.send({ type: "role", role: "leader" });
   return await loadSpeakers(context);
@@ -149,6 +154,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
   loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
   loop.send({ type: "livingNodes", nodes: published?.livingNodes ?? [] });
+  loop.send({ type: "fullController", name: published?.fullController });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {

@@ -3,6 +3,7 @@ import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/m
 import type { Reason } from "#core/reason/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
+import type { OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight } from "./shapes/mod.ts";
 import type { ReportEvent } from "./speaker_reports.ts";
 
@@ -39,6 +40,13 @@ export type ClusterEvent =
     }
   /** The speakers find these dead, but their kubelets write to the API server. */
   | { readonly type: "livingNodes"; readonly nodes: readonly string[] }
+  | {
+      readonly type: "ownPods";
+      readonly controllers: readonly OwnPod[];
+      readonly refusals: readonly PodRefusal[];
+    }
+  /** The controller's Pod, while it has nearly reached its memory limit. */
+  | { readonly type: "fullController"; readonly name: string | undefined }
   | { readonly type: "contact"; readonly contact: ApiStatus }
   /** Only in predictions: the node's speaker and Pods are gone. */
   | { readonly type: "nodeFailure"; readonly node: string }

@@ -35,6 +35,7 @@ export {
   whyNodeIsExcluded,
 } from "./nodes.ts";
 export { compareNames, compareText } from "./order.ts";
+export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { anyPort, portKey } from "./ports.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";

@@ -3,14 +3,12 @@ import type { WallMs } from "#core/time/mod.ts";
 import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
 import { egressFaultsSince } from "./egress_faults.ts";
 import { MoveHistory } from "./move_history.ts";
+import type { OwnPod } from "./own_pods.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { TrafficHistory } from "./traffic_history.ts";
 
-export interface SpeakerPodView {
-  readonly name: string;
-  readonly nodeName?: string;
+export interface SpeakerPodView extends OwnPod {
   readonly podIP?: string;
-  readonly ready: boolean;
   /** Its arguments have `--ignore-exclude-lb`. Only used for a speaker that does not report its flags. */
   readonly ignoresExcludeLabel?: true;
 }

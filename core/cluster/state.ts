@@ -22,6 +22,7 @@ import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
+import type { OwnPod } from "./own_pods.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
 
@@ -72,6 +73,8 @@ export const graceMs = {
   passing: 15_000,
   /** A speaker that starts probes its paths, and one that counts flows has done so twice. */
   egress: 45_000,
+  /** A kill for lack of memory is shown for this long, unless the Pod is replaced. */
+  killed: 3_600_000,
 } as const;
 
 /** Pools that were missing at startup have this long to be restored, counted from when the first one is back. */
@@ -118,7 +121,9 @@ export class ClusterState {
   /** Services that are deleted, and wait for their finalizers. */
   readonly deleting = new Set<string>();
   apiAddressFindings: Extract<ClusterEvent, { type: "apiAddress" }>["findings"] = [];
-  /** See the event. */
+  /** See the events. */
+  ownPods: Omit<Extract<ClusterEvent, { type: "ownPods" }>, "type"> = { controllers: [], refusals: [] };
+  fullController: string | undefined;
   livingNodes: readonly string[] = [];
   /** Since when several nodes answer for an address. */
   readonly contested = new Map<string, Instant>();
@@ -271,6 +276,13 @@ export class ClusterState {
       case "livingNodes":
         this.livingNodes = event.nodes;
         return {};
+      case "ownPods":
+        this.ownPods = event;
+        for (const pod of event.controllers) this.#tickAfterKill(pod);
+        return {};
+      case "fullController":
+        this.fullController = event.name;
+        return {};
       case "otherWriter":
         put(this.otherWriters, event.service, event.why);
         return { services: [event.service] };
@@ -333,6 +345,7 @@ export class ClusterState {
     const known = speakers.get(event.pod);
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
+    if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);
     if (!known?.silent && speakers.get(event.pod)?.silent) this.#tickAfter(graceMs.staleReadiness);
     for (const since of speakers.get(event.pod)?.egressFaults?.values() ?? none)
@@ -398,6 +411,11 @@ export class ClusterState {
       this.services.set(key, record);
     }
     return record;
+  }
+
+  #tickAfterKill(pod: OwnPod | undefined): void {
+    const end = pod?.container?.lastEnd;
+    if (end?.reason === "OOMKilled") this.#tickAfter(Math.max(0, end.at + graceMs.killed - this.now.wallMs));
   }
 
   #tickAfter(delayMs: number): void {

@@ -28,6 +28,8 @@ export const problemKinds = [
   "port-unserved",
   "stuck-in-deletion",
   "egress",
+  "own-pod",
+  "own-memory",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

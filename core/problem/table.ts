@@ -5,6 +5,7 @@ import { clusterRows } from "./rows/cluster.ts";
 import { configurationRows } from "./rows/configuration.ts";
 import { egressRows } from "./rows/egress.ts";
 import { nodeRows } from "./rows/nodes.ts";
+import { ownPodRows } from "./rows/own_pods.ts";
 import { poolRows } from "./rows/pools.ts";
 import { returnPathRows } from "./rows/return_paths.ts";
 import { serviceRows } from "./rows/services.ts";
@@ -12,6 +13,7 @@ import { serviceRows } from "./rows/services.ts";
 /** A new problem is a row in one of these, and a detector in `core/report/problems` or `core/config/lint`. */
 const rows = {
   ...clusterRows,
+  ...ownPodRows,
   ...nodeRows,
   ...serviceRows,
   ...addressRows,

@@ -25,6 +25,7 @@ export {
   type VersionedService,
 } from "./kubernetes.ts";
 export { nodePodView, type StoredPod } from "./node_pod.ts";
+export { ownPodView, podRefusalView } from "./own_pods.ts";
 export {
   announcedAddresses,
   announcedAddressesAnnotation,

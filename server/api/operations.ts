@@ -71,7 +71,10 @@ export const operations: readonly Operation[] = [
     path: "/overview",
     summary: "What needs attention, with all pools, sessions and speakers",
     answer: shapes.overviewSchema,
-    read: ({ port }) => port.overview(),
+    async read({ port }) {
+      await port.loadOwnPods?.();
+      return port.overview();
+    },
   }),
   operation({
     path: "/map",

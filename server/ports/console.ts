@@ -30,6 +30,8 @@ export interface ConsolePort {
   now(): Instant;
   contact(): Contact;
   overview(): Overview;
+  /** Without it, the first overview after a pause may lack why one of our Pods is missing. */
+  loadOwnPods?(): Promise<void>;
   map?(): NetworkMap;
   pools(): PoolSummary[];
   pool(name: string): PoolDetail | undefined;

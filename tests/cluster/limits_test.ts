@@ -114,7 +114,7 @@ onCluster("at the smallest limits", {}, () => {
   test(
     "with the default rights no container is killed",
     async () => {
-      await install("k8s/manifests/base", memoryMinimumMi.speaker);
+      await install("k8s/manifests/native", memoryMinimumMi.speaker);
       for (const name of rounds[0]) await drill(faults[name], false);
     },
     limitMs,

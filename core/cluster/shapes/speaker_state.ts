@@ -289,6 +289,8 @@ export const speakerStateSchema = v.object({
   /** The API server has been away since then, and the speaker uses its last known state. */
   cachedSince: v.optional(instant),
   denials: v.optional(list(missingRightSchema)),
+  /** Its container has nearly reached its memory limit. */
+  isMemoryFull: v.optional(v.boolean()),
   /** All interfaces except those excluded by name. */
   interfaces: v.optional(list(interfaceSchema, 4_096)),
   facts: v.optional(speakerFactsSchema),

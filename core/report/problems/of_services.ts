@@ -111,8 +111,9 @@ function blamedBy(why: Reason | undefined): Subject | undefined {
 }
 
 /** What the reason blames, the pool, and its advertisements. */
-function causesOf({ config }: ClusterState, { why, pool }: Affected): Subject[] {
+function causesOf({ config, speakers }: ClusterState, { why, pool }: Affected): Subject[] {
   const causes = [blamedBy(why) ?? []].flat();
+  if (speakers.all().length === 0) causes.push({ kind: "Cluster", name: "speaker" });
   if (pool === undefined) return causes;
   const advertisements = (
     kind: Subject["kind"],

@@ -22,6 +22,7 @@ export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv>
       const sentences = [words.t("message.noSpeaker", { name: asked.node })];
       return showMessage(c, { status: 404, title: words.t("message.notFoundTitle"), sentences });
     }
+    await port.loadOwnPods?.();
     const props = {
       whatIf: asked && actions && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
       canPredict: actions !== undefined,

@@ -259,3 +259,6 @@ export const mayAnswerTcp: typeof real.mayAnswerTcp = (options) =>
 
 export const tcpUnacknowledged: typeof real.tcpUnacknowledged = (fd) =>
   (currentProcess().descriptors.get(fd) as TcpSocket | undefined)?.unacknowledged ?? 0;
+
+/** A simulated Pod has no memory limit. */
+export function watchMemoryLimit(): void {}

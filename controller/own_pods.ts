@@ -1,0 +1,64 @@
+import { Deadline } from "#clock/mod.ts";
+import { createInformer, type Logger, onAnyChange, ownPodView, podRefusalView, resources } from "#k8s/mod.ts";
+import type { Context } from "./context.ts";
+
+const quiet: Logger = { debug() {}, info() {}, warn() {}, error() {} };
+const loadMaxMs = 1_500;
+const unusedMs = 300_000;
+
+/** For the console. Each call of the result keeps {@link watchOwnPods} going for a while, so it costs nothing at rest. */
+export function ownPodsOnDemand(context: Context): () => Promise<void> {
+  let ended = new AbortController();
+  let loaded: Promise<void> | undefined;
+  const unused = new Deadline(context.clock, context.signal, () => {
+    ended.abort();
+    ended = new AbortController();
+    loaded = undefined;
+    context.loop.send({ type: "ownPods", controllers: [], refusals: [] });
+  });
+  return () => {
+    unused.set(context.clock.steady() + unusedMs);
+    loaded ??= watchOwnPods(
+      { ...context, signal: AbortSignal.any([context.signal, ended.signal]) },
+      loadMaxMs,
+    );
+    return loaded;
+  };
+}
+
+/**
+ * Watches the controllers' Pods, and the events of Pods that were refused. What may not be read is left out. Resolves when
+ * they are listed, or the time is over.
+ */
+export async function watchOwnPods(
+  { client, namespace, loop, clock, signal }: Context,
+  waitMaxMs: number,
+): Promise<void> {
+  const common = { namespace, log: quiet, clock, signal };
+  const pods = createInformer(client, {
+    ...common,
+    resource: resources.pods,
+    labelSelector: "component!=speaker,app.kubernetes.io/component!=speaker",
+    project(object) {
+      const pod = ownPodView(object);
+      return pod.container?.part === "controller" ? pod : undefined;
+    },
+  });
+  const refusals = createInformer(client, {
+    ...common,
+    resource: resources.events,
+    fieldSelector: "reason=FailedCreate",
+    project: podRefusalView,
+  });
+  // Only the Pods show whether a refusal is over.
+  const send = (): void => {
+    if (pods.synced)
+      loop.send({ type: "ownPods", controllers: [...pods.values()], refusals: [...refusals.values()] });
+  };
+  onAnyChange(pods, send);
+  onAnyChange(refusals, send);
+  await new Promise((resolve) => {
+    setTimeout(resolve, waitMaxMs).unref();
+    void Promise.all([pods.whenAnswered().then(send), refusals.whenAnswered()]).then(resolve);
+  });
+}

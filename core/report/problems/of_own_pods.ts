@@ -1,0 +1,96 @@
+/** Why a Pod of the controller or of a speaker is missing or restarts, or may soon be killed. */
+import {
+  amountOf,
+  type ClusterState,
+  compareNames,
+  graceMs,
+  memoryMinimumMi,
+  type OwnContainer,
+  type OwnPod,
+  type PodRefusal,
+  reportOf,
+} from "#core/cluster/mod.ts";
+import type { ProblemCode, Subject } from "#core/problem/mod.ts";
+import { type Detected, grouped, problemOf } from "./detected.ts";
+
+/** 128 + SIGILL. */
+const illegalInstruction = 132;
+/** The new limit that is suggested, as a multiple of one that was not enough. */
+const raise = 1.5;
+
+export function ownPodProblems(state: ClusterState): Detected[] {
+  const pods = [...state.ownPods.controllers, ...state.speakers.all().map(({ pod }) => pod)];
+  const found = pods
+    .sort((a, b) => compareNames(a.nodeName ?? "", b.nodeName ?? ""))
+    .flatMap((pod) => ofPod(state, pod) ?? []);
+  // All Pods of a part have the same limit, so one problem about it is enough.
+  const { low = [], others = [] } = Object.groupBy(found, ({ code }) =>
+    code === "pod.memory-limit-low" ? "low" : "others",
+  );
+  const named = new Set(others.map(({ why }) => why?.params.part));
+  const limits = grouped(low, ({ why }) => why?.params.part).flatMap(([first]) =>
+    named.has(first.why?.params.part) ? [] : first,
+  );
+  return [...refusals(state), ...others, ...limits];
+}
+
+function refusals(state: ClusterState): Detected[] {
+  const open = state.ownPods.refusals.filter((refusal) => isOpen(state, refusal)).sort((a, b) => b.at - a.at);
+  return grouped(open, ({ part }) => part).map(([{ part: name, namespace, workload, message }]) => {
+    const subject: Subject = { kind: "Cluster", name };
+    return message.includes("violates PodSecurity")
+      ? problemOf("pod.security", subject, { namespace, workload })
+      : { ...problemOf("pod.refused", subject, { namespace, workload }), text: message };
+  });
+}
+
+/** A Pod is missing, and none was created since. */
+function isOpen({ ownPods, speakers, nodes }: ClusterState, { part, at }: PodRefusal): boolean {
+  const pods = part === "speaker" ? speakers.all().map(({ pod }) => pod) : ownPods.controllers;
+  const created = pods.flatMap(({ container }) => container?.createdAt ?? []);
+  return pods.length < Math.max(1, part === "speaker" ? nodes.size : 0) && created.every((each) => each < at);
+}
+
+function ofPod(
+  state: ClusterState,
+  { name: pod, nodeName: node, ready, container }: OwnPod,
+): Detected | undefined {
+  if (!container || node === undefined) return undefined;
+  const { part, image, memoryLimit, waiting, lastEnd } = container;
+  const subject: Subject =
+    part === "speaker" ? { kind: "Node", name: node } : { kind: "Cluster", name: part };
+  const failure = ready ? undefined : failureOf(container);
+  if (failure && failure !== "pod.out-of-memory") {
+    const hasEnded = lastEnd && (!waiting || waiting.reason === "CrashLoopBackOff");
+    const text = hasEnded ? lastEnd.message || `exit code ${lastEnd.exitCode}` : waiting?.message;
+    return { ...problemOf(failure, subject, { pod, node, image }), text };
+  }
+  const speaker = state.speakers.get(pod);
+  const limitMi = amountOf(memoryLimit ?? "0") / 2 ** 20;
+  const leastMi = memoryMinimumMi[container.hasNetAdmin ? "speakerWithNetAdmin" : part];
+  const ofMemory = (code: ProblemCode, wantedMi = Math.max(leastMi, Math.ceil(raise * limitMi))): Detected =>
+    problemOf(code, subject, { pod, part, limit: memoryLimit ?? "–", wanted: `${wantedMi}Mi` });
+  if (failure) return ofMemory(failure);
+  if (lastEnd?.reason === "OOMKilled" && state.now.wallMs < lastEnd.at + graceMs.killed)
+    return { ...ofMemory("pod.was-out-of-memory"), since: lastEnd.at };
+  if (limitMi === 0) return undefined;
+  if (reportOf(speaker)?.isMemoryFull || state.fullController === pod)
+    return ofMemory("pod.memory-nearly-full");
+  return limitMi < leastMi ? ofMemory("pod.memory-limit-low", leastMi) : undefined;
+}
+
+/** Of a container that is not ready. One that runs is starting, or its node is gone. */
+function failureOf({ isRunning, restarts, waiting, lastEnd }: OwnContainer): ProblemCode | undefined {
+  if (isRunning) return undefined;
+  const { reason = "", message = "" } = waiting ?? {};
+  const messages = `${message} ${lastEnd?.message}`;
+  if (/exec format error|no match for platform|no matching manifest/.test(messages))
+    return "pod.architecture";
+  if (/Image|Registry/.test(reason)) return "pod.image";
+  if (lastEnd?.reason === "OOMKilled" || /OOM-killed|memory limit too low/.test(messages))
+    return "pod.out-of-memory";
+  if (lastEnd?.exitCode === illegalInstruction) return "pod.cpu-type";
+  // The reason is "Unknown" after a power cut.
+  const keepsEnding = restarts > 0 && reason !== "ContainerCreating" && !lastEnd?.reason.endsWith("Unknown");
+  return keepsEnding || reason.endsWith("Error") ? "pod.failing" : undefined;
+}

@@ -1,0 +1,99 @@
+import { expect, test } from "bun:test";
+import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
+import { needsAttention, problems } from "./views.ts";
+
+const healthy = { part: "speaker", createdAt: 0, image: "metallb-ts", isRunning: true, restarts: 0 };
+const end = (reason, exitCode, message = "") => ({
+  lastEnd: { reason, exitCode, message, at: 0 },
+  restarts: 1,
+});
+const waiting = (reason) => ({ waiting: { reason, message: "" } });
+const refusal = (message) => ({
+  part: "speaker",
+  namespace: "lb",
+  workload: "daemonset/speaker",
+  message,
+  at: 5_000,
+});
+const codes = ({ state }) => problems(state).map(({ code }) => code);
+
+function withPod(cluster, more, node = "node1") {
+  const container = { ...healthy, ...more };
+  const pod = `speaker-${node}`;
+  const view = { name: pod, nodeName: node, podIP: node, ready: container.isRunning, container };
+  return cluster.send({ type: "speakerPod", pod, view });
+}
+
+test.each([
+  ["pod.image", waiting("ImagePullBackOff")],
+  ["pod.image", waiting("ErrImageNeverPull")],
+  ["pod.architecture", end("Error", 1, "exec /usr/bin/metallb: exec format error")],
+  ["pod.cpu-type", { ...end("Error", 132), ...waiting("CrashLoopBackOff") }],
+  ["pod.out-of-memory", end("OOMKilled", 137)],
+  ["pod.failing", end("Error", 2)],
+  ["pod.failing", waiting("CreateContainerConfigError")],
+  ["speaker.silent", end("Unknown", 255)],
+  ["speaker.silent", { ...end("Completed", 0), ...waiting("ContainerCreating") }],
+])("%s is the one problem of a silent speaker with %j, until it runs", (code, more) => {
+  const cluster = withPod(new TestCluster().speaker("node1").silence("node1"), { ...more, isRunning: false });
+  expect(codes(cluster)).toEqual([code]);
+  expect(codes(withPod(cluster.speaker("node1"), {}))).toEqual([]);
+});
+
+test("a kill for memory is shown for an hour, and does not explain a later silence", () => {
+  const cluster = withPod(new TestCluster().speaker("node1"), {
+    ...end("OOMKilled", 137),
+    memoryLimit: "100Mi",
+  });
+  expect(problems(cluster.pass(3_599_000).state)).toMatchObject([{ why: { params: { wanted: "150Mi" } } }]);
+  expect(codes(cluster.silence("node1"))).toEqual(["speaker.silent", "pod.was-out-of-memory"]);
+  expect(codes(cluster.pass(2_000))).toEqual(["speaker.silent"]);
+});
+
+test("a limit below the minimum is one warning for all speakers, and does not fail status", () => {
+  const cluster = new TestCluster();
+  for (const node of ["node1", "node2"]) withPod(cluster.speaker(node), { memoryLimit: "90Mi" }, node);
+  expect(codes(cluster)).toEqual([]);
+  for (const node of ["node1", "node2"]) withPod(cluster, { memoryLimit: "90Mi", hasNetAdmin: true }, node);
+  expect(codes(cluster)).toEqual(["pod.memory-limit-low"]);
+  expect(problems(cluster.state).some(needsAttention)).toBe(false);
+});
+
+test("a speaker and a controller tell when they have nearly reached their limits", () => {
+  const cluster = withPod(new TestCluster().speaker("node1", { isMemoryFull: true }), { memoryLimit: "1Gi" });
+  const container = { ...healthy, part: "controller", memoryLimit: "64Mi" };
+  cluster.send({
+    type: "ownPods",
+    controllers: [{ name: "c", nodeName: "node1", ready: true, container }],
+    refusals: [],
+  });
+  expect(codes(cluster)).toEqual(["pod.memory-nearly-full"]);
+  expect(codes(cluster.send({ type: "fullController", name: "c" }))).toHaveLength(2);
+});
+
+test("Pod Security explains the Services that nobody announces", () => {
+  const cluster = new TestCluster()
+    .node("node1")
+    .node("node2")
+    .configure(
+      configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.9"] }),
+      configOf("L2Advertisement", "l2", {}),
+    )
+    .lead()
+    .service("web")
+    .pass(20_000)
+    .send({
+      type: "ownPods",
+      controllers: [],
+      refusals: [refusal('violates PodSecurity "baseline:latest"')],
+    });
+  expect(problems(cluster.state)).toMatchObject([{ code: "pod.security", effect: { down: 1 } }]);
+});
+
+test("a refusal counts while a node lacks its speaker, and no Pod was created since", () => {
+  const cluster = withPod(new TestCluster().speaker("node1"), {});
+  cluster.send({ type: "ownPods", controllers: [], refusals: [refusal("exceeded quota")] });
+  expect(codes(cluster)).toEqual([]);
+  expect(codes(cluster.node("node2").node("node3"))).toEqual(["pod.refused"]);
+  expect(codes(withPod(cluster.speaker("node2"), { createdAt: 5_000 }, "node2"))).toEqual([]);
+});

@@ -1,0 +1,88 @@
+/** Why a Pod of the controller or of a speaker is missing or restarts. */
+import * as v from "valibot";
+import type { OwnContainer, OwnPod, PodRefusal } from "#core/cluster/mod.ts";
+import type { KubeObject } from "../types.ts";
+import { eventView, type PodView, podView } from "./kubernetes.ts";
+import { readShape, text } from "./shape.ts";
+
+const words = v.nullish(v.string(), "");
+const stateSchema = v.nullish(
+  v.object({
+    running: v.nullish(v.object({})),
+    waiting: v.nullish(v.object({ reason: words, message: words })),
+    terminated: v.nullish(
+      v.object({ reason: words, message: words, exitCode: v.nullish(v.number(), 0), finishedAt: words }),
+    ),
+  }),
+  {},
+);
+const containerSchema = v.object({
+  name: words,
+  image: words,
+  env: v.nullish(v.array(v.object({ name: words })), []),
+  securityContext: v.nullish(
+    v.object({ capabilities: v.nullish(v.object({ add: v.nullish(v.array(v.string())) })) }),
+  ),
+  resources: v.nullish(v.object({ limits: v.nullish(v.object({ memory: text })) })),
+});
+const statusSchema = v.object({
+  name: words,
+  restartCount: v.nullish(v.number(), 0),
+  state: stateSchema,
+  lastState: stateSchema,
+});
+const podSchema = v.object({
+  metadata: v.object({ creationTimestamp: words, deletionTimestamp: text }),
+  spec: v.nullish(v.object({ containers: v.nullish(v.array(containerSchema), []) }), {}),
+  status: v.nullish(v.object({ phase: text, containerStatuses: v.nullish(v.array(statusSchema), []) }), {}),
+});
+
+export function ownPodView(object: KubeObject): PodView & OwnPod {
+  const container = containerOf(object);
+  return { ...podView(object), ...(container && { container }) };
+}
+
+/** Labels differ between installations, and other products in the namespace may have a `controller` too. */
+function containerOf(object: KubeObject): OwnContainer | undefined {
+  const { metadata, spec, status } = readShape(podSchema, object);
+  const own = spec.containers.find(({ env }) => env.some(({ name }) => name.startsWith("METALLB_")));
+  // A Pod that was evicted stays beside its successor.
+  const isOver = metadata.deletionTimestamp || status.phase === "Failed" || status.phase === "Succeeded";
+  if (isOver || (own?.name !== "controller" && own?.name !== "speaker")) return undefined;
+  const {
+    state,
+    lastState,
+    restartCount = 0,
+  } = status.containerStatuses.find(({ name }) => name === own.name) ?? {};
+  const end = state?.terminated ?? lastState?.terminated ?? undefined;
+  return {
+    part: own.name,
+    createdAt: Date.parse(metadata.creationTimestamp) || 0,
+    image: own.image,
+    memoryLimit: own.resources?.limits?.memory ?? undefined,
+    hasNetAdmin: own.securityContext?.capabilities?.add?.includes("NET_ADMIN") ?? false,
+    isRunning: Boolean(state?.running),
+    restarts: restartCount,
+    waiting: state?.waiting ?? undefined,
+    lastEnd: end && {
+      reason: end.reason,
+      message: end.message.trim().split("\n").at(-1)?.slice(0, 500) ?? "",
+      exitCode: end.exitCode,
+      at: Date.parse(end.finishedAt) || 0,
+    },
+  };
+}
+
+/** Of an event with the reason FailedCreate. Undefined if it is about another workload. */
+export function podRefusalView(object: KubeObject): PodRefusal | undefined {
+  const { namespace, about, message, at } = eventView(object);
+  const [, daemonSet, deployment] = /\/(?:(.*\bspeaker)|(.*\bcontroller)-\w+)$/.exec(about) ?? [];
+  // Each attempt has another Pod's name.
+  const refusal = {
+    namespace,
+    at,
+    message: message.replace(/^.*?Error creating: (pods "[^"]*" is forbidden: )?/, ""),
+  };
+  if (daemonSet) return { ...refusal, part: "speaker", workload: `daemonset/${daemonSet}` };
+  return deployment ? { ...refusal, part: "controller", workload: `deployment/${deployment}` } : undefined;
+}
