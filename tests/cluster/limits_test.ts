@@ -60,7 +60,7 @@ async function install(manifests: string, speakerMi: number): Promise<void> {
 
 function untilAllAnswer(): Promise<string> {
   const urls = pairs.flatMap(([ipv4, ipv6]) => [`http://${ipv4}/`, `http://[${ipv6}]/`]);
-  const curl = ["curl", "-sSfm3", "--fail-early", "--noproxy", "*", ...urls];
+  const curl = ["curl", "-sSfm10", "--parallel", "--fail-early", "--noproxy", "*", ...urls];
   return until("every address answers", () => cluster.exec("client", ...curl), 1_000);
 }
 
