@@ -83,7 +83,7 @@ onCluster("our own Pods", { lacking: qemu ? undefined : "qemu-user on amd64" }, 
     );
     expect(await untilSaid("status", "lacks SSE4.2")).not.toContain(enforce);
     await runAsController("/foreign");
-    await untilSaid("status", "is not built for the architecture");
+    expect(await untilSaid("status", "is not built for the architecture")).not.toContain("speaker.silent");
     await probed;
     await admin.run(`kubectl apply -f ${manifest}`);
     await until("the webhook answers", () => apply(...objects), 1_000);

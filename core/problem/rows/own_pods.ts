@@ -10,7 +10,10 @@ const notRunning = {
   needsSpeakers: false,
   explains: ["speaker.silent", "node.down", ...nodeRows["speaker.silent"].explains],
 } as const;
-const refused = { ...notRunning, explains: ["announce.no-candidate", "announce.speaker-absent"] } as const;
+const refused = {
+  ...notRunning,
+  explains: ["speaker.silent", "announce.no-candidate", "announce.speaker-absent"],
+} as const;
 const shortOfMemory = {
   ...fault,
   kind: "own-memory",

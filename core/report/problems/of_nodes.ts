@@ -83,11 +83,22 @@ function missingRights({ contact, speakers }: ClusterState): Detected[] {
 function ofSpeakers(state: ClusterState): Detected[] {
   const dead = deadNodes(state);
   const ready = nodesWithReadyPod(state);
+  // At the first start, all speakers wait for the controller to create their Secret.
+  const mayWait =
+    !state.speakers.all().some(({ pod }) => pod.ready) && !state.ownPods.controllers.some((pod) => pod.ready);
+  const awaited: Subject[] = mayWait ? [{ kind: "Cluster", name: "controller" }] : [];
   return [
     ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
       const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
       const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
-      return { code: "speaker.silent", subject: node(name), why, text, since, causes: [node(name)] };
+      return {
+        code: "speaker.silent",
+        subject: node(name),
+        why,
+        text,
+        since,
+        causes: [node(name), ...awaited],
+      };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
     ...state.livingNodes.map((name) => problemOf("node.isolated", node(name), { node: name })),

@@ -97,3 +97,15 @@ test("a refusal counts while a node lacks its speaker, and no Pod was created si
   expect(codes(cluster.node("node2").node("node3"))).toEqual(["pod.refused"]);
   expect(codes(withPod(cluster.speaker("node2"), { createdAt: 5_000 }, "node2"))).toEqual([]);
 });
+
+test("a controller that does not start explains silent speakers only if none is ready", () => {
+  const container = { ...healthy, part: "controller", isRunning: false, ...waiting("ErrImagePull") };
+  const cluster = withPod(new TestCluster().speaker("node1").silence("node1"), { isRunning: false });
+  cluster.send({
+    type: "ownPods",
+    controllers: [{ name: "c", nodeName: "node1", ready: false, container }],
+    refusals: [],
+  });
+  expect(codes(cluster)).toEqual(["pod.image"]);
+  expect(codes(cluster.speaker("node2"))).toEqual(["pod.image", "speaker.silent"]);
+});
