@@ -45,7 +45,7 @@ interface SeenSession {
  * Compares the current state with the previous one and records the differences. The state at startup is not recorded.
  */
 export class HistoryRecorder {
-  /** Addresses of each Service, as text. */
+  /** Addresses of each Service, as text. Empty while it waits: a standby sees an allocation only as a change from that. */
   readonly #held = new Map<string, string>();
   /** By speaker process and entry: how much of it was recorded. */
   readonly #known = new Map<string, Pick<HistoryEntry, "at" | "count">>();
@@ -134,9 +134,9 @@ export class HistoryRecorder {
     const { addresses = [], pool, pending } = book.decision(service) ?? {};
     const before = this.#held.get(service);
     const after = addresses.join(", ");
-    if (before === after || (before === undefined && after === "")) return;
-    if (after === "") this.#held.delete(service);
-    else this.#held.set(service, after);
+    if (book.view(service)) this.#held.set(service, after);
+    else this.#held.delete(service);
+    if ((before ?? "") === after) return;
     // The Service already had its address when it was created.
     if (before === undefined && book.view(service)?.ingress.join(", ") === after) return;
     const at = this.context.clock.now();

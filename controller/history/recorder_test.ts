@@ -91,6 +91,15 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
+  test("a standby records the address that the leader gives", () => {
+    cluster.send({ type: "role", role: "standby" });
+    decide("shop/old", ["192.0.2.9"], ["192.0.2.9"]);
+    decide("shop/web", ["192.0.2.1"]);
+    const annotations = { "metallb.io/ip-allocated-from-pool": "first" };
+    cluster.service("web", { namespace: "shop", ingress: ["192.0.2.1"], annotations });
+    expect(rows()).toMatchObject([{ kind: "allocated", about: ["shop/web", "192.0.2.1", "first"] }]);
+  });
+
   test("of a burst of allocations the first are written at once, and all others together", async () => {
     const total = (search = ""): number => store.query({ search, group: "all", page: 1, pageSize: 1 }).total;
     for (let index = 0; index < 200; index++) decide(`shop/web-${index}`, [`10.0.0.${index}`]);
