@@ -12,10 +12,8 @@ import {
 import type { GossipMember } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { canonicalAddress } from "./address.ts";
-import { AesGcm } from "./aes_gcm.ts";
 import { Complaints } from "./complaints.ts";
 import { Datagrams } from "./datagrams.ts";
-import { gossipKey } from "./key.ts";
 import { gossipMember } from "./member.ts";
 import { Seeds } from "./seeds.ts";
 import { StreamFaultError, Streams } from "./streams.ts";
@@ -52,16 +50,15 @@ export class Gossip {
   #counters = { refutations: 0, datagramsSent: 0, datagramsReceived: 0 };
 
   constructor(private readonly options: GossipOptions) {
-    const { node, port, settings, secret, fastPort, log } = options;
+    const { node, port, settings, cipher, fastPort, log } = options;
     const address = canonicalAddress(options.address);
     if (address === undefined)
       throw new TypeError(`Cannot gossip as "${options.address}": the bind address must be an IP address`);
     this.#address = address;
-    const isEncrypted = secret !== undefined && secret.length > 0;
-    if (!isEncrypted)
+    if (!cipher)
       log.warn("memberlist traffic is not encrypted: no secret key was given (--ml-secret-key-path)");
     this.#wire = new Wire({
-      ...(isEncrypted ? { cipher: new AesGcm(gossipKey(secret)) } : {}),
+      cipher,
       isCompressing: settings.enableCompression,
       verifiesIncoming: settings.gossipVerifyIncoming,
       verifiesOutgoing: settings.gossipVerifyOutgoing,

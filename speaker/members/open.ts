@@ -1,6 +1,7 @@
 import type { Logger } from "#io/mod.ts";
 import type { SpeakerOptions } from "../options.ts";
 import { Gossip } from "./gossip.ts";
+import { gossipCipher } from "./key.ts";
 import { gossipSettings, settingsFile } from "./settings.ts";
 
 /** Undefined if memberlist is disabled, or announcements are only recorded. */
@@ -22,6 +23,6 @@ export async function openMemberlist(
     settings: await gossipSettings(memberlistSettingsFile, isMemberlistWan),
     fastPort: options.memberlistPort + 1,
     log,
-    secret,
+    cipher: secret?.length ? gossipCipher(secret) : undefined,
   });
 }

@@ -42,7 +42,7 @@ export class Streams {
   async ask(to: Endpoint, bytes: Uint8Array, timeoutMs: number): Promise<StreamMessage> {
     if (this.#outgoing.size >= outgoingMax) throw new Error(`${outgoingMax} connections are open already`);
     const { promise, resolve, reject } = Promise.withResolvers<StreamMessage>();
-    const decoder = this.options.wire.streamDecoder(false);
+    const decoder = this.options.wire.forPeer(to).streamDecoder(false);
     const socket = connect({ host: to.address, port: to.port, noDelay: true });
     this.#outgoing.add(socket);
     const limit = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
@@ -88,20 +88,22 @@ export class Streams {
     const [oldest] = this.#incoming.keys();
     if (oldest && this.#incoming.size >= incomingMax) this.#drop(oldest);
     this.#incoming.set(socket, 0);
-    const { wire, timeoutMs } = this.options;
     const from = { address: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
+    const wire = this.options.wire.forPeer(from);
     const decoder = wire.streamDecoder(true);
-    const limit = setTimeout(() => socket.destroy(), timeoutMs);
+    const limit = setTimeout(() => socket.destroy(), this.options.timeoutMs);
     let isDone = false;
     socket.on("data", (chunk: Buffer) => {
       this.#charge(socket, chunk.length);
       const message = isDone || !this.#incoming.has(socket) ? undefined : decoder.push(chunk);
       if (!message) return;
       isDone = true;
-      if (message instanceof WireFault) this.options.fault(message, from);
-      const answer =
-        message instanceof WireFault ? wire.refusal(message.detail) : this.options.answer(message, from);
-      if (answer) socket.end(answer);
+      if (message instanceof WireFault) {
+        this.options.fault(message, from);
+        return void socket.end(wire.refusal(message.detail));
+      }
+      const answer = this.options.answer(message, from);
+      if (answer) socket.end(wire.sealStream(answer));
       else socket.end();
     });
     socket.on("error", () => {});

@@ -1,4 +1,4 @@
-import type { MemberlistSettings, NodeState } from "#core/membership/memberlist/mod.ts";
+import type { Cipher, MemberlistSettings, NodeState } from "#core/membership/memberlist/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 
@@ -10,8 +10,8 @@ export interface GossipOptions {
   /** UDP and TCP; MetalLB's is 7946. */
   readonly port: number;
   readonly settings: MemberlistSettings;
-  /** The Secret's text as in the file. If absent or empty, messages are not encrypted, and a warning is logged. */
-  readonly secret?: Uint8Array;
+  /** If absent, messages are not encrypted, and a warning is logged. */
+  readonly cipher?: Cipher;
   /** UDP port of the ring of watchers, sent to our other speakers. */
   readonly fastPort: number;
   readonly log: Logger;

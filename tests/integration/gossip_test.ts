@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { lanSettings } from "#core/membership/memberlist/mod.ts";
 import { createLogger } from "#io/mod.ts";
-import { Gossip } from "#speaker/members/mod.ts";
+import { AesGcm, Gossip, gossipCipher, gossipKey } from "#speaker/members/mod.ts";
 import { eventually } from "./harness/eventually.ts";
 
 const isLinux = process.platform === "linux";
@@ -24,13 +24,18 @@ const addressOf = (node: string) =>
 const running: Gossip[] = [];
 const lines: string[] = [];
 
-async function member(node: string, secret: string, seeds: string[] = [], settings = quick): Promise<Gossip> {
+async function member(
+  node: string,
+  secret: string | AesGcm,
+  seeds: string[] = [],
+  settings = quick,
+): Promise<Gossip> {
   const gossip = new Gossip({
     node,
     address: addressOf(node),
     port,
     settings,
-    secret: new TextEncoder().encode(secret),
+    cipher: typeof secret === "string" ? gossipCipher(Buffer.from(secret)) : secret,
     fastPort: 7947,
     log: createLogger({ level: "info", component: node, write: (line) => void lines.push(line) }),
   });
@@ -127,6 +132,46 @@ describe.skipIf(!isLinux)("a memberlist ring of three drivers, encrypted", () =>
     );
     await sees(node1, "node3", "alive");
     expect(node3.state().refutations).toBeGreaterThan(0);
+  }, 60_000);
+
+  const oldKey = new AesGcm(gossipKey(Buffer.from("abc")));
+  // The SHA-256 of "abc", from FIPS 180-2.
+  const newKey = new AesGcm(
+    Buffer.from("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", "hex"),
+  );
+  const pings = (gossip: Gossip, node: string) =>
+    eventually(
+      `${node} answers a datagram`,
+      () => gossip.members().some((each) => each.node === node && each.state === "alive" && each.rttMs >= 0),
+      patienceMs,
+    );
+
+  test.each([
+    ["the new key, and then by the old one", newKey, oldKey],
+    ["the old key, and then by the new one", oldKey, newKey],
+  ])(
+    "a peer is reached by %s when its program is replaced",
+    async (_, first, second) => {
+      const peer = await member("node1", first);
+      const ours = await member("node2", "abc", ["node1"]);
+      await Promise.all([pings(ours, "node1"), pings(peer, "node2")]);
+      expect(lines.filter((line) => line.includes("refuses this node"))).toEqual([]);
+      await peer.leave();
+      await sees(ours, "node1", "left");
+      await pings(await member("node1", second, ["node2"]), "node2");
+      await sees(ours, "node1", "alive");
+    },
+    60_000,
+  );
+
+  test("peers with the old and with the new key are reached at the same time", async () => {
+    const peers = [await member("node1", oldKey), await member("node2", newKey)];
+    const ours = await member("node3", "abc", ["node1", "node2"]);
+    await Promise.all([
+      pings(ours, "node1"),
+      pings(ours, "node2"),
+      ...peers.map((peer) => pings(peer, "node3")),
+    ]);
   }, 60_000);
 
   test("a member with another key stays outside, and both sides report it", async () => {

@@ -9,6 +9,8 @@ export interface Cipher {
   seal(plain: Uint8Array, associated: Uint8Array): Uint8Array;
   /** Undefined if another key was used or the data was changed on its way. */
   open(sealed: Uint8Array, associated: Uint8Array): Uint8Array | undefined;
+  /** The cipher for the member at this address, if members can have different keys. */
+  forPeer?(address: string): Cipher;
 }
 
 /** 0 pads to blocks of 16 bytes (PKCS #7), 1 does not; protocol version 1 uses 0, later ones 1. */

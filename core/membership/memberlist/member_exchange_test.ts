@@ -55,7 +55,10 @@ describe("full exchanges", () => {
     if (answer && "type" in answer) one.do(one.machine.streamAnswered(first.id, answer, one.now));
     expect(one.stateOf("node2")).toBe("alive");
     one.do(one.machine.streamAnswered(stream().id, { type: "error", error: "no" }, one.now));
-    expect(one.actions).toContainEqual({ type: "refused", by: { address: "10.0.0.2", port }, error: "no" });
+    const repeated = one.actions.at(-1);
+    expect(repeated).toMatchObject({ type: "stream", purpose: "join" });
+    one.do(one.machine.streamAnswered(repeated.id, { type: "error", error: "no" }, one.now));
+    expect(one.actions.at(-1)).toEqual({ type: "refused", by: { address: "10.0.0.2", port }, error: "no" });
     const failed = stream();
     one.machine.streamFailed(failed.id);
     one.forget();

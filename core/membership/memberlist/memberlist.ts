@@ -135,25 +135,25 @@ export class Memberlist {
 
   packetReceived(datagram: Uint8Array, from: Endpoint, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
-    const { messages, faults } = this.options.wire.openPacket(datagram);
+    const { messages, faults } = this.options.wire.forPeer(from).openPacket(datagram);
     for (const fault of faults) this.#actions.push({ type: "fault", fault, from });
     for (const message of messages) this.#take(message, from, now);
     return this.#drain();
   }
 
-  /** A message arrived on a stream that another member opened. Send `answer`, already encrypted, back on it. */
+  /** A message arrived on a stream that another member opened. Seal `answer`, and send it back on that stream. */
   streamReceived(
     message: StreamMessage,
     now: SteadyMs,
   ): { answer?: Uint8Array; actions: MemberlistAction[] } {
     this.#skipIdleGossip(now);
-    const { name, wire } = this.options;
+    const { name } = this.options;
     let answer: Uint8Array | undefined;
     if (message.type === "ping" && (message.node === "" || message.node === name)) {
-      answer = wire.sealStream(encodeMessage(ackOf(message.seqNo)));
+      answer = encodeMessage(ackOf(message.seqNo));
     } else if (message.type === "push-pull") {
       // Built before the merge: the other side gets what this side knew by itself.
-      answer = wire.sealStream(this.#outbox.state(message.isJoin));
+      answer = this.#outbox.state(message.isJoin);
       this.#merge(message.nodes, now);
     }
     return { actions: this.#drain(), ...(answer ? { answer } : {}) };
@@ -163,7 +163,9 @@ export class Memberlist {
   streamAnswered(id: number, message: StreamMessage, now: SteadyMs): MemberlistAction[] {
     this.#skipIdleGossip(now);
     const stream = this.#outbox.close(id);
-    if (stream && message.type === "error")
+    // A refusal shows which key the other side has.
+    if (stream?.repeat && message.type === "error") stream.repeat();
+    else if (stream && message.type === "error")
       this.#actions.push({ type: "refused", by: stream.to, error: message.error });
     else if (stream?.purpose === "ping" && message.type === "ack") this.#prober.tcpAcked(message.seqNo);
     else if (stream && message.type === "push-pull") {

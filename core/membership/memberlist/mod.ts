@@ -21,6 +21,7 @@ export {
   suspicionLastsMs,
   suspicionTimeoutMs,
 } from "./formulas.ts";
+export { Keyring } from "./keyring.ts";
 export { Memberlist } from "./memberlist.ts";
 export * from "./messages.ts";
 export { capabilityVersion, decodeMetadata, encodeMetadata } from "./metadata.ts";

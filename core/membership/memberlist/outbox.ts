@@ -11,6 +11,8 @@ import { checksumBytes } from "./wire.ts";
 interface OpenStream {
   readonly purpose: StreamPurpose;
   readonly to: Endpoint;
+  /** Sends the message on a new stream. Absent if this is the second one. */
+  readonly repeat?: () => void;
 }
 
 /**
@@ -48,7 +50,7 @@ export class MemberlistOutbox {
       settings.udpBufferSize - compoundHeaderBytes - compoundOverheadBytes - own.length - wire.overheadBytes;
     const gossip = this.#broadcasts.take(compoundOverheadBytes, room, this.nodes.size);
     const bytes = encodeCompound([own, ...gossip.slice(0, compoundPartsMax - 1)]);
-    this.emit({ type: "datagram", to, bytes: wire.sealPacket(bytes, false) });
+    this.emit({ type: "datagram", to, bytes: wire.forPeer(to).sealPacket(bytes, false) });
   }
 
   sendDirectly(node: Node, messages: readonly PacketMessage[]): void {
@@ -74,10 +76,17 @@ export class MemberlistOutbox {
     }
   }
 
-  open(purpose: StreamPurpose, to: Endpoint, message: Uint8Array, timeoutMs: number): void {
+  open(
+    purpose: StreamPurpose,
+    to: Endpoint,
+    message: Uint8Array,
+    timeoutMs: number,
+    isRepeated = false,
+  ): void {
     const id = this.#nextStream++;
-    this.#streams.set(id, { purpose, to });
-    const bytes = this.options.wire.sealStream(message);
+    const repeat = isRepeated ? undefined : () => this.open(purpose, to, message, timeoutMs, true);
+    this.#streams.set(id, { purpose, to, repeat });
+    const bytes = this.options.wire.forPeer(to).sealStream(message);
     this.emit({ type: "stream", id, purpose, to, bytes, timeoutMs });
   }
 
@@ -95,8 +104,9 @@ export class MemberlistOutbox {
   }
 
   #sendEncoded(node: Node, messages: readonly Uint8Array[]): void {
-    const bytes = this.options.wire.sealPacket(encodeCompound(messages), canDo(node, "checksum"));
-    this.emit({ type: "datagram", to: endpointOf(node), bytes });
+    const to = endpointOf(node);
+    const bytes = this.options.wire.forPeer(to).sealPacket(encodeCompound(messages), canDo(node, "checksum"));
+    this.emit({ type: "datagram", to, bytes });
   }
 }
 

@@ -15,7 +15,7 @@ import { guarded } from "./guard.ts";
 import { readUnlabelledType } from "./label.ts";
 import { encodeMessage, readPacketMessage } from "./message.ts";
 import { wrapperCodes } from "./message_table.ts";
-import type { PacketMessage } from "./messages.ts";
+import type { Endpoint, PacketMessage } from "./messages.ts";
 import { MsgpackWriter } from "./msgpack_writer.ts";
 import { StreamDecoder } from "./stream.ts";
 
@@ -52,6 +52,12 @@ const noLabel = new Uint8Array(0);
  */
 export class Wire {
   constructor(readonly options: WireOptions) {}
+
+  /** With the key of that member. */
+  forPeer({ address }: Endpoint): Wire {
+    const cipher = this.options.cipher?.forPeer?.(address);
+    return cipher ? new Wire({ ...this.options, cipher }) : this;
+  }
 
   /** Bytes that a datagram adds to its messages. */
   get overheadBytes(): number {

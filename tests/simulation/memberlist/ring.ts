@@ -234,7 +234,7 @@ export class SimulatedMember {
     if (!message || message instanceof WireFault) return undefined;
     const { answer, actions } = this.machine.streamReceived(message, this.#ring.now);
     this.do(actions);
-    return answer;
+    return answer && this.wire.sealStream(answer);
   }
 
   answered(id: number, bytes: Uint8Array): void {
