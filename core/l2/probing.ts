@@ -100,6 +100,15 @@ export class Probing<Address> {
     if (this.#waiting.get(address)?.conflicts) this.conflict(address, now, random);
   }
 
+  /**
+   * A speaker has started or stopped. It may be the host that answered, such as one of MetalLB that did not hear this one. Then
+   * nobody would answer until the next probe, for up to a minute.
+   */
+  retry(now: SteadyMs): void {
+    for (const entry of this.#conflicted.values()) entry.dueAt = Math.min(entry.dueAt, now + retryMinMs);
+    this.#nextDeadline = this.#earliest();
+  }
+
   /** Infinity when no probe is due. */
   nextDeadline(): SteadyMs {
     return this.#nextDeadline;

@@ -59,6 +59,19 @@ describe("Probing", () => {
     ]);
   });
 
+  test("a change of the speakers ends the long wait, and all ten probes are still needed", () => {
+    const probing = new Probing<string>();
+    probing.start("a", 0);
+    let now = 0;
+    for (let conflicts = 0; conflicts < 12; conflicts++) {
+      now = probing.nextDeadline();
+      probing.takeDue(now, 64);
+      probing.conflict("a", now, 0);
+    }
+    probing.retry(now);
+    expect(walk(probing, now, now + 2_000).at(-1)).toEqual([now + 1_600, "passed", "a"]);
+  });
+
   test.each([
     [0, true],
     [1, false],

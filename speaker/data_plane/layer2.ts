@@ -125,10 +125,15 @@ export class Layer2 implements Timed {
     this.#handover.setBackups(nodes);
   }
 
+  speakersChanged(now: SteadyMs): void {
+    this.#probing.retry(now);
+  }
+
   /** A speaker failed or left: takes over the addresses for which this node is the backup, unless they stay on its node. */
   lost(node: string, why: "dead" | "left", now: SteadyMs, { hasStandIn = false } = {}): void {
     this.#losses++;
     if (this.#isLeaving) return;
+    this.speakersChanged(now);
     if (why === "left") this.#handover.left(node, now);
     for (const entry of this.#handover.gone(node)) this.#announce(entry, now);
     if (hasStandIn) return;

@@ -136,7 +136,10 @@ const handlers: {
     layer2.setBackups(nodes);
     ring.setBackups(nodes, now);
   },
-  "set-ring": ({ peers }, now) => ring.setPeers(peers, now),
+  "set-ring"({ peers }, now) {
+    ring.setPeers(peers, now);
+    layer2.speakersChanged(now);
+  },
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
   answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
