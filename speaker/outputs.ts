@@ -31,6 +31,7 @@ export function openOutputs(
     send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);
   });
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));
+  gossip?.onOtherKey((address) => send({ type: "other-key", address }));
   if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
   gossip?.onAnswer((node) => dataPlane?.send({ do: "answered", node }));
 

@@ -91,7 +91,8 @@ export function publishedReports(state: ClusterState, by: string): string {
       const members = last.members.filter((member) => {
         // A speaker that is cut off is recognised by the reports of both sides.
         const isCutOff = cutOff.has(node) || cutOff.has(member.node);
-        const isReported = member.state === "dead" && (untold.delete(member.node) || isCutOff);
+        const isReported =
+          (member.state === "dead" && (untold.delete(member.node) || isCutOff)) || member.hasOtherKey;
         return (member.isNodeDead && (unproven.delete(member.node) || avoidsDeadNodes(last))) || isReported;
       });
       return [[pod.name, summaryOf(state, { ...last, members, proofs: proofs.byNode.get(node) }, macs)]];

@@ -68,6 +68,7 @@ export type SpeakerEvent =
   | { type: "flows-counted"; counts: ReadonlyMap<string, { flows: number; answered: number }> }
   // From the network
   | { type: "gossip"; member: GossipMember }
+  | { type: "other-key"; address: string }
   | { type: "node-answered"; node: string; target: TcpTarget }
   | { type: "gateways"; gateways: string[] }
   | { type: "proxy-check"; service: string; result: ProxyCheckResult }

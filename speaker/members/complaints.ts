@@ -44,16 +44,22 @@ const meanings: Partial<Record<FaultCode, string>> = {
   "bad-checksum": "its datagrams are damaged on the way: their checksum is wrong",
 };
 
+const keyFaults: readonly FaultCode[] = ["cannot-decrypt", "not-encrypted", "unexpected-encryption"];
+
 /** A bounded list of current problems, each logged once a minute. */
 export class Complaints {
   readonly #byKey = new Map<string, Complaint & { seenAt: SteadyMs; loggedAt: SteadyMs | undefined }>();
   /** With more senders than the list holds, each complaint looks new. */
   readonly #lines = new RateLimit({ capacity: complaintsMax, refillMs: logEveryMs / complaintsMax });
 
-  constructor(private readonly log: (complaint: Complaint) => void) {}
+  constructor(
+    private readonly log: (complaint: Complaint) => void,
+    private readonly otherKey?: (address: string) => void,
+  ) {}
 
   fault({ code, detail }: WireFault, { address }: Endpoint, now: Moment): void {
     this.add(address, code, meanings[code] ?? `it sends what is no message of memberlist: ${detail}`, now);
+    if (keyFaults.includes(code)) this.otherKey?.(address);
   }
 
   /** Records a problem that the memberlist logic found with a peer. */

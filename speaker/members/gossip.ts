@@ -43,6 +43,7 @@ export class Gossip {
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
   #answered: ((node: string) => void) | undefined;
+  #otherKey: ((address: string) => void) | undefined;
   #proveAlive: (() => Promise<void>) | undefined;
   /** Set during a pause: the datagrams that have arrived since it began. */
   #unread: { bytes: Uint8Array; from: Endpoint }[] | undefined;
@@ -84,8 +85,9 @@ export class Gossip {
       fault: (fault, from) => this.#complaints.fault(fault, from, momentOf(systemClock)),
     });
     this.#seeds = new Seeds(Math.random);
-    this.#complaints = new Complaints(({ peer, code, text }) =>
-      log.warn("memberlist", { peer, code, problem: text }),
+    this.#complaints = new Complaints(
+      ({ peer, code, text }) => log.warn("memberlist", { peer, code, problem: text }),
+      (address) => this.#otherKey?.(address),
     );
     this.#wake = new Deadline(systemClock, undefined, () => this.#tick());
   }
@@ -122,6 +124,11 @@ export class Gossip {
 
   onAnswer(listener: (node: string) => void): void {
     this.#answered = listener;
+  }
+
+  /** Called for each message from a speaker's address that this node's secret does not fit. */
+  onOtherKey(listener: (address: string) => void): void {
+    this.#otherKey = (address) => this.#seeds.has(address) && listener(address);
   }
 
   /**

@@ -27,6 +27,10 @@ export class Seeds {
     this.#seeds = new Map([...addresses].map((address) => [address, this.#seeds.get(address) ?? fresh()]));
   }
 
+  has(address: string): boolean {
+    return this.#seeds.has(address);
+  }
+
   /** Infinity if there is nothing to try. */
   nextDeadline(isMember: (address: string) => boolean): SteadyMs {
     let deadline = Infinity;

@@ -65,6 +65,7 @@ export const memberSchema = v.object({
     ),
   ),
   roundTripMs: v.optional(durationMs),
+  hasOtherKey: v.optional(about("Its messages do not fit this speaker's memberlist secret", v.literal(true))),
   isNodeDead: v.optional(
     about("Its node answers nothing. Absent if only the speaker is gone", v.literal(true)),
   ),

@@ -59,6 +59,28 @@ export const nodeRows = {
     },
     remedy: openPorts,
   },
+  "ring.other-key": {
+    ...reportedFault,
+    kind: "ring-blocked",
+    severity: "critical",
+    effect: "none",
+    explains: [
+      "ring.blocked",
+      "ring.cut-off",
+      "node.down",
+      "speaker.silent",
+      "speaker.ready-but-silent",
+      "conflict.two-nodes",
+    ],
+    text: {
+      en: "the memberlist key on {nodes} does not fit the key on {node}. These speakers cannot hear each other, so two nodes may answer for one address",
+      ko: "{nodes} 노드의 memberlist 키가 {node} 노드의 키와 맞지 않습니다. 스피커끼리 통신하지 못하므로 두 노드가 한 주소에 응답할 수 있습니다",
+    },
+    remedy: {
+      en: "Give all speakers the same memberlist Secret, and restart those that are older than it. In a migration, roll back, and run metallb check upgrade",
+      ko: "모든 스피커에 같은 memberlist 시크릿을 주고, 그 시크릿보다 먼저 시작한 스피커를 재시작하세요. 마이그레이션 중이라면 되돌린 뒤 metallb check upgrade를 실행하세요",
+    },
+  },
   "node.shared-mac": {
     ...reportedFinding,
     kind: "shared-mac",

@@ -45,6 +45,8 @@ export const nodeDetectors: readonly Detector[] = [
   droppingPaths,
 ];
 
+const memberlistKey: Subject = { kind: "Cluster", name: "memberlist key" };
+
 function node(name: string): Subject {
   return { kind: "Node", name };
 }
@@ -87,7 +89,9 @@ function ofSpeakers(state: ClusterState): Detected[] {
   const mayWait =
     !state.speakers.all().some(({ pod }) => pod.ready) && !state.ownPods.controllers.some((pod) => pod.ready);
   const awaited: Subject[] = mayWait ? [{ kind: "Cluster", name: "controller" }] : [];
-  return [
+  const keys = otherKeys(state);
+  const withKeyFault = new Set(keys.flatMap(({ node, others }) => [node, ...others]));
+  const found = [
     ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
       const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
       const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
@@ -104,6 +108,30 @@ function ofSpeakers(state: ClusterState): Detected[] {
     ...state.livingNodes.map((name) => problemOf("node.isolated", node(name), { node: name })),
     ...cutOffSpeakers(state).map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
+  return [
+    ...keys
+      .slice(0, 1)
+      .map(({ node, others }) =>
+        problemOf("ring.other-key", memberlistKey, { node, nodes: namedNodes(others) }),
+      ),
+    ...found.map((problem) =>
+      withKeyFault.has(problem.subject.name)
+        ? { ...problem, causes: [...(problem.causes ?? []), memberlistKey] }
+        : problem,
+    ),
+  ];
+}
+
+/** The speakers that cannot read some others. The first is on the larger side. */
+function otherKeys({ speakers }: ClusterState): { node: string; others: string[] }[] {
+  return speakers.announcers
+    .states()
+    .map(({ node, members }) => ({
+      node,
+      others: members.flatMap((each) => (each.hasOtherKey ? each.node : [])),
+    }))
+    .filter(({ others }) => others.length > 0)
+    .sort((a, b) => a.others.length - b.others.length || compareNames(a.node, b.node));
 }
 
 /** One problem for all pairs, because they mostly have one cause. A node whose rules fail has a problem of its own. */
@@ -172,7 +200,11 @@ function conflicts(state: ClusterState): Detected[] {
       .filter(([, since]) => state.hasLasted(since, graceMs.twoAnnouncers))
       .map(([name, since]) => {
         const nodes = announcers.answeringFor(name).sort(compareNames).join(", ");
-        return { ...problemOf("conflict.two-nodes", address(name), { nodes }), since };
+        return {
+          ...problemOf("conflict.two-nodes", address(name), { nodes }),
+          since,
+          causes: [memberlistKey],
+        };
       }),
     ...announcers.conflicts().map((conflict): Detected => {
       const { phase, since } = conflict;

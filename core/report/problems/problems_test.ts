@@ -83,6 +83,18 @@ describe("one problem for each cause", () => {
     expect(cutOff([])).toEqual([]);
   });
 
+  test("a key that does not fit is named in place of a firewall", () => {
+    const unread = (...nodes) =>
+      nodes.map((node) => ({ node, address: "", state: "dead", since: 0, hasOtherKey: true }));
+    const cluster = running([], 0, (node) => ({
+      members: node === "node3" ? unread("node1", "node2") : unread("node3"),
+    }));
+    const named = [{ code: "ring.other-key", why: { params: { node: "node1", nodes: "node3" } } }];
+    expect(problemsOf(cluster)).toMatchObject(named);
+    // As MetalLB's speakers are.
+    expect(problemsOf(cluster.silence("node3"))).toMatchObject(named);
+  });
+
   test("a node that is down explains its sessions", () => {
     const members = [{ node: "node3", address: "", state: "dead", since: 0 }];
     const cluster = running([routed, bgp, peer()], 0, (node) => ({ members, sessions: [session({ node })] }));

@@ -39,6 +39,8 @@ export interface KnownSpeaker {
   readonly by: "ring" | "memberlist" | "pod";
   /** See {@link Members.isCapable}. */
   readonly isCapable: boolean;
+  /** Its messages do not fit this speaker's secret. */
+  readonly hasOtherKey?: true;
   /** Of memberlist's last probe. */
   readonly roundTripMs?: number;
   /** Memberlist's view, even if it does not decide. */
@@ -79,7 +81,10 @@ export class Members {
   revision = 0;
   readonly #node: string;
   readonly #isDisabled: boolean;
-  readonly #pods = new Map<string, { address: string; isReady: boolean; since: WallMs }>();
+  readonly #pods = new Map<
+    string,
+    { address: string; isReady: boolean; since: WallMs; hasOtherKey?: true }
+  >();
   readonly #verdicts = new Map<string, RingVerdict>();
   readonly #gossip = new Map<string, GossipMember>();
   readonly #gossipSince = new WeakMap<GossipMember, SteadyMs>();
@@ -110,7 +115,9 @@ export class Members {
       present.add(pod.nodeName);
       const before = this.#pods.get(pod.nodeName);
       const isSame = before?.address === pod.podIP && before.isReady === pod.ready;
-      if (!isSame) this.#pods.set(pod.nodeName, { address: pod.podIP, isReady: pod.ready, since: now });
+      const hasOtherKey = pod.ready ? before?.hasOtherKey : undefined;
+      if (!isSame)
+        this.#pods.set(pod.nodeName, { address: pod.podIP, isReady: pod.ready, since: now, hasOtherKey });
       if (before && before.address !== pod.podIP) this.#forget(pod.nodeName, pod.podIP);
     }
     for (const node of this.#pods.keys()) if (!present.has(node)) this.#pods.delete(node);
@@ -146,9 +153,20 @@ export class Members {
     if (member.node !== this.#node) {
       this.revision++;
       this.#gossip.set(member.node, member);
+      const pod = this.#pods.get(member.node);
+      if (pod && member.state === "alive") pod.hasOtherKey = undefined;
       this.#gossipSince.set(member, momentAt(member.since, now).steadyMs);
     }
     return before === "dead" && this.get(member.node)?.state === "alive";
+  }
+
+  /** Returns whether that is news. Anybody can send such a message in the name of a member, so a member that is heard has none. */
+  noteOtherKey(address: string): boolean {
+    const [node = "", pod] = this.#pods.entries().find(([, each]) => each.address === address) ?? [];
+    if (!pod || pod.hasOtherKey || this.#gossip.get(node)?.state === "alive") return false;
+    pod.hasOtherKey = true;
+    this.revision++;
+    return true;
   }
 
   /**
@@ -218,6 +236,7 @@ export class Members {
       address,
       ...this.#liveness(node),
       isCapable: this.isCapable(node),
+      hasOtherKey: pod?.hasOtherKey,
       gossip,
       roundTripMs: gossip?.rttMs,
     };

@@ -308,3 +308,22 @@ describe("a speaker of ours that the ring does not hear", () => {
     expect([members.review(ringGraceMs), members.isCapable("node2")]).toEqual([["node2"], false]);
   });
 });
+
+test("another key is noted for a speaker until memberlist hears it", () => {
+  const members = new Members("node1");
+  const address = "10.0.0.2";
+  members.setPods([{ nodeName: "node2", podIP: address, ready: false }], 0);
+  expect(["10.0.0.9", address, address].map((from) => members.noteOtherKey(from))).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  members.setPods([{ nodeName: "node2", podIP: address, ready: true }], 0);
+  expect(members.get("node2").hasOtherKey).toBe(true);
+  members.updateFromMemberlist(
+    { node: "node2", address, state: "alive", since: 0 },
+    { wallMs: 0, steadyMs: 0 },
+  );
+  members.noteOtherKey(address);
+  expect(members.get("node2").hasOtherKey).toBeUndefined();
+});

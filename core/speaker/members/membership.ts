@@ -48,6 +48,7 @@ export class Membership implements Part {
     },
     member: (event, view) => this.#fromRing(event, view),
     gossip: (event, view) => this.#fromMemberlist(event, view),
+    "other-key": ({ address }) => (this.#members.noteOtherKey(address) ? [{ do: "publish" }] : []),
     "ask-member": ({ node }) => [{ do: "ask-member", node }],
     facts: ({ node, facts: bytes }) => {
       const facts = decodeSpeakerFacts(bytes);

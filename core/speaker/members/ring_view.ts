@@ -43,13 +43,14 @@ export function membersView(
   ring: RingState<WallMs> | undefined,
 ): SpeakerMember[] {
   const roundTrips = new Map(ring?.members.map(({ node, roundTripMs }) => [node, roundTripMs]));
-  return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs }) => ({
+  return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs, hasOtherKey }) => ({
     node,
     address,
     state,
     since,
     by,
     lastHeardAt,
+    hasOtherKey,
     roundTripMs: roundTrips.get(node) ?? roundTripMs,
   }));
 }
