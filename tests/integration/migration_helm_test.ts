@@ -100,5 +100,6 @@ describe.skipIf(needs !== "").each(inTurn(helms, 0))(`an upgrade from MetalLB by
     await shell(after);
     expect(await ofFrr()).toBe("");
     expect(await speaker()).toMatchObject({ updateStrategy: { type: "RollingUpdate" } });
+    expect(JSON.stringify(await speaker())).toContain('"NET_ADMIN"');
   }, 180_000);
 });

@@ -5,7 +5,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - ../../../k8s/manifests/native
+  - ../../../k8s/manifests/recommended
   - rights.yaml
 patches:
   - target: { kind: DaemonSet, name: speaker }

@@ -101,6 +101,7 @@ describe.skipIf(lacking !== undefined)(
 
     test.each([
       "k8s/manifests/with-net-admin",
+      "k8s/manifests/with-takeover-delay",
       "k8s/manifests/networkpolicies",
       "k8s/monitoring",
       "docs/examples/migration",
