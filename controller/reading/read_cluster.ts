@@ -221,17 +221,16 @@ async function hasConfigMap({ client, namespace }: Connection): Promise<boolean>
   );
 }
 
-/** The labels of the speakers' Pods: MetalLB's chart uses other ones than its manifests. */
+/** The labels of the speakers' Pods. MetalLB's chart uses other ones than its manifests, and the Pods of our chart have both. */
 async function speakerLabels(client: KubeClient, namespace: string): Promise<string> {
   const ofCharts = "app.kubernetes.io/component=speaker";
-  for (const labelSelector of [speakerSelector, ofCharts]) {
-    // If Pods may not be listed, the informer reports it.
-    const { items } = await client
-      .list(resources.pods, { namespace, labelSelector })
-      .catch(() => ({ items: [] }));
-    if (items.length > 0) return labelSelector;
-  }
-  return speakerSelector;
+  // If Pods may not be listed, the informer reports it.
+  const count = (labelSelector: string): Promise<number> =>
+    client.list(resources.pods, { namespace, labelSelector }).then(
+      ({ items }) => items.length,
+      () => 0,
+    );
+  return (await count(ofCharts)) > (await count(speakerSelector)) ? ofCharts : speakerSelector;
 }
 
 function explainRefusal(error: unknown): never {

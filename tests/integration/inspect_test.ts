@@ -233,6 +233,15 @@ describe("the administrator's verbs", () => {
       );
     await label({ ...chart, app: null, component: null });
     expect((await metallb(["explain", "default/web"])).stdout).toContain("announced by node1 (layer 2)");
+    // In a migration, the Pods of our chart have both kinds of labels.
+    const ours = { metadata: { labels: { app: "metallb", component: "speaker" } } };
+    await cluster.client.patch(
+      resources.pods,
+      { name: "speaker-node2", namespace: ownNamespace },
+      "merge",
+      ours,
+    );
+    expect((await metallb(["explain", "default/web"])).stdout).toContain("announced by node1 (layer 2)");
   });
 
   test("strictarp finds the IPVS mode without strictARP, and corrects it", async () => {
