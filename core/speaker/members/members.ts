@@ -211,9 +211,10 @@ export class Members {
    */
   isCapable(node: string): boolean {
     if (this.#outsideRing.has(node)) return false;
-    return (
-      node === this.#node || this.#verdicts.has(node) || this.#gossip.get(node)?.capability !== undefined
-    );
+    const verdict = this.#verdicts.get(node);
+    const gossip = this.#gossip.get(node);
+    if (node === this.#node || gossip?.capability !== undefined) return true;
+    return verdict !== undefined && !this.#isSuperseded(verdict, gossip);
   }
 
   /** Whether the ring of watchers knows every other speaker to be alive. */

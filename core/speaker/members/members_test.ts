@@ -327,3 +327,12 @@ test("another key is noted for a speaker until memberlist hears it", () => {
   members.noteOtherKey(address);
   expect(members.get("node2").hasOtherKey).toBeUndefined();
 });
+
+test.each(["left", "dead"])("a speaker of MetalLB gets no handover where one of ours is %s", (state) => {
+  const members = new Members("node1");
+  const now = { wallMs: 0, steadyMs: 0 };
+  members.setPods([{ nodeName: "node2", podIP: "10.0.0.2", ready: true }], 0);
+  members.updateFromRing("node2", state, 0, now);
+  members.updateFromMemberlist({ node: "node2", address: "10.0.0.2", state: "alive", since: 0 }, now);
+  expect(members.get("node2")).toMatchObject({ state: "alive", isCapable: false });
+});
