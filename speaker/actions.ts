@@ -47,6 +47,7 @@ const handlers: {
   "set-backups": toDataPlane,
   "set-ring": toDataPlane,
   "set-gone": toDataPlane,
+  "set-takeover-delay": toDataPlane,
   answered: toDataPlane,
   "set-bfd-sessions": toDataPlane,
   "send-tries": toDataPlane,

@@ -27,8 +27,6 @@ export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "has
   excludedInterfacesFile?: string;
   /** Time between two heartbeats; a speaker fails after four missing ones. The same on all nodes. */
   ringIntervalMs?: number;
-  /** A silent speaker fails this much later. The same on all nodes. */
-  takeoverDelayMs?: number;
   /** Time between two announcements of an address: a Go duration, 0 for never. */
   gratuitousRefresh?: string;
   refreshesBothFrames?: boolean;

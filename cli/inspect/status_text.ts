@@ -5,6 +5,7 @@ import type { Decision } from "#core/ipam/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
   isJustCreated,
+  membership,
   needsAttention,
   type Overview,
   overview,
@@ -74,7 +75,7 @@ export async function statusText(
         ? [translate("oldConfig", { command: process.env.METALLB_COMMAND ?? "metallb" })]
         : []),
     ],
-    speakerLines(reading, translate),
+    [...speakerLines(reading, translate), ...takeoverLines(state, words)],
     sessions.length === 0 ? [] : [sessionsHead(sessions, translate), ...sessionLines(sessions, translate)],
     titled(
       "rejected",
@@ -105,6 +106,7 @@ export function statusData(reading: ClusterReading): object {
   const unwritten = unwrittenDecisions(state).map(({ service, addresses }) => ({ service, addresses }));
   return {
     ...overview(state),
+    takeover: membership(state).takeover,
     rejectedBySpeakers,
     unwritten,
     refused,
@@ -259,6 +261,14 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
       String(announcedBgp),
     ]);
   return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
+}
+
+function takeoverLines(state: ClusterState, words: Words): string[] {
+  const { delayMs = 0, why } = membership(state).takeover ?? {};
+  const mode = words.t(delayMs > 0 ? "membership.delayed" : "membership.atOnce", {
+    seconds: delayMs / 1_000,
+  });
+  return why ? [`  ${mode} ${printable(words.reason(why))}.`] : [];
 }
 
 function readyText(

@@ -75,11 +75,9 @@ export function speakerCommand(version: string): Command {
     .addOption(
       flag(
         "--takeover-delay <duration>",
-        "a silent node keeps its addresses this much longer, so that its connections survive without --net-admin; the same on all nodes",
+        "a silent node keeps its addresses this much longer; auto: 0s where its connections survive that, else 5s; the same on all nodes (default: auto with --net-admin, else 0s)",
         "METALLB_TAKEOVER_DELAY",
-      )
-        .default(0, "0s")
-        .argParser(durationUpTo("1m", "5s")),
+      ).argParser((text) => (text === "auto" ? text : durationUpTo("1m", "5s, or auto")(text))),
     )
     .addOption(
       flag(
@@ -235,7 +233,7 @@ interface Own {
   netAdmin: boolean;
   keepConnections: number;
   resetDelay: number;
-  takeoverDelay: number;
+  takeoverDelay: number | "auto" | undefined;
   routeProtocol: number;
   returnTable: number;
   returnRulePriority: number;
@@ -254,6 +252,7 @@ type Flags = Parameters<typeof shared>[0] & Parameters<typeof secureSettings>[0]
 export function speakerStart(flags: Flags, version: string) {
   const { policy: _, findings, ...secure } = secureSettings(flags);
   const host = flags.host ?? everyAddress();
+  const keepsConnections = flags.netAdmin && flags.keepConnections > 0 && flags.resetDelay > 0;
   const intervalSeconds = flags.gratuitousArpInterval;
   const options = {
     ...shared(flags, version),
@@ -285,7 +284,7 @@ export function speakerStart(flags: Flags, version: string) {
           }
         : undefined,
     ringIntervalMs: Number.parseInt(flags.ringInterval ?? "", 10),
-    takeoverDelayMs: flags.takeoverDelay,
+    takeoverDelayMs: flags.takeoverDelay ?? (keepsConnections ? ("auto" as const) : undefined),
     gratuitousRefresh:
       intervalSeconds === undefined ? (flags.gratuitousRefresh ?? "") : `${intervalSeconds}s`,
     refreshesBothFrames: intervalSeconds !== undefined,

@@ -175,6 +175,7 @@ function summaryOf(
     interfaces: conflictingInterfaces(state, report, macs),
     isMemoryFull: report.isMemoryFull,
     netAdmin: report.netAdmin,
+    takeover: report.takeover,
     returnPath: report.returnPath,
     egress: settledEgress(state, report)?.slice(0, servicesMax),
     delivery: report.delivery,

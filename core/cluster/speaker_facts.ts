@@ -43,6 +43,8 @@ const lastMarks = [
   ["passesOn", 2],
   ["knowsEgress", 4],
   ["knowsRounds", 8],
+  ["keepsConnections", 16],
+  ["cutsConnections", 32],
 ] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */

@@ -86,6 +86,9 @@ export interface SpeakerFacts {
   readonly knowsRounds?: true;
   /** Its rules are in place, so other nodes may pass packets to it. */
   readonly passesOn?: true;
+  /** Whether it keeps the connections of an address that it takes over. Both are absent until it knows. */
+  readonly keepsConnections?: true;
+  readonly cutsConnections?: true;
   /** With NET_ADMIN: an address of its own in each subnet. It returns the probes of paths; absent in older releases. */
   readonly linkAddresses?: readonly string[];
   /** The addresses of other nodes from which its probes do not return, as prefixes. */

@@ -12,6 +12,7 @@ import {
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
@@ -177,7 +178,19 @@ export function membership(state: ClusterState): MembershipSummary {
     .states()
     .flatMap(({ node, ring }) => (ring?.isBlocked ? { node, port: ring.port } : []))
     .sort((a, b) => compareNames(a.node, b.node));
-  return { extras: { inForce: silent.length === 0, silent }, ringBlocked };
+  return { extras: { inForce: silent.length === 0, silent }, ringBlocked, takeover: takeover(state) };
+}
+
+/** The speaker that waits least decides, and the one that has the cause names it best. A single node has no takeover. */
+function takeover({ speakers }: ClusterState): MembershipSummary["takeover"] {
+  if (speakers.all().length < 2) return undefined;
+  const vagueness = ({ code }: Reason): number =>
+    ["takeover.blocked", "takeover.other-node", "takeover.untried"].indexOf(code);
+  return speakers.announcers
+    .states()
+    .toSorted((a, b) => compareNames(a.node, b.node))
+    .flatMap((each) => each.takeover ?? [])
+    .sort((a, b) => a.delayMs - b.delayMs || vagueness(a.why) - vagueness(b.why))[0];
 }
 
 /** The first three nodes by name, and the number of the others. */

@@ -90,6 +90,7 @@ export type DataPlaneAction =
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   /** All speakers that memberlist reports dead or left. */
   | { do: "set-gone"; nodes: string[] }
+  | { do: "set-takeover-delay"; delayMs: number }
   /** The speaker has answered an `ask-member`. */
   | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */
@@ -104,7 +105,13 @@ export type DataPlaneAction =
       do: "set-facts";
       facts: Pick<
         SpeakerFacts,
-        "isRouting" | "passesOn" | "blockedPaths" | "failsCheck" | "failingAddresses"
+        | "isRouting"
+        | "passesOn"
+        | "blockedPaths"
+        | "failsCheck"
+        | "failingAddresses"
+        | "keepsConnections"
+        | "cutsConnections"
       >;
     };
 

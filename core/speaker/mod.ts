@@ -24,4 +24,5 @@ export type {
 export { History } from "./history.ts";
 export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
+export { waitingDelayMs } from "./settings.ts";
 export { Speaker } from "./speaker.ts";

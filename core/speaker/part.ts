@@ -95,6 +95,8 @@ export interface Results {
   /** The gateways that are probed in turn, and those whose verdict is awaited. */
   readonly probing: Readonly<Record<"used" | "awaited", ReadonlySet<string>>>;
   readonly blockedPaths: readonly string[];
+  /** What the probes of all paths say. Undefined while one is awaited, or if none can be sent. */
+  readonly pathProof: "proved" | "blocked" | "no-path" | undefined;
   /** The nodes whose rules are in place, also while their speaker restarts. Undefined until the paths are proved. */
   readonly passingNodes: ReadonlySet<string> | undefined;
   /** The addresses that have buckets. */

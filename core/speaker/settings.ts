@@ -2,6 +2,9 @@ import type { IpAddress } from "#core/net/mod.ts";
 import type { ReturnNumbers } from "#core/traffic/mod.ts";
 import type { RingSettings } from "./members/ring_peers.ts";
 
+/** `--takeover-delay=auto` begins with it. With the ring's 0.6 s, it is about the time that MetalLB needs. */
+export const waitingDelayMs = 5_000;
+
 export interface SpeakerSettings extends RingSettings {
   /** The product's own. */
   readonly namespace: string;
@@ -15,6 +18,8 @@ export interface SpeakerSettings extends RingSettings {
   readonly checksDelivery?: boolean;
   /** How long another speaker answers for this node after its speaker has stopped; 0 or absent: not at all. */
   readonly standInMs?: number;
+  /** A silent speaker fails this much later. The same on all nodes. members/takeover.ts has the rule for "auto". */
+  readonly takeoverDelayMs?: number | "auto";
   /** Undefined without `--net-admin`. */
   readonly netAdmin?: NetAdminSettings;
 }

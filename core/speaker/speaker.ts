@@ -21,6 +21,7 @@ import { Absences } from "./members/absences.ts";
 import { DeadNodes } from "./members/dead_nodes.ts";
 import { Membership } from "./members/membership.ts";
 import { Settling } from "./members/settling.ts";
+import { Takeover } from "./members/takeover.ts";
 import type { Part, View, Yields } from "./part.ts";
 import { Changes, RunningPart } from "./running_part.ts";
 import type { KernelTables, SpeakerSettings } from "./settings.ts";
@@ -52,6 +53,7 @@ function partsOf(settings: SpeakerSettings) {
     buckets: new BucketTables(settings),
     resets: new Resets(),
     counters: new Traffic(settings),
+    takeover: new Takeover(settings),
     layer2: new Layer2Announcer(settings, addresses),
     bgp: new BgpAnnouncer(settings),
     bfd: new BfdPeers(),

@@ -205,7 +205,8 @@ speaker:
   wanConfig: false
   # New: time between heartbeats in the ring: 50ms, 100ms, 150ms or 300ms; empty: 150ms.
   ringInterval: ""
-  # New: a silent node keeps its addresses this much longer. Without netAdmin, 5s keeps the connections that MetalLB keeps.
+  # New: a silent node keeps its addresses this much longer. auto: 0s where its connections survive that, and else 5s, as in
+  # MetalLB. Empty: auto with netAdmin, and else 0s.
   takeoverDelay: ""
   # New: speakers check that each node delivers traffic; one that does not loses its addresses.
   deliveryCheck: true

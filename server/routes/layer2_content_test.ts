@@ -46,7 +46,9 @@ describe("speakers", () => {
       "1 node hears few or no other speakers on UDP port 7947. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.",
     );
     expect(text).toContain("have no effect. 1 live speaker does not support them");
-    expect(seen((await page("/speakers")).html)).toContain("another takes over in about 0.6 s");
+    expect(seen((await page("/speakers")).html)).toContain(
+      "Failover without a delay: the nodes pass packets to each other",
+    );
   });
 
   test("a speaker's page has its watchers, the failures it found, and the command to drain it", async () => {

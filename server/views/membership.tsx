@@ -7,7 +7,7 @@ import { Mark } from "./parts/mark.tsx";
 /** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */
 export function Membership({ summary, words }: { summary: MembershipSummary; words: Words }) {
   const { t } = words;
-  const { extras, ringBlocked } = summary;
+  const { extras, ringBlocked, takeover } = summary;
   const [first] = ringBlocked;
   return (
     <section aria-labelledby="membership-title">
@@ -23,6 +23,17 @@ export function Membership({ summary, words }: { summary: MembershipSummary; wor
             : t("membership.blocked", { count: ringBlocked.length, port: String(first.port) })}
         </p>
         {first === undefined ? null : <p class="muted">{ringBlocked.map(({ node }) => node).join(", ")}</p>}
+        {takeover === undefined ? null : (
+          <p>
+            <Mark
+              tone={takeover.why.code === "takeover.kept" ? "good" : "info"}
+              word={t(takeover.delayMs > 0 ? "membership.delayed" : "membership.atOnce", {
+                seconds: takeover.delayMs / 1_000,
+              })}
+            />{" "}
+            {words.reason(takeover.why)}.
+          </p>
+        )}
         <p>
           <Mark
             tone={extras.inForce ? "good" : "info"}

@@ -1,4 +1,5 @@
 import { parseDuration } from "#core/duration/mod.ts";
+import { waitingDelayMs } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { SpeakerOptions } from "../options.ts";
 import { DataPlane } from "./data_plane.ts";
@@ -27,7 +28,7 @@ export async function openDataPlane(
     heartbeatPort: options.memberlistPort + 1,
     heartbeatKey: heartbeatKey(secret),
     heartbeatIntervalMs: options.ringIntervalMs ?? 150,
-    takeoverDelayMs: options.takeoverDelayMs,
+    takeoverDelayMs: options.takeoverDelayMs === "auto" ? waitingDelayMs : options.takeoverDelayMs,
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
     refreshesBothFrames: options.refreshesBothFrames,
     excludedInterfaces: excluded.patterns,

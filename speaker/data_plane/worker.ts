@@ -71,6 +71,7 @@ const standIns = new StandInDriver(options, {
   facts,
   sender: delivery.sender,
   ports: layer2.ports,
+  takeoverDelayMs: () => ring.core.takeoverDelayMs,
   heardAt: (node) => ring.core.heardAt(node),
   problems,
 });
@@ -141,6 +142,7 @@ const handlers: {
     layer2.speakersChanged(now);
   },
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
+  "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
   answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
   "send-tries": ({ requests }, now) => delivery.send(requests, now),

@@ -22,7 +22,7 @@ import { moveSchema } from "./moves.ts";
 import { addressProofSchema } from "./proofs.ts";
 import { returnPathSchema } from "./return_path.ts";
 import { acceptedSchema, bfdSessionSchema, sessionSchema } from "./sessions.ts";
-import { addressTrafficSchema, egressSchema, netAdminSchema } from "./traffic.ts";
+import { addressTrafficSchema, egressSchema, netAdminSchema, takeoverSchema } from "./traffic.ts";
 
 const movesMax = 10_000;
 const issuesMax = 10_000;
@@ -121,6 +121,10 @@ export const speakerFactsSchema = about(
     passesOn: v.optional(
       about("Its rules are in place, so other nodes may pass packets to it", v.literal(true)),
     ),
+    keepsConnections: v.optional(
+      about("It is known to keep the connections of an address that it takes over", v.literal(true)),
+    ),
+    cutsConnections: v.optional(about("It is known to cut them", v.literal(true))),
     linkAddresses: v.optional(about("Its addresses that other nodes pass packets to", list(text))),
     blockedPaths: v.optional(
       about("The addresses of other nodes that drop what it passes to them, as prefixes", list(text)),
@@ -280,6 +284,7 @@ export const speakerStateSchema = v.object({
   /** Its DHCP clients send the identifier and the host name that the controller has stored. */
   readsDhcpIdentity: v.optional(flag),
   netAdmin: v.optional(netAdminSchema),
+  takeover: v.optional(takeoverSchema),
   egress: v.optional(list(egressSchema, addressesMax)),
   returnPath: v.optional(returnPathSchema),
   /** With `--net-admin`: the addresses that had traffic on this node. */

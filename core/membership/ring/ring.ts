@@ -148,6 +148,15 @@ export class Ring {
   }
 
   /** Zone of this node. Watchers are spread over zones. */
+  get takeoverDelayMs(): number {
+    return this.#context.timing.takeoverDelayMs;
+  }
+
+  setTakeoverDelay(delayMs: number): void {
+    this.#context.timing.takeoverDelayMs = delayMs;
+    this.#context.watch.reconsider();
+  }
+
   setZone(zone: string | undefined): void {
     this.#context.self.zone = zone;
     this.#context.roster.version++;

@@ -11,7 +11,7 @@ export interface Timing {
   /** A target without a sign of life for this long is accused. */
   readonly silenceMs: number;
   /** `--takeover-delay`: the accusation comes this much later. */
-  readonly takeoverDelayMs: number;
+  takeoverDelayMs: number;
   /** After this much silence a target is probed; after `doubtMs` a watcher in doubt asks its witness. */
   readonly probeMs: number;
   readonly doubtMs: number;
@@ -28,7 +28,10 @@ export interface Timing {
    */
   readonly settleMs: number;
   readonly witnessValidMs: number;
-  /** Between these times of silence a target is asked on memberlist's port. The end is for a verdict that lacks a witness. */
+  /**
+   * Between these times of silence a target is asked on memberlist's port. The end is for a verdict that lacks a witness,
+   * and the takeover delay adds to it.
+   */
   readonly askFromMs: number;
   readonly askUntilMs: number;
   /** How long its answer counts. If it fails within this time and before the verdict, memberlist has to find that. */
@@ -50,7 +53,7 @@ export function timingOf(intervalMs: number, takeoverDelayMs = 0): Timing {
     settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
     witnessValidMs: silenceMs,
     askFromMs: 2 * intervalMs,
-    askUntilMs: 20 * intervalMs + takeoverDelayMs,
+    askUntilMs: 20 * intervalMs,
     answerValidMs: 2.5 * intervalMs,
   };
 }

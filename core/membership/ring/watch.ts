@@ -213,10 +213,13 @@ export class Watch {
 
   /** Probes the targets without a recent sign of life. */
   tick(now: SteadyMs): void {
-    const { probeMs, askFromMs, askUntilMs } = this.timing;
+    const { probeMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
     for (const target of this.#targets) {
       if (now - target.lastSignAt >= probeMs) this.probes.ask(target, now);
-      if (now - target.lastSignAt >= askFromMs && now - this.#silenceBegan(target) < askUntilMs)
+      if (
+        now - target.lastSignAt >= askFromMs &&
+        now - this.#silenceBegan(target) < askUntilMs + takeoverDelayMs
+      )
         this.post.put({ type: "ask-member", node: target.node });
     }
     this.reconsider();

@@ -173,8 +173,8 @@ export const nodeRows = {
       ko: "{node} 노드에서는 nftables가 보지 못한 패킷에 서비스가 응답합니다. eBPF나 Open vSwitch 같은 프록시가 패킷을 먼저 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
     },
     remedy: {
-      en: "Use kube-proxy, or run the speakers with --takeover-delay=5s and without --net-admin",
-      ko: "kube-proxy를 쓰거나, 스피커를 --net-admin 없이 --takeover-delay=5s로 실행하세요",
+      en: "Run the speakers with --takeover-delay=auto, so that a short fault cuts no connection",
+      ko: "짧은 장애에 연결이 끊기지 않도록 스피커를 --takeover-delay=auto로 실행하세요",
     },
   },
   "connections.no-passing": {

@@ -25,6 +25,23 @@ export const predictionsTexts = {
     "open connections to addresses that move to node {to} are cut, because its speaker has --keep-connections=0",
   "connections.no-path":
     "node {to} cannot pass connections on to node {from}, which needs a speaker of metallb-ts and an address of that family in the same subnet",
+  "takeover.kept": "the nodes pass packets to each other, so connections survive a short fault",
+  "takeover.default": "a short fault cuts connections. --takeover-delay=auto keeps them",
+  "takeover.set": "--takeover-delay is set",
+  "takeover.untried":
+    "no probe has shown yet that a faster one keeps connections. The probes need a Service, and two nodes in one subnet",
+  "takeover.off":
+    "a faster one would cut connections, because --net-admin, --keep-connections or --reset-delay is off",
+  "takeover.no-module":
+    "a faster one would cut connections, because the kernel of {node} lacks NFT_DUP_IPV4 or another module that passes packets on",
+  "takeover.bypassed":
+    "a faster one would cut connections, because the proxy on {node} bypasses nftables, as Cilium's does",
+  "takeover.rules-fail": "a faster one would cut connections, because nft fails on {node}",
+  "takeover.blocked":
+    "a faster one would cut connections, because a switch, a firewall or an eBPF proxy drops the packets that {node} passes on",
+  "takeover.other-speaker":
+    "a faster one would cut connections, because the speaker on {node} is MetalLB's, lacks NET_ADMIN, or is not reached by the ring",
+  "takeover.other-node": "a faster one would cut connections, because {node} cannot pass packets on",
   "connections.unproved":
     "open connections may be cut: node {to} cannot probe its path to node {from}. Both speakers need this release and working rules with --net-admin",
   "connections.bgp":

@@ -240,8 +240,10 @@ function clonedNodes(state: ClusterState): Detected[] {
   });
 }
 
+/** A proxy or a kernel that keeps no connections is no problem while the takeover waits for a silent node. */
 function failingRules({ speakers }: ClusterState): Detected[] {
   return speakers.announcers.states().flatMap((report) => {
+    if (report.takeover?.delayMs && report.netAdmin?.problem === undefined) return [];
     const why = whyRulesFail(report);
     return why && isProblemCode(why.code) ? problemOf(why.code, node(report.node), why.params) : [];
   });

@@ -12,6 +12,7 @@ import {
   memberSchema,
   ringSchema,
   speakerFactsSchema,
+  takeoverSchema,
   text,
   texts,
 } from "#core/cluster/shapes/mod.ts";
@@ -106,6 +107,7 @@ export const membershipSchema = v.object({
     "Drain, damping, failback, spread and interfaces take effect once every live speaker describes itself",
     v.object({ inForce: flag, silent: about("Nodes that do not", texts) }),
   ),
+  takeover: v.optional(takeoverSchema),
   ringBlocked: about(
     "Nodes that receive nothing on the ring's port: only memberlist can detect their failure",
     v.array(v.object({ node: text, port: count })),

@@ -1,6 +1,6 @@
 /*
  * Which paths to other nodes carry passed packets. Each path is probed when it appears, when it comes into use, and
- * in turn with the others while it is in use. Without use, a proved path costs nothing.
+ * in turn with the others while it is in use. Without use, a proved path costs nothing, unless the takeover delay rests on it.
  *
  * The turn has a fixed size, so the cluster's cost grows with the number of nodes. Most faults are a node's own, and
  * are still found in seconds: a node that loses probes tries all its paths, and all nodes try a gateway that one of
@@ -43,7 +43,7 @@ import type { SpeakerSettings } from "../settings.ts";
 
 export const probesPerTurn = 16;
 export const turnMs = 1_000;
-/** While no path is in use, only blocked ones have a turn. */
+/** While no path is in use, only blocked ones have a turn, or all with `--takeover-delay=auto`. */
 export const idleTurnMs = 10_000;
 /** So many results in a row change a verdict. A probe counts as lost after 250 ms. */
 export const resultsToChange = 8;
@@ -89,7 +89,7 @@ export class Paths implements Part, ProvedPaths {
   #turnAt: SteadyMs = -Infinity;
   #nextInTurn = 0;
 
-  constructor(private readonly settings: Pick<SpeakerSettings, "nodeName">) {}
+  constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
 
   readonly handles: Handlers = {
     kernel: ({ parts: { probes }, lacking }) => {
@@ -102,6 +102,7 @@ export class Paths implements Part, ProvedPaths {
     return {
       paths: this,
       blockedPaths: this.#blocked,
+      pathProof: this.#proof(),
       probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
     };
   }
@@ -157,7 +158,24 @@ export class Paths implements Part, ProvedPaths {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
     if (this.#due.size > 0) return -Infinity;
     if (this.#used.size > 0) return this.#turnAt + turnMs;
-    return this.#blocked.length > 0 ? this.#turnAt + idleTurnMs : Infinity;
+    const hasTurns = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
+    return hasTurns ? this.#turnAt + idleTurnMs : Infinity;
+  }
+
+  get #probesAll(): boolean {
+    return this.settings.takeoverDelayMs === "auto";
+  }
+
+  #proof(): Results["pathProof"] {
+    if (this.#paths.size === 0) {
+      const returning = [...this.#nodes.values()].filter(returnsProbes);
+      return this.#targets.size > 0 && returning.length > 1 ? "no-path" : undefined;
+    }
+    const results = [...this.#paths.values()]
+      .filter(({ isProbed }) => isProbed)
+      .map(({ isProved }) => isProved);
+    if (results.includes(false)) return "blocked";
+    return results.length > 0 && !results.includes(undefined) ? "proved" : undefined;
   }
 
   *#probe(now: SteadyMs): Yields {
@@ -195,7 +213,9 @@ export class Paths implements Part, ProvedPaths {
   }
 
   #turn(probed: readonly ProbedPath[], now: SteadyMs): ProbedPath[] {
-    const all = probed.filter(({ probe, isProved }) => !isProved || this.#used.has(probe.gateway));
+    const all = probed.filter(
+      ({ probe, isProved }) => !isProved || this.#probesAll || this.#used.has(probe.gateway),
+    );
     const first = this.#nextInTurn % Math.max(1, all.length);
     this.#nextInTurn = first + probesPerTurn;
     this.#turnAt = now;

@@ -200,8 +200,9 @@ export const en = {
 
   "membership.title": "Failure detection",
   "membership.well": "OK",
-  "membership.calm":
-    "every speaker hears the others on the ring's port. If a node fails, another takes over in about 0.6 s.",
+  "membership.calm": "every speaker hears the others on the ring's port.",
+  "membership.atOnce": "Failover without a delay:",
+  "membership.delayed": "Failover waits {seconds} s:",
   "membership.blocked":
     "{count} node hears few or no other speakers on UDP port {port}. Only memberlist detects its failure, so a takeover takes 6–14 s instead of 0.6 s.|{count} nodes hear few or no other speakers on UDP port {port}. Only memberlist detects their failure, so a takeover takes 6–14 s instead of 0.6 s.",
   "membership.extrasOn":
@@ -408,8 +409,9 @@ export const ko: Record<keyof typeof en, string> = {
 
   "membership.title": "장애 감지",
   "membership.well": "정상",
-  "membership.calm":
-    "모든 스피커가 링 포트로 서로 통신합니다. 노드에 장애가 나면 약 0.6초 안에 다른 노드가 이어받습니다.",
+  "membership.calm": "모든 스피커가 링 포트로 서로 통신합니다.",
+  "membership.atOnce": "즉시 장애 조치:",
+  "membership.delayed": "{seconds}초 기다린 뒤 장애 조치:",
   "membership.blocked":
     "노드 {count}개가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다.",
   "membership.extrasOn":

@@ -29,6 +29,7 @@ export interface StandInDependencies {
   readonly problems: Problems;
   /** The last sign of life of a speaker; Infinity if this one does not watch it. */
   heardAt(node: string): SteadyMs;
+  takeoverDelayMs(): number;
 }
 
 /** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
@@ -44,7 +45,7 @@ export class StandInDriver implements Timed {
   readonly #standIns = new Map<string, string | undefined>();
 
   constructor(
-    private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs" | "takeoverDelayMs">,
+    private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs">,
     private readonly dependencies: StandInDependencies,
   ) {
     this.#answers = new TestAnswers(dependencies.ports, dependencies.problems);
@@ -173,7 +174,7 @@ export class StandInDriver implements Timed {
         this.options.heartbeatIntervalMs,
         now,
         cause,
-        this.options.takeoverDelayMs,
+        this.dependencies.takeoverDelayMs(),
       );
   }
 

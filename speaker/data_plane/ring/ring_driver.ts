@@ -97,7 +97,16 @@ export class RingDriver implements Source, Timed {
   }
 
   /** The calls that return no actions, and so need no driver. */
-  get core(): Pick<Ring, "flaps" | "isOverdue" | "mayCountAsFailed" | "heardAt" | "answered"> {
+  get core(): Pick<
+    Ring,
+    | "flaps"
+    | "isOverdue"
+    | "mayCountAsFailed"
+    | "heardAt"
+    | "answered"
+    | "takeoverDelayMs"
+    | "setTakeoverDelay"
+  > {
     return this.#ring;
   }
 

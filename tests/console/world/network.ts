@@ -280,6 +280,7 @@ export function membershipOf(world: World): MembershipSummary {
   const silent = world.speakers.filter(({ answers }) => !answers).map(({ node }) => node);
   return {
     extras: { inForce: silent.length === 0, silent },
+    takeover: { delayMs: 0, why: { code: "takeover.kept", params: {} } },
     ringBlocked: world.speakers.filter((one) => one.isRingBlocked).map(({ node }) => ({ node, port: 7_947 })),
   };
 }

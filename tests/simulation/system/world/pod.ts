@@ -101,7 +101,8 @@ export class Pod {
       {
         ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
         ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
-        ...{ checksDelivery: true, standInMs: 60_000, takeoverDelayMs: this.host.takeoverDelayMs },
+        ...{ checksDelivery: true, standInMs: 60_000 },
+        takeoverDelayMs: this.host.takeoverDelayMs ?? (this.host.hasNetAdmin ? "auto" : undefined),
         netAdmin: this.host.hasNetAdmin ? netAdmin : undefined,
       },
       { kernel: kernelOf(this.host) },

@@ -1,0 +1,126 @@
+/*
+ * A takeover after 0.6 s cuts the connections of a node that is back a second later, unless the other nodes delay their resets
+ * and pass packets on. So `--takeover-delay=auto` waits as long as MetalLB does, except where both are known to work.
+ *
+ * Each speaker judges its own node, and puts the verdict into its facts. The proof is that its probes return: they need the rules
+ * of both nodes, the switch, and a proxy that leaves the packets to nftables. All speakers take over at once if some node keeps
+ * connections and none cuts them.
+ *
+ * A fault must not change that. So a verdict stands while there is no evidence, other evidence has to last, and the speakers
+ * remember the verdict of a node that is dead or whose speaker restarts.
+ */
+import type { SpeakerState } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { log } from "../events.ts";
+import type { Part, View, Yields } from "../part.ts";
+import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
+
+/** Longer than a takeover that waits, and than the next try after a failure of `nft`. */
+export const evidenceLastsMs = 10_000;
+/** Longer than a reboot. */
+export const rememberedMs = 600_000;
+
+/** A reason says why the node would cut connections. */
+type Verdict = "keeps" | Reason;
+
+export class Takeover implements Part {
+  #own: Verdict | undefined;
+  /** When the evidence against the own verdict has lasted long enough. */
+  #changesAt: SteadyMs = Infinity;
+  /** Of the other nodes. `untilMs` is Infinity while the node's speaker says so. */
+  readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
+  #state: NonNullable<SpeakerState["takeover"]>;
+
+  constructor(settings: SpeakerSettings) {
+    this.#state = takeoverOf(settings, undefined);
+  }
+
+  report(): Partial<SpeakerState> {
+    return { takeover: this.#state };
+  }
+
+  nextDeadline(): SteadyMs {
+    return Math.min(this.#changesAt, ...this.#others.values().map(({ untilMs }) => untilMs));
+  }
+
+  *decide(view: View): Yields {
+    if (!view.settings.netAdmin) return;
+    yield* this.#judge(evidenceIn(view), view.now.steadyMs);
+    this.#remember(view);
+    const verdict = this.#ofCluster();
+    const state = takeoverOf(view.settings, verdict);
+    if (isEqual(state, this.#state)) return;
+    this.#state = state;
+    yield log("info", "takeover delay", { delayMs: state.delayMs, why: state.why.code, ...state.why.params });
+    yield* [{ do: "set-takeover-delay", delayMs: state.delayMs }, { do: "publish" }];
+  }
+
+  *#judge(evidence: Verdict | undefined, now: SteadyMs): Yields {
+    const keeps = evidence === "keeps";
+    if (!evidence || (this.#own && keeps === (this.#own === "keeps"))) {
+      this.#own = evidence ?? this.#own;
+      this.#changesAt = Infinity;
+      return;
+    }
+    // A speaker that starts during a fault has no earlier verdict to keep. Its kernel is no such fault.
+    const isCertain = keeps ? !this.#own : evidence.code === "takeover.no-module";
+    this.#changesAt = Math.min(this.#changesAt, isCertain ? now : now + evidenceLastsMs);
+    if (now < this.#changesAt) return;
+    this.#own = evidence;
+    this.#changesAt = Infinity;
+    yield {
+      do: "set-facts",
+      facts: { keepsConnections: keeps || undefined, cutsConnections: !keeps || undefined },
+    };
+  }
+
+  #remember({ nodeFacts, members, settings, now: { steadyMs: now } }: View): void {
+    const before = new Map(this.#others);
+    this.#others.clear();
+    for (const { name, facts } of nodeFacts) {
+      const last = before.get(name);
+      if (name === settings.nodeName) continue;
+      if (members.isAlive(name) && (facts?.keepsConnections || facts?.cutsConnections))
+        this.#others.set(name, { keeps: !facts.cutsConnections, untilMs: Infinity });
+      else if (last && now < last.untilMs)
+        this.#others.set(name, { ...last, untilMs: Math.min(last.untilMs, now + rememberedMs) });
+    }
+  }
+
+  #ofCluster(): Verdict | undefined {
+    if (typeof this.#own === "object") return this.#own;
+    const [node] = this.#others.entries().find(([, { keeps }]) => !keeps) ?? [];
+    if (node !== undefined) return reason("takeover.other-node", { node });
+    return this.#others.size > 0 ? "keeps" : this.#own;
+  }
+}
+
+/** The delay for the cluster's verdict. A speaker starts without one. */
+export function takeoverOf(
+  { takeoverDelayMs: delayMs, netAdmin }: Pick<SpeakerSettings, "takeoverDelayMs" | "netAdmin">,
+  verdict: Verdict | undefined,
+): NonNullable<SpeakerState["takeover"]> {
+  if (delayMs === undefined) return { delayMs: 0, why: reason("takeover.default") };
+  if (delayMs !== "auto") return { delayMs, why: reason("takeover.set") };
+  if (verdict === "keeps") return { delayMs: 0, why: reason("takeover.kept") };
+  return { delayMs: waitingDelayMs, why: verdict ?? reason(netAdmin ? "takeover.untried" : "takeover.off") };
+}
+
+/** What this node shows at the moment; undefined if it cannot tell. */
+function evidenceIn(view: View): Verdict | undefined {
+  const { netAdmin, nodeFacts, pathProof, settings } = view;
+  const node = settings.nodeName;
+  if (!netAdmin?.keepConnectionsMs || !settings.netAdmin?.resetDelayMs) return reason("takeover.off");
+  if (netAdmin.lacksDup) return reason("takeover.no-module", { node });
+  if (netAdmin.ebpfProxy) return reason("takeover.bypassed", { node });
+  if (netAdmin.problem !== undefined) return reason("takeover.rules-fail", { node });
+  if (view.isCutOff || view.suspects.length > 0) return undefined;
+  const unable = nodeFacts.find(({ hasSpeaker, facts }) => hasSpeaker && !facts?.hasNetAdmin);
+  if (unable) return reason("takeover.other-speaker", { node: unable.name });
+  if (pathProof === "blocked") return reason("takeover.blocked", { node });
+  // Over BGP each node may have a subnet of its own. Then no packet is passed on, and no address is taken over.
+  const isRouted = pathProof === "no-path" && view.config.l2Advertisements.length === 0;
+  return pathProof === "proved" || isRouted ? "keeps" : undefined;
+}
