@@ -19,8 +19,8 @@ export const unansweringNodes: (state: ClusterState) => ReadonlySet<string> = ca
 );
 
 export function avoidsDeadNodes({ netAdmin }: SpeakerState): boolean {
-  const { avoidsDeadNodes: isOn = false, problem, ebpfProxy } = netAdmin ?? {};
-  return isOn && problem === undefined && ebpfProxy === undefined;
+  const { avoidsDeadNodes: isOn = false, problem, ebpfProxy, deadPodsError } = netAdmin ?? {};
+  return isOn && (problem ?? ebpfProxy ?? deadPodsError) === undefined;
 }
 
 /** The ready Pods of a Service, some of which are on dead nodes. */

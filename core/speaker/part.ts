@@ -73,6 +73,8 @@ export interface Results {
   readonly areDeadNodesKnown: boolean;
   /** The Pods of dead nodes that a proxy may choose, also if Kubernetes has just given them up. */
   readonly deadPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
+  /** Why the kernel refuses the rules that avoid them. */
+  readonly deadPodsError: string | undefined;
   /** See settling.ts. */
   readonly isSettled: boolean;
   readonly settlingUntilMs: SteadyMs;

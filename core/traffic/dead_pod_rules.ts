@@ -17,6 +17,7 @@ import {
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import { familyOf, familyTables, unlessUnknown, words } from "./pass_on.ts";
+import { dummyAddresses } from "./probe.ts";
 import { interval } from "./return_rules.ts";
 
 /** One port of one address, with Pods on both living and dead nodes. Addresses are in their canonical form. */
@@ -51,6 +52,15 @@ export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false):
   return familyTables("metallb_dead_pods", (family) => {
     const ours = ports.filter(({ address }) => familyOf(address) === family);
     return ours.length > 0 ? tableOf(family, ours, mayReturn) : noTable;
+  });
+}
+
+/** Ports that need every kind of rule, and match no packet. */
+export function trialPorts(family: Family): SteeredPort[] {
+  const address = dummyAddresses[family];
+  const pods = [{ address, port: 1 }];
+  return [false, true].map((isSticky, at) => {
+    return { address, protocol: "tcp", port: at + 1, living: pods, dead: pods, isSticky, sources: undefined };
   });
 }
 

@@ -14,7 +14,7 @@ export { bucketNodesOf, keepersOf, proxyDelayMs } from "./bucket_nodes.ts";
 export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } from "./bucket_rules.ts";
 export { bucketHomes, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
-export { deadPodTables, type PodPort, type SteeredPort } from "./dead_pod_rules.ts";
+export { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "./dead_pod_rules.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
 export { familyOf, roundNodesMax } from "./pass_on.ts";

@@ -25,7 +25,7 @@ export interface Probe {
 }
 
 /** The dummy addresses of RFC 7600 and RFC 9780, which no host has. */
-const probeSources = { ipv4: "192.0.0.8", ipv6: "100:0:0:1::1" } as const;
+export const dummyAddresses = { ipv4: "192.0.0.8", ipv6: "100:0:0:1::1" } as const;
 /** Discard (RFC 863). */
 export const probePort = 9;
 const mark = 0x6d6c_6270;
@@ -46,7 +46,7 @@ export function encodeProbe(probe: Probe): Uint8Array {
   return encodeSegment({
     sourceMac: noMac,
     destinationMac: noMac,
-    source: bytesOf(probeSources[familyOf(probe.address)]),
+    source: bytesOf(dummyAddresses[familyOf(probe.address)]),
     destination: bytesOf(probe.address),
     sourcePort: probePort,
     destinationPort: probe.port,
@@ -104,7 +104,7 @@ function tableOf(family: Family): NftTable {
           `iif "lo" ${ttl} > ${passedTtl} ${ttl} set ${passedTtl} dup to ${gateway} drop`,
           'iif "lo" drop',
           `${ttl} < ${returningTtl} ${toItsDestination}`,
-          `${ip} saddr != ${probeSources[family]} drop`,
+          `${ip} saddr != ${dummyAddresses[family]} drop`,
           `${ttl} != ${passedTtl - 1} drop`,
           // The sender sees in the data where it was going. From here on it is for the node itself.
           `${noteDestination} ${ip} daddr set ${gateway} tcp dport set ${probePort}`,

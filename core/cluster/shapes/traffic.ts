@@ -23,6 +23,9 @@ export const netAdminSchema = about(
       about("It sends no connection to the Pods of a dead node, unless its rules fail", v.literal(true)),
     ),
     problem: v.optional(about("Why its nftables rules are not in place", text)),
+    deadPodsError: v.optional(
+      about("Why its kernel refuses the rules that avoid the Pods of a dead node", text),
+    ),
     lacksDup: v.optional(about("Its kernel cannot pass packets on", v.literal(true))),
     ebpfProxy: v.optional(about("Present if a proxy takes the packets before these rules", text)),
     connections: v.optional(about("If the node is drained: the connections that it still serves", count)),

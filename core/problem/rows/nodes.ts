@@ -151,6 +151,19 @@ export const nodeRows = {
       ko: "노드가 꺼져 있다면 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 파드가 다른 노드에서 시작하게 하세요. 파드는 여러 노드에 두세요",
     },
   },
+  "pods.cannot-avoid": {
+    ...reportedFinding,
+    kind: "nftables",
+    effect: "none",
+    text: {
+      en: "if a node dies, {nodes} will go on sending requests to its Pods, because the kernel refuses our rules ({problem})",
+      ko: "커널이 규칙을 거부하므로, 노드가 죽어도 {nodes} 노드는 그 파드로 요청을 계속 보냅니다({problem})",
+    },
+    remedy: {
+      en: "Load the modules nft_nat, nft_chain_nat, nft_masq, nft_numgen and nft_hash on the node. With SELinux a container cannot do that",
+      ko: "노드에서 nft_nat, nft_chain_nat, nft_masq, nft_numgen, nft_hash 모듈을 로드하세요. SELinux에서는 컨테이너가 모듈을 로드하지 못합니다",
+    },
+  },
   "connections.rules-fail": {
     ...reportedFault,
     explains: ["egress.rules-fail", "egress.no-path"],

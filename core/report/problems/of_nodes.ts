@@ -41,6 +41,7 @@ export const nodeDetectors: readonly Detector[] = [
   conflicts,
   clonedNodes,
   failingRules,
+  cannotAvoidDeadPods,
   notPassing,
   droppingPaths,
 ];
@@ -238,6 +239,21 @@ function clonedNodes(state: ClusterState): Detected[] {
       services: services.length > 0 ? services.sort(compareNames) : undefined,
     };
   });
+}
+
+/** One problem for all nodes, because they mostly have the same kernel. */
+function cannotAvoidDeadPods({ speakers }: ClusterState): Detected[] {
+  const all = speakers.announcers
+    .states()
+    .filter(({ netAdmin }) => netAdmin?.deadPodsError && !netAdmin.problem && !netAdmin.ebpfProxy)
+    .sort((a, b) => compareNames(a.node, b.node));
+  const nodes = namedNodes(all.map((each) => each.node));
+  return all.slice(0, 1).map((first) =>
+    problemOf("pods.cannot-avoid", node(first.node), {
+      nodes,
+      problem: first.netAdmin?.deadPodsError ?? "",
+    }),
+  );
 }
 
 /** A proxy or a kernel that keeps no connections is no problem while the takeover waits for a silent node. */

@@ -1,9 +1,9 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
-import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { type Family, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { deadPodTables, type PodPort, type SteeredPort } from "#core/traffic/mod.ts";
+import { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "#core/traffic/mod.ts";
 import { podsIn, podsOn } from "../members/pods.ts";
 import { type Part, type Results, shareStatus, type View, type Yields } from "../part.ts";
 
@@ -13,6 +13,8 @@ const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
 const proxyLagMs = 5_000;
 /** A Pod that is marked is given up before its connections are reset. TCP sends again after 6 and 13 s. */
 const resetsMs = 10_000;
+/** After rules have failed. */
+const trialPauseMs = 60_000;
 const protocols = new Map([
   ["TCP", "tcp"],
   ["UDP", "udp"],
@@ -29,13 +31,17 @@ export class DeadPods implements Part {
   #rules: Parameters<typeof deadPodTables> | undefined;
   /** The UDP flows that were made to choose again, as `address pod`. */
   #forgotten = new Set<string>();
+  /** The families whose rules the kernel has taken, and those that it is given for a trial now. */
+  #tried = new Set<Family>();
+  #trying = new Set<Family>();
+  #failure: { error: string; retryAt: SteadyMs } | undefined;
 
   results(): Partial<Results> {
-    return { deadPods: this.#dead };
+    return { deadPods: this.#dead, deadPodsError: this.#failure?.error };
   }
 
   nextDeadline(): SteadyMs {
-    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), Infinity);
+    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), this.#failure?.retryAt ?? Infinity);
   }
 
   *decide(view: View): Yields {
@@ -43,18 +49,34 @@ export class DeadPods implements Part {
     // The previous speaker's rules stay until this one knows as much.
     if (!netAdmin || (!this.kernel && !view.areDeadNodesKnown)) return;
     const { isPending, error } = shareStatus(view, this);
-    this.#dead =
-      netAdmin.avoidsDeadNodes && !netAdmin.ebpfProxy && deadNodes.size > 0 ? this.#findDead(view) : [];
+    const isOn = netAdmin.avoidsDeadNodes && !netAdmin.ebpfProxy;
+    if (!isPending && this.#rules?.[0].length) {
+      this.#failure = error === undefined ? undefined : { error, retryAt: view.now.steadyMs + trialPauseMs };
+      this.#tried = this.#failure ? new Set() : this.#tried.union(this.#trying);
+    }
+    const untried = this.#untried(view);
+    this.#dead = isOn && deadNodes.size > 0 ? this.#findDead(view) : [];
     const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
       const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
       const service = view.services.get(key);
       return service ? steeredPorts(service, view.announcements.addressesOf(key), slices, deadNodes) : [];
     });
     const mayReturn = ports.length > 0 && !isSettled;
+    this.#trying = isOn && deadNodes.size === 0 ? untried : new Set();
+    ports.push(...[...this.#trying].flatMap(trialPorts));
     if (!isEqual([ports, mayReturn], this.#rules)) {
       this.#rules = [ports, mayReturn];
       this.kernel = deadPodTables(ports, mayReturn);
     } else if (!mayReturn && !isPending && error === undefined) yield* this.#forgetFlows(ports);
+  }
+
+  /** All other rules are in place before a fault. These are installed once at the start, so that a missing module shows then. */
+  #untried({ config, phase, now }: View): Set<Family> {
+    if (this.#failure && now.steadyMs >= this.#failure.retryAt) this.#failure.retryAt = Infinity;
+    if (phase !== "running" || Number.isFinite(this.#failure?.retryAt)) return new Set();
+    return new Set(config.pools.flatMap(({ ranges }) => ranges.map(({ first }) => first.family))).difference(
+      this.#tried,
+    );
   }
 
   #findDead({ readyPods, deadNodes, announcements, settlingUntilMs, isSettled, now }: View) {

@@ -37,6 +37,8 @@ class Node1 {
   asked = new Set<number>();
   forgotten = [];
   wanted;
+  /** A word of the rules that its kernel refuses. */
+  lacks;
   readonly speaker;
 
   constructor(first = [], settings = {}) {
@@ -69,7 +71,9 @@ class Node1 {
         const found = Object.fromEntries(
           action.reads.filter((area) => area.startsWith("ip")).map((area) => [area, noTable]),
         );
-        events.push({ type: "kernel", revision: action.revision, parts: {}, lacking: [] });
+        const rules = [...(this.table?.chains.values() ?? [])].flatMap(({ rules }) => rules).join();
+        const parts = this.lacks && rules.includes(this.lacks) ? { "dead-pods": { error: "no module" } } : {};
+        events.push({ type: "kernel", revision: action.revision, parts, lacking: [] });
         if (Object.keys(found).length > 0) events.push({ type: "kernel-found", found });
       }
     return this;
@@ -262,3 +266,15 @@ test("a Service with 500 ports and 20,000 source ranges gets no rule with them, 
     .table;
   expect(["choices", "dead"].map((name) => sets.get(name).elements.size)).toEqual([0, 500]);
 });
+
+test.each(["numgen", "jhash", "masquerade"])(
+  "a kernel without %s is found at the start, and so is its repair",
+  (lacks) => {
+    const node = Object.assign(new Node1(), { lacks }).wait(10_000);
+    expect(node.speaker.state().netAdmin).toMatchObject({ deadPodsError: "no module", problem: undefined });
+    expect(node.table).toBe(noTable);
+    node.lacks = undefined;
+    expect(node.wait(60_000).speaker.state().netAdmin.deadPodsError).toBeUndefined();
+    expect(node.table).toBe(noTable);
+  },
+);

@@ -1,6 +1,6 @@
 import type { NetAdminState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { Handlers, Part, Results, Yields } from "../part.ts";
+import type { Handlers, Part, Results, View, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import { Bypass } from "./bypass.ts";
 
@@ -22,13 +22,7 @@ export class NetAdmin implements Part {
     kernel: ({ parts, lacking }) => {
       const lacksDup = lacking.includes("passing") || undefined;
       this.#hadBuckets ||= parts.buckets !== undefined;
-      const results = [
-        lacksDup ? "done" : parts.buckets,
-        parts.counters,
-        parts.probes,
-        parts.resets,
-        parts["dead-pods"],
-      ];
+      const results = [lacksDup ? "done" : parts.buckets, parts.counters, parts.probes, parts.resets];
       return this.#change({ problem: results.find((each) => typeof each === "object")?.error, lacksDup });
     },
     "checks-counted": ({ count }, { now, answeredChecks }) => {
@@ -36,6 +30,10 @@ export class NetAdmin implements Part {
       return this.#change({ ebpfProxy: this.#bypass.isBypassed ? "a proxy" : undefined });
     },
   };
+
+  decide({ deadPodsError }: View): Yields {
+    return this.#change({ deadPodsError });
+  }
 
   results(): Pick<Results, "netAdmin"> {
     return { netAdmin: this.#state };
