@@ -144,6 +144,12 @@ export function speakerCommand(version: string): Command {
       ).env("METALLB_AVOID_DEAD_NODES"),
     )
     .addOption(
+      boolean(
+        "--drain-on-cordon",
+        "with --net-admin: a cordoned node hands its addresses over, where that keeps their connections",
+      ).env("METALLB_DRAIN_ON_CORDON"),
+    )
+    .addOption(
       boolean("--answer-ping", "with --net-admin: Services' addresses answer ping", true).env(
         "METALLB_ANSWER_PING",
       ),
@@ -243,6 +249,7 @@ interface Own {
   deliveryCheck: boolean;
   answerPing: boolean;
   avoidDeadNodes: boolean;
+  drainOnCordon: boolean;
   ignoreExcludeLb: boolean;
   recordOnly: boolean;
 }
@@ -275,6 +282,7 @@ export function speakerStart(flags: Flags, version: string) {
             resetDelayMs: flags.resetDelay,
             answersPing: flags.answerPing,
             avoidsDeadNodes: flags.avoidDeadNodes,
+            drainsOnCordon: flags.drainOnCordon || undefined,
             routeProtocol: flags.routeProtocol,
             returnNumbers: {
               table: flags.returnTable,

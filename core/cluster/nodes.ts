@@ -13,7 +13,12 @@ export function nodeFacts(
   views: Iterable<NodeView>,
   speakerOf: (node: string) => Pick<NodeFacts, "hasSpeaker" | "facts">,
 ): NodeFacts[] {
-  const nodes = Array.from(views, (node): NodeFacts => {
+  const all = Array.from(views, (node) => ({ node, ...speakerOf(node.name) }));
+  const living = all.filter(({ hasSpeaker }) => hasSpeaker);
+  // Nobody has asked for this move, so it must cut no connection. And all speakers must elect the same node.
+  const isCordonDrain =
+    living.every(({ facts }) => facts?.drainsOnCordon) && living.some(({ facts }) => facts?.keepsConnections);
+  const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
     return {
       name,
@@ -21,8 +26,10 @@ export function nodeFacts(
       networkUnavailable,
       isShuttingDown,
       addresses,
-      isDraining: isDraining(node),
-      ...speakerOf(name),
+      isDraining:
+        isDraining(node) ||
+        (isCordonDrain && node.isCordoned === true && nodeAnnotations.drain.text(node) === undefined),
+      ...speaker,
     };
   });
   return isDeliveryKnown(nodes) ? withDelivery(nodes) : nodes;
@@ -84,6 +91,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     failingAddresses: [],
     hasNetAdmin: true,
     knowsEgress: true,
+    drainsOnCordon: true,
   };
 }
 

@@ -77,6 +77,7 @@ describe("ReportedFacts", () => {
     expect(reported.of("node2", alive, momentOf(5_000))).toEqual({
       hasNetAdmin: true,
       knowsEgress: true,
+      drainsOnCordon: true,
       interfaces: [],
       isTruncated: true,
       ranksReadiness: true,

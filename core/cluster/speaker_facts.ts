@@ -45,6 +45,7 @@ const lastMarks = [
   ["knowsRounds", 8],
   ["keepsConnections", 16],
   ["cutsConnections", 32],
+  ["drainsOnCordon", 64],
 ] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */

@@ -37,7 +37,7 @@ export interface NodeFacts {
   readonly addresses?: readonly string[];
   /** A speaker on it is alive, as the other speakers see it. */
   readonly hasSpeaker: boolean;
-  /** `metallb.io/drain` on the Node. */
+  /** `metallb.io/drain` on the Node, or a cordon that counts as a drain. */
   readonly isDraining?: boolean;
   /** Facts that its speaker reports; absent for MetalLB's speakers and for one that the ring does not reach. */
   readonly facts?: SpeakerFacts;
@@ -89,6 +89,8 @@ export interface SpeakerFacts {
   /** Whether it keeps the connections of an address that it takes over. Both are absent until it knows. */
   readonly keepsConnections?: true;
   readonly cutsConnections?: true;
+  /** It has `--drain-on-cordon`, and knows of no node that cuts connections. */
+  readonly drainsOnCordon?: true;
   /** With NET_ADMIN: an address of its own in each subnet. It returns the probes of paths; absent in older releases. */
   readonly linkAddresses?: readonly string[];
   /** The addresses of other nodes from which its probes do not return, as prefixes. */

@@ -1,12 +1,6 @@
 /* The way of the traffic as four columns: routers and LANs, nodes, Services, and the nodes of their Pods. */
 
-import {
-  type ClusterState,
-  cachedByRevision,
-  compareNames,
-  isDraining,
-  trafficStepMs,
-} from "#core/cluster/mod.ts";
+import { type ClusterState, cachedByRevision, compareNames, trafficStepMs } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { missingOf } from "./announcements.ts";
 import { failingNodes } from "./delivery.ts";
@@ -150,7 +144,7 @@ function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
       down: dead.has(name) || shown.failedNodes.has(name),
       failing: failing.has(name),
       silent: silent.has(name),
-      drained: isDraining(view ?? {}),
+      drained: clusterOf(shown).electorate.node(name)?.isDraining,
     };
     const found = (["down", "failing", "silent", "drained"] as const).find((one) => states[one]);
     return { name, group: zoneOf(view) ?? "", state: found ?? "good" };

@@ -49,9 +49,11 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
   );
 }
 
-function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): SpeakerRow {
+function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow {
   const { node, pod, state: last, lastSeen, silent } = speaker;
   const current = reportOf(speaker);
+  const view = state.nodes.get(node);
+  const isDrained = clusterOf(state).electorate.node(node)?.isDraining;
   return {
     node,
     pod: pod.name,
@@ -70,8 +72,9 @@ function speakerRow({ nodes }: ClusterState, speaker: ReportingSpeaker): Speaker
     sessionsTotal: current?.sessions.length ?? 0,
     members: current?.members.filter((member) => member.state === "alive").length ?? 0,
     membersBy: current && membersBy(current),
-    zone: zoneOf(nodes.get(node)),
-    isDraining: isDraining(nodes.get(node) ?? {}) || undefined,
+    zone: zoneOf(view),
+    isDraining: isDrained || undefined,
+    isDrainedByCordon: (isDrained && !isDraining(view ?? {})) || undefined,
     connections: current?.netAdmin?.connections,
     failsCheck: current?.delivery?.failure && true,
     isRingBlocked: current?.ring?.isBlocked,

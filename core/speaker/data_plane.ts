@@ -112,6 +112,7 @@ export type DataPlaneAction =
         | "failingAddresses"
         | "keepsConnections"
         | "cutsConnections"
+        | "drainsOnCordon"
       >;
     };
 

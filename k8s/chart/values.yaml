@@ -219,6 +219,8 @@ speaker:
   # New: the capability NET_ADMIN. Speakers then keep connections when an address moves, and count traffic. Empty: as the
   # profile says.
   netAdmin:
+  # New, with netAdmin: kubectl drain also moves a node's addresses, where that keeps their connections. Empty: as the profile says.
+  drainOnCordon:
   # New, with netAdmin: for how long after a move connections are kept (0s: not at all); empty: 1h.
   keepConnections: ""
   # New, with netAdmin: how long the open connections of a missing node wait for it (0s: not at all); empty: 5s.

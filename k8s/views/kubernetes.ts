@@ -181,6 +181,7 @@ const nodeSchema = v.object({
   metadata: v.object({ name: v.string(), labels: textMap, annotations: textMap }),
   spec: v.nullish(
     v.object({
+      unschedulable: v.nullish(v.boolean()),
       podCIDR: text,
       podCIDRs: texts,
       taints: v.nullish(v.array(v.object({ key: v.string() })), []),
@@ -214,6 +215,7 @@ export function nodeView(object: KubeObject): NodeView {
     spec.taints.some(({ key }) => shutdownTaints.includes(key));
   return {
     ...(isShuttingDown && { isShuttingDown }),
+    ...(spec.unschedulable && { isCordoned: true }),
     name: metadata.name,
     labels: metadata.labels,
     networkUnavailable: conditions.some(

@@ -134,24 +134,26 @@ function Facts({ speaker, now, words }: SpeakerProps) {
 /** Drain and resume, as a button and as a command. */
 function Maintenance(props: SpeakerProps) {
   const { canAct, hasDiagnostics, words } = props;
-  const { node, isDraining } = props.speaker;
+  const { node, isDraining, isDrainedByCordon } = props.speaker;
   const change = annotate(
     { kind: "Node", name: node },
     nodeAnnotations.drain.patch(isDraining ? null : "true"),
   );
-  const command = isDraining
-    ? `kubectl annotate node ${node} metallb.io/drain-`
-    : `kubectl annotate node ${node} metallb.io/drain=true`;
+  const command = isDrainedByCordon
+    ? `kubectl uncordon ${node}`
+    : `kubectl annotate node ${node} metallb.io/drain${isDraining ? "-" : "=true"}`;
   return (
     <section aria-labelledby="drain-title">
       <h2 id="drain-title">{words.t("speaker.drain")}</h2>
       <p class="lead">{words.t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
       {canAct ? (
         <div class="actions">
-          <ChangeButton
-            change={change}
-            label={words.t(isDraining ? "speaker.undrain" : "speaker.drainNow")}
-          />
+          {isDrainedByCordon ? null : (
+            <ChangeButton
+              change={change}
+              label={words.t(isDraining ? "speaker.undrain" : "speaker.drainNow")}
+            />
+          )}
           <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
             {words.t("speaker.whatIf")}
           </a>

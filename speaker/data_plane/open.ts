@@ -32,6 +32,7 @@ export async function openDataPlane(
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
     refreshesBothFrames: options.refreshesBothFrames,
     excludedInterfaces: excluded.patterns,
+    drainsOnCordon: options.netAdmin?.drainsOnCordon,
     hasNetAdmin: options.netAdmin && true,
   });
 }

@@ -36,6 +36,8 @@ export interface WorkerOptions {
   heartbeatKey: Uint8Array;
   heartbeatIntervalMs: number;
   takeoverDelayMs?: number;
+  /** Its first facts must have it, or a cordoned node would get its addresses back for a moment. */
+  drainsOnCordon?: true;
   /** Interval between announcements of an address, so that switches do not forget it; Infinity: never. */
   gratuitousRefreshMs: number;
   refreshesBothFrames?: boolean;

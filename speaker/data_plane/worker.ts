@@ -56,8 +56,8 @@ ring.onMessage = (node, topic, payload, now) => {
   if (message) for (const driver of [delivery, standIns]) driver.receive(node, message, now);
 };
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
-const { hasNetAdmin } = options;
-facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin }, 0);
+const { hasNetAdmin, drainsOnCordon } = options;
+facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, drainsOnCordon }, 0);
 ring.onFlaps = (count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now);
 const delivery = new DeliveryDriver({
   messenger: ring,

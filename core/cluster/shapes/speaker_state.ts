@@ -125,6 +125,9 @@ export const speakerFactsSchema = about(
       about("It is known to keep the connections of an address that it takes over", v.literal(true)),
     ),
     cutsConnections: v.optional(about("It is known to cut them", v.literal(true))),
+    drainsOnCordon: v.optional(
+      about("It has `--drain-on-cordon`, and knows of no node that cuts connections", v.literal(true)),
+    ),
     linkAddresses: v.optional(about("Its addresses that other nodes pass packets to", list(text))),
     blockedPaths: v.optional(
       about("The addresses of other nodes that drop what it passes to them, as prefixes", list(text)),

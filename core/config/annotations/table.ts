@@ -486,8 +486,8 @@ export const nodeAnnotations = {
     value: flag("annotation.flag", { whenEmpty: true }),
     default: "false",
     help: {
-      en: "other nodes announce its addresses, as long as there are others that can. An empty value is `true`",
-      ko: "광고할 수 있는 다른 노드가 있으면 그 노드가 대신 광고. 빈 값은 `true`",
+      en: "other nodes announce its addresses, as long as there are others that can. An empty value is `true`. With `false`, a cordon does not drain it",
+      ko: "광고할 수 있는 다른 노드가 있으면 그 노드가 대신 광고. 빈 값은 `true`. `false`이면 cordon해도 드레인하지 않음",
     },
   }),
   myASN: annotation("bgp-my-asn", {

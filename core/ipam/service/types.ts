@@ -86,6 +86,8 @@ export interface NodeView {
   readonly networkUnavailable: boolean;
   /** The kubelet or a taint says so. */
   readonly isShuttingDown?: true;
+  /** `spec.unschedulable`. */
+  readonly isCordoned?: true;
   readonly internalIPs: readonly string[];
   /** Annotations with the prefix `metallb.io/`; absent if there are none. */
   readonly annotations?: Readonly<Record<string, string>>;

@@ -77,7 +77,7 @@ export const announcementsTexts = {
   "proof.elsewhere": "no speaker announces the address",
   "delivery.failed-by-others":
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was tried",
-  "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain)",
+  "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain, or a cordon)",
   "announce.damped":
     "node {node} failed {flaps} times within a short time; other nodes come first until {until}",
   "announce.held-back":

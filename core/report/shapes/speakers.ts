@@ -37,7 +37,8 @@ export const speakerSchema = v.object({
     about("By how it knows them", v.object({ ring: count, memberlist: count, pod: count })),
   ),
   zone: v.optional(about("The label `topology.kubernetes.io/zone` of its Node", text)),
-  isDraining: v.optional(about("Its Node has `metallb.io/drain`", flag)),
+  isDraining: v.optional(about("Its Node has `metallb.io/drain`, or a cordon that counts as a drain", flag)),
+  isDrainedByCordon: v.optional(about("Only the cordon drains it", flag)),
   connections: v.optional(
     about(
       "If it is drained and has `--net-admin`: the connections at layer 2 that still depend on it",

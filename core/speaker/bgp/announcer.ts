@@ -3,6 +3,7 @@ import type { SpeakerState } from "#core/cluster/mod.ts";
 import { isDraining, peersOf } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { roundNodesMax } from "#core/traffic/mod.ts";
 import type { EventOf } from "../events.ts";
 import type { Handlers, Part, Results, View, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
@@ -10,6 +11,7 @@ import type { SpeakerSettings } from "../settings.ts";
 /** Gives the sessions their peers and routes, and records which routers were sent each route. */
 export class BgpAnnouncer implements Part {
   readonly from = "starting";
+  #isDraining = false;
   #peers: readonly BgpPeer[] = [];
   readonly records: BgpRecords;
   /** Services for which a `nodeAssigned` event was written. A session that comes back does not change the announcer. */
@@ -43,12 +45,17 @@ export class BgpAnnouncer implements Part {
     return this.records.nextDeadline();
   }
 
-  *decide({ changed, settings, nodes, config, decision, now }: View): Yields {
+  *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: View): Yields {
     this.records.tick(now);
-    if (changed("config", "nodes") && !settings.recordOnly) {
-      const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
+    const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
+    // Only a round through all nodes finds the connections that a router has moved. Without one, a cordon moves none.
+    const own =
+      nodeFacts.length <= roundNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
+    const wasDraining = this.#isDraining;
+    this.#isDraining = own?.isDraining ?? isDraining(node);
+    if ((changed("config", "nodes") || this.#isDraining !== wasDraining) && !settings.recordOnly) {
       this.#peers = peersOf(node, config.peers);
-      yield { do: "set-peers", peers: this.#peers, isDraining: isDraining(node) };
+      yield { do: "set-peers", peers: this.#peers, isDraining: this.#isDraining };
     }
     if (changed("decision") && decision.routes.length > 0)
       yield* [{ do: "change-routes", changes: decision.routes }, { do: "publish" }];

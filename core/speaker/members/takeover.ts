@@ -4,7 +4,7 @@
  *
  * Each speaker judges its own node, and puts the verdict into its facts. The proof is that its probes return: they need the rules
  * of both nodes, the switch, and a proxy that leaves the packets to nftables. All speakers take over at once if some node keeps
- * connections and none cuts them.
+ * connections and none cuts them. Only then does a cordon count as a drain, too.
  *
  * A fault must not change that. So a verdict stands while there is no evidence, other evidence has to last, and the speakers
  * remember the verdict of a node that is dead or whose speaker restarts.
@@ -32,6 +32,7 @@ export class Takeover implements Part {
   /** Of the other nodes. `untilMs` is Infinity while the node's speaker says so. */
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
+  #isAnyCutting = false;
 
   constructor(settings: SpeakerSettings) {
     this.#state = takeoverOf(settings, undefined);
@@ -50,6 +51,10 @@ export class Takeover implements Part {
     yield* this.#judge(evidenceIn(view), view.now.steadyMs);
     this.#remember(view);
     const verdict = this.#ofCluster();
+    const isAnyCutting = typeof verdict === "object";
+    if (view.settings.netAdmin.drainsOnCordon && isAnyCutting !== this.#isAnyCutting)
+      yield { do: "set-facts", facts: { drainsOnCordon: !isAnyCutting || undefined } };
+    this.#isAnyCutting = isAnyCutting;
     const state = takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;

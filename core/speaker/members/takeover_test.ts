@@ -95,3 +95,14 @@ test("a value that is set wins, and without NET_ADMIN only auto waits", () => {
   expect(speaker({}, { netAdmin: undefined, takeoverDelayMs: undefined }).after()).toBe("0 default");
   expect(speaker({}, { netAdmin: undefined }).after()).toBe("5000 off");
 });
+
+test("a cordon is no drain while the speaker of a node that cuts connections restarts", () => {
+  const node = speaker(
+    { ...healthy, ...nodes(keeps, cuts) },
+    { netAdmin: { ...netAdmin, drainsOnCordon: true } },
+  );
+  node.after(nodes(keeps, starting), 1_000);
+  expect(node.facts()).toHaveProperty("drainsOnCordon", undefined);
+  node.after(healthy);
+  expect(node.facts().drainsOnCordon).toBe(true);
+});

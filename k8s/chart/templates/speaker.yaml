@@ -97,6 +97,9 @@ spec:
             {{- end }}
             {{- if (include "metallb.isOn" (list $ .Values.speaker.netAdmin)) }}
             - --net-admin
+            {{- if (include "metallb.isOn" (list $ .Values.speaker.drainOnCordon)) }}
+            - --drain-on-cordon
+            {{- end }}
             {{- end }}
             {{- with .Values.speaker.resetDelay }}
             - --reset-delay={{ . }}

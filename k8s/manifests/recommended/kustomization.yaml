@@ -6,3 +6,9 @@ resources:
   - ../with-net-admin
 components:
   - ../marked-pods
+patches:
+  - target: { kind: DaemonSet, name: speaker }
+    patch: |
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value: { name: METALLB_DRAIN_ON_CORDON, value: "true" }

@@ -2862,6 +2862,8 @@ spec:
           value: /etc/ml_secret_key
         - name: METALLB_NET_ADMIN
           value: "true"
+        - name: METALLB_DRAIN_ON_CORDON
+          value: "true"
         image: localhost/metallb-ts:0.6.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
