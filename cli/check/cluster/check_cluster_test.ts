@@ -90,19 +90,21 @@ test.each([
   expect(check({ nodes }).script).toContain(command);
 });
 
-const withoutProxy = ["netAdmin=false", "takeoverDelay=5s"];
+const withoutProxy = ["profile.no-proxy"];
 test.each([
   ["every node excluded", { nodes: [excluded, excluded] }, ["ignoreExcludeLB=true"]],
   ["one node excluded", { nodes: [excluded, node()] }, []],
   ["no nodes", { nodes: [] }, []],
-  ["Talos", { nodes: [talos] }, ["takeoverDelay=5s"]],
+  ["Talos", { nodes: [talos] }, ["profile.talos"]],
   ["Cilium as the proxy on Talos", { nodes: [talos], configMaps: new Map([cilium("true")]) }, withoutProxy],
   ["Cilium beside kube-proxy", { configMaps: new Map([cilium("false")]) }, []],
   ["K3s without kube-proxy", k3s("server --disable-kube-proxy"), withoutProxy],
   ["K3s with it", k3s("server --disable-kube-proxy false"), []],
   ["kube-proxy on no node", daemon("kube-proxy", {}, 0), withoutProxy],
-])("the speakers' values for %s", (_, more, values) => {
-  expect(check(more).script.match(/(?<=--set speaker\.)\S+/g) ?? []).toEqual(values);
+])("the speakers' values and the profile's limits for %s", (_, more, values) => {
+  const { script, codes } = check(more);
+  const limits = codes.filter((code) => code.startsWith("profile."));
+  expect([...(script.match(/(?<=--set speaker\.)\S+/g) ?? []), ...limits]).toEqual(values);
 });
 
 test.each([

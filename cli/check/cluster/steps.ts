@@ -2,7 +2,6 @@ import type { ClusterFacts } from "../upgrade/facts.ts";
 import type { Finding } from "../upgrade/finding.ts";
 import { type CheckedNode, type Distribution, distributionOf } from "../upgrade/nodes.ts";
 import { enforceLabel } from "../upgrade/other_software.ts";
-import type { FindingCode } from "../upgrade/texts.ts";
 
 export interface Step {
   readonly name: "build" | "load" | "push" | "namespace" | "install";
@@ -22,13 +21,6 @@ const ctr: Readonly<Record<Distribution, string | undefined>> = {
   Talos: undefined,
 };
 
-/** The values of the chart that a finding calls for. */
-const valuesFor: Readonly<Partial<Record<FindingCode, readonly string[]>>> = {
-  "nodes.excluded": ["speaker.ignoreExcludeLB=true"],
-  "profile.talos": ["speaker.takeoverDelay=5s"],
-  "profile.no-proxy": ["speaker.netAdmin=false", "speaker.takeoverDelay=5s"],
-};
-
 /** People paste these commands into a shell, so they contain no text from the cluster. */
 export function stepsFor(facts: ClusterFacts, findings: readonly Finding[], version: string): Step[] {
   const { namespace, nodes = [] } = facts;
@@ -46,7 +38,7 @@ export function stepsFor(facts: ClusterFacts, findings: readonly Finding[], vers
   const isAdmitted = findings.some(({ code }) => code === "psa.admits");
   const values = [
     "profile=recommended",
-    ...findings.flatMap(({ code }) => valuesFor[code] ?? []),
+    ...(findings.some(({ code }) => code === "nodes.excluded") ? ["speaker.ignoreExcludeLB=true"] : []),
     `configuration.layer2Addresses="\${ADDRESSES:?}"`,
   ];
   const install = `helm install metallb ${chart} -n ${namespace}${isAdmitted ? " --create-namespace" : ""} --wait`;

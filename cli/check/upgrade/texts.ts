@@ -416,22 +416,22 @@ export const findingTexts = {
     severity: "note",
     en: [
       "another program replaces kube-proxy ({where}) and bypasses the speakers' rules. Here the profile marks a dead node's Pods, but keeps no connection when an address moves",
-      "with speaker.netAdmin=false and speaker.takeoverDelay=5s, connections survive a short fault, as with MetalLB",
+      "install the profile as usual: its failover waits 5 s here, so connections survive a short fault, as with MetalLB",
     ],
     ko: [
       "kube-proxy를 대신하는 프로그램({where})은 스피커의 규칙을 거치지 않습니다. 여기서는 프로필이 죽은 노드의 파드를 표시하지만, 주소가 옮겨질 때 연결을 유지하지는 못합니다",
-      "speaker.netAdmin=false와 speaker.takeoverDelay=5s를 쓰면 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
+      "프로필을 그대로 설치하세요. 여기서는 장애 조치가 5초를 기다리므로 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
     ],
   },
   "profile.talos": {
     severity: "note",
     en: [
       "Talos's kernel cannot pass packets to another node ({nodes}). Here the profile keeps no connection when an address moves, and metallb.io/serve-from does not work",
-      "with speaker.takeoverDelay=5s, connections survive a short fault, as with MetalLB",
+      "install the profile as usual: its failover waits 5 s here, so connections survive a short fault, as with MetalLB",
     ],
     ko: [
       "Talos 커널은 패킷을 다른 노드로 넘기지 못합니다({nodes}). 여기서는 프로필을 써도 주소가 옮겨질 때 연결이 끊기고 metallb.io/serve-from이 동작하지 않습니다",
-      "speaker.takeoverDelay=5s를 쓰면 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
+      "프로필을 그대로 설치하세요. 여기서는 장애 조치가 5초를 기다리므로 MetalLB처럼 짧은 장애에도 연결이 유지됩니다",
     ],
   },
   "profile.closed-ports": {
@@ -771,11 +771,11 @@ export const findingTexts = {
     shown: "unknown",
     en: [
       "kube-proxy's configuration is not where kubeadm puts it (ConfigMap kube-system/kube-proxy)",
-      "in mode ipvs it needs strictARP. If another program replaces it, set speaker.netAdmin=false and speaker.takeoverDelay=5s",
+      "in mode ipvs it needs strictARP",
     ],
     ko: [
       "kube-proxy 설정이 kubeadm의 기본 위치(ConfigMap kube-system/kube-proxy)에 없습니다",
-      "ipvs 모드라면 strictARP가 필요합니다. 다른 프로그램이 대신한다면 speaker.netAdmin=false와 speaker.takeoverDelay=5s를 지정하세요",
+      "ipvs 모드라면 strictARP가 필요합니다",
     ],
   },
   "other.load-balancer": {

@@ -15,7 +15,8 @@ Speakers
   node Pod state layer 2 BGP
   node1 POD ready 0 0
   node2 POD ready 0 0
-  node3 POD ready 1 0`;
+  node3 POD ready 1 0
+  Failover without a delay: WHY`;
 
 const healthy = `MetalLB in namespace metallb-system
 
@@ -94,7 +95,9 @@ function untilStatus(admin: Terminal, exitCode: number, text: string): Promise<t
       const said = stdout
         .replaceAll(/(?<=\S) +/g, " ")
         .replaceAll(/\S*speaker-\w{5}\b/g, "POD")
-        .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT");
+        .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT")
+        // It depends on the rights.
+        .replace(/(?<=without a delay: )(the nodes pass packets|a short fault cuts).*/, "WHY");
       expect(said).toBe(text);
       expect(code).toBe(exitCode);
       return true;
