@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import { readCgroup } from "./cgroup.ts";
 
 const everyMs = 20_000;
 /** Of the limit. The second is lower, so that garbage collections do not turn the warning on and off. */
@@ -29,13 +30,4 @@ export function watchMemoryLimit(
   };
   let cancel = clock.after(everyMs, check);
   signal.addEventListener("abort", () => cancel());
-}
-
-function readCgroup(file: string): string {
-  try {
-    // An import would also load it in the data plane's thread.
-    return process.getBuiltinModule("node:fs").readFileSync(`/sys/fs/cgroup/${file}`, "utf8");
-  } catch {
-    return "";
-  }
 }

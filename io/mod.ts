@@ -10,6 +10,7 @@ export { arpFilter, widenedArpFilter } from "./arp_filter.ts";
 export { muteSocket } from "./attach_filter.ts";
 export { bpfInstructionBytes } from "./bpf.ts";
 export { runBpf } from "./bpf_machine.ts";
+export { cpuLimitMillicores } from "./cgroup.ts";
 export { deleteFlows } from "./conntrack.ts";
 export type { Datagram } from "./datagram_message.ts";
 export { type DatagramOptions, DatagramSocket } from "./datagram_socket.ts";

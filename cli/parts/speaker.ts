@@ -199,7 +199,11 @@ export function speakerCommand(version: string): Command {
         const { options, findings } = speakerStart(flags, version);
         warnOf(command, [...findings, ...withoutEffect(command, process.env)]);
         const { runSpeaker } = await import("#speaker/mod.ts");
-        const running = await runSpeaker(options, { exit: () => process.exit(1) });
+        const { cpuLimitMillicores } = await import("#io/mod.ts");
+        const running = await runSpeaker(
+          { ...options, cpuLimitMillicores: cpuLimitMillicores() },
+          { exit: () => process.exit(1) },
+        );
         stopOnSignal(() => running.stop());
       }),
     );

@@ -9,6 +9,7 @@
  * nodes together try an address as often as three nodes would.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
+import { CpuBudget } from "./cpu_budget.ts";
 import { linkTrial } from "./link_trial.ts";
 import { type Depth, nodeTrial } from "./node_trial.ts";
 import { type CheckRequest, Round, type RoundPart, type Trial } from "./round.ts";
@@ -71,6 +72,11 @@ export class CheckTable {
   #intervals = 0;
   #broadcasts = 0;
   #isAlarmed = false;
+  readonly #cpu: CpuBudget | undefined;
+
+  constructor(cpuLimitMillicores?: number) {
+    this.#cpu = cpuLimitMillicores ? new CpuBudget(cpuLimitMillicores) : undefined;
+  }
 
   of(service: string): readonly CheckRow[] {
     return this.#byService.get(service) ?? [];
@@ -136,8 +142,10 @@ export class CheckTable {
       this.#continue(row, running, now);
     };
     for (const [row, running] of this.#running) this.#continue(row, running, now);
-    for (const row of this.#isAlarmed ? this.rows : [])
-      if (row.tenant && isPassing(row)) begin(row, row.state === "answers" ? "alarm" : "burst");
+    const sample = this.#isAlarmed ? [...this.rows].filter((row) => row.tenant && isPassing(row)) : [];
+    for (const row of sample)
+      if (row.role === "cluster-ip" || this.#affordable(now) > 0)
+        begin(row, row.state === "answers" ? "alarm" : "burst");
     this.#isAlarmed = false;
     const isInterval = now >= this.#intervalAt;
     if (isInterval) for (const row of this.#routine(now)) begin(row);
@@ -145,11 +153,19 @@ export class CheckTable {
     this.#roundEndsAt = now + roundMs;
     // A busy sender leaves the last tries out.
     const all = [...this.#running].sort(([a], [b]) => Number(!a.tenant) - Number(!b.tenant));
-    return this.round.begin(all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined)));
+    const parts = all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined));
+    // A part's messages cost as much as a try.
+    for (const { syns, acks } of parts) this.#cpu?.spend(1 + syns + acks, now);
+    return this.round.begin(parts);
+  }
+
+  /** How many more trials the CPU limit allows. */
+  #affordable(now: SteadyMs): number {
+    return (this.#cpu?.trials(now) ?? Infinity) - this.#running.size;
   }
 
   #stepAt(): SteadyMs {
-    return Math.max(this.#promptAt, this.#steppedAt + stepMs);
+    return Math.max(this.#promptAt, this.#steppedAt + stepMs, this.#cpu?.refilledAt ?? -Infinity);
   }
 
   /** A canary must reach a Pod on another node, or it misses a fault of the routes. Where no cluster IP does, a Service is tried too. */
@@ -196,7 +212,11 @@ export class CheckTable {
       .map(({ row }) => row);
     const room = Math.max(
       0,
-      Math.min(isInterval ? most.interval : most.step, most.running - this.#running.size),
+      Math.min(
+        isInterval ? most.interval : most.step,
+        most.running - this.#running.size,
+        Math.max(Number(isInterval), this.#affordable(now)),
+      ),
     );
     const mayBegin = ({ path }: CheckRow): boolean => path !== "link" || this.#broadcasts++ < broadcastsMax;
     const chosen = new Set(

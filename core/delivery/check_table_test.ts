@@ -34,7 +34,7 @@ function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceChec
 
 /** A node's check on virtual time. */
 class Node {
-  readonly table = new CheckTable();
+  readonly table;
   readonly failures = new Failures();
   checks = new Map();
   now = 0;
@@ -44,7 +44,8 @@ class Node {
   network: Network = () => "answered";
   losesMessage = (_by: string): boolean => false;
 
-  constructor(checks: ServiceCheck[], place = { index: 0, count: 3 }) {
+  constructor(checks: ServiceCheck[], place = { index: 0, count: 3 }, cpuLimit?: number) {
+    this.table = new CheckTable(cpuLimit);
     this.table.place = place;
     this.set(checks);
   }
@@ -599,6 +600,38 @@ describe("the budget", () => {
     const routed = synsByMinute(count, () => undefined, clusterIps, 3);
     expect(Math.max(...routed)).toBeLessThan(300);
     expect(routed.at(-1)).toBeLessThanOrEqual(60);
+  });
+});
+
+describe("with 100 Services at a CPU limit of 100m", () => {
+  function limited(): Node {
+    const node = new Node(
+      [...clusterIps, ...many("a", 16), ...many("b", 84, { tenant: undefined })],
+      undefined,
+      100,
+    );
+    node.run(30_000);
+    expect([...node.table.rows].filter(({ state }) => state !== "answers")).toEqual([]);
+    return node;
+  }
+
+  test("the loss of every third SYN causes no flood", () => {
+    const node = limited();
+    const isLost = chance(1 / 3);
+    node.network = () => (isLost() ? undefined : "answered");
+    node.packets = 0;
+    node.run(60_000);
+    expect(node.packets / 60).toBeLessThan(45);
+  });
+
+  test("a node that drops everything fails as soon as ever, and is cleared afterwards", () => {
+    const node = limited();
+    node.network = ownDrops;
+    expect(node.untilFailing()).toBeLessThan(3_000);
+    node.run(30_000);
+    node.network = () => "answered";
+    node.run(60_000);
+    expect(node.state).toMatchObject({ failure: undefined, failedServices: [] });
   });
 });
 

@@ -16,6 +16,8 @@ export interface SpeakerSettings extends RingSettings {
   readonly hasDataPlane: boolean;
   /** Other speakers are asked to check that this node delivers. */
   readonly checksDelivery?: boolean;
+  /** Of its container. */
+  readonly cpuLimitMillicores?: number;
   /** How long another speaker answers for this node after its speaker has stopped; 0 or absent: not at all. */
   readonly standInMs?: number;
   /** A silent speaker fails this much later. The same on all nodes. members/takeover.ts has the rule for "auto". */

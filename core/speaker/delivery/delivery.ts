@@ -39,7 +39,7 @@ const requestLengthMax = 40;
 
 /** Keeps the table of checks in line with the cluster, and reports what its rows say. The data plane sends the packets. */
 export class Delivery implements Part {
-  readonly table = new CheckTable();
+  readonly table: CheckTable;
   readonly failures = new Failures();
   delaysStartMs: number | undefined;
   readonly #isOn: boolean;
@@ -61,6 +61,7 @@ export class Delivery implements Part {
   #failingSince: WallMs = 0;
 
   constructor(private readonly settings: SpeakerSettings) {
+    this.table = new CheckTable(settings.cpuLimitMillicores);
     this.#isOn = settings.hasDataPlane && settings.checksDelivery === true;
     this.#clusterIps = clusterIpServices(settings.namespace);
   }
