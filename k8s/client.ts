@@ -105,6 +105,7 @@ export class RestClient implements KubeClient {
           listQuery(options, { limit: pageSize, continue: token }),
         timeoutMs: listTimeoutMs,
         signal: options.signal,
+        isOptional: options.isOptional,
       });
       if (!Array.isArray(body.items) || typeof body.metadata?.resourceVersion !== "string") {
         throw new Error(`The list of ${resource.plural} has no items or no metadata.resourceVersion`);

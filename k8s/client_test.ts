@@ -255,6 +255,13 @@ describe("RestClient", () => {
       expect(reports).toEqual(["allowed services"]);
     });
 
+    test("of an optional list is neither retried nor reported", async () => {
+      const { contact, reports } = listener();
+      const { client } = scriptedWith(contact, [missing]);
+      await expect(client.list(resources.services, { isOptional: true })).rejects.toThrow("cannot get");
+      expect(reports).toEqual([]);
+    });
+
     test("that persists is a missing right, and later requests are not retried", async () => {
       const { contact, reports } = listener();
       const { client, clock, calls } = scriptedWith(contact, Array(5).fill(missing));

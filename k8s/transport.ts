@@ -38,6 +38,8 @@ export interface KubeRequest {
   signal?: AbortSignal | undefined;
   /** Called right before the request is sent; it may throw. */
   mayGo?: (() => void) | undefined;
+  /** See `ListOptions.isOptional`. */
+  isOptional?: boolean | undefined;
 }
 
 const methods: Record<string, string> = { LIST: "GET", WATCH: "GET" };
@@ -76,7 +78,7 @@ export class Transport {
         contact?.allowed(request);
         return answer;
       } catch (error) {
-        if (!(error instanceof KubeError)) throw error;
+        if (!(error instanceof KubeError) || (request.isOptional && error.isMissingRight)) throw error;
         const pauseMs = this.#pauseMs(request, error, attempt);
         if (pauseMs === undefined) {
           if (error.isMissingRight) contact?.denied(request, error);

@@ -97,6 +97,8 @@ export interface ListOptions {
   namespace?: string;
   labelSelector?: string;
   fieldSelector?: string;
+  /** Roles of earlier releases lack the right. A refusal comes at once, and is not reported as a problem. */
+  isOptional?: boolean;
 }
 
 export type PatchType = "merge" | "json" | "strategic" | "apply";
