@@ -1,9 +1,18 @@
 import { apiService } from "#core/delivery/mod.ts";
-import { nodeEvidence, podsToMark } from "#core/marks/mod.ts";
+import {
+  type ChosenPod,
+  type Death,
+  Deaths,
+  lookEveryMs,
+  markReason,
+  podsToMark,
+  type Workloads,
+} from "#core/marks/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type Connection,
+  daemonSets,
+  daemonSetView,
   EventRecorder,
   type KubeClient,
   KubeError,
@@ -14,18 +23,9 @@ import {
 } from "#k8s/mod.ts";
 import type { Context } from "./context.ts";
 
-/** Of the condition and the event. The admission policy allows no other. */
-const markReason = "MetalLBNodeDead";
-/** Between two looks at the Pods and the Lease, and after a look that has failed or could not mark. */
-const againMs = { done: 2_000, open: 250 };
-/** By then Kubernetes has given the node up. */
-const watchedMs = 60_000;
-/** After a fault of the network, the speakers find each other one by one. */
-const networkPauseMs = 5_000;
-/** See `NodeEvidence.mustYield`. */
-const yieldMs = 1_000;
-/** A node that lived while the speakers found it dead is left to Kubernetes for this long. */
-const distrustMs = 600_000;
+/** Times the number of failures. */
+const retryMs = 250;
+const undoEveryMs = 100;
 /** A node that returns renews its Lease a moment before the speakers hear it. */
 const returnMs = 3_000;
 const writersMax = 8;
@@ -39,13 +39,14 @@ export interface MarksDependencies {
   answers(address: string): Promise<boolean>;
 }
 
-/** Sets the condition Ready of a dead node's Pods to False. Every replica does, because the leader may have died with the node. */
+/**
+ * Sets the condition Ready of a dead node's Pods to False, and back when the node returns. Every replica does, because the leader
+ * may have died with the node.
+ */
 export class DeadPodMarks {
+  readonly #deaths = new Deaths<StoredPod>();
   /** Aborted when the node no longer counts as dead. */
-  readonly #deaths = new Map<string, AbortController>();
-  readonly #distrustedAt = new Map<string, SteadyMs>();
-  #isNetworkFault = false;
-  #pausedUntil: SteadyMs = -Infinity;
+  readonly #watches = new Map<string, AbortController>();
 
   constructor(
     private readonly context: Context,
@@ -56,97 +57,88 @@ export class DeadPodMarks {
 
   /** Those that would be marked if the node died now. */
   async predict(node: string): Promise<StoredPod[]> {
-    return this.#choose(await podsOn(this.context.client, node), node);
+    return this.#choose(await workloadsOn(this.context.client, node), node).map(({ pod }) => pod);
   }
 
   #follow(): void {
     const { loop, clock, signal } = this.context;
-    const { dead, isNetworkFault, mustYield } = nodeEvidence(loop.state);
-    if (this.#isNetworkFault) this.#pausedUntil = clock.steady() + networkPauseMs;
-    this.#isNetworkFault = isNetworkFault;
-    for (const [node, death] of this.#deaths) {
-      if (dead.has(node)) continue;
-      death.abort();
-      this.#deaths.delete(node);
-      loop.send({ type: "livingNodes", nodes: loop.state.livingNodes.filter((each) => dead.has(each)) });
+    const { begun, ended } = this.#deaths.follow(loop.state, clock.steady());
+    for (const node of ended) {
+      this.#watches.get(node)?.abort();
+      this.#watches.delete(node);
     }
-    for (const node of dead.difference(this.#deaths)) {
-      const death = new AbortController();
-      this.#deaths.set(node, death);
-      const waitMs = Math.max(mustYield ? yieldMs : 0, this.#pausedUntil - clock.steady());
-      void this.#handle(node, waitMs, AbortSignal.any([signal, death.signal]));
+    for (const death of begun) {
+      const watch = new AbortController();
+      this.#watches.set(death.node, watch);
+      void this.#watch(death, AbortSignal.any([signal, watch.signal]));
+      void this.#undoOnReturn(death);
     }
+    if (ended.size > 0)
+      loop.send({
+        type: "livingNodes",
+        nodes: loop.state.livingNodes.filter((each) => this.#deaths.nodes.has(each)),
+      });
   }
 
-  async #handle(node: string, waitMs: number, signal: AbortSignal): Promise<void> {
+  async #watch(death: Death<StoredPod>, signal: AbortSignal): Promise<void> {
     const { loop, clock, log } = this.context;
-    await sleep(clock, waitMs, signal);
-    if (!(await this.#markUntilAlive(node, signal))) return;
+    const { node } = death;
+    await sleep(clock, Math.max(0, death.terms.startsAt - clock.steady()), signal);
+    if (!(await this.#markUntilAlive(death, signal))) return;
     await sleep(clock, returnMs, signal);
     // A node that boots answers before its speaker runs.
     if (signal.aborted || (await this.#answers(node)) || signal.aborted) return;
     log.warn("a node that looks dead has a living kubelet; its Pods are not marked again", { node });
-    this.#distrustedAt.set(node, clock.steady());
+    this.#deaths.distrust(node, clock.steady());
     loop.send({ type: "livingNodes", nodes: [...loop.state.livingNodes, node] });
   }
 
-  /** True if the kubelet has undone a mark or renewed its Lease. */
-  async #markUntilAlive(node: string, signal: AbortSignal): Promise<boolean> {
+  /** True if the kubelet lives. */
+  async #markUntilAlive(death: Death<StoredPod>, signal: AbortSignal): Promise<boolean> {
     const { clock, log } = this.context;
+    const { node } = death;
     const client = this.#livingApi();
-    const startedAt = clock.steady();
-    const mayMark = startedAt - (this.#distrustedAt.get(node) ?? -Infinity) >= distrustMs;
-    const notReady = new Set<string>();
-    const renewals = new Set<unknown>();
-    for (let failures = 0, looks = 0; !signal.aborted && clock.steady() - startedAt < watchedMs; ) {
+    for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
       try {
-        const [pods, renewal, isAnswering] = await Promise.all([
-          podsOn(client, node),
+        const lookedAt = clock.steady();
+        const [workloads, renewal, isAnswering] = await Promise.all([
+          workloadsOn(client, node),
           renewalOf(client, node),
           this.#answers(node),
         ]);
-        if (renewals.add(renewal).size > 1 || pods.some(({ uid, isReady }) => isReady && notReady.has(uid)))
-          return true;
-        for (const { uid, isReady } of pods) if (!isReady) notReady.add(uid);
-        if (mayMark && !isAnswering)
-          await this.#markAll(client, node, this.#choose(pods, node), notReady, signal);
-        // The second look finds the other replica's marks, before a living kubelet undoes them.
-        if (looks++ > 0) await sleep(clock, againMs.done, signal);
+        if (death.look(workloads.pods, renewal) === "kubelet-lives") return true;
+        const pods = death.toMark(this.#choose(workloads, node), isAnswering, lookedAt);
+        await this.#markAll(client, death, pods, signal);
+        const now = clock.steady();
+        await sleep(clock, Math.max(0, Math.ceil(death.nextLookAt(lookedAt, now) - now)), signal);
       } catch (error) {
         if (failures++ === 0) log.warn("cannot mark the Pods of a dead node", { node, error: String(error) });
-        await sleep(clock, Math.min(againMs.done, failures * againMs.open), signal);
+        await sleep(clock, Math.min(lookEveryMs, failures * retryMs), signal);
       }
     }
     return false;
   }
 
-  /** One Pod that cannot be marked stops no other. The events follow the last mark. */
+  /** The events follow the last mark. */
   async #markAll(
     client: KubeClient,
-    node: string,
+    death: Death<StoredPod>,
     pods: StoredPod[],
-    notReady: Set<string>,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock, log } = this.context;
+    const { node } = death;
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
     const lastTransitionTime = new Date(clock.now()).toISOString().replace(/\.\d+Z$/, "Z");
     const mark = { status: "False", reason: markReason, message, lastTransitionTime };
     const marked: StoredPod[] = [];
-    const errors: unknown[] = [];
-    const write = async (): Promise<void> => {
-      for (let pod = pods.shift(); pod && !signal.aborted; pod = pods.shift())
-        try {
-          await setReady(client, pod, mark);
-          marked.push(pod);
-          notReady.add(pod.uid);
-        } catch (error) {
-          // The other replica was first, or the Pod is gone.
-          if (!(error instanceof KubeError) || (error.code !== 409 && error.code !== 404)) errors.push(error);
-        }
-    };
-    await Promise.all(Array.from({ length: writersMax }, write));
+    const errors = await writeEach(pods, async (pod) => {
+      const resourceVersion = !signal.aborted && (await setReady(client, pod, mark));
+      if (!resourceVersion) return;
+      marked.push(pod);
+      death.marked({ pod, resourceVersion });
+    });
     const events = new EventRecorder(client, {
       component: "metallb-controller",
       host: controller,
@@ -160,10 +152,33 @@ export class DeadPodMarks {
     if (errors.length > 0) throw errors[0];
   }
 
-  #choose(pods: readonly StoredPod[], node: string): StoredPod[] {
+  /** Runs beside the marking, whose last write may arrive after the node's return. */
+  async #undoOnReturn(death: Death<StoredPod>): Promise<void> {
+    const { loop, clock, log, signal } = this.context;
+    const { node } = death;
+    const due = () => death.toUndo(loop.state, clock.steady());
+    for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {
+      await sleep(clock, undoEveryMs + failures * retryMs, signal);
+      if (due().length === 0 || !(await this.#answers(node))) continue;
+      const client = this.#livingApi();
+      let pods = 0;
+      const [error] = await writeEach(due(), async (mark) => {
+        if (!due().includes(mark)) return;
+        if (await setReady(client, { ...mark.pod, resourceVersion: mark.resourceVersion }, {})) pods++;
+        death.forget(mark);
+      });
+      if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
+      if (error && failures++ === 0)
+        log.warn("cannot take a mark off; the kubelet will", { node, error: String(error) });
+      // The admission policy of an earlier release refuses it.
+      if (error instanceof KubeError && error.code === 422) return;
+    }
+  }
+
+  #choose(workloads: Workloads<StoredPod>, node: string): ChosenPod<StoredPod>[] {
     const { loop, caches } = this.context;
-    const dead = new Set([node, ...this.#deaths.keys()]);
-    return podsToMark(loop.state, pods, dead, (name) => caches.namespaces.get(name)?.annotations);
+    const dead = new Set([node, ...this.#deaths.nodes]);
+    return podsToMark(loop.state, workloads, dead, (name) => caches.namespaces.get(name)?.annotations);
   }
 
   async #answers(node: string): Promise<boolean> {
@@ -175,7 +190,7 @@ export class DeadPodMarks {
   #livingApi(): KubeClient {
     const { loop, caches, client } = this.context;
     const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
-    const dead = [...this.#deaths.keys()].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
+    const dead = [...this.#deaths.nodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
     const { lost, living: [first] = [] } = Object.groupBy(servingAddresses.split(","), (each) =>
       dead.includes(each) ? "lost" : "living",
     );
@@ -183,10 +198,15 @@ export class DeadPodMarks {
   }
 }
 
-async function podsOn(client: KubeClient, node: string): Promise<StoredPod[]> {
-  return (await client.list(resources.pods, { fieldSelector: `spec.nodeName=${node}` })).items.map(
-    nodePodView,
-  );
+async function workloadsOn(client: KubeClient, node: string): Promise<Workloads<StoredPod>> {
+  const [pods, sets] = await Promise.all([
+    client.list(resources.pods, { fieldSelector: `spec.nodeName=${node}` }),
+    client.list(daemonSets, { isOptional: true }).catch((error: unknown) => {
+      if (error instanceof KubeError && error.isMissingRight) return { items: [] };
+      throw error;
+    }),
+  ]);
+  return { pods: pods.items.map(nodePodView), daemonSets: sets.items.map(daemonSetView) };
 }
 
 async function renewalOf(client: KubeClient, node: string): Promise<unknown> {
@@ -197,12 +217,31 @@ async function renewalOf(client: KubeClient, node: string): Promise<unknown> {
   return Object(items[0]?.spec).renewTime;
 }
 
-/** The version keeps it from overwriting what the kubelet has written since. */
-function setReady(client: KubeClient, pod: StoredPod, fields: object): Promise<unknown> {
+/** One write that fails stops no other. Resolves with the errors. */
+async function writeEach<Item>(
+  items: readonly Item[],
+  write: (item: Item) => Promise<void>,
+): Promise<unknown[]> {
+  const queue = items.values();
+  const errors: unknown[] = [];
+  const writer = async (): Promise<void> => {
+    for (const item of queue) await write(item).catch((error: unknown) => errors.push(error));
+  };
+  await Promise.all(Array.from({ length: writersMax }, writer));
+  return errors;
+}
+
+/** Resolves with the Pod's new version. Undefined: the Pod is gone, or its kubelet or the other replica has written it since. */
+async function setReady(client: KubeClient, pod: StoredPod, fields: object): Promise<string | undefined> {
   const { namespace, name, resourceVersion } = pod;
   const conditions = pod.conditions.map((each) => (each.type === "Ready" ? { ...each, ...fields } : each));
   const patch = { metadata: { resourceVersion }, status: { conditions } };
-  return client.patch(resources.pods, { namespace, name, subresource: "status" }, "merge", patch, {
-    timeoutMs: writeLimitMs,
-  });
+  const target = { namespace, name, subresource: "status" } as const;
+  try {
+    const written = await client.patch(resources.pods, target, "merge", patch, { timeoutMs: writeLimitMs });
+    return written.metadata.resourceVersion;
+  } catch (error) {
+    if (error instanceof KubeError && (error.code === 409 || error.code === 404)) return undefined;
+    throw error;
+  }
 }

@@ -28,3 +28,14 @@ export function nodeEvidence({ speakers }: ClusterState): NodeEvidence {
     mustYield: 2 * accused.size === nodes.size && accused.has([...nodes].sort()[0] ?? ""),
   };
 }
+
+/**
+ * The others hear its speaker again. That the node no longer counts as dead is not enough: reports may be missing, and a node
+ * that boots answers before its kubelet has said that the old Pods are gone.
+ */
+export function isBack({ speakers }: ClusterState, node: string): boolean {
+  const opinions = speakers.announcers
+    .states()
+    .flatMap(({ node: by, members }) => members.filter((each) => each.node === node && by !== node));
+  return opinions.some(({ state }) => state === "alive") && !opinions.some(({ isNodeDead }) => isNodeDead);
+}

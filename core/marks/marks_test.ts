@@ -28,6 +28,7 @@ describe("the Pods of a dead node", () => {
     annotations: {},
     isReady: true,
     owner: "ReplicaSet",
+    ownerUid: "owner",
     ...more,
   });
   const asks = (value: string) => ({ "metallb.io/mark-when-dead": value });
@@ -73,9 +74,74 @@ describe("the Pods of a dead node", () => {
     ],
     ["with a wrong value", { annotations: asks("flase") }, undefined, false],
   ])("one %s", (_, more, ofNamespace, isMarked) => {
-    expect(podsToMark(cluster().state, [pod(more)], new Set(["dead"]), () => ofNamespace).length).toBe(
-      Number(isMarked),
-    );
+    expect(
+      podsToMark(cluster().state, { pods: [pod(more)], daemonSets: [] }, new Set(["dead"]), () => ofNamespace)
+        .length,
+    ).toBe(Number(isMarked));
+  });
+
+  const when = ({ state }: TestCluster, pods = [pod()], daemonSets = []) => {
+    const [choice] = podsToMark(state, { pods, daemonSets }, new Set(["dead"]), () => undefined);
+    return choice ? (choice.waits ? "later" : "now") : "never";
+  };
+  const local = { isInternalLocal: true };
+  const udp = (port: number) => ({ ports: [{ name: "", protocol: "UDP", port }] });
+
+  test.each([
+    ["a node-local Service", "never", [local]],
+    ["a node-local and an ordinary Service", "later", [local, {}]],
+    ["a node-local Service with a node port", "later", [{ ...local, type: "NodePort" }]],
+    ["a node-local Service with an external IP", "later", [{ ...local, externalIPs: ["10.0.0.1"] }]],
+    [
+      "a Service with both policies Local",
+      "never",
+      [{ ...local, type: "NodePort", externalTrafficPolicy: "Local" }],
+    ],
+    ["a Service that ignores readiness", "never", [{ publishesNotReady: true }]],
+    ["DNS", "now", [udp(53)]],
+    ["another UDP port", "later", [{}, udp(51_820)]],
+    ["a UDP port that no proxy serves", "now", [{}, { ...udp(7_946), clusterIPs: ["None"] }]],
+  ])("one behind %s is marked %s", (_, expected, services) => {
+    const own = new TestCluster();
+    for (const [index, more] of services.entries()) own.service(`web${index}`, behind("web", more), both);
+    expect(when(own)).toBe(expected);
+  });
+
+  const withEndpoint = (more: object) => {
+    const endpoints = [{ nodeName: "living" }, { nodeName: "third", ...more }].map((each) => ({
+      addresses: ["pod"],
+      canServe: true,
+      ...each,
+    }));
+    return cluster().send({ type: "endpoints", service: "default/web", endpoints, ready: 1 });
+  };
+
+  test.each([
+    ["is ready", "now", {}],
+    ["is broken or starts", "later", { canServe: false }],
+    ["is broken beside a ready one", "later", { hasUnready: true }],
+    ["is being deleted", "later", { isTerminating: true }],
+    ["has the mark", "now", { canServe: false, nodeName: "dead" }],
+  ])("if another Pod %s, one of a Deployment or an unknown DaemonSet is marked %s", (_, expected, more) => {
+    for (const owner of ["ReplicaSet", "DaemonSet"])
+      expect(when(withEndpoint(more), [pod({ owner })])).toBe(expected);
+  });
+
+  test("a broken Pod of the same owner on the dead node counts too", () => {
+    const beside = (more: object) => when(cluster(), [pod(), pod({ isReady: false, ...more })]);
+    expect([{}, { isMarked: true }, { ownerUid: "other" }].map(beside)).toEqual(["later", "now", "now"]);
+  });
+
+  test.each([
+    ["an old Pod in a rollout", "never", "1", true],
+    ["a new Pod in a rollout", "now", "2", true],
+    ["a Pod that a rollback has kept", "now", "1", false],
+  ])("of a DaemonSet, %s is marked %s", (_, expected, generation, isRollingOut) => {
+    const own = pod({ owner: "DaemonSet", labels: { app: "web", "pod-template-generation": generation } });
+    for (const canServe of [true, false])
+      expect(
+        when(withEndpoint({ canServe }), [own], [{ uid: "owner", isRollingOut, templateGeneration: "2" }]),
+      ).toBe(expected);
   });
 
   test("the cluster's DNS goes first, and a tenant with many Pods delays nobody", () => {
@@ -86,8 +152,8 @@ describe("the Pods of a dead node", () => {
     const pods = ["big", "big", "big", "default", "kube-system", "kube-system"].map((namespace) =>
       pod({ namespace }),
     );
-    const order = podsToMark(state, pods, new Set(["dead"]), () => undefined).map(
-      ({ namespace }) => namespace,
+    const order = podsToMark(state, { pods, daemonSets: [] }, new Set(["dead"]), () => undefined).map(
+      ({ pod }) => pod.namespace,
     );
     expect(order).toEqual(["kube-system", "kube-system", "big", "default", "big", "big"]);
   });

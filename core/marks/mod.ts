@@ -1,11 +1,24 @@
 /**
  * Kubernetes marks a dead node's Pods as not ready after 50 s, and every proxy, ingress and mesh follows that mark. The speakers
- * have the evidence after half a second. This decides which nodes are dead enough, and which of their Pods may get the mark.
+ * have the evidence after half a second. This decides which nodes are dead enough, which of their Pods get the mark and when,
+ * and when it comes off.
  *
  * ```ts
- * const { dead } = nodeEvidence(state);
- * for (const pod of podsToMark(state, podsOnDeadNodes, dead, annotationsOfNamespace)) mark(pod);
+ * for (const death of deaths.follow(state, now).begun) {
+ *   const choices = podsToMark(state, workloadsOn(death.node), deaths.nodes, annotationsOfNamespace);
+ *   for (const pod of death.toMark(choices, false, now)) death.marked(mark(pod));
+ * }
  * ```
  */
+export { type Death, lookEveryMs } from "./death.ts";
+export { Deaths } from "./deaths.ts";
 export { nodeEvidence } from "./evidence.ts";
-export { isSpared, type NodePod, podsToMark } from "./pods.ts";
+export {
+  type ChosenPod,
+  type DaemonSetView,
+  isSpared,
+  markReason,
+  type NodePod,
+  podsToMark,
+  type Workloads,
+} from "./pods.ts";

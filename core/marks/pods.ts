@@ -1,19 +1,23 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { podAnnotations } from "#core/config/mod.ts";
 import { inTurns } from "#core/delivery/mod.ts";
-import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import { type EndpointView, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 
 type TextsByName = Readonly<Record<string, string>>;
 
 export interface NodePod {
   readonly namespace: string;
   readonly name: string;
+  readonly uid: string;
   readonly labels: TextsByName;
   readonly annotations: TextsByName;
   /** And not being deleted. */
   readonly isReady: boolean;
+  /** By any replica. */
+  readonly isMarked: boolean;
   /** The kind of its controller. */
   readonly owner: string | undefined;
+  readonly ownerUid: string | undefined;
   readonly hasVolumeClaim: boolean;
   /**
    * It is privileged, or may write to a directory of its node. That is true of Longhorn's manager and of Rook's daemons,
@@ -22,37 +26,101 @@ export interface NodePod {
   readonly changesNode: boolean;
 }
 
+export interface DaemonSetView {
+  readonly uid: string;
+  /** It may have old Pods, and replaces them by itself. */
+  readonly isRollingOut: boolean;
+  /** Its new Pods have this in the label `pod-template-generation`. */
+  readonly templateGeneration: string | undefined;
+}
+
+export interface Workloads<Pod> {
+  /** Of the dead node. */
+  readonly pods: readonly Pod[];
+  /** Empty without the right to list them. */
+  readonly daemonSets: readonly DaemonSetView[];
+}
+
+export interface ChosenPod<Pod> {
+  readonly pod: Pod;
+  /** Its mark could do harm in a short fault, so it waits for the reset delay. */
+  readonly waits: boolean;
+}
+
+/** Of the condition and the event. The admission policy allows no other. */
+export const markReason = "MetalLBNodeDead";
+const dnsPort = 53;
 /** No tenant can put a Service there, and so get ahead of the others. */
 const dnsNamespaces = ["kube-system", "openshift-dns"];
 
 /** Those of the dead nodes' Pods that others can replace. The cluster's DNS comes first, and then the namespaces take turns. */
 export function podsToMark<Pod extends NodePod>(
   state: ClusterState,
-  pods: readonly Pod[],
+  workloads: Workloads<Pod>,
   dead: ReadonlySet<string>,
   annotationsOf: (namespace: string) => TextsByName | undefined,
-): Pod[] {
+): ChosenPod<Pod>[] {
   const views = [...state.services.keys()].flatMap((key) => state.book.view(key) ?? []);
   const byNamespace = Map.groupBy(views, ({ namespace }) => namespace);
   const servicesOf = (pod: Pod): ServiceView[] =>
     byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
-  const survives = (view: ServiceView): boolean =>
-    state.services
-      .get(serviceKey(view))
-      ?.endpoints.some(
-        ({ canServe, isTerminating, nodeName = "" }) => canServe && !isTerminating && !dead.has(nodeName),
-      ) ?? false;
-  const chosen = pods.filter((pod) => {
+  const livingEndpoints = (view: ServiceView): EndpointView[] =>
+    state.services.get(serviceKey(view))?.endpoints.filter(({ nodeName = "" }) => !dead.has(nodeName)) ?? [];
+  const chosen = workloads.pods.flatMap((pod): ChosenPod<Pod> | [] => {
     // Without memberlist, the speakers find each other by their Pods.
     if (!pod.isReady || state.speakers.get(pod.name) || !isWanted(pod, annotationsOf(pod.namespace)))
-      return false;
+      return [];
     const services = servicesOf(pod);
-    return services.some(({ clusterIPs: [first = "None"] }) => first !== "None") && services.every(survives);
+    const proxied = services.filter(followsMarks);
+    const others = services.map(livingEndpoints);
+    if (!proxied.some(crossesNodes) || !others.every((endpoints) => endpoints.some(isReady))) return [];
+    const deletion = riskOfDeletion(pod, workloads, others.flat());
+    if (deletion === "certain") return [];
+    return { pod, waits: deletion === "possible" || proxied.some(suffersFromMark) };
   });
-  const isDns = (pod: Pod): boolean =>
+  const isDns = ({ pod }: ChosenPod<Pod>): boolean =>
     dnsNamespaces.includes(pod.namespace) &&
-    servicesOf(pod).some(({ ports }) => ports.some(({ port }) => port === 53));
-  return [...new Set([...chosen.filter(isDns), ...inTurns(chosen, ({ namespace }) => namespace)])];
+    servicesOf(pod).some(({ ports }) => ports.some(({ port }) => port === dnsPort));
+  return [...new Set([...chosen.filter(isDns), ...inTurns(chosen, ({ pod }) => pod.namespace)])];
+}
+
+function followsMarks({ clusterIPs: [first = "None"], publishesNotReady }: ServiceView): boolean {
+  return first !== "None" && !publishesNotReady;
+}
+
+/** Otherwise no living node sends a request to the dead node's Pods. */
+function crossesNodes({ isInternalLocal, type, externalIPs, externalTrafficPolicy }: ServiceView): boolean {
+  const isExposed = type !== "ClusterIP" || externalIPs !== undefined;
+  return !isInternalLocal || (isExposed && externalTrafficPolicy === "Cluster");
+}
+
+/** The node's own clients have no other Pod, or kube-proxy moves the Pod's UDP flows for good. A DNS flow is one query. */
+function suffersFromMark({ isInternalLocal, ports }: ServiceView): boolean {
+  return isInternalLocal || ports.some(({ protocol, port }) => protocol === "UDP" && port !== dnsPort);
+}
+
+/**
+ * A DaemonSet deletes an old Pod that is not ready, whatever `maxUnavailable` says. A Deployment deletes no more Pods for a mark,
+ * but a rollout or a scale-down may take the marked Pod instead of a broken one. The other endpoints show whether Pods are broken,
+ * coming or going, which is also all that we know of other owners.
+ */
+function riskOfDeletion(
+  { ownerUid, labels }: NodePod,
+  { pods, daemonSets }: Workloads<NodePod>,
+  others: readonly EndpointView[],
+): "none" | "possible" | "certain" {
+  const daemonSet = daemonSets.find(({ uid }) => uid === ownerUid);
+  if (!daemonSet) {
+    const hasUnreadyHere = pods.some((each) => each.ownerUid === ownerUid && !each.isReady && !each.isMarked);
+    return hasUnreadyHere || others.some((each) => !isReady(each) || each.hasUnready) ? "possible" : "none";
+  }
+  const { isRollingOut, templateGeneration } = daemonSet;
+  const isNew = templateGeneration !== undefined && labels["pod-template-generation"] === templateGeneration;
+  return isRollingOut && !isNew ? "certain" : "none";
+}
+
+function isReady({ canServe, isTerminating }: EndpointView): boolean {
+  return canServe && !isTerminating;
 }
 
 /** Whether all ready Pods that the Service has on the node are among the marked ones. */

@@ -177,9 +177,10 @@ export function countedSliceView(object: KubeObject): EndpointSliceView {
     const { canServe, nodeName } = slice.endpoints[index] ?? {};
     return canServe && nodeName && targetRef?.name ? `${targetRef.name} ${nodeName}` : [];
   });
+  const unready = slice.endpoints.filter(({ canServe, isTerminating }) => !canServe || isTerminating);
   const ports = serving.length > 0 ? readShape(slicePortsSchema, object).ports : none;
   return {
-    ...byNode(slice),
+    ...byNode(slice, new Set(unready.map(({ nodeName }) => nodeName))),
     servedPorts: sharedValue(serving[0] === ciliumEndpoint ? [anyPort] : ports.map(portKey)),
     port: ports[0]?.port ?? undefined,
     servingAddresses: serving.join(),
@@ -190,7 +191,10 @@ export function countedSliceView(object: KubeObject): EndpointSliceView {
 /** An endpoint counts if it has an address; the address itself does not matter. */
 const someAddress: readonly string[] = ["(not kept)"];
 
-function byNode({ namespace, name, service, endpoints }: EndpointSliceView): EndpointSliceView {
+function byNode(
+  { namespace, name, service, endpoints }: EndpointSliceView,
+  nodesWithUnready?: ReadonlySet<string | undefined>,
+): EndpointSliceView {
   const serving = new Map<string | undefined, EndpointView>();
   for (const { canServe, addresses, nodeName, isTerminating, isExternal } of endpoints) {
     const known = serving.get(nodeName);
@@ -205,6 +209,7 @@ function byNode({ namespace, name, service, endpoints }: EndpointSliceView): End
       count,
       isIpv6,
       isExternal: isExternal ?? known?.isExternal,
+      ...(!isTerminating && nodesWithUnready?.has(nodeName) && { hasUnready: true }),
     });
   }
   // A Pod that is not ready may still have connections.

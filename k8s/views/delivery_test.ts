@@ -69,3 +69,12 @@ test.each([
   });
   expect([slice.servedPorts, slice.endpoints[0].isExternal]).toEqual([served, isExternal]);
 });
+
+test("a ready endpoint does not hide a broken one on its node", () => {
+  const on = (nodeName: string, ready = true) => ({ addresses: ["pod"], nodeName, conditions: { ready } });
+  const { endpoints } = countedSliceView({
+    metadata: { namespace: "default", name: "web" },
+    endpoints: [on("node1"), on("node1", false), on("node2")],
+  });
+  expect(endpoints.map(({ hasUnready }) => hasUnready)).toEqual([true, undefined]);
+});

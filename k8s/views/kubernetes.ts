@@ -53,6 +53,8 @@ const serviceSchema = v.object({
     ipFamilies: texts,
     ipFamilyPolicy: v.nullish(v.picklist(["SingleStack", "PreferDualStack", "RequireDualStack"])),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
+    internalTrafficPolicy: text,
+    publishNotReadyAddresses: flag,
     selector: textMap,
     ports: v.nullish(
       v.array(
@@ -108,6 +110,8 @@ export function serviceView(object: KubeObject): VersionedService {
     deletedAtMs: Date.parse(metadata.deletionTimestamp ?? "") || undefined,
     finalizers: metadata.finalizers.length > 0 ? sharedValue(metadata.finalizers) : undefined,
     statusWriter: isKept && statusWriterOf(object) === "other" ? "other" : undefined,
+    isInternalLocal: spec.internalTrafficPolicy === "Local" || undefined,
+    publishesNotReady: spec.publishNotReadyAddresses || undefined,
   };
 }
 

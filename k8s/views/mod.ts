@@ -10,6 +10,7 @@ export {
   steeredSliceView,
 } from "./announced.ts";
 export { type ConfigObject, configObject } from "./config_object.ts";
+export { daemonSetView } from "./daemon_set.ts";
 export {
   type EndpointSliceView,
   type EventView,

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { NodePod } from "#core/marks/mod.ts";
+import { markReason, type NodePod } from "#core/marks/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, readShape, text, textMap } from "./shape.ts";
 
@@ -22,7 +22,10 @@ const podSchema = v.object({
     deletionTimestamp: text,
     labels: textMap,
     annotations: textMap,
-    ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), controller: flag })), []),
+    ownerReferences: v.nullish(
+      v.array(v.object({ kind: v.string(), uid: v.string(), controller: flag })),
+      [],
+    ),
   }),
   spec: v.object({
     containers,
@@ -40,7 +43,6 @@ const podSchema = v.object({
 });
 
 export interface StoredPod extends NodePod {
-  readonly uid: string;
   readonly resourceVersion: string;
   /** With all their fields. */
   readonly conditions: readonly { readonly type: string }[];
@@ -49,6 +51,7 @@ export interface StoredPod extends NodePod {
 export function nodePodView(object: KubeObject): StoredPod {
   const { metadata, spec, status } = readShape(podSchema, object);
   const { conditions } = status;
+  const owner = metadata.ownerReferences.find(({ controller }) => controller);
   const hostPaths = spec.volumes.flatMap(({ name, hostPath }) => (hostPath ? name : []));
   return {
     ...metadata,
@@ -56,7 +59,9 @@ export function nodePodView(object: KubeObject): StoredPod {
     isReady:
       !metadata.deletionTimestamp &&
       conditions.some((each) => each.type === "Ready" && each.status === "True"),
-    owner: metadata.ownerReferences.find(({ controller }) => controller)?.kind,
+    isMarked: conditions.some(({ reason }) => reason === markReason),
+    owner: owner?.kind,
+    ownerUid: owner?.uid,
     hasVolumeClaim: spec.volumes.some(
       ({ persistentVolumeClaim, ephemeral }) => persistentVolumeClaim || ephemeral,
     ),

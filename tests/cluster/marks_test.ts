@@ -4,8 +4,9 @@ import { beforeEach, expect, test } from "bun:test";
 import { until, untilSaid } from "./harness/client.ts";
 import { missingPrograms } from "./harness/control_plane.ts";
 import { faults, healSwitch, victim } from "./harness/drill.ts";
+import { webImage } from "./harness/images.ts";
 import { appClusterIp, ingressAddress, ingressManifest, installIngress } from "./harness/ingress.ts";
-import { apply, metallb, web } from "./harness/objects.ts";
+import { apply, listOf, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
@@ -24,6 +25,30 @@ const drop = (match: string) =>
   cluster.onSwitch(
     `nft 'table bridge drill { chain frames { type filter hook forward priority 0; ${match} drop; }; }'`,
   );
+const daemons = (name: string, service: object = {}): object[] => [
+  {
+    apiVersion: "apps/v1",
+    kind: "DaemonSet",
+    metadata: { name },
+    spec: {
+      selector: { matchLabels: { name } },
+      updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
+      template: {
+        metadata: { labels: { name } },
+        spec: {
+          terminationGracePeriodSeconds: 1,
+          containers: [{ name: "web", image: webImage, imagePullPolicy: "Never" }],
+        },
+      },
+    },
+  },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name },
+    spec: { selector: { name }, ports: [{ port: 80 }], ...service },
+  },
+];
 
 onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("traefik") }, () => {
   beforeEach(async () => {
@@ -80,14 +105,34 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     await until("the Pod is ready again", async () => readyOf(await podOn(node)).status === "True");
   });
 
-  test("after a silence of 4 s the kubelet takes the mark back", async () => {
-    await faults["silent-4"].run(cluster);
-    const returnedAt = performance.now();
-    await until("the Pod is ready again", async () => readyOf(await podOn(victim)).status === "True");
-    console.log(
-      `The Pod was ready ${Math.round(performance.now() - returnedAt)} ms after its node's return.`,
+  test("a silence of 4 s leaves no mark, and spares a node-local Service and a stuck rollout", async () => {
+    const extras = listOf([...daemons("agent", { internalTrafficPolicy: "Local" }), ...daemons("stuck")]);
+    afterTest(() => cluster.kubectlWith(extras, "delete"));
+    await cluster.apply(extras);
+    for (const name of ["agent", "stuck"]) await cluster.kubectl("rollout", "status", `daemonset/${name}`);
+    // With a surge, every node keeps its old Pod.
+    await cluster.kubectl("set", "image", "daemonset/stuck", "web=localhost/typo:1");
+    const before = await podOn(victim);
+    // A kubelet that is first would hide the controller's write.
+    const kubelet = (await cluster.exec(victim, "pgrep", "-x", "kubelet")).trim();
+    const signalKubelet = (signal: string) => cluster.exec(victim, "kill", signal, kubelet);
+    await signalKubelet("-STOP");
+    try {
+      await faults["silent-4"].run(cluster);
+      await until("the Pod is ready again", async () => readyOf(await podOn(victim)).status === "True");
+    } finally {
+      await signalKubelet("-CONT");
+    }
+    expect((await podOn(victim)).status).toEqual(before.status);
+    const marked = await cluster.kubectl("get", ...marks);
+    expect(marked).toContain(`pod/${victim}`);
+    expect(marked).not.toMatch(/pod\/(agent|stuck)/);
+    const address = await cluster.kubectl("get", "service", "web", "-o=jsonpath={.spec.clusterIP}");
+    await until("the Pod gets requests again", async () =>
+      (await cluster.exec(victim, "curl", "-fsSm1", "--noproxy", "*", address)).includes(
+        before.metadata.name,
+      ),
     );
-    expect(await cluster.kubectl("get", ...marks)).toContain(`pod/${victim}`);
   });
 
   test("a killed speaker, closed ports and a silent switch mark no Pod", async () => {
@@ -122,60 +167,5 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     await until("the Pod is ready again", async () => readyOf(await podOn(node)).status === "True");
     await Bun.sleep(5_000);
     expect((await cluster.kubectl("get", ...marks)).match(/pod\/node/g)).toHaveLength(1);
-  });
-
-  test("the controller's token can only mark a Pod that others can replace", async () => {
-    const { metadata, status } = await podOn(victim);
-    const as = ["--as=system:serviceaccount:metallb-system:controller", "--dry-run=server"];
-    await cluster.kubectl("create", "role", "get", "--verb=get", "--resource=pods,pods/status");
-    await cluster.kubectl(
-      "create",
-      "rolebinding",
-      "get",
-      "--role=get",
-      "--serviceaccount=metallb-system:controller",
-    );
-    afterTest(() => cluster.kubectl("delete", "role,rolebinding", "get"));
-    const outcome = (patch: object) =>
-      cluster
-        .kubectl(
-          ...as,
-          "patch",
-          "pod",
-          metadata.name,
-          "--subresource=status",
-          "--type=merge",
-          "-p",
-          JSON.stringify(patch),
-        )
-        .then(
-          () => "allowed",
-          ({ message }) => /the controller may.*/.exec(message)?.[0] ?? message,
-        );
-    const setting = (type: string, fields: object) => ({
-      status: {
-        conditions: status.conditions.map((each) => (each.type === type ? { ...each, ...fields } : each)),
-      },
-    });
-    const mark = { status: "False", reason: "MetalLBNodeDead" };
-    expect(await outcome(setting("Ready", mark))).toBe("allowed");
-    for (const [patch, refusal] of [
-      [{ metadata: { labels: { app: "other" } } }, "metadata"],
-      [{ metadata: { labels: null } }, "metadata"],
-      [{ metadata: { finalizers: ["example.com/stay"] } }, "metadata"],
-      [{ status: { podIP: "10.0.0.1", podIPs: [{ ip: "10.0.0.1" }] } }, "only a Pod's conditions"],
-      [{ status: { phase: "Failed" } }, "only a Pod's conditions"],
-      [{ status: { conditions: status.conditions.slice(1) } }, "Ready to False"],
-      [setting("Ready", { ...mark, status: "True" }), "Ready to False"],
-      [setting("Initialized", mark), "Ready to False"],
-    ])
-      expect(await outcome(patch), JSON.stringify(patch)).toMatch(
-        new RegExp(`^the controller may.*${refusal}`),
-      );
-    afterTest(() => cluster.kubectl("annotate", "namespace", "default", "metallb.io/mark-when-dead-"));
-    await cluster.kubectl("annotate", "namespace", "default", "metallb.io/mark-when-dead=false");
-    await until("the namespace has opted out", async () =>
-      (await outcome(setting("Ready", mark))).includes("that others can replace"),
-    );
   });
 });

@@ -19,6 +19,7 @@ export const netAdminSchema = about(
   "Present if the speaker runs with `--net-admin`",
   v.object({
     keepConnectionsMs: about("For how long after a move it passes connections on", durationMs),
+    resetDelayMs: v.optional(about("For how long the connections of a missing node wait for it", durationMs)),
     avoidsDeadNodes: v.optional(
       about("It sends no connection to the Pods of a dead node, unless its rules fail", v.literal(true)),
     ),

@@ -25,6 +25,10 @@ export interface ServiceView {
   readonly ipFamilies: readonly string[];
   readonly ipFamilyPolicy: "SingleStack" | "PreferDualStack" | "RequireDualStack";
   readonly externalTrafficPolicy: "Cluster" | "Local";
+  /** `internalTrafficPolicy: Local`. Only the controller reads this field and the next. */
+  readonly isInternalLocal?: true;
+  /** `publishNotReadyAddresses`. */
+  readonly publishesNotReady?: true;
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
   /** `loadBalancerSourceRanges`, or else its annotation. Only speakers read this field and the next two. */
@@ -63,6 +67,8 @@ export interface EndpointView {
   readonly isIpv6?: true;
   /** Its `targetRef` names no Pod. */
   readonly isExternal?: true;
+  /** It is ready, and another endpoint on its node is not. Only in the controller. */
+  readonly hasUnready?: true;
 }
 
 /** The ready endpoints of one EndpointSlice. Only a speaker that avoids the Pods of dead nodes keeps them. */

@@ -70,7 +70,7 @@ export const announcementsTexts = {
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
   "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
   "pods.marked":
-    "{controller} marked this Pod as not ready, because its node {node} answers no other node. The kubelet undoes that when the node is back",
+    "{controller} marked this Pod as not ready, because its node {node} answers no other node. The mark ends when the node is back",
   "proof.waiting": "the first try has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

@@ -10,6 +10,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
+  # During a rollout, a DaemonSet would delete a marked Pod.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list]
   # A kubelet that renews its Lease lives.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

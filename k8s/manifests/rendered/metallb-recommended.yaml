@@ -2319,6 +2319,12 @@ rules:
   verbs:
   - patch
 - apiGroups:
+  - apps
+  resources:
+  - daemonsets
+  verbs:
+  - list
+- apiGroups:
   - coordination.k8s.io
   resources:
   - leases
@@ -2782,12 +2788,18 @@ spec:
       || dyn(object.status)[?key] == dyn(oldObject.status)[?key]))'
     message: the controller may change only a Pod's conditions
   - expression: object.status.conditions.map(each, each.type) == oldObject.status.conditions.map(each,
-      each.type) && object.status.conditions.all(each, each in oldObject.status.conditions
-      || (each.type == 'Ready' && each.status == 'False' && each.?reason.orValue('')
-      == 'MetalLBNodeDead'))
-    message: the controller may only set the condition Ready to False, with the reason
-      MetalLBNodeDead
-  - expression: 'variables.asked != ''unset'' ? variables.asked.trim().lowerAscii()
+      each.type) && object.status.conditions.filter(each, each.type != 'Ready') ==
+      oldObject.status.conditions.filter(each, each.type != 'Ready') && (variables.marks
+      || variables.unmarks)
+    message: the controller may only set a ready Pod's condition Ready to False, with
+      the reason MetalLBNodeDead, and undo that
+  - expression: '!variables.unmarks || oldObject.status.phase == ''Running'' && !has(oldObject.metadata.deletionTimestamp)
+      && ([''ContainersReady''] + oldObject.spec.?readinessGates.orValue([]).map(gate,
+      gate.conditionType)) .all(needed, oldObject.status.conditions.exists(each, each.type
+      == needed && each.status == ''True''))'
+    message: the controller may undo a mark only if the Pod runs, is not being deleted,
+      and its containers and readiness gates are ready
+  - expression: 'variables.unmarks ? true : variables.asked != ''unset'' ? variables.asked.trim().lowerAscii()
       in [''true'', ''yes'', ''on'', ''1''] : oldObject.metadata.?ownerReferences.orValue([]).exists(owner,
       owner.kind in [''ReplicaSet'', ''DaemonSet'']) && !oldObject.spec.?volumes.orValue([]).exists(volume,
       has(volume.persistentVolumeClaim) || has(volume.ephemeral)) && !oldObject.spec.containers.exists(container,
@@ -2797,6 +2809,17 @@ spec:
   variables:
   - expression: oldObject.metadata.?annotations[?'metallb.io/mark-when-dead'] .orValue(namespaceObject.metadata.?annotations[?'metallb.io/mark-when-dead'].orValue('unset'))
     name: asked
+  - expression: oldObject.status.conditions.filter(each, each.type == 'Ready')
+    name: before
+  - expression: object.status.conditions.filter(each, each.type == 'Ready')
+    name: after
+  - expression: variables.before.all(each, each.status == 'True') && variables.after.all(each,
+      each.status == 'False' && each.?reason.orValue('') == 'MetalLBNodeDead')
+    name: marks
+  - expression: variables.before.all(each, each.status == 'False' && each.?reason.orValue('')
+      == 'MetalLBNodeDead') && variables.after.all(each, each.status == 'True' &&
+      each.?reason.orValue('') != 'MetalLBNodeDead')
+    name: unmarks
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

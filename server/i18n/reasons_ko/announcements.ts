@@ -73,7 +73,7 @@ export const announcementsKo = {
   "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
   "proof.resolved": "다른 노드가 ARP 또는 NDP로 {address} 주소를 질의했고 {node} 노드가 응답했습니다",
   "pods.marked":
-    "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 준비되지 않음으로 표시했습니다. 노드가 돌아오면 kubelet이 되돌립니다",
+    "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 준비되지 않음으로 표시했습니다. 노드가 돌아오면 표시가 해제됩니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
