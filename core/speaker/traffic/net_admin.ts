@@ -14,6 +14,7 @@ export class NetAdmin implements Part {
   constructor({ netAdmin }: SpeakerSettings) {
     this.#state = netAdmin && {
       keepConnectionsMs: netAdmin.keepConnectionsMs,
+      resetDelayMs: netAdmin.resetDelayMs,
       avoidsDeadNodes: netAdmin.avoidsDeadNodes || undefined,
     };
   }
