@@ -57,7 +57,7 @@ export class DeadPodMarks {
 
   /** Those that would be marked if the node died now. */
   async predict(node: string): Promise<StoredPod[]> {
-    return this.#choose(await workloadsOn(this.context.client, node), node).map(({ pod }) => pod);
+    return this.#choose(await workloadsOn(this.context.client, node)).map(({ pod }) => pod);
   }
 
   #follow(): void {
@@ -107,7 +107,7 @@ export class DeadPodMarks {
           this.#answers(node),
         ]);
         if (death.look(workloads.pods, renewal) === "kubelet-lives") return true;
-        const pods = death.toMark(this.#choose(workloads, node), isAnswering, lookedAt);
+        const pods = death.toMark(this.#choose(workloads), isAnswering, lookedAt);
         await this.#markAll(client, death, pods, signal);
         const now = clock.steady();
         await sleep(clock, Math.max(0, Math.ceil(death.nextLookAt(lookedAt, now) - now)), signal);
@@ -175,9 +175,9 @@ export class DeadPodMarks {
     }
   }
 
-  #choose(workloads: Workloads<StoredPod>, node: string): ChosenPod<StoredPod>[] {
+  #choose(workloads: Workloads<StoredPod>): ChosenPod<StoredPod>[] {
     const { loop, caches } = this.context;
-    const dead = new Set([node, ...this.#deaths.nodes]);
+    const dead = new Set([workloads.node, ...this.#deaths.nodes]);
     return podsToMark(loop.state, workloads, dead, (name) => caches.namespaces.get(name)?.annotations);
   }
 
@@ -206,7 +206,7 @@ async function workloadsOn(client: KubeClient, node: string): Promise<Workloads<
       throw error;
     }),
   ]);
-  return { pods: pods.items.map(nodePodView), daemonSets: sets.items.map(daemonSetView) };
+  return { node, pods: pods.items.map(nodePodView), daemonSets: sets.items.map(daemonSetView) };
 }
 
 async function renewalOf(client: KubeClient, node: string): Promise<unknown> {

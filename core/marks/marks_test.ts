@@ -81,7 +81,12 @@ describe("the Pods of a dead node", () => {
   });
 
   const when = ({ state }: TestCluster, pods = [pod()], daemonSets = []) => {
-    const [choice] = podsToMark(state, { pods, daemonSets }, new Set(["dead"]), () => undefined);
+    const [choice] = podsToMark(
+      state,
+      { node: "dead", pods, daemonSets },
+      new Set(["dead"]),
+      () => undefined,
+    );
     return choice ? (choice.waits ? "later" : "now") : "never";
   };
   const local = { isInternalLocal: true };
@@ -125,6 +130,14 @@ describe("the Pods of a dead node", () => {
   ])("if another Pod %s, one of a Deployment or an unknown DaemonSet is marked %s", (_, expected, more) => {
     for (const owner of ["ReplicaSet", "DaemonSet"])
       expect(when(withEndpoint(more), [pod({ owner })])).toBe(expected);
+  });
+
+  test("on a cordoned node, a Pod waits if a drain could evict it", () => {
+    const cordoned = cluster().node("dead", { isCordoned: true });
+    expect(["ReplicaSet", "DaemonSet"].map((owner) => when(cordoned, [pod({ owner })]))).toEqual([
+      "later",
+      "now",
+    ]);
   });
 
   test("a broken Pod of the same owner on the dead node counts too", () => {

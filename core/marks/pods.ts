@@ -35,7 +35,7 @@ export interface DaemonSetView {
 }
 
 export interface Workloads<Pod> {
-  /** Of the dead node. */
+  readonly node: string;
   readonly pods: readonly Pod[];
   /** Empty without the right to list them. */
   readonly daemonSets: readonly DaemonSetView[];
@@ -76,7 +76,9 @@ export function podsToMark<Pod extends NodePod>(
     if (!proxied.some(crossesNodes) || !others.every((endpoints) => endpoints.some(isReady))) return [];
     const deletion = riskOfDeletion(pod, workloads, others.flat());
     if (deletion === "certain") return [];
-    return { pod, waits: deletion === "possible" || proxied.some(suffersFromMark) };
+    // A drain that waits for a disruption budget may evict a Pod as soon as it is not ready.
+    const mayBeEvicted = pod.owner !== "DaemonSet" && state.nodes.get(workloads.node)?.isCordoned;
+    return { pod, waits: deletion === "possible" || mayBeEvicted || proxied.some(suffersFromMark) };
   });
   const isDns = ({ pod }: ChosenPod<Pod>): boolean =>
     dnsNamespaces.includes(pod.namespace) &&
