@@ -9,6 +9,9 @@
  * The retransmission then makes one round through all nodes, which finds the connection whatever has moved it. Its TTL
  * counts the nodes that are left, so it ends where it began. While the cluster settles, every stray segment does so at once,
  * because the next retransmission may be seconds away.
+ *
+ * Anybody can send stray segments, so they are remembered at a limited rate. Above it the reset is dropped, and the
+ * retransmission tries again. Only rounds that find nothing are limited: a connection that was found needs one for each packet.
  */
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
@@ -47,6 +50,14 @@ export interface StrayRound {
 /** docs/kernel.md says why. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
 const isSettling = "meta mark & 0 @settling";
+/** Each admits its burst plus its rate times its timeout. Together that is 59,000 elements, so `seen` is never full. */
+const remembered = {
+  long: "limit rate 50/second burst 5000 packets",
+  briefly: "limit rate 2000/second burst 15000 packets",
+} as const;
+/** It covers the first six retransmissions on a LAN. */
+const briefly = "timeout 15s";
+const tooManyFailedRounds = "limit rate over 100/second burst 5000 packets";
 
 export function resetTables(rules: ResetRules): KernelState {
   return familyTables("metallb_resets", (family) => tableOf(family, rules));
@@ -56,9 +67,8 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
   const { ip, type, ttl } = words[family];
   const pools = ranges.filter(({ first }) => first.family === family).map(interval);
   if (pools.length === 0) return noTable;
-  // If one of these is full, resets wait only while the cluster settles.
-  const filledByPackets = (key: string, timeout: string) =>
-    nftSet(`${key}; flags dynamic, timeout; timeout ${timeout}; size 65535;`);
+  const filledByPackets = (key: string, timeout: string, size = 65_535) =>
+    nftSet(`${key}; flags dynamic, timeout; timeout ${timeout}; size ${size};`);
   const sets = {
     pools: nftSet(`type ${type}; flags interval;`, pools),
     settling: nftSet("type mark; flags timeout;", [["0", { untilMs: settlingUntilMs }]]),
@@ -66,6 +76,8 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     seen: filledByPackets("typeof tcp sequence", "3m"),
     recent: filledByPackets("typeof tcp sequence", "1s"),
     strays: filledByPackets(`type ${type} . inet_service . ${type}`, "3m"),
+    // Addresses with too many failed rounds. Their segments begin no round before a Pod has refused them.
+    flooded: filledByPackets(`type ${type}`, "1s", 4_096),
     // The bare ACKs of the delivery check, which needs their resets.
     checks: filledByPackets(`type ${type} . inet_service . ${type}`, "1s"),
     ...clientSets,
@@ -78,7 +90,7 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     return [
       isOnRound(family),
       `${flow} @strays update @strays { ${flow} } ${begin}`,
-      `${isSettling} ${begin}`,
+      `${isSettling} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin}`,
     ].map(
       (match) => `${subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : ""}${match} dup to ${gateway} drop`,
     );
@@ -97,6 +109,7 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
       rules: [
         `${isLeaseOver} accept`,
         ...unlessFromClient("accept"),
+        `${ttl} ${roundEndTtl} ${tooManyFailedRounds} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
         `${ttl} ${roundEndTtl} accept`,
         ...rounds.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
       ],
@@ -115,11 +128,17 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
         "ct status assured accept",
         `${isLeaseOver} accept`,
         `${reply} @checks accept`,
-        `update @strays { ${reply} }`,
-        "tcp sequence != @seen add @seen { tcp sequence } add @recent { tcp sequence }",
+        "tcp sequence != @seen goto remember",
         "tcp sequence @recent drop",
         // A lookup during a change may find nothing, so there are two.
         ...[1, 2].map(() => `${isSettling} drop`),
+      ],
+    },
+    remember: {
+      rules: [
+        `${remembered.long} add @recent { tcp sequence } add @seen { tcp sequence } update @strays { ${reply} } drop`,
+        `${remembered.briefly} add @recent { tcp sequence } add @seen { tcp sequence ${briefly} } add @strays { ${reply} ${briefly} }`,
+        "drop",
       ],
     },
   });

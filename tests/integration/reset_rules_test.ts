@@ -169,6 +169,23 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       expect([answer, await resetsOf("B")]).toEqual(["cut", 1]);
     });
 
+    test("finds its connection or gets its reset after 70,000 others, whose rounds are limited", async () => {
+      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      const visits = `chain visits { type filter hook prerouting priority -300; tcp dport 7 counter; }`;
+      await on("C", "nft", `table ${ip} proxy { ${visits}; }`);
+      const ends = [lan.mac("client"), lan.mac("B"), addressOf("client"), address];
+      const beganAt = performance.now();
+      await on("client", "bun", `${import.meta.dir}/harness/strays_child.ts`, "70000", ...ends);
+      const seconds = (performance.now() - beganAt) / 1_000;
+      const rounds = Number(/packets (\d+)/.exec(await on("C", "nft", `list chain ${ip} proxy visits`))[1]);
+      expect(await resetsOf("B")).toBeGreaterThan(65_535);
+      expect(rounds).toBeWithin(5_000, 30_000 + 2_200 * seconds);
+      await setRules({ round: "ABC" });
+      expect([await send(), await send()]).toEqual(["A", "A"]);
+      await setRules({ round: "BC" });
+      expect(await send()).toBe("cut");
+    });
+
     test("is reset at once after the lease", async () => {
       await setRules({ round: "ABC", settlingUntilMs: inAnHour, leaseEndsAt: Date.now() - 60_000 });
       expect([await send(), await resetsOf("B")]).toEqual(["cut", 1]);
