@@ -7,13 +7,22 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Part, Results, View } from "../part.ts";
 
+/**
+ * Paths that keep changing make the cluster wait for this many reset delays at most. They count again after they have been
+ * stable for as long. A node has no such ceiling: each of its short faults would cut its connections.
+ */
+const pathDelaysMax = 3;
+
 export class Settling implements Part {
   readonly from = "joining";
   /** `--reset-delay` after a node has last gone or come, or a path between two. */
   #untilMs: SteadyMs = -Infinity;
   #isSettled = true;
   #isCutOff = false;
-  #known: unknown;
+  #nodes: unknown;
+  #paths: unknown;
+  #pathsChangedAt: SteadyMs = -Infinity;
+  #ceilingAt: SteadyMs = -Infinity;
 
   results(): Partial<Results> {
     return { isSettled: this.#isSettled && !this.#isCutOff, settlingUntilMs: this.#untilMs };
@@ -28,12 +37,22 @@ export class Settling implements Part {
     if (!delayMs) return;
     // Such a node cannot tell whether the others are gone, so it waits until it hears them again.
     this.#isCutOff = isCutOff && members.list().length > 0;
-    const living = nodeFacts.flatMap(({ name, hasSpeaker, facts }) =>
-      hasSpeaker ? [name, facts?.blockedPaths] : [],
-    );
-    const known = [living, blockedPaths, deadNodes, this.#isCutOff];
-    if (!isEqual(known, this.#known)) this.#untilMs = now.steadyMs + delayMs;
-    this.#known = known;
+    const living = nodeFacts.filter(({ hasSpeaker }) => hasSpeaker);
+    const nodes = [living.map(({ name }) => name), deadNodes, this.#isCutOff];
+    const paths = [living.map(({ facts }) => facts?.blockedPaths), blockedPaths];
+    if (!isEqual(nodes, this.#nodes)) {
+      this.#untilMs = now.steadyMs + delayMs;
+      this.#pathsChangedAt = -Infinity;
+    } else if (!isEqual(paths, this.#paths)) this.#pathChanged(delayMs, now.steadyMs);
+    this.#nodes = nodes;
+    this.#paths = paths;
     this.#isSettled = now.steadyMs >= this.#untilMs;
+  }
+
+  #pathChanged(delayMs: number, now: SteadyMs): void {
+    const ceilingMs = pathDelaysMax * delayMs;
+    if (now - this.#pathsChangedAt >= ceilingMs) this.#ceilingAt = now + ceilingMs;
+    this.#pathsChangedAt = now;
+    if (now < this.#ceilingAt) this.#untilMs = Math.min(now + delayMs, this.#ceilingAt);
   }
 }
