@@ -17,7 +17,7 @@ export { type DatagramOptions, DatagramSocket } from "./datagram_socket.ts";
 export { echoFilter } from "./echo_filter.ts";
 export { EventFd } from "./eventfd.ts";
 export { isForwarding } from "./forwarding.ts";
-export { defaultGateways } from "./gateways.ts";
+export { type DefaultRoute, defaultGateways, defaultRoutes } from "./gateways.ts";
 export { groupsOf, Ipv6Groups } from "./ipv6_groups.ts";
 export { compileOnlyWhileBusy } from "./jit.ts";
 export { readKernelFile } from "./kernel_file.ts";

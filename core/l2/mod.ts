@@ -20,6 +20,7 @@ export {
 } from "./conflict.ts";
 export { Disputes, type Rival } from "./disputes.ts";
 export { etherTypeArp, etherTypeIpv4, etherTypeIpv6, sameMacBytes } from "./ethernet.ts";
+export { GatewaySchedule, gatewayRequest, linksToAskOn } from "./gateway_requests.ts";
 export {
   defaultGratuitousTiming,
   GratuitousSchedule,

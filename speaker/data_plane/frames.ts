@@ -86,9 +86,11 @@ export class Frames {
     return this.reports.announced(entry, port);
   }
 
-  /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). */
-  defend(port: Port, entry: Owned, now: SteadyMs): void {
-    if (this.#defences.admit(now, `${entry.address} ${port.name}`)) this.announce(port, entry, now);
+  /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). True if it did. */
+  defend(port: Port, entry: Owned, now: SteadyMs): boolean {
+    const isDue = this.#defences.admit(now, `${entry.address} ${port.name}`);
+    if (isDue) this.announce(port, entry, now);
+    return isDue;
   }
 
   send(port: Port, frame: Uint8Array, what: string, now: SteadyMs): boolean {

@@ -11,10 +11,11 @@ import {
   Probing,
   type Rival,
 } from "#core/l2/mod.ts";
-import { macFromBytes } from "#core/net/mod.ts";
+import { type Mac, macFromBytes } from "#core/net/mod.ts";
 import type { BackupAddress, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Frames } from "./frames.ts";
+import { Gateways } from "./gateways.ts";
 import { Layer2Reports } from "./layer2_reports.ts";
 import type { Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
@@ -61,6 +62,7 @@ export class Layer2 implements Timed {
   readonly #disputes = new Disputes<Port>();
   readonly #handover: Handover;
   readonly ports: Ports;
+  readonly #gateways: Gateways;
   readonly #backup = new Map<string, BackupAddress>();
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
@@ -88,6 +90,7 @@ export class Layer2 implements Timed {
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
       changed: portsChanged,
     });
+    this.#gateways = new Gateways(this.ports, this.#frames, (entry, port) => this.#macForGateway(entry, port));
   }
 
   /** True if no address is answered. */
@@ -200,6 +203,7 @@ export class Layer2 implements Timed {
       this.#probing.nextDeadline(),
       this.#handover.nextDeadline(),
       this.#disputes.nextDeadline(),
+      this.#gateways.schedule.nextDeadline(),
       this.#reports.nextDeadline(),
     );
   }
@@ -212,6 +216,7 @@ export class Layer2 implements Timed {
     for (const entry of passed) this.#begin(entry, now);
     this.#handover.tick(now);
     this.#settleDisputes(now);
+    this.#gateways.tick(now);
     this.#reports.tick(this.owned, now);
   }
 
@@ -268,6 +273,7 @@ export class Layer2 implements Timed {
     this.#unused.delete(entry);
     this.#probing.stop(entry);
     this.#handover.forget(entry);
+    this.#gateways.schedule.stop(entry);
     this.#reports.forget(entry);
     this.ports.exclude(entry);
   }
@@ -304,7 +310,7 @@ export class Layer2 implements Timed {
     const wasClaimed = this.#disputes.has(entry);
     for (const port of this.ports.all)
       if (entry.isAnswered && port.carries(entry) && (wasClaimed || !port.schedule.isInBurst(entry)))
-        port.schedule.start(entry, now);
+        this.#startBurst(entry, port, now);
   }
 
   /** Without an interface that carries it, the address waits for one. */
@@ -349,7 +355,17 @@ export class Layer2 implements Timed {
   }
 
   #announce(entry: Owned, now: SteadyMs, isUnused = false): void {
-    for (const port of this.ports.all) if (port.carries(entry)) port.schedule.start(entry, now, isUnused);
+    for (const port of this.ports.all) if (port.carries(entry)) this.#startBurst(entry, port, now, isUnused);
+  }
+
+  #startBurst(entry: Owned, port: Port, now: SteadyMs, isUnused = false): void {
+    port.schedule.start(entry, now, isUnused);
+    this.#gateways.schedule.start(entry);
+  }
+
+  /** A stand-in moves nothing. After a pause, another node may have the address until the probes say otherwise. */
+  #macForGateway(entry: Owned, port: Port): Mac | undefined {
+    return this.#isDisputed(entry) && !entry.macs && !this.#probing.has(entry) ? port.macText : undefined;
   }
 
   #release(entry: Owned, to: string, why: "claimed" | "limit"): void {
@@ -366,7 +382,7 @@ export class Layer2 implements Timed {
       if (!port.carries(entry)) continue;
       if (mayBeTaken) this.#probeAgain(entry, now);
       if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
-      else if (entry.isAnswered && !this.#handover.isShared(entry)) port.schedule.start(entry, now);
+      else if (entry.isAnswered && !this.#handover.isShared(entry)) this.#startBurst(entry, port, now);
     }
   }
 
@@ -392,7 +408,7 @@ export class Layer2 implements Timed {
       const { entry, mac } = rival;
       if (!this.#isDisputed(entry) || !this.ports.has(port)) continue;
       this.#reports.conflict(entry, mac, port, "owned", now);
-      this.#frames.defend(port, entry, now);
+      if (this.#frames.defend(port, entry, now)) this.#gateways.schedule.start(entry);
     }
   }
 }

@@ -6,7 +6,7 @@ import {
   type Owned,
   type OwnedTable,
 } from "#core/l2/mod.ts";
-import { addressToBytes, type Mac, macToBytes, parseAddress } from "#core/net/mod.ts";
+import { addressToBytes, type Mac, macToBytes, type Prefix, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Ipv6Groups, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Source } from "./loop.ts";
@@ -69,6 +69,10 @@ export class Port implements Source, PortLink {
 
   get macText(): Mac {
     return this.#link.mac;
+  }
+
+  get connected(): readonly Prefix[] {
+    return this.#link.connected;
   }
 
   get linkLocal(): Uint8Array {

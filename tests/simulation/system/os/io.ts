@@ -20,6 +20,7 @@ export const muteSocket: typeof real.muteSocket = () => {};
 export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [gatewayAddress];
+export const defaultRoutes: typeof real.defaultRoutes = () => [{ gateway: gatewayAddress, device: "eth0" }];
 export const groupsOf: typeof real.groupsOf = () => new Set(currentProcess().host.groups.keys());
 
 export const createLogger: typeof real.createLogger = (options) => {

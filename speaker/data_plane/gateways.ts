@@ -1,0 +1,48 @@
+import { GatewaySchedule, gatewayRequest, linksToAskOn, type Owned } from "#core/l2/mod.ts";
+import { addressFromBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { type DefaultRoute, defaultRoutes } from "#io/mod.ts";
+import type { Frames } from "./frames.ts";
+import type { Port } from "./port.ts";
+import type { Ports } from "./ports.ts";
+
+/** A node may have thousands of routes. */
+const readEveryMs = 5_000;
+
+/** Tells the default gateways the MAC of an address that has moved. */
+export class Gateways {
+  readonly schedule = new GatewaySchedule<Owned>();
+  #routes: readonly DefaultRoute[] = [];
+  #readAt: SteadyMs = -Infinity;
+
+  constructor(
+    private readonly ports: Ports,
+    private readonly frames: Frames,
+    /** Undefined: there is nothing to tell any more. */
+    private readonly macOf: (entry: Owned, port: Port) => Mac | undefined,
+  ) {}
+
+  tick(now: SteadyMs): void {
+    for (const entry of this.schedule.takeDue(now)) {
+      const address = addressFromBytes(entry.bytes) as IpAddress;
+      const carrying = this.ports.all.filter((port) => port.carries(entry));
+      for (const port of linksToAskOn(address, carrying)) {
+        const mac = this.macOf(entry, port);
+        if (!mac) continue;
+        for (const gateway of this.#gatewaysOn(port, now))
+          this.frames.send(port, gatewayRequest(port.macText, mac, address, gateway), "ask the gateway", now);
+      }
+    }
+  }
+
+  #gatewaysOn(port: Port, now: SteadyMs): IpAddress[] {
+    if (now >= this.#readAt + readEveryMs) {
+      this.#routes = defaultRoutes();
+      this.#readAt = now;
+    }
+    const texts = this.#routes.flatMap(({ device, gateway }) => (device === port.name ? gateway : []));
+    return [...new Set(texts)]
+      .flatMap((text) => parseAddress(text) ?? [])
+      .filter(({ family }) => family === port.protocol.family);
+  }
+}
