@@ -1,5 +1,4 @@
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { type AddressChange, sameEach } from "#core/cluster/mod.ts";
+import type { AddressChange, SpeakerState } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   electionEvent,
@@ -16,6 +15,7 @@ import type { Handlers, Part, Results, View, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { KnownAddresses } from "./addresses.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
+import { SpeakerMacs } from "./speaker_macs.ts";
 
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
@@ -52,8 +52,7 @@ export class Layer2Announcer implements Part {
   /** Those that are back, and when their `nodeAssigned` is written again. */
   readonly #regained = new Set<string>();
   #reassignAt: SteadyMs = Infinity;
-  /** MACs of each speaker's interfaces. */
-  readonly #macs = new Map<string, readonly string[]>();
+  readonly #macs = new SpeakerMacs();
 
   constructor(
     { nodeName, recordOnly }: SpeakerSettings,
@@ -75,12 +74,7 @@ export class Layer2Announcer implements Part {
       view.interfaces && this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
     facts: ({ node }, view) => {
       const { macs = [] } = view.reported.last(node) ?? {};
-      if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return [];
-      this.#macs.set(node, macs);
-      return this.#report(
-        this.records.setSpeakerMacs(new Set([...this.#macs.values()].flat()), view.now),
-        view,
-      );
+      return this.#macs.set(node, macs) ? this.#macsChanged(view) : [];
     },
     // The data plane may have taken over from it already.
     member: ({ node, state, isAnswering }) => {
@@ -126,6 +120,7 @@ export class Layer2Announcer implements Part {
     if (this.records.nextDeadline() <= now.steadyMs) yield* this.#report(this.records.tick(now), view);
     if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
     for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);
+    if (this.#macs.excuseLiving((node) => members.isAlive(node))) yield* this.#macsChanged(view);
     const changes = view.changed("decision") ? view.decision.layer2 : [];
     if (view.changed("members") || changes.length > 0) yield* this.#decided(changes, view);
     if (view.changed("held") || this.#areOrdersChanged) yield this.#order(view);
@@ -159,7 +154,14 @@ export class Layer2Announcer implements Part {
       yield* this.#announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
   }
 
+  #macsChanged(view: View): Yields {
+    return this.#report(this.records.setSpeakerMacs(this.#macs.excused(), view.now), view);
+  }
+
   *#conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, view: View): Yields {
+    const isAlive = (node: string): boolean => view.members.isAlive(node);
+    if (phase === "owned" && this.#macs.claimed(mac, address, isAlive, view.now.steadyMs))
+      yield* this.#macsChanged(view);
     yield* this.#apply(
       [[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]],
       view,
